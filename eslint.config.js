@@ -1,7 +1,7 @@
 // @ts-check
 import tseslint from 'typescript-eslint';
 
-/** Only the program's edge may touch the process it lives in; everything else gets what it needs as a parameter. */
+/** Only entry points and the outer layers may access `process`. All other code receives its inputs as parameters. */
 const processAccess = ['exit', 'env', 'stdout', 'stderr', 'stdin', 'argv'].map((property) => ({
   object: 'process',
   property,
@@ -34,7 +34,7 @@ export default tseslint.config(
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_' },
       ],
-      // what only annoys
+      // These rules only produce noise here.
       '@typescript-eslint/no-confusing-void-expression': 'off',
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/unified-signatures': 'off',
@@ -59,7 +59,7 @@ export default tseslint.config(
     rules: { 'no-restricted-properties': 'off' },
   },
   {
-    // Lab time is the room's clock and chance is the seed's: neither may come from the machine.
+    // Time must come from the lab clock and randomness from the seed, never from the machine.
     files: [
       'src/{scenario,plan,check,report,history,fault,observe,probe,wire,desired-state,events,engine}/**',
     ],
@@ -82,7 +82,7 @@ export default tseslint.config(
     languageOptions: { parserOptions: { project: ['./src/**/page/tsconfig.json'] } },
   },
   {
-    // Not type-checked; but an assertion that nobody awaits is a test that cannot fail.
+    // Tests are not type-checked, but floating promises are still errors: an assertion that is not awaited cannot fail.
     files: ['test/**', 'bench/**'],
     languageOptions: { parserOptions: { project: ['./test/tsconfig.json'] } },
     rules: {

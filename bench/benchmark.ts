@@ -1,16 +1,16 @@
-/** A figure against what it is compared with; `ratio` is value / against. */
+/** A measured value with an optional baseline. `ratio` is the value divided by the baseline. */
 export interface Measurement {
   readonly name: string;
   readonly value: number;
   readonly unit: string;
-  /** what it is measured against, with its own figure in the same unit */
+  /** The baseline, in the same unit. */
   readonly against: { readonly name: string; readonly value: number } | null;
   readonly ratio: number | null;
 }
 
 export interface Benchmark {
   readonly name: string;
-  /** why it cannot run on this machine; undefined: it can */
+  /** Returns the reason why the benchmark cannot run on this machine, or undefined if it can. */
   skip?(): string | undefined;
   run(): Promise<readonly Measurement[]>;
 }

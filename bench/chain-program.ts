@@ -9,11 +9,12 @@ import { startLinkNamespace } from '../src/wire/namespace/client.ts';
 import { chainTopology } from './chain-topology.ts';
 
 /**
- * Runs inside a sandbox: `chain-program RUN-DIRECTORY KIND N`. Raises a chain of N nodes and takes it down, and prints
- * `{"result": {upMs, downMs, kilobytes}}`, the last as `memory` has it. KIND: ip (raw `ip -batch`), net (bare nodes), init (private files and an init).
+ * Runs inside a sandbox as `chain-program RUN-DIRECTORY KIND N`. Starts and stops a chain of N nodes, and prints
+ * `{"result": {upMs, downMs, kilobytes}}`. KIND is ip (plain `ip -batch`), net (bare nodes) or init (nodes with private
+ * files and an init).
  */
 
-/** What a node with services gets, without a service: the directories of a router image, and an init. */
+/** An image with the directories of a router and an init, but without services. */
 const imageWithInit: ImageDefinition = {
   name: 'bench-init',
   about: '',
@@ -56,7 +57,10 @@ async function measureChaos(
   return [up - started, performance.now() - downStarted, kilobytes];
 }
 
-/** The same nodes and links by iproute2: no wires in between. A batch cannot change namespace: one `ip -n` a node. */
+/**
+ * Creates the same nodes and links with iproute2, without a link namespace. A batch cannot switch namespaces, so each
+ * node needs one `ip -n`.
+ */
 function measureIproute(n: number): MeasuredTuple {
   const nodes = Array.from({ length: n }, (_, i) => i);
   const before = readKernelMemoryKb();
@@ -79,7 +83,7 @@ function measureIproute(n: number): MeasuredTuple {
   return [up - started, performance.now() - downStarted, kilobytes];
 }
 
-/** What the kernel holds for everybody, and files in memory: what nodes are made of. In kB, of the whole machine. */
+/** Returns the whole machine's kernel memory and tmpfs usage in kB. Nodes consist of these. */
 function readKernelMemoryKb(): number {
   const text = readFileSync('/proc/meminfo', 'utf8');
   return ['Slab', 'KernelStack', 'PageTables', 'Percpu', 'Shmem']

@@ -2,7 +2,7 @@ import type { Topology, TopologyLink, TopologyNode } from '../src/lab/topology.t
 
 const position = { file: 'bench', line: 1, column: 1 };
 
-/** N nodes in a row, a link between each two. */
+/** Returns a topology with N nodes in a line. */
 export function chainTopology(n: number, image: string): Topology {
   const nodes = Array.from({ length: n }, (_, i): TopologyNode => {
     const name = `n${i}`;

@@ -13,12 +13,15 @@ import { createMeasurement, median, type Benchmark, type Measurement } from './b
 const ROUNDS = 5;
 const SIZES = [10, 100, 300];
 const here = fileURLToPath(new URL('.', import.meta.url));
-/** below node_modules, so that koffi is found from there */
+/** This is inside node_modules, so that the bundle can resolve koffi. */
 const out = join(here, '..', 'node_modules', '.cache', 'chaos-bench');
 
 export type ChainKind = 'ip' | 'net' | 'init';
 
-/** A sandbox runs compiled programs; the room looks for its worker beside the program. */
+/**
+ * Bundles the program, because a sandbox only runs compiled code. The link namespace looks for its worker next to the
+ * program.
+ */
 export async function compileChainProgram(): Promise<string> {
   mkdirSync(out, { recursive: true });
   await build({
@@ -46,7 +49,7 @@ interface ChainResult {
   readonly kilobytes: number;
 }
 
-/** Of every node: that of the smallest image with services. */
+/** Returns the layers for all nodes, from the smallest image with services. */
 async function routerLayers(runDirectory: string): Promise<readonly string[]> {
   return prepareLabImages(chainTopology(1, 'frr'), runDirectory);
 }
@@ -80,7 +83,7 @@ export async function measureChain(
 async function benchmarkChain(program: string, n: number): Promise<Measurement[]> {
   const rounds: Record<ChainKind, ChainResult>[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    // one right after the other: whatever else the machine does, it does to all
+    // Run the kinds back to back, so that other load on the machine affects them equally.
     const ip = await measureChain(program, 'ip', n);
     const net = await measureChain(program, 'net', n);
     rounds.push({ ip, net, init: await measureChain(program, 'init', n) });
@@ -98,7 +101,7 @@ async function benchmarkChain(program: string, n: number): Promise<Measurement[]
   ];
 }
 
-/** The ratio is the median of those within a round. */
+/** Compares one kind with iproute2. The ratio is the median of the per-round ratios. */
 function compare(
   rounds: readonly Readonly<Record<ChainKind, ChainResult>>[],
   kind: ChainKind,
@@ -124,7 +127,10 @@ function compare(
   return [measure('up and down', 'ms', totalMs), measure('memory per node', 'kB', kbPerNode)];
 }
 
-/** Chains of nodes, up and down, on the host's kernel, in turns with raw iproute2 doing nodes and links alone. */
+/**
+ * Starts and stops chains of nodes on the host kernel, alternating with plain iproute2 that creates only nodes and
+ * links.
+ */
 export const chainBenchmark: Benchmark = {
   name: 'chain',
   skip() {

@@ -1,5 +1,5 @@
-// Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named and takes it down, and
-// prints {upMs, downMs}. Arguments: the run directory, the driver.
+// Runs in the embedded kernel. Starts and stops the lab in topology.json, and prints {upMs, downMs}. The arguments are
+// the run directory and the driver.
 import { readFileSync } from 'node:fs';
 import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
 import { drivers } from '/chaos/dist/lab/registry.js';

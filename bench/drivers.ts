@@ -42,7 +42,7 @@ async function measureDriver(driver: string, programs: string, disk: string): Pr
   }
 }
 
-/** The same lab by both drivers in the embedded kernel, on the real clock, in turns. */
+/** Starts the same lab with both drivers in alternating rounds, in the embedded kernel and in real time. */
 export const driversBenchmark: Benchmark = {
   name: 'drivers',
   skip() {

@@ -8,7 +8,7 @@ import { createMeasurement, type Benchmark, type Measurement } from './benchmark
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** A thousand times on and off, while a thousand packets a second are sent. */
+/** Turns a fault on and off a thousand times, while sending a thousand packets per second. */
 const SCENARIO = {
   name: 'edges',
   lab: { file: join(root, 'labs/two-nodes/two-nodes.clab.yml') },
@@ -55,7 +55,8 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
     const boundaries = lines
       .map((line) => JSON.parse(line) as BoundaryEvent)
       .filter(({ type, edge }) => type === 'edge' && ['on', 'off'].includes(edge));
-    // the moment lies between the two: what is sent before `from` does not meet it, what is sent after `to` does
+    // The change happens between the two times. Packets sent before `from` are not affected, and packets sent after
+    // `to` are.
     return (['from', 'to'] as const).flatMap((end) => {
       const delaysUs = boundaries
         .map((event) => (event[end] - event.scheduled) / 1e3)
@@ -74,7 +75,7 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
   }
 }
 
-/** How late an edge of a fault is. */
+/** Measures how late a fault starts or ends. */
 export const faultTimingBenchmark: Benchmark = {
   name: 'edges',
   skip: () => {

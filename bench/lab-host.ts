@@ -3,7 +3,7 @@ import { createMeasurement, median, type Benchmark, type Measurement } from './b
 
 const ROUNDS = 5;
 
-/** What `--on` adds to a run, by an sshd on the loopback; in turns with the same run at home. */
+/** Measures the overhead of `--on` with an sshd on the loopback interface, alternating with the same local run. */
 export const labHostBenchmark: Benchmark = {
   name: 'lab-host',
   skip: findTestbedProblem,

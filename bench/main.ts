@@ -11,7 +11,7 @@ import { observedRoutersBenchmark, routersBenchmark } from './routers.ts';
 import { startUpBenchmark } from './start-up.ts';
 import { throughputBenchmark } from './throughput.ts';
 
-/** `npm run bench -- [--json] [NAME...]`: every benchmark, or those that are named. */
+/** `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all of them. */
 const benchmarks: readonly Benchmark[] = [
   startUpBenchmark,
   chainBenchmark,

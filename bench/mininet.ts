@@ -5,7 +5,7 @@ import { createMeasurement, median, type Benchmark, type Measurement } from './b
 const ROUNDS = 3;
 const SIZES = [10, 100];
 
-/** Mininet's own chain (hosts behind a line of switches), up and down, against ours; only where `mn` is installed. */
+/** Compares start and stop times with Mininet's linear topology (hosts behind a line of switches). It needs `mn`. */
 export const mininetBenchmark: Benchmark = {
   name: 'mininet',
   skip() {

@@ -14,7 +14,10 @@ const EVENTS = 1_000_000;
 const SIGNALS = 200;
 const SECONDS = 3600;
 
-/** An hour in which 200 signals changed 4,000 times each, and 100,000 control frames passed a link or were lost in it. */
+/**
+ * Creates a one-hour run in which 200 signals change 4,000 times each, and 100,000 control frames cross a link or are
+ * lost on it.
+ */
 export function createLargeRun(): ReturnType<typeof makeRun> {
   const changes = (EVENTS * 0.8) / SIGNALS;
   const names = Array.from(
@@ -29,7 +32,7 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
   };
   const signals = names.map((name, i) => {
     const value = valueByType[types[i % 3] ?? 'count'];
-    // no two change at once, and each now and then rests
+    // No two signals change at the same time, and the intervals vary.
     const at = (n: number): number => ((n + (n % 7) / 9 + i / SIGNALS) / (changes + 2)) * SECONDS;
     return [name, Array.from({ length: changes }, (_, n) => [at(n), value(n)] as const)] as const;
   });
@@ -50,7 +53,7 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
   });
   const conditionByType = { boolean: '', count: ' > 1', state: ' == s1' };
   const { run, events } = makeRun({
-    // what nobody asks about is not drawn
+    // The report only draws signals that a measure or check uses.
     measures: names.map((name, i) => ({
       ...makeMeasure('time', `${name}${conditionByType[types[i % 3] ?? 'count']}`),
       name,
@@ -68,7 +71,7 @@ export function createLargeRun(): ReturnType<typeof makeRun> {
   return { run, events: [...events, ...frames.flat()].sort((a, b) => a.t - b.t) };
 }
 
-/** What a run of a million events costs: the time and the memory of `chaos report`, and the page that comes of it. */
+/** Measures the time and memory of `chaos report`, and the resulting page, for a run with a million events. */
 export const reportBenchmark: Benchmark = {
   name: 'report',
   async run() {

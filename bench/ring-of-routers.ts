@@ -7,8 +7,9 @@ const FRR_CONF = [
 ].join('');
 
 /**
- * Writes a lab of OSPF routers and a scenario that cuts one of its links: a quarter of them in a ring, each with three spurs.
- * @param changes sections of the scenario that are to be others
+ * Writes a lab of OSPF routers and a scenario that cuts one link. A quarter of the routers form a ring, and each of
+ * those has three spurs.
+ * @param changes sections that override those of the scenario
  * @returns the scenario's path
  */
 export function writeRing(directory: string, routers: number, changes: object = {}): string {

@@ -11,7 +11,7 @@ import { writeRing } from './ring-of-routers.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 
-/** `look` is called each second with the run's directory. */
+/** Runs the ring scenario, and calls `sample` with the run directory every second. */
 async function runRing(
   count: number,
   changes: object,
@@ -39,7 +39,10 @@ function readMegabytes(path: string, ...names: readonly string[]): number {
   );
 }
 
-/** Large OSPF labs in the warp clock, beside the smallest. Memory is the whole machine's, which has to be quiet. */
+/**
+ * Compares large OSPF labs with the smallest one, with the warp clock. Memory is measured for the whole machine, which
+ * must be idle.
+ */
 export const routersBenchmark: Benchmark = {
   name: 'routers',
   skip: skipWithoutKernel,
@@ -67,7 +70,7 @@ export const routersBenchmark: Benchmark = {
   },
 };
 
-/** Of the engine's process, from ready through a cut and its healing. */
+/** Measures the CPU load and memory of the engine's process, from ready through a link cut and its recovery. */
 async function measureEngineCost(changes: object): Promise<{ percent: number; megabytes: number }> {
   const samples: { atMs: number; busyMs: number; megabytes: number }[] = [];
   const rest = {
@@ -79,7 +82,7 @@ async function measureEngineCost(changes: object): Promise<{ percent: number; me
   };
   let pid: string | undefined;
   await runRing(50, rest, 'host', (out) => {
-    // events are written from ready on, and the lab is taken down after 56 s
+    // Events are written from ready on, and the lab stops after 56 s.
     if (
       !statSync(join(out, 'events.ndjson'), { throwIfNoEntry: false })?.size ||
       samples.length > 50
@@ -102,7 +105,7 @@ async function measureEngineCost(changes: object): Promise<{ percent: number; me
   };
 }
 
-/** What it costs to observe 50 routers on the host's kernel, beside the same run with one link observed. */
+/** Measures the cost of observing 50 routers on the host kernel, compared with observing only one link. */
 export const observedRoutersBenchmark: Benchmark = {
   name: 'observed-routers',
   async run() {

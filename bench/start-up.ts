@@ -11,7 +11,7 @@ function measureStartMs(argv: readonly string[]): number {
   return performance.now() - started;
 }
 
-/** How long people wait for an answer that needs no work, against node itself; measured in turns. */
+/** Compares the response time of quick commands with the startup time of Node, in alternating rounds. */
 export const startUpBenchmark: Benchmark = {
   name: 'start-up',
   run() {

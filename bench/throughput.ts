@@ -27,7 +27,9 @@ function runsPerHour(runs: number, ...options: readonly string[]): number {
   }
 }
 
-/** Runs of the VRRP pair (ten minutes of lab time each) in an hour: one per core, against one at a time. */
+/**
+ * Measures runs per hour of the VRRP pair (ten minutes of lab time each), with one run per core and with one at a time.
+ */
 export const throughputBenchmark: Benchmark = {
   name: 'throughput',
   skip: () =>

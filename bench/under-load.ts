@@ -6,7 +6,7 @@ const ROUNDS = 3;
 const NODES = 300;
 const LOAD_NODES = 20;
 
-/** Somebody who raises a small lab and destroys it, again and again: the kernel takes namespaces apart in the meantime. */
+/** Starts and destroys a small lab in a loop, so that the kernel is constantly tearing down namespaces. */
 const LOAD_SCRIPT = `
 nodes=$(seq ${LOAD_NODES})
 while :; do
@@ -16,13 +16,13 @@ while :; do
 done`;
 
 function startBackgroundLoad(): ChildProcess {
-  // a view of /run of its own, and a namespace of its own: all of it ends with the shell
+  // A private /run and private namespaces make everything disappear with the shell.
   const argv = ['--mount', '--net', '--pid', '--fork', '--kill-child=KILL', 'sh', '-c'];
   const script = `mount -t tmpfs run /run; ${LOAD_SCRIPT}`;
   return spawn('unshare', [...argv, script], { stdio: 'ignore' });
 }
 
-/** Bare nodes beside a neighbour who raises and destroys labs all the time, in turns with raw iproute2 beside the same one. */
+/** Compares bare nodes with plain iproute2, in alternating rounds, while other labs constantly start and stop. */
 export const underLoadBenchmark: Benchmark = {
   name: 'beside',
   skip: () => (process.getuid?.() === 0 ? chainBenchmark.skip?.() : 'it needs root'),

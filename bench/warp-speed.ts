@@ -54,7 +54,7 @@ export const skipWithoutKernel = (): string | undefined =>
     ? undefined
     : 'the embedded kernel is not built: chaos kernel build';
 
-/** How much faster than the lab's own time a run is in the warp clock, everything included. */
+/** Measures how much faster than real time a run is with the warp clock, including all overhead. */
 export const warpSpeedBenchmark: Benchmark = {
   name: 'pace',
   skip: skipWithoutKernel,
@@ -65,7 +65,7 @@ export const warpSpeedBenchmark: Benchmark = {
     ]),
 };
 
-/** The same of clusters, whose daemons and clients have more to do. */
+/** Measures the same for clusters, whose daemons and clients do more work. */
 export const clustersBenchmark: Benchmark = {
   name: 'clusters',
   skip: skipWithoutKernel,

@@ -1,9 +1,8 @@
 #!/usr/bin/env node
-// dist/ from src/: compile, copy what is not TypeScript, bundle the pages and the engine. Overwrites in place and
-// then removes what this build did not make, so that a run which is going on keeps its files.
-//
-//   --types         declarations too, for the package; npm's clone of a git URL gets them unasked
-//   --unless-built  nothing when dist/ was made of these very sources and tools
+// Builds dist/ from src/: compiles TypeScript, copies other files, and bundles the pages and the engine. It overwrites
+// files in place and then removes stale ones, so that a run in progress keeps its files.
+// `--types` also emits declarations, for the package. This is automatic when npm installs from a Git URL.
+// `--unless-built` does nothing if dist/ was built from the same sources and tools.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -24,21 +23,21 @@ import { globSync } from 'tinyglobby';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const src = join(root, 'src');
 const dist = join(root, 'dist');
-/** Folders of pages that chaos writes: their scripts are for browsers. */
+/** The folders of the HTML pages that chaos writes. Their scripts run in browsers. */
 const pages = globSync('**/page/main.tsx', { cwd: src }).map((path) => dirname(path));
 const inPages = pages.map((page) => `${page}/**`);
 const require = createRequire(import.meta.url);
 
-/** npm packs a git URL in a clone of its own, for a project that is elsewhere (npm_config_local_prefix). */
+/** To install from a Git URL, npm builds in a separate clone, outside the user's project (npm_config_local_prefix). */
 const isForPackage =
   process.env.npm_lifecycle_event === 'prepare' &&
   ![undefined, root].includes(process.env.npm_config_local_prefix);
 const withTypes = process.argv.includes('--types') || isForPackage;
 
-/** What dist/ was made of, and what it was then; not in the package. */
+/** Records the inputs and outputs of the last build. It is not part of the package. */
 const stamp = join(dist, '.built');
 
-/** Types are the checker's job (`npm run check:types`): what runs is made in a second. */
+/** Compiles without type checking, which takes a second. `npm run check:types` checks the types. */
 async function compile() {
   const sources = globSync('**/*.ts', { cwd: src, ignore: [...inPages, '**/*.d.ts'] });
   await build({
@@ -54,12 +53,12 @@ async function compile() {
   });
 }
 
-/** `import './x.ts'` is `import './x.js'` in dist, as the compiler's rewriteRelativeImportExtensions has it. */
+/** Rewrites `import './x.ts'` to `import './x.js'`, like the compiler option rewriteRelativeImportExtensions. */
 function renameImports(text) {
   return text.replace(/(\b(?:from|import)\s*\(?\s*)(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2');
 }
 
-/** The compiler's errors end the build. */
+/** Emits the type declarations. A compiler error fails the build. */
 function emitDeclarations() {
   if (!withTypes) return;
   const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc');
@@ -68,7 +67,7 @@ function emitDeclarations() {
   if (result.status !== 0) process.exit(1);
 }
 
-/** Everything under src that is not TypeScript ships as it is, with its mode. */
+/** Copies all files in src that are not TypeScript, with their modes. */
 function copyAssets() {
   const assets = globSync('**/*', {
     cwd: src,
@@ -82,7 +81,10 @@ function copyAssets() {
   return assets;
 }
 
-/** `report/html/page/` is report/html/page.js and page.css, which a report puts into its one file. */
+/**
+ * Bundles each page folder. For example, `report/html/page/` becomes report/html/page.js and page.css, which a report
+ * inlines.
+ */
 async function bundlePages() {
   const { bundlePage } = await import('./bundle-page.mjs');
   const outputFiles = await Promise.all(
@@ -97,7 +99,10 @@ async function bundlePages() {
   return outputFiles.flat();
 }
 
-/** Programs that run inside a sandbox, or beside one: from -> to. The room worker is looked for beside the engine that starts it. */
+/**
+ * Maps the source of each program that runs in or next to a sandbox to its bundle. The engine looks for the link
+ * namespace worker in its own folder.
+ */
 const PROGRAMS = {
   'engine/engine-main': 'engine/engine-main',
   'engine/lab-main': 'engine/lab-main',
@@ -113,7 +118,9 @@ const PROGRAMS = {
   ),
 };
 
-/** As one file each: in the embedded kernel every file that is opened costs about a millisecond (hostfs). */
+/**
+ * Bundles each program into one file, because opening a file in the embedded kernel costs about a millisecond (hostfs).
+ */
 async function bundlePrograms() {
   const entries = Object.entries(PROGRAMS);
   for (const [from, to] of entries) {
@@ -127,7 +134,10 @@ async function bundlePrograms() {
   return entries.flatMap(([, to]) => [`${to}.js`, `${to}.js.map`]);
 }
 
-/** The libraries of databases are large: a program in `directory` loads what uses them when a scenario does. */
+/**
+ * Keeps the large database libraries in separate bundles, so that a program in `directory` only loads them when a
+ * scenario needs them.
+ */
 const externalDatabaseClients = (directory) => ({
   name: 'databases-apart',
   setup: ({ onResolve }) =>
@@ -139,7 +149,7 @@ const externalDatabaseClients = (directory) => ({
     }),
 });
 
-/** Kinds name their halves that act (`load`), which only the engine loads. */
+/** Keeps the runtime parts of plug-ins out of the bundle, because only the engine loads them. */
 const externalRuntimeParts = (directory) => ({
   name: 'external-runtime-parts',
   setup: ({ onResolve }) =>
@@ -151,8 +161,8 @@ const externalRuntimeParts = (directory) => ({
 });
 
 /**
- * The commands, in few files: 500 modules took a quarter of a second. What only some commands need is in parts of its
- * own. Packages that look for files of theirs stay out.
+ * Bundles the commands into a few files, because loading 500 modules takes a quarter of a second. Code that only some
+ * commands need goes into separate chunks. Packages that load their own files stay external.
  */
 async function bundleCommands(directory, names) {
   const { metafile } = await bundle({
@@ -176,12 +186,12 @@ async function bundleCommands(directory, names) {
 
 const CHUNK_PREFIX = 'part-';
 
-/** As a namespace zod can be left out in part: most of it, with its messages in 50 languages. */
+/** A namespace import lets the bundler drop most of zod, including its messages in 50 languages. */
 function makeZodTreeShakeable(text) {
   return text.replace("import { z } from 'zod'", "import * as z from 'zod'");
 }
 
-/** A module that looks for what lies beside it finds it from the directory of its bundle as well. */
+/** Makes `import.meta.url` point to the module's unbundled location, so that it still finds the files next to it. */
 function rewriteImportMetaUrl(text, path, directory) {
   const modulePath = relative(directory, relative(src, path)).replace(/\.ts$/, '.js');
   return text.replaceAll(
@@ -190,7 +200,7 @@ function rewriteImportMetaUrl(text, path, directory) {
   );
 }
 
-/** Sources as `edit` makes them. */
+/** Returns an esbuild plug-in that passes each source file through `transform`. */
 function transformPlugin(transform) {
   const setup = ({ onLoad }) =>
     onLoad({ filter: /\.ts$/ }, async ({ path }) => ({
@@ -223,7 +233,7 @@ function bundle(options) {
     target: 'node20',
     sourcemap: 'linked',
     legalComments: 'none',
-    // a bundled CommonJS module may ask for node's own modules by require
+    // A bundled CommonJS module may `require` Node's built-in modules.
     banner: {
       js: "import { createRequire as chaosRequire } from 'node:module';\nconst require = chaosRequire(import.meta.url);",
     },
@@ -245,7 +255,10 @@ function removeStale(outputFiles) {
   }
 }
 
-/** The same wherever it is built: by it a laptop and its lab host know that they are one program. */
+/**
+ * Returns an ID that is the same on every machine. A client and its lab host compare it to verify that they run the
+ * same build.
+ */
 function buildId() {
   const hash = createHash('sha256');
   const files = [
@@ -283,7 +296,7 @@ const id = buildId();
 const inputsKey = `${process.version} ${id}`;
 if (process.argv.includes('--unless-built') && isBuilt(inputsKey)) process.exit();
 const { build, transform } = await import('esbuild').catch((error) => {
-  // `npm ci --omit=dev`: whoever wants no tools is told, and has the packages all the same
+  // With `npm ci --omit=dev`, print a notice and let the installation succeed.
   if (process.env.npm_lifecycle_event !== 'prepare') throw error;
   console.error(
     'build: esbuild is not installed, so dist/ was not built; run npm ci to install it',
@@ -291,7 +304,7 @@ const { build, transform } = await import('esbuild').catch((error) => {
   process.exit();
 });
 rmSync(stamp, { force: true });
-/** A run that is going on may ask for a part of its own build later. In a package there is none. */
+/** A run in progress may still load a chunk from an earlier build. A package never includes old chunks. */
 function mayBeInUse(file) {
   const isChunk = basename(file).startsWith(CHUNK_PREFIX);
   return isChunk && !withTypes && Date.now() - statSync(join(dist, file)).mtimeMs < 24 * 3600_000;

@@ -1,5 +1,5 @@
-// A page that chaos writes as one file: its script (main.tsx) and its style (page.css), each as one string. Used by the build and
-// by the tests of pages.
+// Bundles the script (main.tsx) and the style (page.css) of a single-file page into two strings. The build and the page
+// tests use it.
 import { join } from 'node:path';
 import { build } from 'esbuild';
 

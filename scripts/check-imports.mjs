@@ -1,27 +1,28 @@
 #!/usr/bin/env node
-// Who may import whom. Every import counts, `import type` too; what is not in the table is refused, and so is a cycle
-// of files. The reasons are in docs/contributing/architecture.md ("Who may import whom").
+// Enforces the import rules. Every import counts, including `import type`. Imports that the table does not allow are
+// rejected, and so are import cycles. See "Import rules" in docs/contributing/architecture.md.
 import { readFileSync } from 'node:fs';
 import { dirname, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 import ts from 'typescript';
 
-/** Libraries that do no IO. */
+/** Libraries that do no I/O. */
 const PURE = 'zod js-yaml pure-rand';
-/** What every pure half of a kind may know. */
+/** The layers that the pure definition of every plug-in may import. */
 const CORE = 'scenario desired-state topology event-types';
 
 /**
- * First match wins. `files`: paths under src. `may`: layers, beside its own and `base`. `packages`: npm packages; `node`:
- * builtins without `node:`. '*' stands for all. A pure layer lists no builtin that reads or writes anything.
+ * The first match wins. `files` matches paths under src. `may` lists the allowed layers, besides the layer itself and
+ * `base`. `packages` lists npm packages, and `node` lists built-in modules without `node:`. '*' allows everything. A
+ * pure layer lists no built-in module that does I/O.
  */
 const LAYERS = [
   { name: 'index', files: /^index\.ts$/, may: '*' },
-  // errors and addresses: for all
+  // Errors, collections and addresses, which every layer may import.
   { name: 'base', files: /^(collections|errors|net)\// },
 
-  // values and types that both sides of something agree on
+  // Values and types that two layers share.
   { name: 'desired-state', files: /^desired-state\// },
   { name: 'topology', files: /^(lab\/topology|image\/manifest)\.ts$/ },
   { name: 'event-types', files: /^events\/([\w-]+-)?events\.ts$/, may: 'scenario desired-state' },
@@ -32,14 +33,14 @@ const LAYERS = [
     may: 'event-types topology link-namespace linux undo',
     node: 'child_process fs',
   },
-  // what the engine gives to the halves that act
+  // The interfaces that the engine provides to runtime parts.
   {
     name: 'engine-api',
     files: /^(observe\/watch|fault\/(reaction|inject))\.ts$/,
     may: 'event-types topology desired-state link-namespace lab-api undo observe fault',
   },
 
-  // text to plan, events to reports: pure
+  // The pure layers, from scenario text to plan and from events to reports.
   { name: 'scenario', files: /^scenario\//, packages: PURE },
   { name: 'ledger', files: /^ledger\//, may: 'event-types' },
   {
@@ -56,7 +57,7 @@ const LAYERS = [
     packages: `${PURE} csv-parse`,
     node: 'crypto',
   },
-  // signals.ts lists the signals of observers and probes alike; there is no cycle of files
+  // The file signals.ts lists the signals of both observers and probes. The files do not form a cycle.
   { name: 'observe', files: /^observe\//, may: `${CORE} engine-api probe`, packages: PURE },
   {
     name: 'probe',
@@ -85,7 +86,7 @@ const LAYERS = [
     packages: `${PURE} preact @preact/signals`,
     node: 'crypto',
   },
-  // many runs: what of them a page, a comparison or a dashboard shows
+  // Dashboards and comparisons over many runs.
   {
     name: 'history',
     files: /^history\//,
@@ -93,12 +94,12 @@ const LAYERS = [
     packages: `${PURE} preact @preact/signals simple-statistics`,
     node: 'crypto',
   },
-  // which steps a failure depends on: plans of trials, and what their results prove
+  // Plans the trials that find the cause of a failure, and interprets their results.
   { name: 'why', files: /^why\//, may: `${CORE} fault plan check` },
-  // frames of a run as a file for Wireshark
+  // Converts the frames of a run to a file for Wireshark.
   { name: 'capture', files: /^capture\//, may: 'desired-state event-types' },
   { name: 'service', files: /^service\//, may: 'topology lab-api' },
-  // reads lab files, and writes nothing
+  // Reads lab files, and writes nothing.
   {
     name: 'clab',
     files: /^lab\/clab\//,
@@ -107,10 +108,10 @@ const LAYERS = [
     node: 'path crypto fs fs/promises os',
   },
 
-  // what acts
+  // The layers with side effects.
   { name: 'linux', files: /^linux\//, packages: 'koffi', node: '*' },
   { name: 'wire', files: /^wire\//, may: 'desired-state link-namespace linux', node: '*' },
-  // databases over a socket that is there: for probes, and for whoever undoes what those have written
+  // Database clients over an existing socket, for probes and for the cleanup of their records.
   { name: 'database', files: /^database\//, packages: 'zod ioredis mysql2 pg', node: 'net http' },
   {
     name: 'undo',
@@ -119,7 +120,7 @@ const LAYERS = [
     packages: 'dockerode',
     node: '*',
   },
-  // what the files of a layer are in the image and on the disk: for whoever puts layers together
+  // The attributes of layer files in the image and on disk, for code that assembles layers.
   { name: 'layer', files: /^image\/(layer-files|attribute-layer)\.ts$/, may: 'linux', node: '*' },
   {
     name: 'image',
@@ -150,7 +151,7 @@ const LAYERS = [
     packages: `${PURE} diff tinyglobby`,
     node: '*',
   },
-  // the runner's work on another machine
+  // Runs on a lab host.
   {
     name: 'remote',
     files: /^remote\//,
@@ -158,7 +159,7 @@ const LAYERS = [
     packages: 'ssh2 tar-stream',
     node: '*',
   },
-  // exported runs
+  // Exported runs.
   {
     name: 'archive',
     files: /^archive\//,
@@ -166,7 +167,7 @@ const LAYERS = [
     packages: 'zod tar-stream',
     node: '*',
   },
-  // pages of runs for browsers; a worker of its own reads and judges them
+  // Serves reports to browsers. A worker reads and evaluates the runs.
   {
     name: 'serve',
     files: /^serve\//,
@@ -183,13 +184,16 @@ const LAYERS = [
   },
 ];
 
-/** Is it among these words? */
+/** Returns whether a space-separated list contains the word. */
 const listContains = (words = '', word) => words === '*' || words.split(' ').includes(word);
 
-/** `load: async () => (await import('./x-run.ts')).startX`: a kind names its half that acts, and does not load it. */
+/**
+ * Matches the `load` property of a plug-in. It names the runtime part without loading it, so it does not count as an
+ * import.
+ */
 const RUNTIME_LOADER = /\bload: async \(\) =>\s*\(await import\('\.\/[\w-]+-runtime\.ts'\)\)/g;
 
-/** @returns {string[]} every import, dynamic ones and types included */
+/** @returns {string[]} every import, including dynamic imports and type imports */
 function findImports(text) {
   const info = ts.preProcessFile(text.replace(RUNTIME_LOADER, ''), true, true);
   return info.importedFiles.map((imported) => imported.fileName);
@@ -222,7 +226,7 @@ function checkImport(path, specifier, layer) {
     : `${path}: ${layer.name} may not import the package ${name}`;
 }
 
-/** One cycle as a list of files, or undefined. */
+/** Returns one import cycle as a list of files, or undefined. */
 function findCycle(graph) {
   const state = new Map();
   const visit = (path, trail) => {
@@ -244,8 +248,8 @@ function findCycle(graph) {
 }
 
 /**
- * @param {ReadonlyMap<string, string>} files path under src -> text
- * @returns {string[]} what is not allowed
+ * @param {ReadonlyMap<string, string>} files file contents, keyed by path under src
+ * @returns {string[]} the violations
  */
 export function checkImports(files) {
   const problems = [];

@@ -24,7 +24,7 @@ if (existsSync(actionlint) || buildActionlint()) {
   );
   if (examples.length === 0) fail('Found no workflow example in docs/guides/ci.md.');
   for (const { 1: text, index } of examples) {
-    // Empty lines make actionlint report the line numbers of the page.
+    // Pad with empty lines, so that actionlint reports the line numbers of the page.
     const padding = '\n'.repeat(page.slice(0, index).split('\n').length);
     run(actionlint, ['-stdin-filename', 'docs/guides/ci.md', '-'], { input: padding + text });
   }

@@ -1,9 +1,12 @@
-// All of `npm run check:*`, as many at a time as there are processors, the longest first. Each says what it has to say when it
-// is done.
+// Runs all `npm run check:*` scripts, one per processor, longest first. The output of each check is printed when it
+// finishes.
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
-/** Lint takes as long as all the others: in two parts, each of which reads the types of its own project only. */
+/**
+ * Lint takes as long as all other checks together, so it runs in two parts. Each part loads the types of only one
+ * project.
+ */
 const queue = [
   { name: 'lint', of: 'src', leaveOut: ['test', 'bench', 'scripts'] },
   { name: 'lint', of: 'all but src', leaveOut: ['src'] },

@@ -1,10 +1,9 @@
 #!/usr/bin/env node
-// Writes src/image/<release>-<architecture>.lock.json: every package of every image of ours, as Debian's archive has it
-// now. Run it when packages are to be newer, or after a change of src/image/recipes.ts. What an image with a lock of its own
-// needs beside those is in <release>-<architecture>.<image>.lock.json; its name writes that one alone. 'keys' writes
-// src/host/debian-archive.gpg alone: the keys by which these releases are signed.
-//
-//   npm run build && node scripts/lock-images.mjs [keys | [bookworm] [trixie] [etcd ...]]
+// Writes src/image/<release>-<architecture>.lock.json with the current Debian version of every package in the built-in
+// images. Run it to update the packages, or after a change to src/image/recipes.ts.
+// An image with a separate lock has its extra packages in <release>-<architecture>.<image>.lock.json. Pass its name to
+// write only that file. Pass 'keys' to write only debian-archive.gpg, which has the signing keys of these releases.
+// Usage: npm run build && node scripts/lock-images.mjs [keys | [bookworm] [trixie] [etcd ...]]
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -39,7 +38,7 @@ async function lockShared(release, directory) {
   );
 }
 
-/** The versions that all images share stay as they are. */
+/** Writes the lock of one image. The shared versions do not change. */
 async function lockSeparately(release, directory, name) {
   const shared = JSON.parse(readFileSync(join(images, lockFileName(release)), 'utf8'));
   const { packages, ...rest } = await resolvePackages(release, directory, shared, [
@@ -55,7 +54,7 @@ async function lockSeparately(release, directory, name) {
   });
 }
 
-/** What these images need, with the versions that are locked already. */
+/** Resolves the packages that these images need, keeping the versions that are already locked. */
 async function resolvePackages(release, directory, locked, names) {
   const apt = await startApt(directory, release, locked);
   const requested = names.flatMap((name) => RECIPES[name].packages);
@@ -87,7 +86,7 @@ function writeLock(file, lock) {
   console.log(`${path}: ${Object.keys(lock.packages).length} packages`);
 }
 
-/** Out of Debian's own package, which the keys that are here now have signed. */
+/** Takes the keys from Debian's keyring package, which is verified with the current keys. */
 async function writeKeys(directory) {
   const newest = RELEASES.at(-1);
   const apt = await startApt(directory, newest, { release: newest, architecture, packages: {} });

@@ -1,11 +1,9 @@
 #!/usr/bin/env node
-// Parts that take minutes to make, as npm packages for one platform: see docs/contributing/releasing.md.
-//
-//   node scripts/pack-prebuilt.mjs kernel DIR OUT    DIR: from `chaos kernel build --into DIR`
-//   node scripts/pack-prebuilt.mjs images FILE OUT   FILE: from `chaos images export FILE`
-//   node scripts/pack-prebuilt.mjs depend OUT        our package.json takes what is in OUT, by its exact version
-//
-// OUT gets the tarballs, and SHA256SUMS of them.
+// Packs the parts that take minutes to build as npm packages for one platform. See docs/contributing/releasing.md.
+// `node scripts/pack-prebuilt.mjs kernel DIR OUT` packs the result of `chaos kernel build --into DIR`.
+// `node scripts/pack-prebuilt.mjs images FILE OUT` packs the result of `chaos images export FILE`.
+// `node scripts/pack-prebuilt.mjs depend OUT` adds the packages in OUT to package.json, with exact versions.
+// OUT receives the tarballs and their SHA256SUMS.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -36,7 +34,7 @@ function sha256(path) {
   return createHash('sha256').update(readFileSync(path)).digest('hex');
 }
 
-/** A package of these files (name to a path, or to a text); its tarball goes to `out`. */
+/** Writes a package tarball to `out`. `files` maps each file name to a path or to its text. */
 function pack(out, manifest, files) {
   const scratch = mkdtempSync(join(out, '.pack-'));
   try {
@@ -53,7 +51,7 @@ function pack(out, manifest, files) {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    // an array, or from npm 12 on an object by the package's name
+    // The output is an array, or since npm 12 an object keyed by package name.
     const [{ filename: tarball }] = Object.values(JSON.parse(output));
     process.stdout.write(`${join(out, tarball)}\n`);
   } finally {
@@ -137,7 +135,7 @@ make -C source ARCH=um O=$PWD/out KCFLAGS=-O1 -j$(nproc) linux
 }
 
 function packImages(file, out) {
-  // what is in it can be known without unpacking it
+  // This file lists the images, so that the archive need not be unpacked to see them.
   const contents = 'chaos-images.json';
   const images = execFileSync('tar', ['-xOf', file, contents], { encoding: 'utf8' });
   pack(
@@ -162,7 +160,7 @@ in its image. To get the source from Debian, use \`apt-get source PACKAGE=VERSIO
   );
 }
 
-/** Only a registry that has them can be asked for them: an entry that nobody answers would break \`npm ci\`. */
+/** Adds the packages as optional dependencies. They must exist in the registry, or `npm ci` would break. */
 function addDependencies(out) {
   const names = readdirSync(out)
     .filter((name) => name.endsWith(`-${platform}-${rootManifest.version}.tgz`))

@@ -1,12 +1,14 @@
 /**
- * A control group whose processes get the processor before others do. `nice` does not do that: Linux gives each session its
- * share (sched(7), autogroup), and every run has sessions of its own.
+ * Manages a cgroup whose processes get CPU priority. `nice` is not enough, because Linux shares the CPU between
+ * sessions (autogroup in sched(7)), and every run has its own sessions.
  */
 import { existsSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Sixteen times what a session gets. Of version 1 there is a hierarchy for each controller, of version 2 one for all. */
+/**
+ * The weight is sixteen times that of a session. Cgroup v1 has one hierarchy per controller, and v2 has a single one.
+ */
 const {
   root,
   file,
@@ -15,12 +17,12 @@ const {
   ? { root: '/sys/fs/cgroup/cpu', file: 'cpu.shares', share: '16384' }
   : { root: '/sys/fs/cgroup', file: 'cpu.weight', share: '1600' };
 
-/** where the group is, for the processes that mocha starts */
+/** Passes the path of the cgroup to mocha's workers. */
 const VARIABLE = 'CHAOS_TESTS_PRIORITY';
-/** Runs that were interrupted take their labs down first. */
+/** Interrupted runs need time to stop their labs. */
 const REMOVE_TIMEOUT_MS = 20_000;
 
-/** @returns whether there is such a group: it takes root, and not every container has control groups of its own */
+/** @returns whether the cgroup was created, which needs root and does not work in every container */
 export async function createPriorityGroup() {
   try {
     process.env[VARIABLE] = mkdtempSync(join(root, 'lab-tests-'));
@@ -43,7 +45,7 @@ export async function removePriorityGroup() {
   }
 }
 
-// a worker of mocha, which loads this file first (`require`): whatever it starts stays in the group
+// Each mocha worker loads this file first (`require`) and joins the cgroup. Its child processes inherit it.
 if (process.env.MOCHA_WORKER_ID !== undefined) {
   writeFileSync(join(process.env[VARIABLE], 'cgroup.procs'), String(process.pid));
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// Runs the main example and takes the README's picture of its report. Run it after a build: node scripts/refresh-readme.mjs
+// Runs the main example and takes the README's screenshot of its report. Run it after a build: node
+// scripts/refresh-readme.mjs
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +21,7 @@ async function takeScreenshot(run, picture) {
     await page.goto(`file://${join(run, 'report.html')}`);
     const moment = page.locator('.moment');
     await moment.waitFor();
-    await page.waitForTimeout(500); // plots are drawn after the first layout
+    await page.waitForTimeout(500); // Plots are drawn after the first layout.
     // Only the upper part, so that the README's commands stay on its first screen.
     const { x, y, width } = await moment.boundingBox();
     const clip = { x: x - 16, y: y + 24, width: width + 32, height: 506 };

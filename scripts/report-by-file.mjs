@@ -1,4 +1,7 @@
-/** A reporter for several runs of mocha at once: a line for each file when it is done, and in the end all of them together. */
+/**
+ * A reporter for several concurrent mocha runs. It prints one line per finished file, and a combined summary at the
+ * end.
+ */
 import { relative } from 'node:path';
 import Mocha from 'mocha';
 
@@ -26,13 +29,13 @@ export class ReportByFile extends Base {
     });
     runner.on(EVENT_TEST_PENDING, () => file.leftOut++);
     runner.on(EVENT_TEST_FAIL, (test) => {
-      // neither test nor hook: the file does not load, or its process is gone
+      // The failure is not from a test or hook: the file did not load, or its process died.
       if (test.type === undefined)
         test.title = `${relative(process.cwd(), test.file)}: ${test.title}`;
       file.path ||= test.file;
       file.failures.push(test);
     });
-    // mocha tells all of a file at once
+    // In parallel mode, mocha reports all events of a file at once.
     runner.on(EVENT_SUITE_END, ({ root }) => {
       if (!root) return;
       ReportByFile.#files.push(file);

@@ -1,12 +1,11 @@
 /**
- * Which test file belongs to which suite. Every file under test/ belongs to exactly one. CONTRIBUTING.md describes the suites.
- *
- * A lab test that no list here names runs in the `real-time` suite. That suite is safe for every test, only slower.
+ * Assigns every file under test/ to exactly one suite. CONTRIBUTING.md describes the suites. A lab test that is not
+ * listed here runs in the `real-time` suite, which is safe for every test but slower.
  */
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
 
-/** The lab tests of `npm test`. They use the warp clock and need only what plain `./setup` provides. */
+/** The lab tests of `npm test`. They use the warp clock and need only a plain `./setup`. */
 const QUICK = [
   // Injects and measures every kind of fault, and fails if the registry has a kind that it does not cover.
   'fault/measured-effects',
@@ -98,7 +97,7 @@ const LONG = [
 
 export const SUITES = ['fast', 'quick', 'warp', 'real-time', 'extended', 'browser'];
 
-/** Names for several suites. `default` is what `npm test` runs. */
+/** Names for groups of suites. `npm test` runs `default`. */
 const GROUPS = {
   all: SUITES,
   default: ['fast', 'quick'],
@@ -124,10 +123,9 @@ export function getSuite(file) {
 }
 
 /**
- * The files that `names` select and `except` does not, long ones first.
- *
+ * Returns the files that `names` selects and `except` does not, long ones first.
  * @param names suites, groups or files
- * @param except the same
+ * @param except suites, groups or files to exclude
  * @param all every test file of the repository
  */
 export function selectTests(

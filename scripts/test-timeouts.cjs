@@ -11,7 +11,7 @@ const TIMEOUTS = {
   lab: 600_000,
 };
 
-/** The longest timeout of the layers that these paths or patterns name, or of all layers if they name none. */
+/** Returns the longest timeout of the layers that these paths or patterns name, or of all layers if they name none. */
 function timeoutFor(paths) {
   const named = Object.keys(TIMEOUTS).filter((layer) =>
     paths.some((path) => new RegExp(`(?:^|/)test/${layer}(?:/|$)`, 'u').test(path)),

@@ -1,10 +1,8 @@
 /**
  * Runs tests: `node --import=tsx scripts/test.mjs SCOPE [NAME...] [--except NAME]...`
- *
  * SCOPE comes from the npm script. Each NAME is a suite or a file (see test-suites.mjs), and narrows the scope.
- *
- * Labs in real time mostly wait, but a daemon that gets no CPU for seconds is late by the lab's clock. Labs in the warp clock
- * keep a CPU busy, and it does not matter when they get it. So both run side by side, and the real-time labs have priority.
+ * Real-time labs are mostly idle, but their results change if a daemon gets no CPU for seconds. Warp-clock labs keep a
+ * CPU busy, but do not care when they get it. So both run in parallel, and the real-time labs have priority.
  */
 import { createRequire } from 'node:module';
 import { availableParallelism } from 'node:os';
@@ -61,7 +59,7 @@ function selectedFiles() {
 
 /** @returns the number of failed tests */
 async function runAll() {
-  // Fast tests and browser tests fill every CPU, so they never run beside real-time labs.
+  // Fast tests and browser tests use every CPU, so they never run in parallel with real-time labs.
   const first = await Promise.all([
     run(filesInSuites('fast'), CPUS),
     // A skipped lab would leave `npm test` green without any real fault.

@@ -4,8 +4,8 @@ import type { Topology } from '../src/lab/topology.ts';
 import { ensureLabImages, layerDirectories } from '../src/runner/images/lab-images.ts';
 
 /**
- * For programs that raise a lab in a sandbox of their own: what nodes are made of goes to images.json of the run directory
- * (given to the driver by imagesAtHand), and where its layers are to the sandbox.
+ * Prepares the images for a program that starts a lab in a sandbox. It writes images.json to the run directory for
+ * `imagesAtHand`, and returns the layer directories for the sandbox.
  */
 export async function prepareLabImages(
   topology: Pick<Topology, 'nodes'>,

@@ -4,10 +4,10 @@ import fc from 'fast-check';
 import { setXattr } from '../src/linux/fs/extended-attributes.ts';
 import { libc } from '../src/linux/syscall/libc.ts';
 
-/** cap_net_raw=ep, as setcap(8) writes it */
+/** The capability cap_net_raw=ep, as setcap(8) writes it. */
 const NET_RAW = '0100000200200000000000000000000000000000';
 
-/** Mode and number for mknod(2): the device is /dev/null. */
+/** The mode and device number for mknod(2). The device is /dev/null. */
 const SPECIAL_FILES = {
   pipe: [0o010600, 0],
   whiteout: [0o020000, 0],
@@ -15,7 +15,7 @@ const SPECIAL_FILES = {
 } as const;
 
 interface RandomFile {
-  /** which of the directories before it: any number */
+  /** Selects one of the earlier directories, modulo their number. */
   readonly parent: number;
   readonly name: string;
   readonly type: 'directory' | 'file' | 'link' | 'same file' | keyof typeof SPECIAL_FILES;
@@ -27,10 +27,13 @@ interface RandomFile {
 
 export type RandomFileTree = readonly RandomFile[];
 
-/** Whether owners, capabilities and devices can be had. */
+/** Only root can set owners and capabilities, and create devices. */
 const isRoot = process.getuid?.() === 0;
 
-/** Files of an image: any mode and owner, names that are hard to quote. Of an ordinary user: all his, and he may read them. */
+/**
+ * Generates image files with arbitrary modes and owners, and names that are hard to quote. For an ordinary user, all
+ * files belong to that user and are readable.
+ */
 export function arbitraryFileTree(
   types: readonly RandomFile['type'][],
 ): fc.Arbitrary<RandomFileTree> {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A directory of its own for each test; gone afterwards. */
+/** Creates a temporary directory for each test, and removes it afterwards. */
 export function useTempDirectory(): { readonly path: () => string } {
   let path = '';
   beforeEach(() => {

@@ -48,7 +48,7 @@ export function countRun(outcome: TallyOutcome): void {
 
 let mochaTally: ReturnType<typeof openTally> | undefined;
 
-/** Plain `mocha` loads these two fixtures through .mocharc.cjs. scripts/test.mjs opens its own tally. */
+/** Plain `mocha` loads these two fixtures through .mocharc.cjs. scripts/test.mjs opens a separate tally. */
 export function mochaGlobalSetup(): void {
   mochaTally = openTally();
 }

@@ -44,8 +44,9 @@ const RUN_FILES = ['run.json', 'engine.json', ...RUN_REPORT_FILES, ...RECORD_FIL
 );
 
 /**
- * Writes a run to `file`, with this copy of chaos and the kernel and images that made the run. On any error `file` stays as it was.
- * @throws ChaosError 'usage' for a run that cannot be repeated, 'cannot-run-here' if a part is gone or has changed
+ * Writes a run to `file`, with this copy of chaos and the kernel and images that made the run. On any error, `file` is
+ * left unchanged.
+ * @throws ChaosError 'usage' for a run that cannot be repeated, 'cannot-run-here' if a part is missing or has changed
  */
 export async function exportRun(
   directory: string,
@@ -82,7 +83,7 @@ export async function exportRun(
     bytes += chunk.length;
   }
 
-  // chaos may have been rebuilt while its files were read.
+  // Check again, because chaos may have been rebuilt while its files were read.
   checkEngine(run);
   if (run.buildId !== startBuildId || buildId() !== startBuildId) {
     await verifyByReplay(partial.path, caller);
@@ -92,7 +93,10 @@ export async function exportRun(
   return { digest, bytes, sha256: hash.digest('hex') };
 }
 
-/** The archived chaos takes only kernels of its own recipe. This one is labelled with that recipe even if an older one built it. */
+/**
+ * The archived chaos only accepts kernels that match its recipe, so the kernel is labeled with that recipe even if an
+ * older one built it.
+ */
 function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly ArchiveSource[] {
   const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan.topology));
   return [
@@ -101,7 +105,7 @@ function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly A
   ];
 }
 
-/** The images of nodes are described in run.json. The runner looks up the engine's two images by name. */
+/** Node images are described in run.json. The runner looks up the engine's two images by name. */
 function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
   const describe = (name: string, layer: string): ArchiveSource => {
     const tree: ImageManifest = {

@@ -13,7 +13,7 @@ export interface ExportableRun {
 }
 
 /**
- * Reads a run that a replay can repeat. An archive of any other run would promise something that it cannot keep.
+ * Reads a run, and verifies that a replay can repeat it. An archive of any other run would be misleading.
  * @throws ChaosError 'usage' with the reason
  */
 export async function readExportableRun(directory: string): Promise<ExportableRun> {

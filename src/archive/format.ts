@@ -3,8 +3,9 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { ARCHIVE_CACHE } from '../linux/paths/archive-cache.ts';
 
 /**
- * An archive is replayed by the copy of chaos inside it. All that another release needs to know is this file, and that copy's
- * command `replay RUN --out DIR [--quiet] [--verbose]`. A change to either needs a new version number (docs/guides/reproducing.md).
+ * An archive is replayed by the copy of chaos inside it. Other releases depend only on this file and on that copy's
+ * command `replay RUN --out DIR [--quiet] [--verbose]`. A change to either needs a new version number
+ * (docs/guides/reproducing.md).
  */
 export const ARCHIVE_SCHEMA = 'chaos.archive/1';
 
@@ -29,11 +30,11 @@ export const MAX_MANIFEST_BYTES = 2 ** 20;
 
 export interface ArchiveManifest {
   readonly schema: typeof ARCHIVE_SCHEMA;
-  /** 'linux-x64' */
+  /** For example 'linux-x64'. */
   readonly platform: string;
   /** `digest` is the SHA-256 of events.ndjson. */
   readonly run: { readonly id: string; readonly digest: string };
-  /** As in run.json. */
+  /** The same as in run.json. */
   readonly build: Readonly<Record<string, string>>;
   /** The image layer that contains bin/node. */
   readonly nodeLayer: string;
@@ -86,15 +87,15 @@ export function formatArchiveSize(bytes: number): string {
   return `${String(Math.ceil(bytes / 2 ** 20))} MB`;
 }
 
-/** One line of SHA256SUMS, escaped as sha256sum(1) expects. */
+/** Returns one line of SHA256SUMS, escaped as sha256sum(1) expects. */
 export function formatChecksumLine(sha256: string, name: string): string {
   const escaped = name.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r');
   return `${escaped === name ? '' : '\\'}${sha256}  ${escaped}\n`;
 }
 
 /**
- * The mode bits that a member may have. Files are never setuid or setgid. On a directory, setgid and the sticky bit give no
- * privileges, and a lab may bind such a directory.
+ * Returns the mode bits that a member may have. Files are never setuid or setgid. On a directory, setgid and the sticky
+ * bit give no privileges, and a lab may bind such a directory.
  */
 export function allowedModeBits(type: string): number {
   return type === 'directory' ? 0o3777 : 0o777;

@@ -125,7 +125,7 @@ function* readChunks(path: string, size: number): Generator<Buffer, void> {
   }
 }
 
-/** The checksums come last because they are computed on the way. */
+/** Yields the tar stream. The checksums come last, because they are computed while writing. */
 async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, void> {
   const tar = pack();
   let checksums = '';

@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { extract, type Headers } from 'tar-stream';
 
-/** Receives the content of one member. An exception ends the reading. */
+/** Receives the content of one member. An exception aborts the read. */
 export interface MemberSink {
   write(chunk: Buffer): void;
   end(): void;
@@ -11,7 +11,7 @@ export interface MemberSink {
 
 const CHUNK_BYTES = 256 * 1024;
 
-/** tar-stream keeps an extended header in memory whatever its size, so the data between two members is limited. */
+/** Limits the data between two members, because tar-stream buffers an extended header of any size. */
 const MAX_HEADER_BYTES = 4 * CHUNK_BYTES;
 
 /** Streams the members of a tar file to `onMember`. No callback is called after the promise settles. */
@@ -79,6 +79,6 @@ export async function readTar(
 function readChunks(file: string, encoding: 'gzip' | 'tar'): AsyncIterable<Buffer> {
   const bytes = createReadStream(file, { highWaterMark: CHUNK_BYTES });
   if (encoding === 'tar') return bytes;
-  // The reader of the last stream gets the error of either.
+  // The reader of the last stream receives the errors of both streams.
   return pipeline(bytes, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined);
 }

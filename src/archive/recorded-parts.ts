@@ -45,7 +45,7 @@ export interface RecordedKernel {
 }
 
 /**
- * Finds the run's kernel in any cache, whichever recipe built it, and verifies its bytes.
+ * Finds the run's kernel in any cache, regardless of its recipe, and verifies its content.
  * @throws ChaosError 'cannot-run-here'
  */
 export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel {
@@ -94,7 +94,7 @@ export async function findRecordedLayers(
   const add = async (digest: string, image: string): Promise<void> => {
     if (directories.has(digest)) return;
     directories.set(digest, findIntactLayer(digest, image, stores));
-    // Hashing is synchronous. This lets Ctrl-C through.
+    // Hashing is synchronous, so yield to the event loop to handle Ctrl-C.
     await nextTurn();
     signal.throwIfAborted();
   };
@@ -107,7 +107,10 @@ export async function findRecordedLayers(
   return { base, node, directories };
 }
 
-/** run.json names the layers of nodes only. The engine's two layers are the pair that gives the recorded digest of all layers. */
+/**
+ * Finds the engine's two layers. run.json names only the layers of nodes, so this searches for the pair that gives the
+ * recorded digest of all layers.
+ */
 function findEngineLayers(
   recorded: string,
   images: LabImages,

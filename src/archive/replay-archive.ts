@@ -6,14 +6,14 @@ import { findEventsFile } from '../runner/read-log-file.ts';
 import type { UnpackedArchive } from './unpacked-archive.ts';
 
 export type ArchiveReplay =
-  /** No differences means that the run is identical. */
+  /** An empty list means that the run is identical. */
   | { readonly differences: readonly string[] }
-  /** The archive's copy of chaos did not finish the replay, and has printed why. */
+  /** The archive's copy of chaos did not finish the replay, and has printed the reason. */
   | { readonly exitCode: number };
 
 /**
- * Replays an archive into the run directory `out`. The logs are compared here, whatever the archive's code reports.
- * @param flags further flags of `chaos replay`
+ * Replays an archive into the run directory `out`. The logs are compared here, without trusting the archive's code.
+ * @param flags additional flags for `chaos replay`
  */
 export async function replayArchive(
   archive: UnpackedArchive,

@@ -98,7 +98,7 @@ export class SafeExtractor implements Disposable {
     } else throw invalidMemberError(name, 'is a device or another special file');
   }
 
-  /** Times matter: Python, for one, compares them with those in its bytecode cache. */
+  /** Modification times matter. For example, Python compares them with its bytecode cache. */
   #setAttributes({ name, type, mode = 0, mtime }: Headers): void {
     const path = join(this.#parent, name);
     if (type !== 'symlink') chmodSync(path, mode);

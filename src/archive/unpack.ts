@@ -38,8 +38,8 @@ export function requireArchive(file: string): 'gzip' | 'tar' {
 }
 
 /**
- * Unpacks an archive into `parent`, which must be private to this user, and verifies its checksums. After an error the caller removes
- * what was written.
+ * Unpacks an archive into `parent`, which must be private to this user, and verifies its checksums. After an error, the
+ * caller must remove the partial output.
  * @throws ChaosError 'invalid' for a file that is not a complete archive of this format version
  */
 export async function unpackArchive(

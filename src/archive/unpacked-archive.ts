@@ -44,16 +44,16 @@ export class UnpackedArchive implements Disposable {
     return join(this.#root, ARCHIVE_PATHS.run);
   }
 
-  /** A path that does not exist yet and is removed with the archive. */
+  /** Returns a path that does not exist yet and is removed with the archive. */
   temporaryPath(name: string): string {
     return join(dirname(this.#root), name);
   }
 
   /**
-   * Runs a command of the archive's own copy of chaos, which sees only the archive's kernel and images. It shares standard input and
-   * standard error with this process. Paths in `argv` must be absolute: its working directory is temporary, so that an old release
-   * never rewrites the user's dashboard.
-   * @returns its exit code
+   * Runs a command with the archive's copy of chaos, which sees only the archive's kernel and images. It shares
+   * standard input and standard error with this process. Paths in `argv` must be absolute: its working directory is
+   * temporary, so that an old release never rewrites the user's dashboard.
+   * @returns the exit code
    */
   async runCommand(
     argv: readonly string[],
@@ -68,7 +68,7 @@ export class UnpackedArchive implements Disposable {
       join(this.#root, ARCHIVE_PATHS.main),
       ...argv,
     ]);
-    // In a session of its own it gets each Ctrl-C once, from us.
+    // In a separate session, the child receives each Ctrl-C exactly once, forwarded by this process.
     const child = spawn(program, args, {
       cwd: this.#root,
       env,
@@ -92,7 +92,10 @@ export class UnpackedArchive implements Disposable {
     return join(this.#root, ARCHIVE_PATHS.layers, this.#manifest.nodeLayer, 'bin', 'node');
   }
 
-  /** The archived Node needs glibc and libstdc++ in their usual places. Which Node runs the command does not affect the digest. */
+  /**
+   * The archived Node needs glibc and libstdc++ in their usual locations. The choice of Node for this command does not
+   * affect the run's checksum.
+   */
   #node(): string {
     const { status } = spawnSync(this.#archivedNode, ['--version'], { stdio: 'ignore', env: {} });
     return status === 0 ? this.#archivedNode : process.execPath;

@@ -2,7 +2,7 @@ import { partitionPoint } from '../collections/partition-point.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** Steps that acted on one direction of one wire at a moment, by what they were seen to do there. */
+/** The steps that were active in one wire direction at one time, grouped by their measured effect. */
 export interface ActiveWireFaults {
   readonly dropping: readonly string[];
   readonly delaying: readonly string[];
@@ -24,11 +24,11 @@ const NO_FAULTS: ActiveWireFaults = {
 
 interface DirectionTimeline {
   readonly timesNs: readonly number[];
-  /** from moments[i] on */
+  /** Entry i applies from time i until the next time. */
   readonly faults: readonly ActiveWireFaults[];
 }
 
-/** What the events say of faults on wires: which steps acted where and when, and by their doses how. */
+/** Reconstructs from the events which steps affected each wire direction, when, and how. */
 export class WireFaultTimeline {
   readonly #timelines = new Map<string, DirectionTimeline>();
 
@@ -50,7 +50,7 @@ export class WireFaultTimeline {
         const stepEntries = steps.get(event.step) ?? new Set();
         steps.set(event.step, stepEntries);
         if (event.type === 'dose') stepEntries.add(event.quantity);
-        // netem does not count what it corrupts, so that has no dose
+        // Corruption has no `dose` event, because netem does not count corrupted frames.
         else if (/\bcorrupt \d/u.test(event.readBack)) stepEntries.add('corrupt').add('impair');
       }
     }
@@ -77,12 +77,12 @@ function buildTimeline(
     ]),
   );
   boundaries.sort((a, b) => a.atNs - b.atNs);
-  // edges take time: a step may be on again before it is known to be off
+  // Applying a boundary takes time, so a step can start again before it is known to have ended.
   const activeCounts = new Map<string, number>();
   const stepsWith = (selected: readonly string[]): readonly string[] =>
     [...activeCounts.keys()].filter((step) => {
       const quantities = steps.get(step) ?? new Set();
-      // a run that ended early has no doses: then each may have
+      // A run that ended early has no `dose` events. Any effect is then possible.
       return quantities.size === 0 || selected.some((quantity) => quantities.has(quantity));
     });
   const faults = boundaries.map(({ step, by }): ActiveWireFaults => {

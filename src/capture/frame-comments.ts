@@ -1,13 +1,13 @@
 const CHUNK_FRAMES = 2 ** 16;
 
-/** Comments by the number of their frame, in eight bytes each: there may be more of them than a Map holds. */
+/** Stores comments by frame index, in eight bytes per frame. There can be more frames than a Map can hold. */
 export class FrameComments {
   readonly #texts: (string | undefined)[] = [undefined];
   readonly #textIds = new Map<string, number>();
-  /** of each frame the number of its text, and µs */
+  /** Two values per frame: the ID of its text, and its delay in microseconds. */
   readonly #chunks: (Uint32Array | undefined)[] = [];
 
-  /** @param delayNs is said behind the text */
+  /** @param delayNs appended to the text, unless it is 0 */
   set(index: number, text: string, delayNs = 0): void {
     const textId = this.#textIds.get(text) ?? this.#texts.push(text) - 1;
     this.#textIds.set(text, textId);

@@ -4,7 +4,7 @@ import { FrameComments } from './frame-comments.ts';
 import { InFlightFrames, hashFrame, type EnteredFrame } from './in-flight.ts';
 import type { ActiveWireFaults, WireFaultTimeline } from './fault-timeline.ts';
 
-/** A frame that was seen at one end of a wire. */
+/** A frame captured at one end of a wire. */
 export interface WireFrameObservation {
   readonly tNs: number;
   readonly link: string;
@@ -13,27 +13,27 @@ export interface WireFrameObservation {
   readonly bytes: Uint8Array;
 }
 
-/** Where frames were not seen to wait, one that has not left by then is lost. */
+/** If no delay has been observed, a frame that has not left after this time is lost. */
 const MAX_UNDELAYED_NS = 0.1e9;
-/** what is less is no work of a fault: two steps of the warp clock */
+/** Two steps of the warp clock. A shorter delay is not caused by a fault. */
 const MIN_FAULT_DELAY_NS = 50e3;
-/** beside the MTU: Ethernet header and two tags */
+/** The allowance on top of the MTU for the Ethernet header and two tags. */
 const HEADER_BYTES = 22;
-/** Frames that have not left take memory: after so many, those that are overdue by this much are given up. */
+/** Frames in flight use memory, so long overdue frames are periodically declared lost. */
 const EXPIRY = { everyFrames: 1e6, overdueNs: 10e9 } as const;
-/** A copy is close behind its original: so many of those are remembered, at least. */
+/** A duplicate follows its original closely, so it is enough to remember at least this many originals. */
 const ORIGINALS_PER_GENERATION = 10_000;
 
-/** One direction of a wire. */
+/** Tracks the frames in one direction of a wire. */
 class DirectionTracker {
   readonly inFlight: InFlightFrames = new InFlightFrames();
-  /** how long frames take that are like no other, by the steps that delay them */
+  /** The moving average delay of unique frames, keyed by the steps that delay them. */
   readonly #typicalDelayNs = new Map<string, number>();
   #maxDelayNs = 0;
-  /** frames that have left and may leave again, by content */
+  /** Frames that have left and may still be duplicated, keyed by content. */
   #originals = { young: new Map<number, EnteredFrame>(), old: new Map<number, EnteredFrame>() };
 
-  /** undefined: no frame has shown it */
+  /** Returns undefined if no frame has been measured yet. */
   typicalDelayNs({ delaying }: ActiveWireFaults): number | undefined {
     return this.#typicalDelayNs.get(joinWithOr(delaying));
   }
@@ -45,7 +45,7 @@ class DirectionTracker {
     this.#maxDelayNs = Math.max(this.#maxDelayNs, delayNs);
   }
 
-  /** After so long a frame that has not left is lost. */
+  /** A frame that has not left after this time is lost. */
   get lossTimeoutNs(): number {
     return Math.max(MAX_UNDELAYED_NS, 2 * this.#maxDelayNs);
   }
@@ -56,7 +56,7 @@ class DirectionTracker {
     if (young.size >= ORIGINALS_PER_GENERATION) this.#originals = { young: new Map(), old: young };
   }
 
-  /** Each is copied at most once. */
+  /** Removes and returns the original, because a frame is duplicated at most once. */
   takeOriginal(key: number): EnteredFrame | undefined {
     const { young, old } = this.#originals;
     const original = young.get(key) ?? old.get(key);
@@ -66,16 +66,17 @@ class DirectionTracker {
 }
 
 /**
- * What became of each frame, by what was seen at both ends of its wire. All frames are given twice in the same order: first to
- * `see`, then each is asked for by its number. A comment is on the frame where it entered if it did not leave, and otherwise
- * where it left; what no fault has touched has none.
+ * Determines the outcome of each frame from the captures at both ends of its wire. It needs two passes: first add all
+ * frames, then query their comments by index.
+ * A lost frame is annotated where it entered, and any other frame where it left. Frames that no fault affected have no
+ * comment.
  */
 export class FrameOutcomes {
   readonly #faults: WireFaultTimeline;
   readonly #getMtu: (link: string) => number;
   readonly #trackers = new Map<string, DirectionTracker>();
   readonly #comments = new FrameComments();
-  /** when frames may have left unseen, the earliest first */
+  /** The capture gaps, in which frames may have left unseen, sorted by time. */
   readonly #gaps: { readonly fromNs: number; readonly toNs: number }[] = [];
   #count = 0;
   #lastNs = -Infinity;
@@ -92,7 +93,7 @@ export class FrameOutcomes {
     const tracker = this.#trackers.get(name) ?? new DirectionTracker();
     this.#trackers.set(name, tracker);
     if (this.#count % EXPIRY.everyFrames === 0) this.#expireLost(tNs - EXPIRY.overdueNs);
-    // a segment of this length may be cut up on its way: what leaves is not the same
+    // An oversized packet may be segmented on the wire, so it cannot be matched with the frames that leave.
     if (bytes.length > this.#getMtu(link) + HEADER_BYTES) return;
     const frame = {
       index,
@@ -104,7 +105,7 @@ export class FrameOutcomes {
     else tracker.inFlight.add(frame, bytes);
   }
 
-  /** The capture had no room for some, since the last one that was seen. */
+  /** Records that the capture dropped frames since the last added frame. */
   lost(tNs: number): void {
     this.#gaps.push({ fromNs: this.#lastNs, toNs: tNs });
   }
@@ -115,7 +116,7 @@ export class FrameOutcomes {
     bytes: Uint8Array,
   ): void {
     const { inFlight } = tracker;
-    // of frames that are all alike it is the one that took as long as others do
+    // Among identical frames, pick the one whose delay is closest to the typical delay.
     const likelyNs = tNs - (tracker.typicalDelayNs(faults) ?? 0);
     const distanceNs = (frame?: EnteredFrame): number =>
       Math.abs((frame?.tNs ?? Infinity) - likelyNs);
@@ -143,7 +144,7 @@ export class FrameOutcomes {
     }
   }
 
-  /** Those that should have left by then never will. */
+  /** Declares the frames lost that should have left by `byNs`. */
   #expireLost(byNs: number): void {
     for (const tracker of this.#trackers.values()) {
       for (const { index, tNs, acting: faults } of tracker.inFlight.takeBefore(
@@ -158,8 +159,8 @@ export class FrameOutcomes {
   }
 
   /**
-   * All have been seen.
-   * @param endNs up to when the capture went on; default: its last frame
+   * Call this after the last frame.
+   * @param endNs the end of the capture, by default the time of its last frame
    */
   end(endNs: number = this.#lastNs): void {
     this.#lastNs = endNs;
@@ -167,7 +168,7 @@ export class FrameOutcomes {
     this.#trackers.clear();
   }
 
-  /** @param index counted from 0, in the order in which they were seen */
+  /** @param index the frame's position in the order added, from 0 */
   getComment(index: number): string | undefined {
     return this.#comments.get(index);
   }

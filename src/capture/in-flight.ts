@@ -1,26 +1,25 @@
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { ActiveWireFaults } from './fault-timeline.ts';
 
-/** A frame that has entered a wire. */
 export interface EnteredFrame {
-  /** among all frames */
+  /** The index among all captured frames. */
   readonly index: number;
   readonly tNs: number;
   readonly key: number;
   readonly acting: ActiveWireFaults;
 }
 
-/** One that may leave as another: it is known by what of it is the same. */
+/** A frame that a fault may corrupt. Its bytes are kept so that the corrupted version can be matched. */
 interface CorruptibleFrame extends EnteredFrame {
   readonly bytes: Uint8Array;
 }
 
-/** Twice the frames that a link's queue holds unless a lab says otherwise. */
+/** Twice the default size of a link's queue. */
 const MAX_COMPARED = 2000;
 
-/** Frames that have entered one direction of a wire and not left it: they are on their way, or lost. */
+/** The frames that have entered one direction of a wire but have not left. They are still in transit, or lost. */
 export class InFlightFrames {
-  /** by content, the oldest first */
+  /** Keyed by content hash, oldest first. */
   readonly #byKey = new Map<number, EnteredFrame[]>();
   #corruptible: CorruptibleFrame[] = [];
 
@@ -36,7 +35,7 @@ export class InFlightFrames {
     return this.#byKey.has(key);
   }
 
-  /** Of those with this content the one that entered nearest to a moment. */
+  /** Returns the frame with this content that entered closest to `tNs`. */
   nearest(key: number, tNs: number): EnteredFrame | undefined {
     const identical = this.#byKey.get(key) ?? [];
     const at = partitionPoint(identical, (entered) => entered.tNs > tNs);
@@ -45,7 +44,10 @@ export class InFlightFrames {
     return after.tNs - tNs <= tNs - before.tNs ? after : before;
   }
 
-  /** The one that these bytes were before netem corrupted them; of several the one that entered nearest to a moment. */
+  /**
+   * Finds the frame that netem corrupted into these bytes. Among equally similar frames, it picks the one that entered
+   * closest to `tNs`.
+   */
   findCorruptedOriginal(bytes: Uint8Array, tNs: number): EnteredFrame | undefined {
     const at = partitionPoint(this.#corruptible, (entered) => entered.tNs > tNs);
     return this.#corruptible
@@ -67,7 +69,7 @@ export class InFlightFrames {
     if (identical.length === 0) this.#byKey.delete(key);
   }
 
-  /** Removes all that entered before a moment, and gives them. */
+  /** Removes and yields all frames that entered before `tNs`. */
   *takeBefore(tNs: number): Generator<EnteredFrame> {
     this.#corruptible = this.#corruptible.filter((entered) => entered.tNs >= tNs);
     for (const [key, identical] of this.#byKey) {
@@ -81,8 +83,8 @@ export class InFlightFrames {
 }
 
 /**
- * In how many words of 16 bits two frames differ; Infinity where that is not netem's doing. It flips one bit, after it has
- * filled in the checksum that the sender left to the device.
+ * Returns the number of 16-bit words in which two frames differ, or Infinity if netem cannot have caused the
+ * difference. Netem first fills in an offloaded checksum and then flips one bit.
  */
 function countCorruptedWords(sent: Uint8Array, received: Uint8Array): number {
   if (sent.length !== received.length) return Infinity;
@@ -96,7 +98,7 @@ function countCorruptedWords(sent: Uint8Array, received: Uint8Array): number {
   return differences.length === 1 || hasOneBit ? differences.length : Infinity;
 }
 
-/** By content. FNV-1a, two of them: 52 bits */
+/** Hashes a frame's content to 52 bits, with two FNV-1a variants. */
 export function hashFrame(bytes: Uint8Array): number {
   let a = 0x811c9dc5;
   let b = 0x1234567;

@@ -1,6 +1,6 @@
 /**
- * Blocks of pcapng (draft-ietf-opsawg-pcapng), little-endian: what Wireshark opens. Moments are ns since ready; the offset of
- * the interfaces makes them that in Wireshark as well, frames before ready included.
+ * Encodes little-endian pcapng blocks (draft-ietf-opsawg-pcapng) for Wireshark. Times are nanoseconds since ready. The
+ * interfaces have a time offset, so Wireshark shows these times even for frames before ready.
  */
 
 const BLOCK = { SECTION: 0x0a0d0d0a, INTERFACE: 1, NAMES: 4, FRAME: 6 } as const;
@@ -9,7 +9,7 @@ const INTERFACE_OPTION = { TIME_RESOLUTION: 9, TIME_OFFSET: 14 } as const;
 const FRAME_FLAGS = 2;
 const ETHERNET = 1;
 const NANOSECONDS = 9;
-/** Stamps cannot be negative, and set-up is before ready. */
+/** Timestamps cannot be negative, but lab setup happens before ready. */
 const OFFSET_S = 1_000_000;
 
 type BlockOption = readonly [code: number, value: Uint8Array];
@@ -53,7 +53,7 @@ export function sectionBlock(info: { readonly program: string; readonly comment:
   const body = Buffer.alloc(16);
   body.writeUInt32LE(0x1a2b3c4d, 0);
   body.writeUInt16LE(1, 4);
-  // how long the section is: not known
+  // The section length is unspecified.
   body.fill(0xff, 8);
   return encodeBlock(
     BLOCK.SECTION,
@@ -65,7 +65,7 @@ export function sectionBlock(info: { readonly program: string; readonly comment:
   );
 }
 
-/** They are numbered in the order in which they are written, from 0. */
+/** Interfaces are numbered from 0, in the order in which their blocks are written. */
 export function interfaceBlock(info: {
   readonly name: string;
   readonly description: string;
@@ -101,7 +101,7 @@ export function namesBlock(names: ReadonlyMap<string, string>): Buffer {
 export interface PcapFrameInfo {
   readonly interface: number;
   readonly tNs: number;
-  /** of the node that the interface is of */
+  /** As seen by the node that has the interface. */
   readonly direction: 'received' | 'sent';
   readonly comment?: string | undefined;
 }

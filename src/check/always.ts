@@ -31,8 +31,8 @@ interface LimitResult {
 }
 
 /**
- * `always: EXPR` (with what may be spent of being false) and `never: EXPR`. What is not known may have been either:
- * the check passes only if it would pass at the worst, and fails only if it would fail at the best.
+ * Evaluates `always: EXPR` (with an optional budget) and `never: EXPR`. An unknown value could have been true or false,
+ * so the check passes only if it passes in the worst case, and fails only if it fails in the best case.
  */
 export function evaluateAlways(check: AlwaysCheck, context: CheckContext): CheckFinding {
   const window = resolveWindow(check.during, context.times);
@@ -50,7 +50,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     ...span,
     endNs,
   }).map((interval) => {
-    // what the last look before the window said, until the first one in it, is not known
+    // A value sampled before the window counts as unknown until the first sample inside the window.
     const isStale =
       interval.fromNs === span.fromNs &&
       interval.value === before &&
@@ -104,7 +104,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
 interface ViolationStats {
   readonly violations: readonly Span[];
   readonly unknown: readonly Span[];
-  /** with everything that is not known counted as violated */
+  /** The violations if all unknown time counts as violated. */
   readonly worstCase: readonly Span[];
   readonly window: Span;
   readonly resolutionNs: number;
@@ -115,7 +115,9 @@ function hasBudget(budget: PlannedBudget): boolean {
   return Object.values(budget).some((allowed) => allowed !== undefined);
 }
 
-/** No budget: any violation is one too many, unless it may as well lie outside the window. */
+/**
+ * Without a budget, any violation fails the check, unless it is so close to a window boundary that it may lie outside.
+ */
 function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
   const { violations, window, resolutionNs, unknownNs } = stats;
   const use: BudgetUse = {
@@ -152,7 +154,7 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
     results.push(evaluateLimit(use, longestNs(worstCase), stats));
   }
   if (budget.totalNs !== undefined) {
-    // the errors of the episodes are independent of each other
+    // The timing errors of the episodes are independent, so they add in quadrature.
     const resolution = resolutionNs * Math.sqrt(Math.max(1, violations.length));
     const use: BudgetUse = {
       of: 'total',
@@ -176,13 +178,16 @@ function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly 
   return results;
 }
 
-/** As many as there can have been while nothing was known: one takes two changes, and those are seen by the resolution. */
+/**
+ * Returns the maximum number of episodes that fit into the unknown time. An episode takes two changes, and a signal
+ * shows at most one change per resolution.
+ */
 function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats): number {
   if (unknownNs <= resolutionNs) return 0;
   return unknown.reduce((sum, span) => sum + Math.ceil(totalNs([span]) / (2 * resolutionNs)), 0);
 }
 
-/** `worst`: the same figure with everything that is not known counted as violated. */
+/** @param worst The observed value if all unknown time counts as violated. */
 function evaluateLimit(use: BudgetUse, worst: number, stats: ViolationStats): LimitResult {
   const observed = use.observed ?? 0;
   const margin = use.allowed - observed;
@@ -203,7 +208,10 @@ function unknownNote({ unknownNs }: ViolationStats): string {
   return `no data for ${amount} of the window`;
 }
 
-/** The component that was nearest to its limit, or furthest beyond it, in proportion to the limit. */
+/**
+ * Returns the margin of the budget component that was closest to its limit, or furthest beyond it, relative to the
+ * limit.
+ */
 function narrowestMargin(uses: readonly BudgetUse[]): Margin | null {
   let nearest: { readonly margin: Margin; readonly share: number } | null = null;
   for (const use of uses) {
@@ -216,7 +224,7 @@ function narrowestMargin(uses: readonly BudgetUse[]): Margin | null {
   return nearest?.margin ?? null;
 }
 
-/** 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s' */
+/** Formats the observation, for example 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s'. */
 function formatObserved(check: AlwaysCheck, violations: readonly Span[], hasGaps: boolean): string {
   const { text, met, unmet } = toConditionSubject(check);
   const [good, bad] = check.form === 'always' ? [met, unmet] : [unmet, met];

@@ -23,21 +23,22 @@ import { formatTooCloseNote, formatNs } from './format.ts';
 
 type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 
-/** What was seen between the edge and the next edge of a fault that comes after the time allowed. */
+/** The observations from the check's boundary to the first fault start or end after the deadline. */
 interface RecoveryObservation {
   readonly boundaryNs: number;
   readonly toNs: number;
-  /** what the stretch after the deadline ends with: "'healed' began" */
+  /** The event that ends the observed period, for example "'healed' began". */
   readonly until: string;
   readonly bad: readonly Span[];
   readonly unknown: readonly Span[];
-  /** it has to be well for so long before that counts */
+  /** How long the condition must stay true to count as recovered. */
   readonly minStableNs: number;
 }
 
 /**
- * `back: EXPR` holds `within` after an edge at the latest, and from then on without a break until the next fault begins
- * or ends. How it was at the edge itself says nothing: it is the end of the last outage that counts.
+ * Evaluates `back: EXPR`. The condition must be true at most `within` after a boundary, and must stay true until the
+ * next fault starts or ends. Its value at the boundary itself is ignored: the recovery time is the end of the last
+ * outage.
  */
 export function evaluateBack(check: BackCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);
@@ -103,7 +104,7 @@ function conclude(
   const last = bad.at(-1);
   if (last !== undefined && observed === null) {
     const outage = `${text} had been ${unmet} for ${formatNs(toNs - last.fromNs)} when ${until}`;
-    // away before the deadline, and nobody saw what came after it
+    // The outage was still open when the observation ended, but the deadline had not passed yet.
     if (toNs <= deadlineNs) {
       return {
         outcome: 'inconclusive',

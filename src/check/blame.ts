@@ -4,12 +4,12 @@ import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckResult } from './result.ts';
 import { valueAt, type SignalHistories } from './signal-history.ts';
 
-/** Enough to know who is to blame: in a run of thousands of violations they repeat themselves. */
+/** In a run with thousands of violations, the causes repeat, so a sample is enough. */
 const MAX_VIOLATIONS = 200;
 
 /**
- * Of the signals that a check reads those that made its violations. Where one of several conditions did not hold, the
- * signals of the others did nothing wrong.
+ * Returns the signals that caused a check's violations. If only one of several conditions failed, the signals of the
+ * other conditions are left out.
  */
 export function findBlamedSignals(
   check: CheckResult,
@@ -25,7 +25,7 @@ export function findBlamedSignals(
   const violatingValue = check.form === 'never';
   const blamed = new Set<string>();
   for (const { fromNs, toNs } of check.violations.slice(0, MAX_VIOLATIONS)) {
-    // what must hold at the end is looked at there
+    // Conditions on the final state are evaluated at the end of the span.
     const atNs = check.form === 'settled' ? toNs : fromNs;
     for (const expression of expressions) {
       for (const path of findDecisiveSignals(expression, violatingValue, (name) =>
@@ -38,7 +38,7 @@ export function findBlamedSignals(
   return blamed.size === 0 ? check.signals : [...blamed];
 }
 
-/** Signals without which it would not be known that the expression has this value. */
+/** Returns the signals that are needed to determine that the expression has this value. */
 function findDecisiveSignals(
   expression: Expression,
   value: boolean,

@@ -8,14 +8,14 @@ import type { RunTimes } from './run-times.ts';
 import { formatNs } from './format.ts';
 import { getResolutionNs, type Span } from './value-intervals.ts';
 
-/** What every check and measure is evaluated from. */
+/** The input of all checks and measures. */
 export interface CheckContext {
   readonly histories: SignalHistories;
   readonly times: RunTimes;
   readonly probes: ProbeLog;
-  /** signals that tell of a while before a moment, and how long that is, ns */
+  /** The lag in ns of each signal that summarizes a preceding period. */
   readonly lags: ReadonlyMap<string, number>;
-  /** made when it is first asked for: most runs have no use for it */
+  /** Built on first use, because most runs do not need it. */
   readonly routing: () => RoutingLog;
 }
 
@@ -25,7 +25,7 @@ export type CheckFinding = Pick<
   'outcome' | 'observed' | 'margin' | 'notes' | 'window' | 'violations' | 'unknownNs' | 'budget'
 >;
 
-/** It cannot be said. `why` is what a person needs to know. */
+/** Returns an inconclusive finding. The reason is shown to the user. */
 export function inconclusiveFinding(reason: string, window: Span | null = null): CheckFinding {
   return {
     outcome: 'inconclusive',
@@ -39,7 +39,10 @@ export function inconclusiveFinding(reason: string, window: Span | null = null):
   };
 }
 
-/** For so long after an edge an expression may still say how it was before: a look, or the window of a probe's ok. */
+/**
+ * Returns how long an expression may still show its old value after a boundary: one sampling interval, or the window of
+ * a probe's `ok` signal.
+ */
 export function getStalenessNs(
   expression: PlannedCheck['expression'],
   { histories, lags }: CheckContext,
@@ -48,7 +51,10 @@ export function getStalenessNs(
   return Math.max(getResolutionNs(expression, histories), ...lagging);
 }
 
-/** Why an expression cannot be judged at all in a window; undefined if every signal in it was known some time. */
+/**
+ * Explains why an expression cannot be evaluated in a window. Returns undefined if each of its signals had a value at
+ * some time in the window.
+ */
 export function explainMissingData(
   expression: PlannedCheck['expression'],
   context: CheckContext,
@@ -72,12 +78,12 @@ const END_REASON_LABELS: Readonly<Record<RunTimes['reason'], string>> = {
   truncated: 'the run ended early',
 };
 
-/** How a run ended, as the start of a sentence that continues with "before ...". */
+/** Describes how a run ended, as the start of a sentence that continues with "before ...". */
 export function describeRunEnd({ reason, hasEnd }: RunTimes): string {
   return hasEnd || reason === 'completed' ? END_REASON_LABELS[reason] : 'the log ends';
 }
 
-/** Says what part of a window was not watched. */
+/** Describes the part of a window that lies after the end of the run. Returns '' if there is none. */
 export function describeUnobservedTime(span: Span, context: CheckContext): string {
   const { endNs } = context.times;
   if (span.toNs <= endNs) return '';

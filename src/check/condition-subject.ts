@@ -28,7 +28,7 @@ export function toConditionSubject({
 
 /**
  * Describes a condition that had one value throughout.
- * @param hasGaps the condition had no value for part of the window, so "always" would claim too much
+ * @param hasGaps Whether the condition had no value for part of the window, so that "always" would claim too much.
  */
 export function describeConstantCondition(
   text: string,

@@ -15,8 +15,8 @@ const MAX_LISTED = 5;
 type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
 
 /**
- * The built-in check `no crashes`. It fails if a program ends abnormally and the scenario neither stopped it nor allows its exit.
- * Returns no check if there is nothing to report and the scenario has no `may-exit`.
+ * Evaluates the built-in check `no crashes`. It fails if a program ends abnormally and the scenario neither stopped it
+ * nor allows its exit. Returns no check if there is nothing to report and the scenario has no `may-exit`.
  */
 export function evaluateCrashes(
   plan: CrashPlan,
@@ -71,7 +71,7 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
   return code !== null || signal !== null;
 }
 
-/** Set-up scripts restart daemons, but not with SIGKILL: that signal comes from the OOM killer. */
+/** Setup scripts restart daemons, but not with SIGKILL. That signal comes from the OOM killer. */
 function isStoppedBySetup(exit: ProgramExit): boolean {
   const signal = stopSignal(exit);
   return !hasStatus(exit) || (signal !== undefined && signal !== 'SIGKILL');

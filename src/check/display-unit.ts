@@ -2,17 +2,17 @@ import type { Expression } from '../scenario/expression/ast.ts';
 import { DISPLAY_UNITS } from '../scenario/format-signal-value.ts';
 import type { SignalHistories } from './signal-history.ts';
 
-/** How a figure in canonical units (ns, ratio) is shown: multiplied, with a unit for people. */
+/** How to display a value that is in canonical units (ns, ratio): a factor and a unit label. */
 export interface DisplayUnit {
   readonly factor: number;
   readonly unit: string;
-  /** a duration that was measured as a value, not as the length of a stretch: it contains computing time */
+  /** Whether the value is a sampled duration rather than the length of a period. Such a value includes CPU time. */
   readonly isLatency: boolean;
 }
 
 const NO_UNIT: DisplayUnit = { factor: 1, unit: '', isLatency: false };
 
-/** The unit of an expression's value: that of the signals it is made of. */
+/** Derives the unit of an expression from its signals. */
 export function getExpressionUnit(expression: Expression, histories: SignalHistories): DisplayUnit {
   switch (expression.type) {
     case 'signal':
@@ -39,7 +39,9 @@ export function getExpressionUnit(expression: Expression, histories: SignalHisto
   }
 }
 
-/** Durations in ms, ratios in %, bit rates in kbit/s; undefined for what is shown as it is. */
+/**
+ * Displays durations in ms, ratios in % and bit rates in kbit/s. Returns undefined for values that need no conversion.
+ */
 export function getDimensionUnit(dimension: string): DisplayUnit | undefined {
   const display = DISPLAY_UNITS[dimension];
   return display && { ...display, isLatency: dimension === 'duration' };

@@ -13,11 +13,14 @@ import { withoutStaleLatency } from './stale-latency.ts';
 import { evaluateThat } from './that-at.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
-/** Judges one expectation. A check that crashes is inconclusive, with its error: never a pass, never another's end. */
+/**
+ * Evaluates one check. If the evaluation throws, the check is inconclusive and reports the error. Other checks are not
+ * affected.
+ */
 export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
   const finding = evaluateSafely(check, context);
   const known = check.known;
-  // the parts of a budget may all have the same reason
+  // Several budget components may produce the same note.
   const notes = [...new Set(finding.notes)];
   if (known !== null && finding.outcome === 'fail') notes.push(`expected failure: ${known}`);
   if (known !== null && finding.outcome === 'pass') {
@@ -72,7 +75,7 @@ function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFindin
   }
 }
 
-/** 'always gw.masters <= 1 during bursts + 10s; longest 4 s, total 20 s, 5 episodes' */
+/** Formats the expectation, for example 'always gw.masters <= 1 during bursts + 10s'. */
 function formatExpected(check: PlannedCheck): string {
   const { text, met, unmet } = toConditionSubject(check);
   const isNegated = met === 'false';

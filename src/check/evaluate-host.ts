@@ -7,7 +7,7 @@ import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
 import { formatOutOfMemory } from './unlogged-end.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
-/** In the real clock a delay of our own of this size makes blackouts and missed adverts by itself. */
+/** With the real clock, a delay of this size in chaos itself causes outages and missed advertisements. */
 const LATE_LIMIT_MS = 1000;
 
 interface HostEvaluationInput {
@@ -15,11 +15,14 @@ interface HostEvaluationInput {
   readonly events: readonly RunEvent[];
   readonly host: readonly HostEvent[];
   readonly checks: readonly CheckResult[];
-  /** nothing answers the question whether it was fast enough */
+  /** Whether the logs lack the data to tell if the host was fast enough. */
   readonly isUnknown: boolean;
 }
 
-/** Was the machine good enough? Being late matters when it could have turned a check, or by itself made an outage. */
+/**
+ * Evaluates whether the host was fast enough. A delay matters if it could have changed a check's outcome, or caused an
+ * outage by itself.
+ */
 export function evaluateHost(source: HostEvaluationInput): HostAxis {
   const { run, events, host, checks, isUnknown } = source;
   const problems: string[] = [];
@@ -66,7 +69,7 @@ export function evaluateHost(source: HostEvaluationInput): HostAxis {
   return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab };
 }
 
-/** The clock inside stands still when something in the lab never sleeps: the host has no part in it. */
+/** Lab time stalls when something in the lab never sleeps. The host is not the cause. */
 function formatStall(
   { plan }: RunFile,
   { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
@@ -91,7 +94,7 @@ function findLatenessProblem(
   late: readonly Lateness[],
   checks: readonly CheckResult[],
 ): Lateness | undefined {
-  // of those that are alike the first says why
+  // Among delays of similar size, the first one is the likely cause.
   const [worst] = [...late].sort((a, b) => b.ms - a.ms);
   if (worst === undefined) return undefined;
   const cause = late.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
@@ -103,7 +106,7 @@ function findLatenessProblem(
   return { ...worst, text: `${worst.text}, which exceeds the margin of "${affectedCheck.name}"` };
 }
 
-/** From the limit; of a check that allows nothing all that broke it is beyond. */
+/** For a check that allows no violation, the distance is the total length of its violations. */
 function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult): number {
   if (margin !== null) return margin.unit === 'ns' ? Math.abs(margin.value) : Infinity;
   const isBroken = violations.length > 0 && use?.unit === 'ns' && use.allowed === 0;
@@ -111,8 +114,9 @@ function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult)
 }
 
 /**
- * Was the machine left as it was found? Nodes of a lab that lives on are a part of it; those of any other are gone, and
- * what was not as it should be in them is an outcome of the run (not-back.ts, dose.ts).
+ * Evaluates whether the machine was restored to its earlier state. The nodes of an existing lab count as part of the
+ * machine. The nodes of any other lab are gone, so their problems belong to the run's result (see `evaluateRestarts`
+ * and `verifyFaults`).
  */
 export function evaluateCleanup(
   run: RunFile,

@@ -23,7 +23,7 @@ import { findMissingRunEvidence } from './missing-evidence.ts';
 import { evaluateVerdict, combineOutcomes } from './verdict.ts';
 import { explainUnloggedEnd, type UnloggedEnd } from './unlogged-end.ts';
 
-/** Everything that a run shows, as a function of what it left: run.json, events.ndjson, host.ndjson. */
+/** Computes the result of a run as a pure function of run.json, events.ndjson and host.ndjson. */
 export function evaluateRun(
   run: RunFile,
   events: readonly RunEvent[],
@@ -71,7 +71,7 @@ export function evaluateRun(
     clean: evaluateCleanup(run, host, events, unknown.axes.has('clean')),
   };
   const { outcome, reason } = combineOutcomes({ ...axes, unknown });
-  // A fault that lasted too long, or a check without data, is probably a consequence.
+  // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
   const isExplained =
     manualChangeReason !== undefined && outcome === 'inconclusive' && reason !== manualChangeReason;
   return {
@@ -87,12 +87,12 @@ export function evaluateRun(
   };
 }
 
-/** The first line of what the engine said is in the reason. */
+/** The first line of the engine's message is already part of the reason. */
 function getDetailLines({ message }: RunTimes): readonly string[] {
   return (message ?? '').split('\n').slice(1);
 }
 
-/** The step functions and the frame of a run; reports draw from the same. */
+/** Builds the signal histories and times of a run. Reports use the same context. */
 export function createCheckContext(
   run: RunFile,
   events: readonly RunEvent[],

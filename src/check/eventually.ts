@@ -22,17 +22,20 @@ import { formatTooCloseNote, formatNs } from './format.ts';
 
 type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 
-/** What held at the edge already, as before it, and not for as long as was allowed: it says nothing of what came after. */
+/**
+ * A true value that carried over from before the boundary and ended too soon to count. It is no evidence about the time
+ * after the boundary.
+ */
 interface StaleValue {
   readonly lastedNs: number;
-  /** why it may have been an answer all the same; undefined: it was none */
+  /** Why the value may have been valid anyway, or undefined if it certainly was not. */
   readonly doubt: string | undefined;
 }
 
 /**
- * `eventually: EXPR` begins to hold within `within` of an edge, and then holds for `hold`. What held before the edge
- * answers only if it holds on for all of that time. A stretch of which it is not known whether it held can make a fail
- * uncertain, never a pass certain.
+ * Evaluates `eventually: EXPR`. The condition must become true at most `within` after a boundary, and stay true for
+ * `hold`. A value that was already true before the boundary counts only if it stays true for that whole time. A period
+ * without data can make a failure inconclusive, but cannot cause a pass.
  */
 export function evaluateEventually(check: EventuallyCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);
@@ -47,7 +50,7 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
 
   const toNs = Math.max(endNs, deadline.toNs + check.holdNs);
   const resolutionNs = getResolutionNs(check.expression, context.histories);
-  // from a look before the edge, to tell what began with it from what was so before
+  // Start one sample before the boundary, to distinguish a new value from one that carried over.
   const previousSampleNs = fromNs - resolutionNs - 1;
   const intervals = getExpressionIntervals(check.expression, context.histories, {
     fromNs: previousSampleNs,
@@ -166,7 +169,7 @@ function formatObserved(
     : `${text} became ${met} after ${formatNs(observed)}`;
 }
 
-/** The start of the first stretch after a moment that is long enough. */
+/** Returns the start of the first span after `afterNs` that lasts at least `holdNs`. */
 function findFirstLongSpan(spans: readonly Span[], afterNs: number, holdNs: number): number | null {
   for (const span of spans) {
     const fromNs = Math.max(span.fromNs, afterNs);

@@ -9,23 +9,23 @@ const SHUTDOWN_NS = 11e9;
 /** An exit may be reported this late, because background programs are polled only once per second. */
 const REPORT_DELAY_NS = 2e9;
 
-/** Words of a command line that stops programs. */
+/** Matches a command line that stops programs. */
 const STOP_COMMAND_PATTERN =
   /(?:^|[\s/;&|('"])(?:p?kill|killall5?|fuser|start-stop-daemon|stop|restart)(?:$|[\s;)'"])/u;
-/** Common commands that send no signals. */
+/** Matches common commands that send no signals. */
 const HARMLESS_COMMAND_PATTERN =
   /^(?:.*\/)?(?:ip|bridge|tc|nft|ip6?tables|sysctl|ethtool|ss|ps|ls|cat|grep|echo|touch|sleep|true|f?ping|dig|curl|vtysh)$/u;
 
 export type ProgramExit = ProgramExited & { readonly t: number };
 
-/** A step that can have stopped a program. */
+/** A step that may have stopped a program. */
 export interface ExitCause {
   readonly step: string;
-  /** false: only the timing points to this step */
+  /** False if only the timing points to this step. */
   readonly stopsPrograms: boolean;
 }
 
-/** The step that can have sent the stop signal of an exit. The kernel does not report the sender. */
+/** Returns the step that may have sent the signal that stopped a program. The kernel does not report the sender. */
 export function findExitCause(
   exit: ProgramExit,
   steps: Plan['steps'],

@@ -18,8 +18,8 @@ const LIMIT_SUFFIXES: Readonly<Record<CheckLimit['of'], string>> = {
 };
 
 /**
- * Describes a failed check, without a final period: `Failed: "ping recovers". Recovered after 14.15 s (limit 10 s)`.
- * A check's name states what should happen, so it reads as a success unless the outcome comes first.
+ * Describes a failed check, without a final period: `Failed: "ping recovers". Recovered after 14.15 s (limit 10 s)`. A
+ * check's name states the expected behavior, so it reads as a success unless the outcome comes first.
  */
 export function formatFailureSentence({ name, observed, budget }: FailedCheck): string {
   const exceeded = budget

@@ -1,7 +1,9 @@
 import type { ConditionState } from '../events/events.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
 
-/** 'gw.masters == 1 is false (gw.masters = 2)': a condition that does not hold, with what it reads */
+/**
+ * Formats an unmet condition with the values of its signals, for example 'gw.masters == 1 is false (gw.masters = 2)'.
+ */
 export function formatConditionState(condition: ConditionState): string {
   const reasons = condition.because === undefined ? '' : `: ${condition.because.join('; ')}`;
   const negated = Object.keys(condition.signals).find((path) => condition.text === `not ${path}`);

@@ -3,7 +3,7 @@ import { formatQuantity } from '../scenario/quantity-format.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 import { formatPercent, formatDecimal } from './format.ts';
 
-/** A dose in its own unit: ratios in %, delays in ms. */
+/** Formats a configured or measured fault effect in its unit: ratios in %, delays in ms. */
 export function formatVerificationValue(quantity: string, value: number | null): string {
   if (value === null) return '-';
   if (quantity === 'delay' || quantity === 'jitter') return `${formatDecimal(value / 1e6, 3)} ms`;
@@ -15,7 +15,7 @@ export function formatVerificationValue(quantity: string, value: number | null):
   return value >= 0 && value <= 1 ? formatPercent(value) : String(value);
 }
 
-/** 'fw-a:eth1 -> fw-b:eth1' */
+/** Formats one direction of a link, for example 'fw-a:eth1 -> fw-b:eth1'. */
 export function formatLinkDirection(
   link: string,
   direction: Direction,

@@ -1,8 +1,10 @@
-/** Numbers as people read them, the same in every report. Pure; no locale, so that goldens agree everywhere. */
+/**
+ * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
+ */
 
 const NS_PER_SECOND = 1e9;
 
-/** A duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
+/** Formats a duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
 export function formatNs(ns: number): string {
   const size = Math.abs(ns);
   if (size === 0) return '0 s';
@@ -11,44 +13,44 @@ export function formatNs(ns: number): string {
   return `${formatDecimal(ns / NS_PER_SECOND, size < 1e11 ? 2 : 1)} s`;
 }
 
-/** A ratio as percent: 0.3 is '30 %'. */
+/** Formats a ratio as a percentage: 0.3 becomes '30 %'. */
 export function formatPercent(ratio: number): string {
   const percent = ratio * 100;
   const size = Math.abs(percent);
   return `${formatDecimal(percent, size >= 10 || size === 0 ? 1 : 2)} %`;
 }
 
-/** '1 episode', '6 episodes' */
+/** Formats a count with its noun: '1 episode', '6 episodes'. */
 export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
   return `${String(n)} ${n === 1 ? singular : plural}`;
 }
 
-/** At most `decimals` digits after the point, no trailing zeros, never '-0'. */
+/** Formats a number with at most `decimals` decimal places, without trailing zeros, and never as '-0'. */
 export function formatDecimal(value: number, decimals: number): string {
   const text = value.toFixed(decimals);
   const short = text.includes('.') ? text.replace(/\.?0+$/, '') : text;
   return short === '-0' ? '0' : short;
 }
 
-/** 'a', 'a and b', 'a, b and c' */
+/** Joins items as 'a', 'a and b' or 'a, b and c'. */
 export function formatList(items: readonly string[]): string {
   if (items.length <= 1) return items[0] ?? '';
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
-/** Why a limit that was kept or broken by so little is neither. */
+/** Explains that a margin is too small to decide a check. */
 export function formatTooCloseNote(marginNs: number, resolutionNs: number): string {
   return `too close to the limit: the margin (${formatNs(marginNs)}) is smaller than the signal's resolution (${formatNs(resolutionNs)})`;
 }
 
 /**
- * The phrases that chaos starts its own messages with. Any other text may start with the name of a node, probe, signal or file,
- * and names are case-sensitive.
+ * The phrases that start the messages of chaos itself. Any other text may start with the name of a node, probe, signal
+ * or file, and names are case-sensitive.
  */
 const KNOWN_OPENINGS =
   /^(?:the |it is |all \d+ checks |both checks |could not |did not |recovered after |at \d|during setup|step '|cleanup failed|out of memory|lab time |lab \S+ is already running|internal error)/u;
 
-/** Capitalizes a text only if it starts with one of chaos's own phrases, so that a name never changes. */
+/** Capitalizes a text only if it starts with a known phrase, so that a name never changes. */
 export function capitalizeMessage(text: string): string {
   return text.replace(
     KNOWN_OPENINGS,

@@ -4,8 +4,8 @@ import type { RunTimes } from './run-times.ts';
 import { formatNs } from './format.ts';
 
 /**
- * A step that lasts `until` something holds, which held when it began and was never seen to stop: it was over before
- * anybody can have felt it. undefined: there is none.
+ * Describes the first step whose `until` condition was already true at its start and never became false. Such a step
+ * ends before it can have any effect. Returns undefined if there is none.
  */
 export function findInstantlyEndedStep(
   { steps }: Pick<Plan, 'steps'>,

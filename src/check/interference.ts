@@ -4,8 +4,8 @@ import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { formatNs } from './format.ts';
 
 /**
- * What kept the run from being what was asked for, apart from the faults themselves: a guard that tripped, unless a
- * check reads it (then it is data), and an operator's action that failed.
+ * Reports disturbances other than the faults themselves: a failed action, or a guard that tripped. A guard that a check
+ * reads is data, not a disturbance.
  */
 export function findInterferences(run: RunFile, events: readonly RunEvent[]): readonly string[] {
   const checkedSignals = new Set(

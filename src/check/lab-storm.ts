@@ -2,10 +2,10 @@ import { faultKinds } from '../fault/registry.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 
-/** Control frames that came too thick to be written, so shortly before, are a storm too. */
+/** How long a storm, or a flood of control frames too dense to log, still counts as the cause of a delay. */
 const LOOKBACK_NS = 2e9;
 
-/** What in the lab itself kept the machine busy at a moment; undefined: nothing that is known. */
+/** Describes the storm in the lab that kept the machine busy at a given time. Returns undefined if none is known. */
 export function findLabStorm(
   run: RunFile,
   events: readonly RunEvent[],
@@ -22,7 +22,7 @@ export function findLabStorm(
     if (event.t > atNs) break;
     if (event.type === 'edge' && stormSteps.has(event.step)) {
       if (event.edge === 'on') activeSteps.add(event.step);
-      // what it has left behind in the queues goes on for a while
+      // The storm's frames stay in the queues for a while after it ends.
       if (event.edge === 'end' && event.t < atNs - LOOKBACK_NS) activeSteps.delete(event.step);
     }
     if (event.type === 'frames-left-out' && event.t >= atNs - LOOKBACK_NS) floodedLink = event.link;

@@ -25,15 +25,15 @@ const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
 interface LatencySignal {
   readonly path: string;
   readonly seconds: readonly ProbeSecond[];
-  /** The signal is the maximum of each second, not the mean. */
+  /** Whether the signal is the maximum of each second instead of the mean. */
   readonly isMax: boolean;
 }
 
 interface LatencySamples {
-  /** Number of packets by delay in ns. */
+  /** The number of packets for each delay in ns. */
   readonly counts: Map<number, number>;
   lost: number;
-  /** Length of the slots that an edge of the window cuts, or 0 if there is none. */
+  /** The length of the slots that a window boundary cuts, or 0 if it cuts none. */
   cutSlotNs: number;
 }
 
@@ -61,7 +61,7 @@ export function measureLatency(
     .map(([delayNs, count]) => ({ delayNs, count, value: evaluateDelay(delayNs) }))
     .sort((a, b) => a.value - b.value);
   const n = sorted.reduce((sum, { count }) => sum + count, 0);
-  // The nearest-rank method: the result is a latency that was measured.
+  // The nearest-rank method returns a latency that was actually measured.
   let rank = Math.ceil(n * quantile);
   const picked = sorted.find(({ count }) => (rank -= count) <= 0);
   if (picked === undefined) {
@@ -94,7 +94,7 @@ export function measureLatency(
   };
 }
 
-/** Whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
+/** Returns whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
 function isObserved(path: string, window: Span, { histories }: CheckContext): boolean {
   const answered = `${getSignalOwner(path)}.answered`;
   const unknown = spansWhere(
@@ -105,8 +105,8 @@ function isObserved(path: string, window: Span, { histories }: CheckContext): bo
 }
 
 /**
- * For a measure that reads per-second latency signals: the share of its window in which their probes were answered, the
- * lowest one if there are several. A per-second signal describes the second before, so the window starts a second earlier.
+ * Returns the fraction of a latency measure's window in which its probe got replies. With several probes, returns the
+ * lowest fraction. A per-second signal describes the previous second, so the window starts one second earlier.
  */
 export function getAnsweredRatio(
   planned: PlannedMeasure,
@@ -163,7 +163,7 @@ function explainPerSecondFallback(
   return undefined;
 }
 
-/** The per-second latency signals of probes that an expression reads. */
+/** Returns the per-second probe latency signals that an expression reads. */
 export function findLatencySignals(
   { expression }: Pick<PlannedMeasure, 'expression'>,
   { probes }: CheckContext,

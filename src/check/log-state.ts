@@ -3,18 +3,18 @@ import type { HostEvent } from '../events/events.ts';
 import type { PromisedRecord, RunFile } from '../events/run-file.ts';
 import type { ParsedLog } from './read-log.ts';
 
-/** What is known of the two logs of a run beside what stands in them. */
+/** Facts about the two log files of a run, apart from their content. */
 export interface LogState {
-  /** SHA-256 of events.ndjson; null: there are only its events */
+  /** The SHA-256 of events.ndjson, or null if only the parsed events are available. */
   readonly digest: string | null;
   readonly hostFile: 'whole' | 'missing' | 'empty' | 'cut' | 'changed';
-  /** why the events end early, whose compressed log could not be read to its end */
+  /** The error that prevented reading the compressed event log to its end. */
   readonly damage?: string | undefined;
-  /** somebody still writes to them */
+  /** Whether the logs are still being written. */
   readonly isGoingOn: boolean;
 }
 
-/** For who has events and no files. */
+/** Returns the log state for callers that have events but no files. */
 export function inferLogState(host: readonly HostEvent[]): LogState {
   return { digest: null, hostFile: host.length === 0 ? 'missing' : 'whole', isGoingOn: false };
 }
@@ -23,7 +23,7 @@ export function guaranteesRecord(run: RunFile, record: PromisedRecord): boolean 
   return run.records?.includes(record) === true;
 }
 
-/** @param text undefined: there is no host.ndjson */
+/** @param text The content of host.ndjson, or undefined if the file is missing. */
 export function getHostFileState(
   run: RunFile,
   text: string | undefined,
@@ -35,7 +35,10 @@ export function getHostFileState(
   return guaranteesRecord(run, 'seal') && !isSealed(text, records) ? 'changed' : 'whole';
 }
 
-/** The last record of the runner has the digest of all before it; what undoes a dead run may add to it later. */
+/**
+ * The runner's last record holds the checksum of all records before it. The cleanup of a killed run may append more
+ * records later.
+ */
 function isSealed(text: string, records: readonly HostEvent[]): boolean {
   const seals = records.flatMap((event) => (event.type === 'ended' ? [event.host] : []));
   const [seal] = seals;
@@ -44,7 +47,6 @@ function isSealed(text: string, records: readonly HostEvent[]): boolean {
   return computeLogChecksum(text.slice(0, at)) === seal;
 }
 
-/** SHA-256 */
 export function computeLogChecksum(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }

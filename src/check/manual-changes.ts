@@ -11,7 +11,10 @@ import type { RunFile } from '../events/run-file.ts';
 import type { CheckResult, MeasureResult } from './result.ts';
 import { formatList } from './format.ts';
 
-/** Why a run that was touched or paused cannot pass. Undefined if neither can have affected a check. */
+/**
+ * Explains why a run that was changed manually or paused cannot pass. Returns undefined if no check can have been
+ * affected.
+ */
 export function describeManualChange(run: RunFile, host: readonly HostEvent[]): string | undefined {
   const touched = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
   if (touched.length > 0) {
@@ -24,8 +27,9 @@ export function describeManualChange(run: RunFile, host: readonly HostEvent[]): 
 }
 
 /**
- * Makes the checks inconclusive that a command or a pause may have decided. No check passes after a command, or after a pause
- * between steps, but a failure stays. A pause before the first step affects only the checks whose period it changed.
+ * Marks checks as inconclusive if a manual command or a pause may have decided them. No check passes after a command,
+ * or after a pause between steps, but a failure stays. A pause before the first step affects only the checks whose
+ * window it changed.
  */
 export function withManualChanges(
   checks: readonly CheckResult[],
@@ -49,7 +53,7 @@ export function withManualChanges(
   });
 }
 
-/** Removes the value of each measure whose period was changed by a pause before the first step. */
+/** Removes the value of each measure whose window was changed by a pause before the first step. */
 export function withoutMovedMeasures(
   measures: readonly MeasureResult[],
   run: RunFile,
@@ -69,7 +73,7 @@ function findMovedMeasures(pause: EarlyPause): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Undefined for a pause after the first step has started, or at an unknown time. */
+/** Returns undefined for a pause after the first step has started, or at an unknown time. */
 function findEarlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
   const pauseNs = findPauseTimeNs(plan.steps, pauseAt ?? '');
   if (pauseNs === undefined || plan.steps.some(({ startNs }) => startNs < pauseNs))
@@ -121,9 +125,9 @@ function keepsWindow({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
 }
 
 /**
- * A pause delays the steps, but not times that count from ready. So such a time must lie before the pause, and a time that
- * counts from a step must lie after it.
- * @param lengthNs how long the check looks from this edge
+ * A pause delays the steps, but not times that count from ready. So such a time must lie before the pause, and a time
+ * that counts from a step must lie after it.
+ * @param lengthNs The length of the check's window from this boundary.
  */
 function keepsPosition(
   { of, edge, offsetNs }: WindowBoundary,

@@ -36,7 +36,7 @@ type MeasuredValue = Pick<
 
 export const WARP_NOTE = 'warp clock: this value excludes CPU and disk time';
 
-/** A figure needs no verdict; it says how exactly it is known, from how much, and what is missing. */
+/** Evaluates one measure. The result has no pass or fail, but states its resolution, sample count and missing data. */
 export function evaluateMeasure(
   planned: PlannedMeasure,
   context: CheckContext,
@@ -125,7 +125,7 @@ function computeValue(
   };
 }
 
-/** time, longest (in s) and count: of the stretches in which it is true. */
+/** Computes `time`, `longest` (both in seconds) and `count` over the periods in which the expression is true. */
 function measureEpisodes(
   { form }: PlannedMeasure,
   intervals: readonly ValueInterval[],
@@ -148,7 +148,7 @@ function measureEpisodes(
   }
 }
 
-/** A condition is counted each time it comes to hold; anything else each time it changes. */
+/** Counts how often a condition becomes true, or how often any other value changes. */
 function countChanges(intervals: readonly ValueInterval[], episodes: number): number {
   const known = intervals.filter((interval) => interval.value !== null);
   if (known.every((interval) => typeof interval.value === 'boolean')) return episodes;
@@ -183,7 +183,7 @@ interface TimeWeightedValue {
   readonly weightNs: number;
 }
 
-/** Quantiles are by time: the value that the signal was at or below for that share of the known window. */
+/** Quantiles are time-weighted: the signal was at or below the result for that fraction of the known time. */
 function computeStatistic(
   form: PlannedMeasure['form'],
   numbers: readonly TimeWeightedValue[],
@@ -219,7 +219,7 @@ function quantile(sorted: readonly TimeWeightedValue[], fraction: number): numbe
   return sorted.at(-1)?.value ?? NaN;
 }
 
-/** `value`: at the end of its window, which is a moment when it was written with `at`. */
+/** Computes `value` at the end of its window. With `at`, the window is a single point in time. */
 function measurePointValue(
   planned: PlannedMeasure,
   context: CheckContext,
@@ -254,7 +254,7 @@ const STATUS_BY_OUTCOME: Readonly<Partial<Record<ConvergenceOutcome, MeasureStat
   unsettled: 'not-converged',
 };
 
-/** Of the first edge of a step, or of its last one. */
+/** Computes the convergence time after the first or the last boundary of a step. */
 function measureConvergence(
   { text: id, window }: PlannedMeasure,
   context: CheckContext,

@@ -9,11 +9,11 @@ interface EvidenceInput {
   readonly state: LogState;
 }
 
-/** A question that a good verdict needs an answer to, and what it takes to have one. */
+/** A question that the logs must answer before a run can pass. */
 interface EvidenceRequirement {
   readonly axis: 'host' | 'clean' | 'log';
   readonly text: string;
-  /** why there is no answer; undefined: there is one */
+  /** Returns why the answer is missing, or undefined if the logs have it. */
   readonly missing: (logs: EvidenceInput) => string | undefined;
 }
 
@@ -29,8 +29,8 @@ function findHostFileProblem({ state: { hostFile: state } }: EvidenceInput): str
 }
 
 /**
- * What must have been written for the absence of a problem to mean that there was none. Records that only newer versions
- * write count where run.json promises them.
+ * The absence of a problem in the logs means something only if these records were written. Records that only newer
+ * versions write are required if run.json lists them.
  */
 const REQUIREMENTS: readonly EvidenceRequirement[] = [
   {
@@ -39,7 +39,7 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
     missing({ run, events, host, state }) {
       const count = (type: RunEvent['type']): number =>
         events.filter((event) => event.type === type).length;
-      // a log without an end says so itself
+      // A log without an end is already reported as truncated.
       if (count('run-ended') === 0) return undefined;
       if (state.damage !== undefined) return state.damage;
       if (count('run-started') > 1 || count('run-ended') > 1) {
@@ -81,10 +81,13 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
   },
 ];
 
-/** The questions of these logs that have no answer. */
+/** The questions that the logs of a run do not answer. */
 export interface MissingRunEvidence {
   readonly axes: ReadonlySet<EvidenceRequirement['axis']>;
-  /** 'whether the host was fast enough or whether cleanup succeeded (host.ndjson is missing)'; '': none */
+  /**
+   * For example 'whether the host was fast enough or whether cleanup succeeded (host.ndjson is missing)', or '' if
+   * nothing is missing.
+   */
   readonly text: string;
 }
 

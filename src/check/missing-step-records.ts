@@ -3,17 +3,17 @@ import type { RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { RunTimes } from './run-times.ts';
 
-/** What a step of a finished run has left in the log, whatever came of it. */
+/** The records that a step has in the log, regardless of its outcome. */
 interface StepRecords {
   readonly boundaries: Set<string>;
-  /** by the index of the fault */
+  /** This and the following sets hold fault indexes. */
   readonly verifications: Set<number>;
   readonly nodeFaults: Set<number>;
   readonly targets: Set<number>;
   hasActionResult: boolean;
 }
 
-/** Steps that were played and of which something is not in the log that always is: nobody knows what they did. */
+/** Reports steps that ran but lack a mandatory log record, so that their effect is unknown. */
 export function findMissingStepRecords(
   run: RunFile,
   events: readonly RunEvent[],
@@ -22,7 +22,7 @@ export function findMissingStepRecords(
   const records = groupRecordsByStep(events);
   return run.plan.steps.flatMap((step) => {
     const stepTimes = times.steps.get(step.id);
-    // a run that ended early may have ended in the middle of it
+    // A run that ended early may have ended during this step.
     if (stepTimes === undefined || (stepTimes.endNs === null && times.reason !== 'completed'))
       return [];
     return listMissingRecords(step, records.get(step.id) ?? emptyRecords()).map((record) => {
@@ -36,7 +36,7 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
   if (!records.boundaries.has('start') || !records.boundaries.has('end'))
     missing.push('the start or end');
   if (step.act !== undefined) return records.hasActionResult ? missing : [...missing, 'the result'];
-  // `chaos why` has left it out
+  // `chaos why` removed the faults of this step.
   if (step.faults.length === 0) return missing;
   if (!records.boundaries.has('on') || !records.boundaries.has('off'))
     missing.push('the active period');

@@ -7,8 +7,9 @@ import type { SignalGap } from './signal-history.ts';
 const REPORT_PERIOD_NS = 1e9;
 
 /**
- * The periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's timeout, so
- * the last value of a signal says nothing about them. A run that ends normally waits for these results.
+ * Returns the periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's
+ * timeout, so the last value of a signal is not valid for these periods. A run that ends normally waits for these
+ * results.
  */
 export function findPendingResultGaps(
   probes: readonly PlannedProbe[],

@@ -10,21 +10,24 @@ import {
 
 export interface ParsedLog<T> {
   readonly records: readonly T[];
-  /** the last line ends early (a killed run) and was left out */
+  /** Whether the last line was incomplete, as after a killed run, and was skipped. */
   readonly cut: boolean;
 }
 
-/** Reads events.ndjson. A truncated last line is left out; any other broken line is an error: nothing is judged by half. */
+/**
+ * Parses events.ndjson. A truncated last line is skipped. Any other invalid line is an error, because a partial log
+ * must not be evaluated.
+ */
 export function readEvents(text: string): ParsedLog<RunEvent> {
   return readAll(createEventReader(), text);
 }
 
-/** Reads host.ndjson, with the same tolerance. */
+/** Parses host.ndjson with the same rules as `readEvents`. */
 export function readHostEvents(text: string): ParsedLog<HostEvent> {
   return readAll(new LogReader<HostEvent>('host.ndjson', 'wall', hostEventShapes), text);
 }
 
-/** For logs that are longer than a string may be. */
+/** Creates a streaming reader, for logs that exceed the maximum string length. */
 export function createEventReader(path = 'events.ndjson'): LogReader<RunEvent> {
   return new LogReader<RunEvent>(path, 't', eventShapes);
 }
@@ -34,16 +37,16 @@ function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
   return reader.end();
 }
 
-/** Takes a log piece by piece. */
+/** Parses a log in chunks. */
 export class LogReader<T> {
   readonly #file: string;
   readonly #timeKey: string;
   readonly #shapes: RecordShapes;
   readonly #records: T[] = [];
-  /** millions of events say the same few hundred things */
+  /** Interning saves memory, because millions of events repeat a few hundred strings. */
   readonly #internedStrings = new Map<string, string>();
   #line = 0;
-  /** of the last line so far */
+  /** The text after the last newline. */
   #partialLine = '';
 
   constructor(file: string, timeKey: string, shapes: RecordShapes) {
@@ -67,12 +70,12 @@ export class LogReader<T> {
       throw invalidLineError(this.#file, this.#line + 1);
   }
 
-  /** What came before it was found to be damaged. */
+  /** Returns the records that were read before the input turned out to be damaged. */
   partialLog(): ParsedLog<T> {
     return { records: this.#records, cut: true };
   }
 
-  /** What its whole lines say so far. */
+  /** The records of the complete lines read so far. */
   get records(): readonly T[] {
     return this.#records;
   }
@@ -83,7 +86,7 @@ export class LogReader<T> {
     return { records: this.#records, cut };
   }
 
-  /** Gives whether it is a record. */
+  /** Adds the record on a line. Returns false if the line is not a record. */
   #parseLine(raw: string): boolean {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
@@ -106,10 +109,10 @@ export class LogReader<T> {
   }
 }
 
-/** Many times what an event may say; without an end to its lines a log would be one text in memory. */
+/** Far above the size of any event. Without this limit, a log without newlines would be buffered completely. */
 const MAX_LINE_LENGTH = 2 ** 26;
 
-/** Some logs say something else in each line. */
+/** Some logs have different strings in every line. */
 const MAX_INTERNED_STRINGS = 100_000;
 
 function parseRecord(raw: string, timeKey: string): Record<string, unknown> | undefined {

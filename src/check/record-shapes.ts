@@ -1,9 +1,9 @@
 import type { HostEvent, RunEvent } from '../events/events.ts';
 
-/** Is a value what a record has there? */
+/** A validator for one field of a log record. */
 interface FieldShape {
   readonly is: (value: unknown) => boolean;
-  /** 'a number' */
+  /** The expected type for error messages, for example 'a number'. */
   readonly expected: string;
 }
 
@@ -16,12 +16,12 @@ type ShapesByRecordType<E extends { readonly type: string }> = {
 
 const text: FieldShape = { is: (value) => typeof value === 'string', expected: 'a string' };
 const number: FieldShape = {
-  // JSON has null for infinity
+  // JSON serializes Infinity as null.
   is: (input) => typeof input === 'number' || input === null,
   expected: 'a number',
 };
 const flag: FieldShape = { is: (value) => typeof value === 'boolean', expected: 'true or false' };
-/** of a signal */
+/** The value of a signal. */
 const value: FieldShape = {
   is: (input) => input === null || typeof input !== 'object',
   expected: 'a number, a string, true, false or null',
@@ -83,7 +83,7 @@ const stepFault = { step: text, fault: number } as const;
 const linkFields = { link: text, direction } as const;
 const timeFields = { from: number, to: number } as const;
 
-/** Whatever a build of chaos has ever written is of these shapes: runs of released versions are read by them. */
+/** These shapes must accept the events of every released version, so that stored runs stay readable. */
 const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   'run-started': { scenario: text, seed: number },
   phase: { phase: oneOf('set-up', 'ready', 'timeline', 'recovery', 'settled', 'tear-down') },
@@ -221,7 +221,7 @@ const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
   ended: { wallMs: number, events: optional(orNull(text)), host: optional(text) },
 };
 
-/** By type, what each record of a log has to be; of a type that is not there nothing is known. */
+/** The field validators for each record type. Records of other types are not validated. */
 export type RecordShapes = ReadonlyMap<
   unknown,
   readonly (readonly [key: string, shape: FieldShape])[]
@@ -238,13 +238,16 @@ function toRecordShapes(
   );
 }
 
-/** What is wrong with a record: the first member that is not what its type has there. */
+/** The first invalid field of a record. */
 export interface ShapeMismatch {
   readonly key: string;
   readonly expected: string;
 }
 
-/** A log has millions of records: this looks at each member once and makes nothing. */
+/**
+ * Returns the first invalid field of a record. A log has millions of records, so this reads each field once and avoids
+ * allocations.
+ */
 export function findShapeMismatch(
   record: Readonly<Record<string, unknown>>,
   shapes: RecordShapes,

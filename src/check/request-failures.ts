@@ -47,8 +47,8 @@ export function getMissingResultNotes(
 }
 
 /**
- * A request without a result that a passing check depends on. Checks tolerate an unknown period as short as the signal's
- * resolution, but one such request may be the only one that would have failed the check.
+ * Finds a request without a result that a passing check depends on. Checks tolerate an unknown period as short as the
+ * signal's resolution, but this request may be the only one that would have failed the check.
  */
 function findMissingResult(
   check: PlannedCheck,
@@ -69,7 +69,7 @@ function findMissingResult(
     });
 }
 
-/** For each probe, the last request without a result, or else the last failure that has details. */
+/** Returns each probe's last request without a result, or else its last failure that has details. */
 function findNotableFailures(
   expression: Expression,
   spans: readonly Span[],

@@ -2,7 +2,7 @@ import type { PlannedStep } from '../plan/plan.ts';
 import type { RunEvent, TargetResolvedEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 
-/** The run with the targets that its signals have named: what is judged and shown is what was acted on. */
+/** Replaces signal-selected targets in the plan with the targets that the run actually chose. */
 export function withResolvedTargets(run: RunFile, events: readonly RunEvent[]): RunFile {
   const targets = new Map<string, TargetResolvedEvent>();
   for (const event of events) {

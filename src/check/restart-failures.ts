@@ -3,15 +3,15 @@ import type { RunEvent } from '../events/events.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 
-/** Is the lab there after the run, as it was before? */
+/** Returns whether the lab still exists after the run. */
 export function labOutlivesRun({ driver }: RunFile): boolean {
   return driver === 'attach';
 }
 
 /**
- * What faults have ended (a daemon, a program, a node) is started again when they end. That it does not come up is what a
- * scenario with such faults asks about, whether it has a check that sees it or not: a failed check, named `stopped programs restart`.
- * Where all of it runs there is no such check.
+ * Evaluates the built-in check `stopped programs restart`. Daemons, programs and nodes that a fault stopped are started
+ * again when the fault ends. If one does not come up, the run fails even if no other check notices. Returns null if
+ * everything restarted.
  */
 export function evaluateRestarts(events: readonly RunEvent[], times: RunTimes): CheckResult | null {
   const failures = events.filter((event) => event.type === 'not-back');

@@ -4,15 +4,15 @@ import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { Span } from './value-intervals.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** What a run shows: everything that reports say, as one value. Times in ns since ready. */
+/** The evaluated result of a run, from which all reports are built. Times are in ns since ready. */
 export interface RunResult {
-  /** one ordered function of the axes below: not clean, then spoiled, then violated, then unknown, then pass */
+  /** Combines the axes below. In order of precedence: cleanup failed, invalid run, check failed, inconclusive, pass. */
   readonly outcome: Outcome;
-  /** one sentence that a person can act on */
+  /** One actionable sentence that explains the outcome. */
   readonly reason: string;
-  /** what the engine said beyond it, line by line: the end of a daemon's log, a hint */
+  /** Further lines of the engine's message, such as the end of a daemon's log or a hint. */
   readonly details: readonly string[];
-  /** what a good verdict needs to know and nobody does, as a sentence; '': nothing */
+  /** A sentence that names the missing evidence that a pass would need, or '' if nothing is missing. */
   readonly unknown: string;
   readonly verdict: VerdictAxis;
   readonly dose: VerificationAxis;
@@ -21,7 +21,7 @@ export interface RunResult {
   readonly checks: readonly CheckResult[];
   readonly measures: readonly MeasureResult[];
   readonly endNs: number;
-  /** 'cut': the log is truncated */
+  /** 'cut' means that the log is truncated. */
   readonly endReason: RunEndReason | 'cut';
 }
 
@@ -33,7 +33,7 @@ export interface VerdictAxis {
   readonly reason: string;
 }
 
-/** known: it failed, and the scenario says that this is known. */
+/** 'known' is an expected failure: the check failed, and the scenario marks it with `known`. */
 export type CheckOutcome = Verdict | 'known';
 
 export interface CheckResult {
@@ -42,30 +42,30 @@ export interface CheckResult {
   readonly name: string;
   readonly form: 'always' | 'never' | 'back' | 'eventually' | 'that' | 'settled';
   readonly outcome: CheckOutcome;
-  /** what was asked, in words of the language */
+  /** The expectation, in the terms of the scenario language. */
   readonly expected: string;
-  /** what was seen, for people */
+  /** A readable description of the observation. */
   readonly observed: string;
-  /** the narrowest distance to the limit; negative is beyond it */
+  /** The smallest distance to a limit. It is negative if the limit was exceeded. */
   readonly margin: Margin | null;
-  /** why it is inconclusive, or anything else that a reader must know */
+  /** The reasons for an inconclusive outcome, and other remarks for the reader. */
   readonly notes: readonly string[];
   readonly known: string | null;
   readonly window: Span | null;
   readonly violations: readonly Span[];
   readonly unknownNs: number;
   readonly budget: readonly BudgetUse[];
-  /** the signals that it reads */
+  /** The signals that the check reads. */
   readonly signals: readonly string[];
 }
 
 export interface BudgetUse {
   readonly of: 'longest' | 'total' | 'episodes' | 'within';
   readonly unit: 'ns' | 'episodes';
-  /** null: it never came to be */
+  /** Null if the condition was never met. */
   readonly observed: number | null;
   readonly allowed: number;
-  /** how exactly `observed` is known */
+  /** The precision of `observed`. */
   readonly resolution: number;
 }
 
@@ -76,8 +76,10 @@ export interface Margin {
 }
 
 /**
- * partial: part of the window was not observed, so a time or a count is only a lower bound. unknown: there is no value.
- * no-change, no-reroute and not-converged: the results of a convergence measure that have no value.
+ * How complete a measure's value is:
+ * - partial: part of the window was not observed, so a time or a count is only a lower bound.
+ * - unknown: there is no value.
+ * - no-change, no-reroute, not-converged: a convergence measure has no value for this reason.
  */
 export const MEASURE_STATUSES = [
   'exact',
@@ -93,56 +95,59 @@ export interface MeasureResult {
   readonly name: string;
   readonly form: MeasureForm;
   readonly text: string;
-  /** null: not known; the notes say why */
+  /** Null if unknown. The notes give the reason. */
   readonly value: number | boolean | string | null;
-  /** 's' for time and longest, '' for counts, else the unit of the expression */
+  /** 's' for `time` and `longest`, '' for counts, and otherwise the unit of the expression. */
   readonly unit: string;
-  /** in `unit`: how exactly the value is known; 0 where it is exact, null where the signal does not say */
+  /** The precision of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */
   readonly resolution: number | null;
   readonly status: MeasureStatus;
-  /** for the latency of a probe: the share of packets or requests that were answered */
+  /** For a probe's latency, the fraction of packets or requests that were answered. */
   readonly answered?: number;
-  /** absent: neither the scenario nor the signals declare it */
+  /** Absent if neither the scenario nor the signals declare it. */
   readonly better?: BetterDirection;
-  /** episodes for time, count, longest; steps of the signal for the others */
+  /** The number of episodes for `time`, `count` and `longest`, and otherwise the number of signal values. */
   readonly n: number;
   readonly windowText: string;
   readonly window: Span | null;
-  /** of the window, where that leaves the value in doubt: time, count and longest may be more */
+  /**
+   * The unobserved part of the window, if it makes the value uncertain. `time`, `count` and `longest` may then be too
+   * low.
+   */
   readonly unknownNs: number;
   readonly notes: readonly string[];
 }
 
 export interface VerificationAxis {
-  /** delivered: every fault did what was asked, as far as it can be counted */
+  /** 'delivered' means that every fault had its configured effect, as far as it can be measured. */
   readonly outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown';
-  /** of 'unknown': what is not known */
+  /** If the outcome is 'unknown', these describe the missing evidence. */
   readonly problems: readonly string[];
-  /** steps that no frame met: they were in force, and nothing was there to show it */
+  /** The steps whose faults were active but saw no traffic. */
   readonly idle: readonly string[];
   readonly faults: readonly FaultResult[];
 }
 
-/** One fault of the plan on one direction of one link (or on one endpoint), and one quantity of it. */
+/** The verification result of one fault in the plan. */
 export interface FaultResult {
-  /** the step */
+  /** The ID of the step. */
   readonly step: string;
   readonly index: number;
   readonly kind: string;
   readonly describe: string;
   readonly target: string;
-  /** null: never injected */
+  /** Null if the fault was never injected. */
   readonly window: Span | null;
   readonly doses: readonly VerificationResult[];
-  /** faults that act in nodes: what the nodes showed after each act */
+  /** For node faults, the state that was read back after each action. */
   readonly acted: readonly string[];
-  /** ... and what could not be done */
+  /** For node faults, the actions that failed. */
   readonly failures: readonly string[];
-  /** ... and why nothing came of it, whenever it was in force */
+  /** For node faults, the reasons why the fault had no effect in any of its active periods. */
   readonly unheeded: readonly string[];
   /**
-   * It is for frames of one class, and nothing shows that any would have met it. Not where senders kept to a smaller size
-   * than the one it is for: that is how a hole for large frames is mended.
+   * Whether the fault has a frame filter and there is no evidence that any frame would have matched it. False if
+   * senders stayed below a size filter, because that is the correct reaction to an MTU black hole.
    */
   readonly needsFrames: boolean;
 }
@@ -150,16 +155,16 @@ export interface FaultResult {
 export interface VerificationResult {
   readonly link: string;
   readonly direction: Direction;
-  /** 'fw-a:eth1 -> fw-b:eth1' */
+  /** The direction as text, for example 'fw-a:eth1 -> fw-b:eth1'. */
   readonly way: string;
   readonly quantity: string;
   readonly asked: number | null;
   readonly measured: number | null;
-  /** where the true value lies, 99.9 % sure; null: nothing says so */
+  /** The 99.9% confidence interval, or null if there is none. */
   readonly interval: readonly [low: number, high: number] | null;
   readonly seen: number;
   readonly hit: number;
-  /** not-reached: an upper limit that the traffic never came to */
+  /** 'not-reached' means that the traffic stayed below a rate limit. */
   readonly judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
@@ -169,7 +174,7 @@ export interface HostAxis {
   readonly stalledMs: number;
   readonly lateMaxMs: number;
   readonly lateCount: number;
-  /** it was a storm in the lab that took the machine's time */
+  /** Whether the lab's own load, such as a storm, caused the problem. */
   readonly byLab: boolean;
 }
 

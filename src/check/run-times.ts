@@ -4,32 +4,32 @@ import type { RunFile } from '../events/run-file.ts';
 import { formatConditionState } from './format-condition-state.ts';
 import type { UnloggedEnd } from './unlogged-end.ts';
 
-/** A step as it was really played. Times in ns since ready. */
+/** The actual times of a step, in ns since ready. */
 export interface StepTimes {
   readonly id: string;
   readonly startNs: number;
-  /** null: the run was over before the step was */
+  /** Null if the run ended before the step did. */
   readonly endNs: number | null;
-  /** intervals in which its faults were in force; an open one ends with the run */
+  /** The periods in which the step's faults were active. An open period ends with the run. */
   readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
 }
 
-/** The frame of a run: what the windows of the language are made of. */
+/** The phase and step times of a run, against which windows are resolved. */
 export interface RunTimes {
-  /** t = 0 was reached */
+  /** Whether the run reached t = 0. */
   readonly ready: boolean;
-  /** the end of what was watched, or the last event of a run that did not get there */
+  /** The end of the observation, or the time of the last event if the run ended early. */
   readonly endNs: number;
   readonly recoveryFromNs: number | null;
-  /** the moment from which the recovery condition held */
+  /** The time from which the recovery condition was true. */
   readonly recoveredSinceNs: number | null;
-  /** the engine wrote how the run ended; else `message` is a sentence about its log */
+  /** Whether the engine logged how the run ended. If not, `message` describes the state of the log. */
   readonly hasEnd: boolean;
   readonly reason: RunEndReason | 'truncated';
   readonly message: string | null;
-  /** only steps that were started */
+  /** The steps that were started. */
   readonly steps: ReadonlyMap<string, StepTimes>;
-  /** why others were not, as far as the run says */
+  /** The reason why each other step was skipped, if the run recorded one. */
   readonly skipped: ReadonlyMap<string, string>;
 }
 
@@ -38,7 +38,10 @@ const TRUNCATED: UnloggedEnd = {
   message: 'the log is truncated: the run was killed',
 };
 
-/** Reads the frame of a run from its events. With `--no-faults` steps have no edges: their windows are the plan's. */
+/**
+ * Reads the times of a run from its events. With `--no-faults`, steps log no boundaries, so their planned times are
+ * used.
+ */
 export function computeRunTimes(
   run: RunFile,
   events: readonly RunEvent[],
@@ -81,7 +84,9 @@ interface MutableStepTimes {
   readonly active: { fromNs: number; toNs: number }[];
 }
 
-/** A window holds every moment at which its faults can have acted: from before the first call to after the last. */
+/**
+ * A step's window covers all the time in which its faults may have acted: from before the first call to after the last.
+ */
 function getActualStepTimes(
   events: readonly RunEvent[],
   endNs: number,
@@ -129,7 +134,7 @@ function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, stri
   );
 }
 
-/** Without faults nothing is triggered: nobody knows when those steps would have been. */
+/** Without faults, no trigger fires, so the times of these steps are unknown. */
 function findTriggeredSteps(run: RunFile): ReadonlyMap<string, string> {
   const triggered = run.plan.steps.filter(({ starts }) => starts !== undefined);
   return new Map(triggered.map(({ id }) => [id, 'triggers do not fire with --no-faults'] as const));
@@ -155,7 +160,7 @@ function toPlannedTimes(step: PlannedStep, endNs: number): StepTimes {
   };
 }
 
-/** The first fault that begins or ends after a moment: what is seen from then on may be its doing. */
+/** Returns the first fault start or end after `afterNs`. Later observations may be caused by it. */
 export function findNextFaultBoundary(
   { steps }: RunTimes,
   afterNs: number,

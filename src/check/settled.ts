@@ -8,7 +8,10 @@ import { explainNotReady } from './windows.ts';
 import { formatNs, formatList } from './format.ts';
 import { formatConditionState } from './format-condition-state.ts';
 
-/** What must hold at the end, as a check named `settled`. Unmet is a fail; a run that did not get there says nothing. */
+/**
+ * Evaluates the final conditions as a check named `settled`. An unmet condition fails the check. If the run ended
+ * early, the check is inconclusive.
+ */
 export function evaluateSettled(
   run: RunFile,
   events: readonly RunEvent[],

@@ -1,22 +1,22 @@
 import type { RunEvent } from '../events/events.ts';
 
-/** Takes away what is not there: then all is as it was to be. */
+/** A command that removes something may fail harmlessly, because its target does not exist. */
 const REMOVAL_COMMAND = /\b(del|delete|flush|rm|remove|down|stop|kill|pkill|killall)\b/;
-/** It is there, and stays. */
+/** An error that means that the target exists and was not removed. */
 const REMOVAL_DENIED = /not permitted|denied|busy|read-only/i;
-/** What ip(8) says of an address that an interface has already. */
+/** The error of ip(8) for an address that the interface already has. */
 const ADDRESS_EXISTS = /File exists|already assigned/;
 
-/** `sysctl`: one that the lab file asks for, and the kernel refused; `sysctls` are those of images */
+/** `sysctl` is a setting from the lab file that the kernel rejected. Settings from images use the key `sysctls`. */
 const LAB_FILE_KEYS: readonly string[] = ['exec', 'sysctl'];
 
 /**
- * `exec` lines and sysctls of the lab file that failed while it was raised, and parts of configurations that daemons go
- * without: what they were to make is not there, so that the run is one of another lab.
+ * Reports the `exec` lines and sysctls of the lab file that failed at startup, and the configuration lines that daemons
+ * ignored. After such a failure, the lab that ran differs from the lab that was described.
  */
 export function findSetupFailures(events: readonly RunEvent[]): readonly string[] {
   return events.flatMap((event) => {
-    // a node that chaos could not restore for a later boot counts as well
+    // A node that chaos could not restore for a later boot also counts.
     if (event.type !== 'notice' || (event.t > 0 && event.key !== 'boot')) return [];
     const { node, key = '', message, otherLab } = event;
     if (otherLab === true) {
@@ -32,13 +32,13 @@ export function findSetupFailures(events: readonly RunEvent[]): readonly string[
 interface CommandFailure {
   readonly text: string;
   readonly command: string;
-  /** by the command, of why it failed */
+  /** The command's error output. */
   readonly output: string;
 }
 
 /**
- * A command with what it said ('ip link add x: exit code 2: ...'), or several of ip(8) that shared a process: each after what
- * went wrong with it.
+ * Parses either one command with its output ('ip link add x: exit code 2: ...'), or a batch of ip(8) commands in which
+ * each command follows its error lines.
  */
 function parseFailures(message: string): readonly CommandFailure[] {
   const [, command, output = ''] =
@@ -63,7 +63,7 @@ function parseFailures(message: string): readonly CommandFailure[] {
 function isHarmless({ command, output }: CommandFailure): boolean {
   if (ADDRESS_EXISTS.test(output) && /\b(a|addr|address)\b/.test(command)) return true;
   if (REMOVAL_DENIED.test(output)) return false;
-  // of a shell's line what comes after the one that failed may not have been done
+  // In a shell line, the commands after the failed one may not have run, so all of them must be removals.
   const parts = command.split(/[;&|\n]+/).filter((part) => part.trim() !== '');
   return parts.every((part) => REMOVAL_COMMAND.test(part));
 }

@@ -5,8 +5,8 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import { formatList } from './format.ts';
 
 /**
- * A signal as a step function of lab time: `values[i]` holds from `fromNs[i]` until `fromNs[i + 1]`. null is "not
- * known". Before the first step nothing is known.
+ * A signal as a step function of lab time: `values[i]` applies from `fromNs[i]` until `fromNs[i + 1]`. Null means
+ * unknown. The value is also unknown before the first step.
  */
 export interface SignalHistory {
   readonly name: string;
@@ -31,9 +31,9 @@ export interface SignalGap {
 }
 
 /**
- * Every signal of a run. A `since` backdates a step and replaces what was believed from then on. While records were
- * lost (`gap`) the signals that depend on the source are not known: those of the observer or probe of that name, or,
- * for a source that all share (the capture, netlink), those of every observer.
+ * Builds the history of every signal of a run. An event with `since` backdates its value and replaces later values.
+ * During a `gap` (lost records), the signals of the observer or probe with that name are unknown. If the source is
+ * shared, such as the capture or netlink, the signals of all observers are unknown.
  */
 export function buildSignalHistories(
   events: readonly RunEvent[],
@@ -58,14 +58,14 @@ export function buildSignalHistories(
   return histories;
 }
 
-/** The value at a moment; at the very moment of a change it is the new value. */
+/** Returns the value at a given time. At the exact time of a change, returns the new value. */
 export function valueAt(history: SignalHistory | undefined, atNs: number): SignalValue {
   if (history === undefined) return null;
   const index = lastStepAt(history.fromNs, atNs);
   return index < 0 ? null : (history.values[index] ?? null);
 }
 
-/** Was it known at any time in this span? */
+/** Returns whether the signal had a value at any time in the span. */
 export function wasEverKnown(
   history: SignalHistory | undefined,
   fromNs: number,
@@ -81,8 +81,8 @@ export function wasEverKnown(
 }
 
 /**
- * Of those that were never known in a span, for people: 'web.latency (the last request of web failed: refused)'. A probe whose
- * requests all fail says why, and has no latency.
+ * Lists signals that had no value, for example 'web.latency (the last request of web failed: refused)'. A probe whose
+ * requests all fail has no latency, but it reports the reason.
  */
 export function formatUnknownSignals(
   paths: readonly string[],
@@ -100,7 +100,7 @@ export function formatUnknownSignals(
   return formatList(texts);
 }
 
-/** Index of the last step at or before a moment, -1 if there is none. */
+/** Returns the index of the last step at or before `atNs`, or -1 if there is none. */
 export function lastStepAt(fromNs: readonly number[], atNs: number): number {
   return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
@@ -138,7 +138,7 @@ function findDependentSignals(
     : all.filter((history) => observers.has(getSignalOwner(history.name)));
 }
 
-/** 'gw.masters' belongs to 'gw' */
+/** Returns the observer or probe of a signal, for example 'gw' for 'gw.masters'. */
 export function getSignalOwner(signal: string): string {
   const end = signal.search(/[.[]/);
   return end === -1 ? signal : signal.slice(0, end);

@@ -13,7 +13,7 @@ import {
 } from './value-intervals.ts';
 import { formatList } from './format.ts';
 
-/** Packets are sent one interval apart, give or take a little. */
+/** The tolerance for the interval between two packets. */
 const INTERVAL_SLACK = 1.01;
 
 /**
@@ -46,7 +46,7 @@ export function withoutStaleLatency(
   );
 }
 
-/** Whether the check passes on these signals alone. They may leave `slackNs` of the window undecided. */
+/** Returns whether the check passes on these signals alone. They may leave `slackNs` of the window undecided. */
 function isDecidedBy(
   histories: SignalHistories,
   { form, expression }: PlannedCheck,

@@ -4,18 +4,18 @@ import type { StepBoundaryEvent } from '../events/step-events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { formatNs } from './format.ts';
 
-/** A share of the time that was asked for, and what a thread that is woken late costs. */
+/** A fraction of the planned duration, plus an allowance for a thread that wakes up late. */
 const DURATION_TOLERANCE = { share: 0.1, ns: 20e6 };
 
-/** Something that came after its time. */
+/** A delay relative to the schedule. */
 export interface Lateness {
   readonly ms: number;
   readonly text: string;
-  /** the lab took the machine's time, and nobody else */
+  /** Whether the lab's own load caused the delay, rather than another load on the machine. */
   readonly byLab?: boolean;
 }
 
-/** The edge that came last after its moment, of those that the plan has put in time. */
+/** Returns the largest delay among the step boundaries that have a fixed time in the plan. */
 export function findMostDelayedBoundary(
   run: RunFile,
   events: readonly RunEvent[],
@@ -36,7 +36,7 @@ function getDelayNs({ scheduled, from }: StepBoundaryEvent): number {
   return from - scheduled;
 }
 
-/** A moment that a signal has named is known only after it. */
+/** The time of a triggered boundary is known only afterward, so it cannot be late. */
 function hasFixedTime(step: PlannedStep | undefined, edge: StepBoundaryEvent['edge']): boolean {
   if (step === undefined || step.starts !== undefined) return false;
   if (edge === 'start' || edge === 'on') return true;
@@ -49,7 +49,7 @@ interface StepActiveTime {
   actualNs: number;
 }
 
-/** Steps whose faults were in force for another time than the timeline asked for. */
+/** Reports the steps whose faults were active for longer or shorter than the timeline specifies. */
 export function findWrongDurations(events: readonly RunEvent[]): readonly string[] {
   const steps = new Map<string, StepActiveTime>();
   for (const event of events) {

@@ -14,7 +14,10 @@ import { formatNs, formatList } from './format.ts';
 
 type ThatCheck = Extract<PlannedCheck, { form: 'that' }>;
 
-/** `that: EXPR` at one moment. A change within the resolution of the moment leaves it open on which side it was. */
+/**
+ * Evaluates `that: EXPR` at one point in time. If the value changes within the signal's resolution of that time, the
+ * check is inconclusive.
+ */
 export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.at, context.times);
   if (!boundary.found) return inconclusiveFinding(boundary.why);

@@ -3,10 +3,7 @@ import type { RunFile } from '../events/run-file.ts';
 import { explainMissingData, type CheckContext } from './check-context.ts';
 import { getExpressionIntervals } from './value-intervals.ts';
 
-/**
- * Guards, and conditions that were to end a step, which could not see: all the time that it lasted it was not known whether
- * they held.
- */
+/** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
 export function findUnevaluatedEndConditions(
   run: RunFile,
   context: CheckContext,

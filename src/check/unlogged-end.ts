@@ -2,21 +2,20 @@ import type { HostEvent, OutOfMemory, RunEndReason } from '../events/events.ts';
 import { computeLogChecksum, type LogState } from './log-state.ts';
 import { formatList } from './format.ts';
 
-/** How a run ended whose engine did not write how. */
+/** How a run ended if its engine did not log the end. */
 export interface UnloggedEnd {
   readonly reason: RunEndReason | 'truncated';
-  /** a sentence */
   readonly message: string;
 }
 
-/** Signals that come from outside of a process: the machine's OOM killer, a person, a service manager. */
+/** Signals that are sent from outside a process: by the OOM killer, a user or a service manager. */
 const EXTERNAL_SIGNALS: readonly string[] = ['SIGKILL', 'SIGTERM', 'SIGHUP', 'SIGINT'];
 
 export function isExternalSignal(signal: string | null): boolean {
   return signal !== null && EXTERNAL_SIGNALS.includes(signal);
 }
 
-/** What was too small, and how it gets larger. */
+/** Describes which memory ran out, and how to increase it. */
 export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): string {
   const killedSuffix =
     killed.length === 0
@@ -27,7 +26,7 @@ export function formatOutOfMemory({ guestMemoryMb, killed }: OutOfMemory): strin
   return `out of memory: the lab needs more than the embedded kernel's ${String(guestMemoryMb)} MB${killedSuffix} (add '${suggestion}' to the scenario)`;
 }
 
-/** Of a log without `run-ended`. */
+/** Explains why an event log has no `run-ended` event. */
 export function explainUnloggedEnd(
   host: readonly HostEvent[],
   { isGoingOn, damage, digest }: Pick<LogState, 'isGoingOn' | 'damage' | 'digest'>,

@@ -2,7 +2,7 @@ import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
 import { lastStepAt, valueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
 
-/** A stretch of time in which an expression has one value; null is not known. */
+/** A period in which an expression has one value. Null means unknown. */
 export interface ValueInterval {
   readonly fromNs: number;
   readonly toNs: number;
@@ -15,9 +15,9 @@ export interface Span {
 }
 
 /**
- * An expression over step functions is a step function: its values in [fromNs, toNs), neighbours merged. Nothing is
- * known after `endNs`, the end of what was watched. Values that lasted no time at all (several changes at one instant)
- * are no stretch.
+ * Returns the values of an expression in [fromNs, toNs) as a step function, with equal neighbors merged. The value is
+ * unknown after `endNs`, the end of the observation. Values of zero duration (several changes at one instant) are
+ * dropped.
  */
 export function getExpressionIntervals(
   expression: Expression,
@@ -45,7 +45,7 @@ export function getExpressionIntervals(
   return intervals;
 }
 
-/** The same of one signal, in a span that was watched to its end. */
+/** Returns the values of one signal in a span that was observed to its end. */
 export function getSignalIntervals(
   path: string,
   histories: SignalHistories,
@@ -55,7 +55,7 @@ export function getSignalIntervals(
   return getExpressionIntervals(signal, histories, { ...span, endNs: span.toNs });
 }
 
-/** The value of an expression at one moment. */
+/** Returns the value of an expression at a given time. */
 export function expressionAt(
   expression: Expression,
   histories: SignalHistories,
@@ -64,7 +64,7 @@ export function expressionAt(
   return evaluate(expression, (path) => valueAt(histories.get(path), atNs));
 }
 
-/** The coarsest of the signals that it reads, ns: how exactly any change of its value is placed in time. */
+/** Returns the coarsest resolution among an expression's signals, which is the timing precision of its changes. */
 export function getResolutionNs(expression: Expression, histories: SignalHistories): number {
   const resolutions = getSignalPaths(expression).map(
     (path) => histories.get(path)?.declared?.resolutionNs,
@@ -72,10 +72,10 @@ export function getResolutionNs(expression: Expression, histories: SignalHistori
   return Math.max(0, ...resolutions.map((resolutionNs) => resolutionNs ?? 0));
 }
 
-/** Looks that are a resolution apart are so give or take a moment: what is one away from a limit is beyond doubt. */
+/** Sampling intervals vary slightly. With this tolerance, a margin of one full interval still counts as certain. */
 const SAMPLING_JITTER_RATIO = 0.01;
 
-/** Is a limit so near that a change may as well have been beyond it? */
+/** Returns whether a margin is so small that the change may have been on either side of the limit. */
 export function isWithinResolution(marginNs: number, resolutionNs: number): boolean {
   return Math.abs(marginNs) < resolutionNs * (1 - SAMPLING_JITTER_RATIO);
 }
@@ -110,7 +110,7 @@ function append(intervals: ValueInterval[], next: ValueInterval): void {
   } else intervals.push(next);
 }
 
-/** The start of the span, and every moment inside it at which one of the signals changes. */
+/** Returns the start of the span, and every time inside it at which one of the signals changes. */
 function getChangeTimes(
   histories: readonly SignalHistory[],
   fromNs: number,
@@ -128,7 +128,7 @@ function getChangeTimes(
   return [...times].sort((a, b) => a - b);
 }
 
-/** Walks all histories forward together: one pass however many changes there are. */
+/** Advances through all histories together, so that evaluation takes a single pass. */
 class HistoryCursor {
   readonly #positions = new Map<string, { readonly history: SignalHistory; index: number }>();
 

@@ -15,7 +15,7 @@ import type { RunTimes } from './run-times.ts';
 import type { MissingRunEvidence } from './missing-evidence.ts';
 import { formatCount, formatList } from './format.ts';
 
-/** What the checks say, apart from dose, host and cleanliness. */
+/** Combines the results of the checks. It ignores fault verification, host problems and cleanup. */
 export function evaluateVerdict(
   checks: readonly CheckResult[],
   events: readonly RunEvent[],
@@ -29,7 +29,7 @@ export function evaluateVerdict(
       .join('; ');
     return { outcome: 'inconclusive', reason };
   }
-  // what is violated in another lab may hold in the one that was meant
+  // A check that fails in an incomplete lab may pass in the intended one.
   if (setupProblem !== '') return { outcome: 'inconclusive', reason: setupProblem };
   const failed = checks.filter((check) => check.outcome === 'fail');
   const first = failed[0];
@@ -60,7 +60,7 @@ export function evaluateVerdict(
 }
 
 interface ResultAxes {
-  /** what a good verdict needs to know and nobody does */
+  /** The evidence that a pass needs and the logs lack. */
   readonly unknown: MissingRunEvidence;
   readonly verdict: VerdictAxis;
   readonly dose: VerificationAxis;
@@ -69,8 +69,9 @@ interface ResultAxes {
 }
 
 /**
- * The one ordered function: a machine left dirty first (it spoils the runs that come after), then a run that the host
- * or the dose has spoiled (its violations may be ours), then violated, not known, held.
+ * Combines the axes into one outcome. A failed cleanup comes first, because it affects later runs. Next is a run
+ * invalidated by the host or by fault verification, because chaos itself may have caused its violations. Then come
+ * fail, inconclusive and pass.
  */
 export function combineOutcomes({
   unknown,
@@ -100,7 +101,7 @@ export function combineOutcomes({
   if (verdict.outcome !== 'pass') {
     return { outcome: verdict.outcome satisfies Outcome, reason: verdict.reason };
   }
-  // what would keep it from being a pass, and is not known, does
+  // Missing evidence prevents a pass if it could hide a problem.
   const [notCounted] = dose.outcome === 'unknown' ? dose.problems : [];
   const missingEvidence =
     notCounted ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
@@ -109,7 +110,7 @@ export function combineOutcomes({
   return { outcome: 'pass', reason: verdict.reason + describeIdleFaults(dose) };
 }
 
-/** Host problems that have nothing to do with its speed. */
+/** Matches host problems that are not about its speed. */
 const NOT_SLOWNESS = /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
 
 function formatHostReason({ problems: [problem = ''], byLab }: HostAxis): string {
@@ -117,7 +118,7 @@ function formatHostReason({ problems: [problem = ''], byLab }: HostAxis): string
   return `${byLab ? 'the lab overloaded the host' : 'the host was too slow'}: ${problem}`;
 }
 
-/** Problems from interference.ts, which are not about a fault. */
+/** Matches the problems from `findInterferences`, which are not about a fault. */
 const INTERFERENCE = /^(?:guard|action) '/u;
 
 function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis): string {
@@ -126,7 +127,10 @@ function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis
     : `the fault did not have the configured effect: ${problem}`;
 }
 
-/** Steps that were in force, and that nobody can have felt: of a wire that nobody used, or used for less than was left of it. */
+/**
+ * Describes the steps that were active but had no effect, because the link was idle or its traffic stayed below the
+ * rate limit.
+ */
 function describeIdleFaults({ idle, faults }: VerificationAxis): string {
   const formatSteps = (steps: readonly string[]): string =>
     formatList([...new Set(steps)].map((step) => `'${step}'`));
@@ -189,7 +193,7 @@ function formatPassReason(checks: readonly CheckResult[]): string {
   return `${passed}, ${formatCount(known.length, 'expected failure')}${formatExpectedFailures(known)}`;
 }
 
-/** The part of a passing result that names its expected failures: `: "a" and "b"`. */
+/** Formats the part of a passing result that names its expected failures: `: "a" and "b"`. */
 export function formatExpectedFailures(
   checks: readonly Pick<CheckResult, 'name' | 'outcome'>[],
 ): string {

@@ -15,7 +15,10 @@ import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
 import type { RunTimes } from './run-times.ts';
 import { totalNs } from './value-intervals.ts';
 
-/** Did every fault do what was asked of it? What was not injected, or missed its dose, spoils what follows from it. */
+/**
+ * Verifies that every fault had its configured effect. A fault that was not injected, or whose measured effect is
+ * wrong, makes the run inconclusive.
+ */
 export function verifyFaults(
   run: RunFile,
   events: readonly RunEvent[],
@@ -65,19 +68,22 @@ export function verifyFaults(
   return { outcome: isMeasured || isApplied ? 'delivered' : 'unknown', problems, idle, faults };
 }
 
-/** It may have been in force until the end. In a lab that lives on it is left behind as well (host.ts). */
+/**
+ * A fault that could not be undone may have stayed active until the end. In an existing lab, `evaluateCleanup` reports
+ * it as a leftover instead.
+ */
 function findUndoFailures(run: RunFile, events: readonly RunEvent[]): readonly string[] {
   if (labOutlivesRun(run)) return [];
   const failures = events.flatMap((event) => (event.type === 'not-undone' ? event.what : []));
   return failures.map((text) => `could not be undone: ${text}`);
 }
 
-/** Counted on every way that it was on, and no frame came by. */
+/** Returns whether the fault was measured in all its directions and no frame passed. */
 function sawNoTraffic({ doses }: FaultResult): boolean {
   return doses.length > 0 && doses.every(({ judged }) => judged === 'nothing-met-it');
 }
 
-/** Of a fault that comes and goes each time has to have been in vain. */
+/** An intermittent fault counts as ineffective only if it had no effect each time. */
 function findNoEffectReasons(acted: readonly NodeFaultEvent[]): readonly string[] {
   const [first, ...others] = acted.filter(({ edge }) => edge === 'off');
   return (first?.unheeded ?? []).filter((reason) =>
@@ -132,7 +138,7 @@ function toFaultResult({
 function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string[] {
   if (!times.ready) return [];
   if (fault.window === null) {
-    // a run that ended early says so itself; what was not triggered was not asked for
+    // An early end of the run is reported elsewhere. A step that was not triggered is not expected to run.
     if (times.skipped.has(fault.step)) return [];
     return times.reason === 'completed' ? [`step '${fault.step}' was not injected`] : [];
   }
@@ -154,7 +160,7 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
   return [...failed, ...mismatches];
 }
 
-/** Steps whose faults had no effect, in none of their repetitions: what held, held without them. */
+/** Reports the steps whose faults had no effect in any repetition. The checks were not tested against these faults. */
 function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[] {
   const byStep = new Map<string, FaultResult[]>();
   for (const fault of faults.filter(({ window }) => window !== null)) {
@@ -169,7 +175,7 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
       repeated.every(({ unheeded }) => unheeded.includes(reason)),
     );
     return [
-      // frames of its class never came
+      // No frame matched the fault's filter.
       ...(repeated.every((fault) => fault.needsFrames && sawNoTraffic(fault))
         ? [`no packet matched the filter of step '${step}': ${describe}`]
         : []),

@@ -4,7 +4,7 @@ import { effectiveSampleSize } from '../desired-state/measured-effect.ts';
 import { formatLinkDirection } from './format-verification.ts';
 import type { VerificationResult } from './result.ts';
 
-/** A dose of the log, judged: did the fault do on this way what was asked of it? */
+/** Evaluates one `dose` event: whether the fault had its configured effect in one direction of a link. */
 export function verifyMeasurement(
   dose: FaultVerificationEvent,
   activeNs: number,
@@ -24,8 +24,8 @@ export function verifyMeasurement(
 }
 
 /**
- * How far figures that are read from time stamps may be off beside chance: what timers and stamps are not better than.
- * A share of what is asked, and an absolute part.
+ * The systematic error allowed for values derived from timestamps, which reflects the accuracy of timers and
+ * timestamps. It has a part relative to the configured value, and an absolute part.
  */
 const TOLERANCES: Readonly<Record<string, { readonly share: number; readonly late: 0 | 1 }>> = {
   delay: { share: 0.01, late: 1 },
@@ -34,7 +34,7 @@ const TOLERANCES: Readonly<Record<string, { readonly share: number; readonly lat
 };
 const TIMER_SLACK_NS = { warp: 0.3e6, real: 1e6 };
 
-/** What was asked, give or take the tolerance, has to be where the true value lies (99.9 % sure). */
+/** The configured value, plus or minus the tolerance, must overlap the 99.9% confidence interval of the measurement. */
 function verifyTimedQuantity(
   dose: FaultVerificationEvent,
   all: readonly FaultVerificationEvent[],
@@ -44,7 +44,7 @@ function verifyTimedQuantity(
   const tolerance = TOLERANCES[quantity];
   if (asked === null || measured === null || interval === undefined || tolerance === undefined) {
     const sameDirection = all.filter((other) => isSameDirection(other, dose));
-    // the rule counts every frame, and here some are watched
+    // Rule counters see every frame, but this quantity uses only a sample.
     if (seen === 0 && sameDirection.every((other) => other.seen === 0)) return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
   }
@@ -53,7 +53,7 @@ function verifyTimedQuantity(
   return low <= asked + allowed && high >= asked - allowed ? 'as-asked' : 'off';
 }
 
-/** What was to be refused is gone, and nobody was told. */
+/** Returns whether frames that should have been rejected were dropped without notifying the sender. */
 function wasDroppedSilently(
   refused: FaultVerificationEvent,
   other: FaultVerificationEvent,
@@ -66,23 +66,24 @@ function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): 
 }
 
 /**
- * A ratio may be off by four standard errors (of as many *independent* packets as there were), by a tenth of its
- * distance to 0 or 1, and by one packet. They are those of what was asked, not the interval of what was measured: a fault
- * that leaves nothing to chance has none.
+ * A ratio may deviate by four standard errors (based on the number of independent packets), plus a tenth of its
+ * distance to 0 or 1, plus one packet. The standard error is that of the configured ratio, not of the measured one, so
+ * a deterministic fault has none.
  */
 function verifyCountedQuantity(
   dose: FaultVerificationEvent,
   activeNs: number,
 ): VerificationResult['judged'] {
   const { asked, measured, seen, quantity, dependence } = dose;
-  // frames that went with a carrier are no measure of it, and mostly there are none: the events have what was read back
+  // Frames lost with the carrier do not measure the fault, and usually there are none. The events hold the state that
+  // was read back.
   if (quantity === 'carrier') return 'not-counted';
-  // of a few who were told each counts
+  // Only a few senders are notified, so each of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
   if (asked === null || measured === null) return seen === 0 ? 'nothing-met-it' : 'not-counted';
   if (seen === 0) return 'nothing-met-it';
   const deviation = Math.abs(measured - asked);
-  // to the last frame: what is off is a thread that was late, or a storm that was stopped
+  // The count is exact to one frame. A deviation means that a thread was late or a storm was stopped.
   if (quantity === 'sent') return deviation <= asked / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
   const n = effectiveSampleSize(seen, dependence, activeNs);
   const spread = 4 * Math.sqrt((asked * (1 - asked)) / n);
@@ -90,7 +91,7 @@ function verifyCountedQuantity(
   return deviation <= allowed ? 'as-asked' : 'off';
 }
 
-/** Read from the time stamps of a sample of the frames. */
+/** Returns whether a quantity is derived from the timestamps of a sample of frames. */
 export function isTimedQuantity(quantity: string): boolean {
   return TOLERANCES[quantity] !== undefined;
 }

@@ -2,7 +2,7 @@ import type { PlannedWindow, WindowBoundary } from '../plan/plan.ts';
 import { formatNs } from './format.ts';
 import type { RunTimes } from './run-times.ts';
 
-/** A moment of the language in lab time. It may lie after the end of the run: then it was not seen. */
+/** A scenario time resolved to lab time. It may lie after the end of the run, where nothing was observed. */
 export type ResolvedBoundary =
   { readonly found: true; readonly atNs: number } | { readonly found: false; readonly why: string };
 
@@ -10,7 +10,7 @@ export type ResolvedWindow =
   | { readonly found: true; readonly fromNs: number; readonly toNs: number }
   | { readonly found: false; readonly why: string };
 
-/** What a window is in time, or why there is none. A window without length is none. */
+/** Resolves a window to lab time, or explains why it does not exist. An empty window does not exist. */
 export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedWindow {
   const from = resolveBoundary(window.from, times);
   if (!from.found) return from;
@@ -34,7 +34,7 @@ export function explainNotReady({ hasEnd }: RunTimes): string {
     : 'the log ends before it shows that the lab was ready';
 }
 
-/** Where an edge lies, or why it does not exist in this run. */
+/** Resolves a window boundary to lab time, or explains why it does not exist in this run. */
 export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
   if (!times.ready) return { found: false, why: explainNotReady(times) };
   switch (boundary.of) {
@@ -54,9 +54,9 @@ export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): Reso
   }
 }
 
-/** The baseline ends with the first step that was injected, whichever it was. */
+/** The baseline ends when the first fault is injected, regardless of its step. */
 function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
-  // what an operator does is not the first fault
+  // An action does not end the baseline.
   const faulted = [...times.steps.values()].filter(({ active }) => active.length > 0);
   const starts = faulted.map(({ startNs }) => startNs);
   if (starts.length === 0) return { found: false, why: 'no step was injected' };
@@ -71,7 +71,7 @@ function resolveStepBoundary(boundary: WindowBoundary, times: RunTimes): Resolve
     return { found: false, why: message };
   }
   if (boundary.edge === 'start') return foundAt(step.startNs, boundary);
-  // a step that never ended: its window reaches past all that was seen, whatever the offset
+  // The window of a step that never ended extends past the end of the run, regardless of the offset.
   if (step.endNs === null) return { found: true, atNs: Infinity };
   return foundAt(step.endNs, boundary);
 }

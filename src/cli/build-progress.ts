@@ -5,8 +5,8 @@ import type { Io } from './io.ts';
 const BAR_WIDTH = 30;
 
 /**
- * What people see of a kernel build: in a terminal a bar that is redrawn in its place, elsewhere a line for each tenth.
- * Whatever else is said while it is there goes through `progress`.
+ * Shows the progress of a kernel build: as a progress bar in a terminal, otherwise as one line per 10%. While it is
+ * shown, print other messages through `progress`.
  */
 export async function createBuildProgress(io: Io): Promise<BuildListener & Disposable> {
   const isInteractive = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
@@ -33,7 +33,7 @@ function createProgressLog(io: Io): BuildListener & Disposable {
     progress: (line) => io.err(`kernel: ${line}\n`),
     fraction(done, leftMs) {
       const previousTenths = tenths;
-      // The share drops when the build starts again with another series.
+      // Progress goes back down when the build restarts with another kernel series.
       tenths = Math.floor(done * 10);
       if (tenths <= previousTenths) return;
       io.err(`kernel: compiling: ${formatBuildProgress(done, leftMs)}\n`);

@@ -9,14 +9,17 @@ import type {
 import type { Io } from './io.ts';
 import { labHostOptionSpecs, type LabHostSupport } from './lab-host-options.ts';
 
-/** A command of `chaos`, one file each, loaded only when it is called. */
+/** A `chaos` command. Each command has its own file, which is loaded only when the command is called. */
 export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   readonly name: string;
   readonly about: string;
   readonly examples: readonly (readonly [command: string, what: string])[];
-  /** What comes before a connection, which may ask for a password or fail: checks of arguments, removal of old results. */
+  /**
+   * Validates arguments and removes old results. It runs before the SSH connection, which may prompt for a password or
+   * fail.
+   */
   prepare?(args: A, io: Io): void | Promise<void>;
-  /** Its lab host cannot be reached: what is to be done before it says so. */
+  /** Called if the lab host is unreachable, before the error is reported. */
   onUnreachable?(args: A): void;
   run(args: A, io: Io, host?: LabHost): Promise<number>;
 }
@@ -35,7 +38,7 @@ export function defineCommand<
   return { ...command, options: { ...command.options, ...labHostOptionSpecs(command) } };
 }
 
-/** An entry of the command table: what help needs without loading the command. */
+/** An entry in the command table. It has enough information to print the help without loading the command. */
 export type CommandEntry = CommandLeaf | CommandGroup;
 
 export interface CommandLeaf {

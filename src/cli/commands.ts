@@ -112,7 +112,7 @@ const IMAGE_COMMANDS: CommandEntry = {
   ],
 };
 
-/** Every command, in the order of the help text. */
+/** All commands, in the order of the help text. */
 export const commands: readonly CommandEntry[] = [
   {
     name: 'run',

@@ -17,7 +17,7 @@ const up: HintFormatter = ({ file, name }) =>
   `chaos lab up -d ${name === undefined ? '' : `--name ${name} `}${file}`;
 const down: HintFormatter = ({ name }) => `chaos lab down ${name ?? '[NAME]'}`;
 
-/** containerlab's commands with their aliases (as of 0.79), and their counterparts. */
+/** The containerlab commands and their aliases (as of 0.79), with their chaos counterparts. */
 const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintFormatter])[] = [
   [['deploy', 'dep', 'apply'], up],
   [['destroy', 'des'], down],
@@ -38,7 +38,7 @@ const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintForm
 ];
 
 /**
- * Points from a containerlab command to its counterpart.
+ * Returns a hint that names the chaos counterpart of a containerlab command.
  * @param argv the arguments after the verb
  * @returns undefined if containerlab has no such command, or chaos has no counterpart
  */
@@ -56,7 +56,7 @@ export function containerlabHint(verb: string, argv: readonly string[]): string 
   return `this is a containerlab command. In chaos, use ${counterpart}`;
 }
 
-/** For containerlab's -t option on a chaos command. Undefined for any other option. */
+/** Returns a hint for containerlab's -t option on a chaos command, or undefined for any other option. */
 export function topologyOptionHint(
   flag: string,
   { positionals, options }: CommandSyntax,

@@ -7,7 +7,7 @@ import type { DebugTarget, HeldReplay } from '../runner/debug/debug-run.ts';
 const LATE_EVENT_NS = 500e6;
 const MAX_EVENT_LENGTH = 300;
 
-/** '41 s, near the end of step "deaf"' */
+/** Formats the moment at which the replay stops: '41 s, near the end of step "deaf"'. */
 export function formatDebugMoment({
   moment: { atNs, description: why, isBeforeReady },
 }: DebugTarget): string {
@@ -15,7 +15,7 @@ export function formatDebugMoment({
   return why === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${why}`;
 }
 
-/** What `chaos debug` prints before the shell opens. */
+/** Returns the lines that `chaos debug` prints before the shell opens. */
 export function formatDebugSummary(target: DebugTarget, replay: HeldReplay): readonly string[] {
   return [
     formatStopLine(target, replay),

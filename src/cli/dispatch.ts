@@ -11,7 +11,7 @@ import { printError } from './print-error.ts';
 import { splitLabHostOptions } from './lab-host-options.ts';
 import { runRemoteCommand } from './remote-command.ts';
 
-/** argv to exit code. Never throws: every error becomes words on stderr and a code. */
+/** Runs the command that `argv` names and returns its exit code. Never throws: errors are printed to stderr. */
 export async function dispatch(argv: readonly string[], io: Io): Promise<number> {
   try {
     return await findAndRun(argv, io);
@@ -48,7 +48,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
   return runCommand(`${entry.name} ${leaf.name}`, await leaf.load(), subcommandArgs, io);
 }
 
-/** For `chaos shell` instead of `chaos lab shell`. */
+/** Suggests the full command, for example `chaos lab shell` for `chaos shell`. */
 function subcommandHint(name: string): string | undefined {
   const matches = commands
     .filter((entry) => 'commands' in entry && entry.commands.some((leaf) => leaf.name === name))

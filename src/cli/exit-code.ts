@@ -1,7 +1,7 @@
 import type { Outcome } from '../check/result.ts';
 import type { ErrorCode } from '../errors/chaos-error.ts';
 
-/** What the process says to its caller; the words are in docs/reference/errors.md. 64, 69 and 70 are those of sysexits.h. */
+/** The exit codes, documented in docs/reference/errors.md. 64, 69 and 70 come from sysexits.h. */
 export const EXIT = {
   pass: 0,
   fail: 1,
@@ -14,7 +14,6 @@ export const EXIT = {
   terminated: 143,
 } as const;
 
-/** What outweighs what when one command did several things, heaviest first. */
 const MOST_SEVERE_FIRST: readonly number[] = [
   EXIT.interrupted,
   EXIT.terminated,
@@ -27,14 +26,13 @@ const MOST_SEVERE_FIRST: readonly number[] = [
   EXIT.pass,
 ];
 
-/** The exit code of several runs; of none it is a usage error (no scenario matched). */
+/** Returns the most severe exit code. An empty list is a usage error, because no scenario matched. */
 export function combineExitCodes(codes: readonly number[]): number {
   const mostSevere = MOST_SEVERE_FIRST.find((code) => codes.includes(code));
   if (mostSevere !== undefined) return mostSevere;
   return codes.length === 0 ? EXIT.usage : EXIT.bug;
 }
 
-/** The exit code of an operational error. */
 export function exitCodeForError(code: ErrorCode): number {
   switch (code) {
     case 'usage':
@@ -56,7 +54,6 @@ export function exitCodeForError(code: ErrorCode): number {
   }
 }
 
-/** The exit code of an outcome. */
 export function exitCodeForOutcome(
   outcome: Outcome,
   options: { readonly allowInconclusive: boolean },

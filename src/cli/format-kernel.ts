@@ -1,6 +1,6 @@
 import type { EmbeddedKernel } from '../kernel/find-kernel.ts';
 
-/** One line about an embedded kernel. */
+/** Describes an embedded kernel in one line. */
 export function formatEmbeddedKernel(kernel: EmbeddedKernel): string {
   const features = [
     kernel.source,
@@ -10,7 +10,7 @@ export function formatEmbeddedKernel(kernel: EmbeddedKernel): string {
   return `embedded kernel ${kernel.version} (${features.join(', ')}): ${kernel.path}`;
 }
 
-/** Lines that say why the kernel is not of the preferred series. Empty if its build did not fall back. */
+/** Explains why the kernel is not from the preferred series. Returns '' if the build did not fall back. */
 export function formatFallbackNotice({ fallbackReasons = [] }: EmbeddedKernel): string {
   if (fallbackReasons.length === 0) return '';
   const lines = [...fallbackReasons, 'To try a series again: chaos kernel build --series X.Y'];

@@ -1,4 +1,4 @@
-/** A moment of lab time for people, from ms: `+1:05.250`, before ready `-0:12.000`. */
+/** Formats a lab time: `+1:05.250`, or `-0:12.000` before ready. */
 export function formatLabTimestamp(ms: number): string {
   const sign = ms < 0 ? '-' : '+';
   const rounded = Math.round(Math.abs(ms));
@@ -7,7 +7,7 @@ export function formatLabTimestamp(ms: number): string {
   return `${sign}${minutes.toString()}:${seconds}`;
 }
 
-/** A length of time for people, from ms: `850 ms`, `3.2 s`, `4 min 5 s`, `2 h 5 min`. */
+/** Formats a duration: `850 ms`, `3.2 s`, `4 min 5 s`, `2 h 5 min`. */
 export function formatElapsedMs(ms: number): string {
   if (ms < 1000) return `${Math.round(ms).toString()} ms`;
   const seconds = Math.round(ms / 1000);

@@ -2,7 +2,7 @@ import { flagsOf, type OptionSpec, type PositionalSpec } from './arguments.ts';
 import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
 
-/** `chaos --help`: from the table alone, without loading a command or yargs. */
+/** Formats `chaos --help` from the command table, without loading a command or yargs. */
 export function formatMainHelp(): string {
   return [
     'chaos: test how your network behaves when a link is flaky but not down',
@@ -16,7 +16,7 @@ export function formatMainHelp(): string {
   ].join('\n');
 }
 
-/** `chaos lab --help` */
+/** Formats the help of a command group, as in `chaos lab --help`. */
 export function formatGroupHelp(group: CommandGroup): string {
   return [
     `chaos ${group.name}: ${group.about}`,
@@ -28,7 +28,7 @@ export function formatGroupHelp(group: CommandGroup): string {
   ].join('\n');
 }
 
-/** `chaos run --help`; `path` is how the command is called: 'lab up' */
+/** Formats the help of one command. `path` is its full name, such as 'lab up'. */
 export function formatCommandHelp(path: string, command: Command): string {
   const options = Object.entries(command.options).map(([name, spec]) => [
     optionUsage(name, spec),

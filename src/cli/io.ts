@@ -1,23 +1,22 @@
 import { ChaosError, replaceControlCharacters } from '../errors/chaos-error.ts';
 import { wrapLines } from './wrap-lines.ts';
 
-/** The streams and the surroundings of a command. Only main.ts takes them from the process. */
+/** The output streams and environment of a command. Only entry points take them from the process. */
 export interface Io {
-  /** what the user asked for; ends up in pipes */
+  /** Writes the requested output, which may be piped. */
   readonly out: (text: string) => void;
-  /** what is said about it: progress, warnings, errors */
+  /** Writes diagnostics: progress, warnings and errors. */
   readonly err: (text: string) => void;
-  /** the same for a text that has colours of ours, and was cleaned before; default: `out` */
+  /** Like `out`, for text that is already sanitized and contains our own color codes. Defaults to `out`. */
   readonly raw?: (text: string) => void;
   readonly outIsTty: boolean;
   readonly errIsTty: boolean;
-  /** what `err` is shown on, for what is drawn there and drawn again; default: the standard error of this process */
+  /** The terminal behind `err`, for output that is redrawn. Defaults to the standard error of this process. */
   readonly terminal?: NodeJS.WriteStream;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
 }
 
-/** The Io of this process. */
 export function createProcessIo(): Io {
   return {
     out: (text) =>
@@ -34,7 +33,9 @@ export function createProcessIo(): Io {
   };
 }
 
-/** @throws ChaosError 'cannot-run-here' where it has been removed: no path can be looked for from there */
+/**
+ * @throws ChaosError 'cannot-run-here' if the working directory was removed, because relative paths cannot be resolved
+ */
 function workingDirectory(): string {
   try {
     return process.cwd();
@@ -46,13 +47,16 @@ function workingDirectory(): string {
   }
 }
 
-/** Files and pipes get every line as long as it is. */
+/** Wraps lines only for a terminal, not for files and pipes. */
 function formatForStream(text: string, { isTTY, columns }: NodeJS.WriteStream): string {
   const lines = isTTY && columns > 0 ? wrapLines(text, columns) : text;
   return process.env['GITHUB_ACTIONS'] === 'true' ? escapeWorkflowCommands(lines) : lines;
 }
 
-/** GitHub's runner obeys `::name::` at the start of a line and `##[name]` anywhere. In JSON the escapes are the same text. */
+/**
+ * The GitHub Actions runner executes `::name::` at the start of a line and `##[name]` anywhere. The escapes do not
+ * change the meaning of JSON output.
+ */
 function escapeWorkflowCommands(text: string): string {
   return text
     .replaceAll(/^([^\S\n]*)::(?=[a-z].*::)/gimu, '$1\\u003a:')

@@ -4,14 +4,14 @@ import { resolve } from 'node:path';
 import { formatMainHelp } from './help.ts';
 import { createProcessIo } from './io.ts';
 
-/** Of exit-code.ts, which would load what `--version` does without. */
+/** Copied from exit-code.ts, so that `--version` does not have to load it. */
 const CANNOT_RUN_HERE = 69;
 const BUG = 70;
 
-// until it is known how it went: an end that nobody saw coming is no success
+// An unexpected exit before the result is known must not count as a success.
 process.exitCode = BUG;
 
-/** `--version` and `--help` load nothing else: they answer as fast as node starts. */
+/** `--version` and `--help` load no other modules, so they respond as fast as Node.js starts. */
 async function main(argv: readonly string[]): Promise<number> {
   const io = createProcessIo();
   const [first] = argv;
@@ -25,7 +25,7 @@ async function main(argv: readonly string[]): Promise<number> {
     io.out(formatMainHelp());
     return 0;
   }
-  // said at once, and not by whatever would miss it first
+  // Fail early if the working directory no longer exists.
   resolve(io.cwd);
   if (!canOpenFiles()) {
     io.err('chaos: too many open files\n  hint: increase the limit: ulimit -n 4096\n');
@@ -35,7 +35,7 @@ async function main(argv: readonly string[]): Promise<number> {
   return dispatch(first === 'help' ? [...argv.slice(1), '--help'] : argv, io);
 }
 
-/** Node opens modules side by side, and calls a package "not found" where it may open no more files. */
+/** Node.js opens modules in parallel, and reports a package as "not found" when it runs out of file descriptors. */
 function canOpenFiles(): boolean {
   const open: number[] = [];
   try {
@@ -51,20 +51,21 @@ function canOpenFiles(): boolean {
   }
 }
 
-/** Why not all of the output could be written: a full disk, say. */
+/** The first error from writing the output, such as a full disk. */
 let writeError: NodeJS.ErrnoException | undefined;
 
-/** Output in a pipe is written later: the process may end only when it is out. */
+/** Writes to a pipe are asynchronous, so the process must wait for them before it exits. */
 function flushAndExit(code: number): void {
   process.exitCode = code;
   process.stdout.write('', () => process.stderr.write('', () => exitProcess(code)));
 }
 
 function exitProcess(code: number): void {
-  // an error of a stream is told in the next turn of the loop
+  // A stream reports an error in the next iteration of the event loop.
   setImmediate(() => {
     if (writeError?.code === 'EIO') {
-      // The terminal is gone. Node 20 would want to set it back, and abort: end as whoever does not listen ends.
+      // The terminal is gone. Node.js 20 would abort while trying to reset it, so exit through the default SIGHUP
+      // action.
       process.removeAllListeners('SIGHUP');
       process.kill(process.pid, 'SIGHUP');
     } else if (writeError === undefined) process.exit(code);
@@ -78,7 +79,7 @@ function exitProcess(code: number): void {
 
 let hasCrashed = false;
 
-/** Every error that nobody foresaw is our bug, wherever it was thrown: one line, and where the details are. */
+/** Reports an unexpected error as an internal error: one line, and the location of the details. */
 async function exitWithInternalError(error: unknown): Promise<void> {
   if (hasCrashed) return;
   hasCrashed = true;
@@ -86,14 +87,14 @@ async function exitWithInternalError(error: unknown): Promise<void> {
     const { printError: sayError } = await import('./print-error.ts');
     flushAndExit(sayError(error, createProcessIo()));
   } catch {
-    // what would say it cannot be loaded either, and mostly for the same reason
+    // The module that prints errors cannot be loaded either, usually for the same reason.
     const { code, message = String(error) } = error as Partial<NodeJS.ErrnoException>;
     process.stderr.write(`chaos: ${message}\n`);
     flushAndExit(code === undefined ? BUG : CANNOT_RUN_HERE);
   }
 }
 
-// the reader of a pipe may leave early (`chaos list faults | head -1`): the work, and its exit code, go on
+// The reader of a pipe may exit early (`chaos list faults | head -1`). The command continues and keeps its exit code.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') writeError ??= error;

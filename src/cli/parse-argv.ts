@@ -41,8 +41,8 @@ export function readOptionValues<O extends OptionSpecs>(
 }
 
 /**
- * What belongs to the command itself, and what to the one that it runs (`rest`): all after `--`, or after its last argument,
- * as with `docker exec`.
+ * Separates a command's own arguments from those of the program that it runs (`rest`). As with `docker exec`, the rest
+ * starts after `--` or after the last positional argument.
  */
 export function splitRest(
   command: CommandSyntax,
@@ -75,13 +75,13 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
       short === undefined ? [] : [[name, short] as const],
     ),
   );
-  // yargs accepts `-` (standard output) as a value only after a one-letter option.
+  // Use the short flag here, because yargs accepts `-` (standard output) as a value only after a one-letter option.
   const words = argv.map((word, index) => {
     const short =
       word.startsWith('--') && argv[index + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
     return short === undefined ? word : flagOf(short);
   });
-  // a list takes one value per flag: `--set a=1 file.yml` must not swallow the file
+  // A list option takes one value per flag, so that `--set a=1 file.yml` does not consume the file.
   const parser = yargs()
     .parserConfiguration({
       'parse-numbers': false,

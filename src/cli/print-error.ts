@@ -11,7 +11,7 @@ import { makeDirectory } from '../linux/fs/make-directory.ts';
 const MAX_PROBLEMS = 30;
 const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
 
-/** Say an error as a person reads it, and give its exit code. No stack trace unless CHAOS_DEBUG is set. */
+/** Prints an error for the user and returns its exit code. The stack trace is printed only if CHAOS_DEBUG is set. */
 export function printError(error: unknown, io: Io): number {
   if (error instanceof ChaosError && error.code !== 'bug') {
     printChaosError(error, io);
@@ -64,7 +64,7 @@ function isDebugEnabled(io: Io): boolean {
   return io.env['CHAOS_DEBUG'] !== undefined && io.env['CHAOS_DEBUG'] !== '';
 }
 
-/** The stack with those of its causes. */
+/** Returns the stack trace of an error and of its causes. */
 function formatStack(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const stack = error.stack ?? error.message;

@@ -4,11 +4,11 @@ import { EXIT } from './exit-code.ts';
 import type { Io } from './io.ts';
 
 /**
- * Ctrl-C and SIGTERM reach this process alone (sandboxes have sessions of their own). SIGHUP (the terminal is gone) is a
- * SIGTERM.
+ * Turns process signals into interrupts. Only this process receives Ctrl-C and SIGTERM, because sandboxes run in
+ * separate sessions. SIGHUP (a closed terminal) is treated as SIGTERM.
  */
 export class ProcessSignals extends Interrupts implements Disposable {
-  // not `once`: whoever else listens and then finds himself alone ends the process at once
+  // These are not registered with `once`. Another listener would see that it is the only one left and exit immediately.
   readonly #handlers = [
     ['SIGINT', () => this.interrupt('SIGINT')],
     ['SIGTERM', () => this.interrupt('SIGTERM')],
@@ -20,13 +20,13 @@ export class ProcessSignals extends Interrupts implements Disposable {
     for (const [signal, handler] of this.#handlers) process.on(signal, handler);
   }
 
-  /** undefined: none came */
+  /** The exit code for the received signal, or undefined if there was none. */
   get exitCode(): number | undefined {
     if (this.received === undefined) return undefined;
     return this.received === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
   }
 
-  /** A closed terminal sends SIGHUP twice, from the kernel and from the shell. That is no request to kill the run. */
+  /** A closed terminal sends SIGHUP twice, from the kernel and from the shell. The second one must not kill the run. */
   #hangUp(): void {
     if (this.received === undefined) this.interrupt('SIGTERM');
   }
@@ -36,12 +36,12 @@ export class ProcessSignals extends Interrupts implements Disposable {
   }
 }
 
-/** What a command adds to what it has the runner do. */
+/** Creates the context that a command passes to the runner. */
 export function createCaller(io: Io, interrupts: Interrupts): Caller {
   return { environment: io.env, interrupts, log: (line) => io.err(`${line}\n`) };
 }
 
-/** Do something that signals end in good order. */
+/** Runs an action that stops gracefully on a signal. */
 export async function withCaller<T>(io: Io, action: (caller: Caller) => Promise<T>): Promise<T> {
   using signals = new ProcessSignals();
   return await action(createCaller(io, signals));

@@ -1,4 +1,4 @@
-// The program that does an errand on a lab host: it is its input, and what it says is a line of JSON each.
+// Runs a remote command on a lab host. Reads the command from stdin, and writes its output as JSON lines.
 import assert from 'node:assert/strict';
 import { json } from 'node:stream/consumers';
 import type { RemoteCommandUpdate } from '../remote/calls.ts';
@@ -35,7 +35,7 @@ async function run(remoteCommand: RemoteCommandRequest): Promise<number> {
   return (await leaf.load()).run(remoteCommand.args, io);
 }
 
-// a lab is taken down in good order, whether or not anybody listens
+// The lab must shut down cleanly even if the client has disconnected.
 process.stdout.on('error', () => undefined);
 try {
   emit({ type: 'exit', code: await run((await json(process.stdin)) as RemoteCommandRequest) });

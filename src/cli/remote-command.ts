@@ -4,13 +4,13 @@ import type { Io } from './io.ts';
 import type { LabUpRequest } from './lab/run-lab-up.ts';
 import { ProcessSignals } from './process-signals.ts';
 
-/** A command that happens on the lab host, or what is left of it once its files are read. */
+/** A command to run on the lab host. For `doctor` and `lab up`, the local files have already been read. */
 export type RemoteCommandRequest =
   | { readonly type: 'command'; readonly path: string; readonly args: unknown }
   | ({ readonly type: 'doctor' } & DoctorRequest)
   | ({ readonly type: 'lab-up' } & LabUpRequest);
 
-/** What it says is said here, and signals reach it. Gives its exit code. */
+/** Runs a command on the lab host and returns its exit code. Prints its output locally and forwards signals to it. */
 export async function runRemoteCommand(
   { connection }: LabHost,
   remoteCommand: RemoteCommandRequest,

@@ -36,16 +36,16 @@ import { formatTableRows } from './table.ts';
 const FOR_CONTAINERS = '--driver containerlab';
 
 export interface DoctorRequest {
-  /** undefined: no scenario was named, and it is about all that any may need */
+  /** Undefined if no scenario was given. Then the requirements of all possible scenarios are checked. */
   readonly plans: readonly Plan[] | undefined;
   readonly driver: string;
   readonly fix: boolean;
   readonly json: boolean;
-  /** of a lab host: how it was reached, and what commands for it end with */
+  /** For a lab host: a description of the connection, and the `--on` suffix for suggested commands. */
   readonly connection?: { readonly about: string; readonly on: string };
 }
 
-/** `chaos doctor` on the machine that labs are to run on. Gives the exit code. */
+/** Runs `chaos doctor` on the machine that will run the labs. Returns the exit code. */
 export async function runDoctor(
   { plans, driver, fix, json, connection }: DoctorRequest,
   io: Io,
@@ -58,7 +58,7 @@ export async function runDoctor(
     ? { name: 'lab host', ok: true, optional: false, detail: connection.about }
     : checkChaosOnPath();
   const runChecks = async (): Promise<DoctorReport> => {
-    // side by side: it waits for the network
+    // The checks run in parallel because they wait for the network.
     const [archive, containers, build] = await Promise.all([
       archiveCheck(),
       containerChecks(plans ?? []),
@@ -89,7 +89,7 @@ export async function runDoctor(
   return report.ok ? EXIT.pass : EXIT.cannotRunHere;
 }
 
-/** For --driver containerlab only: what it starts from, and whether each place for its Docker works here. */
+/** Checks the programs and images that `--driver containerlab` needs, and each way of running Docker. */
 async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
   const installedCheck = (
     name: string,
@@ -122,7 +122,7 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
   );
   const dockerChecks = Object.entries(DOCKER_LABELS).map(([place, name]) => {
     const { works, detail } = offers[place as DockerLocationName];
-    // Starting a Docker daemon takes too long for a check, so the line says what was left out.
+    // Starting a Docker daemon takes too long for a check, so the line states that it was not tried.
     const caveat = works && place !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
     return { name, ok: works, optional: true, detail: detail + caveat, onlyFor: FOR_CONTAINERS };
   });
@@ -146,7 +146,7 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
   ];
 }
 
-/** What Dockers of these labs start with, each set once; the usual one where no scenario was named. */
+/** Returns the distinct image sets that these labs load into Docker, or the default set if no scenario was given. */
 function imageSets(plans: readonly Plan[]): readonly (readonly string[])[] {
   const sets = plans.map(({ topology }) => namesToBuild(listContainerImages(topology)));
   const distinct = new Map(sets.map((names) => [names.join(' '), names]));
@@ -179,14 +179,14 @@ function printDoctorReport(
     io.out(`  ${formatCommandLine(argv)}${argv[0] === 'chaos' ? hostOption : ''}\n`);
 }
 
-/** The path of Node or of this installation may contain spaces. */
+/** Quotes the arguments, because the path of Node.js or of this installation may contain spaces. */
 function formatCommandLine(argv: readonly string[]): string {
   const quote = (word: string): string =>
     /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
   return argv.map(quote).join(' ');
 }
 
-/** Runs each command until one fails; true when there was any. */
+/** Runs the commands until one fails. Returns true if there was at least one command. */
 function runFixes(commands: readonly (readonly string[])[], io: Io): boolean {
   for (const argv of commands) {
     io.err(`running: ${formatCommandLine(argv)}\n`);
@@ -200,7 +200,7 @@ function runFixes(commands: readonly (readonly string[])[], io: Io): boolean {
   return commands.length > 0;
 }
 
-/** The `chaos` on PATH may be another program. */
+/** Replaces `chaos` with this installation, because the `chaos` on PATH may be another program. */
 function resolveChaosProgram(argv: readonly string[]): readonly string[] {
   if (argv[0] !== 'chaos') return argv;
   const main = fileURLToPath(new URL('./main.js', import.meta.url));

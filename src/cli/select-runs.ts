@@ -8,8 +8,9 @@ import { HISTORY_FILE } from '../runner/history-file.ts';
 import { findHistory, type FoundHistory } from '../runner/read-history.ts';
 
 /**
- * `reports`: all runs in it. `reports@last`, `reports@previous`, `reports@2026-12-20`: those of a night.
- * `reports@earlier`: of all nights but the last. A night in which nothing could run is a night too.
+ * Loads the runs that a selector names. `reports` selects all runs in the directory. `reports@last`, `reports@previous`
+ * and `reports@2026-12-20` select by batch, and `reports@earlier` selects all batches except the last. A batch counts
+ * even if none of its scenarios could run.
  * @throws ChaosError 'not-found', 'usage'
  */
 export function selectRuns(text: string): RunSet {
@@ -26,7 +27,7 @@ export function selectRuns(text: string): RunSet {
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
   if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
   const commands = new Set(selected.flatMap((entry) => entry.commands));
-  // A plain directory means the runs that are in it, so the history of runs that later ones replaced is left out.
+  // A plain directory selects the runs that it contains now, without those that later runs replaced.
   const replaced = new Set(
     history.lines.flatMap(({ run, isKept }) =>
       run.isGone === true && isKept !== true ? [run] : [],
@@ -68,7 +69,7 @@ function missingBatchError(
   });
 }
 
-/** The damaged records that may belong to the newest night, or be a newer one. */
+/** Describes the damaged records that may belong to the newest batch or to a newer one. */
 function findUnreadable(
   directory: string,
   history: FoundHistory,
@@ -89,7 +90,7 @@ function findUnreadable(
   ];
 }
 
-/** A directory may have an @ in its name. */
+/** Splits DIRECTORY@BATCH. An existing directory with an @ in its name is not split. */
 export function parseRunSelector(text: string): {
   readonly directory: string;
   readonly night?: string;
@@ -107,7 +108,7 @@ function selectBatches(batches: readonly RunBatch[], name: string): readonly Run
   return /^\d{4}-/.test(name) ? batches.filter(({ at }) => at.startsWith(name)) : [];
 }
 
-/** '10%' -> 0.1 */
+/** Parses a percentage: '10%' becomes 0.1. */
 export function parseTolerance(text: string): number {
   const [, percent] = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim()) ?? [];
   if (percent !== undefined) return Number(percent) / 100;

@@ -1,4 +1,4 @@
-/** Rows as lines with aligned columns; no trailing blanks. */
+/** Formats rows as lines with aligned columns and no trailing spaces. */
 export function formatTableRows(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) {

@@ -2,7 +2,7 @@ import type { StoreOptions } from '../image/update-store.ts';
 import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
 
-/** Does something with images, and says how far it is. With Ctrl-C nothing half done stays. */
+/** Runs an image store operation and prints its progress. Ctrl-C aborts it without leaving partial results. */
 export async function withImages<T>(
   io: Io,
   action: (options: StoreOptions) => Promise<T>,

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** What columns of text are set apart by, and an indent at the beginning. */
+/** Matches a line's indentation, or the gap between two columns of text. */
 const GAP = /^ +| {2,}/gu;
 
-/** Lines that are too long for a terminal of this width go on below the text they belong to, words kept whole. */
+/** Wraps long lines at word boundaries. Continuation lines are indented to the column that they continue. */
 export function wrapLines(text: string, columns: number): string {
   return text
     .split('\n')
@@ -13,7 +13,7 @@ export function wrapLines(text: string, columns: number): string {
 
 function wrapLine(line: string, columns: number): string {
   if (visibleWidth(line) <= columns) return line;
-  // a last column that begins in the right half has too little room for words
+  // A column that starts in the right half of the terminal is too narrow to wrap into.
   const columnStarts = [...line.matchAll(GAP)].map(({ index, 0: gap }) => index + gap.length);
   const margin = line.slice(0, columnStarts.filter((at) => at * 2 <= columns).at(-1) ?? 0);
   const indent = ' '.repeat(visibleWidth(margin));
@@ -30,7 +30,7 @@ function wrapLine(line: string, columns: number): string {
   return [...lines, current].join('\n');
 }
 
-/** Colours take no room. */
+/** Returns the length of the text without color codes. */
 function visibleWidth(text: string): number {
   return stripVTControlCharacters(text).length;
 }

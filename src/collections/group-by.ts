@@ -1,4 +1,4 @@
-/** Items of one key together; keys and items in their order. */
+/** Groups items by key, preserving the order of keys and items. */
 export function groupBy<Item, Key>(
   items: Iterable<Item>,
   getKey: (item: Item) => Key,

@@ -1,4 +1,7 @@
-/** By bisection: the index of the first item of which something holds that holds of all later ones; the length where there is none. */
+/**
+ * Returns the index of the first item that satisfies `predicate`, or the length if there is none. It uses binary
+ * search, so all later items must satisfy the predicate too.
+ */
 export function partitionPoint<Item>(
   sorted: ArrayLike<Item>,
   predicate: (item: Item) => boolean,

@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
 
-/** What is known of a store before anything runs. */
+/** The static description of a supported database. */
 export interface DatabaseKind {
   readonly about: string;
-  /** its usual one */
+  /** The default port. */
   readonly port: number;
-  /** how it is spoken to (`x-run.ts`): loaded when a scenario has such a store */
+  /** Loads the client code. It is only loaded if a scenario uses this database. */
   load(): Promise<DatabaseAdapter>;
 }
 
@@ -15,35 +15,40 @@ export interface StoredRecord {
   readonly record: number;
 }
 
-/** One connection to one member. Whatever fails rejects, with the error as it came. One request at a time. */
+/** One connection to one member, for one request at a time. On failure, methods reject with the original error. */
 export interface DatabaseSession {
-  /** resolves when the store has acknowledged it */
+  /** Resolves when the database has acknowledged the record. */
   append(record: StoredRecord): Promise<void>;
   write(register: string, value: string): Promise<void>;
-  /** null: nothing was ever written there */
+  /** Resolves to null if the register has never been written. */
   read(register: string): Promise<string | null>;
   /**
-   * The version number of the value that the last `write` stored or the last `read` returned; 0 if there was no value. Only for
-   * stores that give each later write of a key a higher number, on all members.
+   * Returns the version number of the value that the last `write` stored or the last `read` returned, or 0 if there was
+   * no value. Only for databases that give each later write of a key a higher number, on all members.
    */
   lastRevision?(): number;
-  /** every record that this member itself holds, as often as it holds it, in the order of their writing */
+  /** Returns the records in this member's local data, in write order and including duplicates. */
   records(): Promise<readonly StoredRecord[]>;
-  /** Remove all of it, and what was made for it if nobody else needs that; where there is nothing, that is well too. */
+  /**
+   * Removes the ledger's data, and the tables created for it if nothing else uses them. Succeeds if there is no data.
+   */
   removeData(): Promise<void>;
   close(): void;
 }
 
-/** What the store's own code of an error says. */
+/** The meaning of a database error code. */
 export interface DatabaseErrorInfo {
-  /** 'failed': the request was surely not applied */
+  /** 'failed' means that the request was definitely not applied. */
   readonly told: 'failed' | 'unknown';
   readonly problem: string;
 }
 
 export interface DatabaseAdapter {
-  /** @param socket connected; `ledger`: what keeps this probe's records apart from others in the same store */
+  /**
+   * @param socket a connected socket
+   * @param ledger the key that separates this probe's records from others in the same database
+   */
   open(socket: Socket, ledger: string): Promise<DatabaseSession>;
-  /** undefined: the error is none of the store's, so the connection has failed */
+  /** Returns undefined if the error did not come from the database, which means that the connection failed. */
   classifyError(error: unknown): DatabaseErrorInfo | undefined;
 }

@@ -4,8 +4,9 @@ import { z } from 'zod';
 import type { DatabaseAdapter, DatabaseSession } from './database.ts';
 
 /**
- * Codes of gRPC by which etcd says that it has not even tried. Others come for proposals that may still be applied, such as
- * UNAVAILABLE (14), or have been: a write that fills the quota is stored, and told RESOURCE_EXHAUSTED (8).
+ * The gRPC codes with which etcd rejects a request without trying it. With other codes, the proposal may still be
+ * applied, as with UNAVAILABLE (14), or has been applied: a write that fills the quota is stored but returns
+ * RESOURCE_EXHAUSTED (8).
  */
 const NOT_APPLIED_CODES: Readonly<Record<number, string>> = {
   3: 'INVALID_ARGUMENT',
@@ -25,7 +26,10 @@ export class EtcdError extends Error {
   }
 }
 
-/** Of rpc.proto as the gateway writes it: bytes are base64, 64-bit numbers are text, and what is empty is left out. */
+/**
+ * These schemas follow the gateway's JSON encoding of rpc.proto: bytes are base64, 64-bit numbers are strings, and
+ * empty fields are omitted.
+ */
 const revisionSchema = z.string().regex(/^\d+$/).transform(Number);
 const putResponseSchema = z.object({ header: z.object({ revision: revisionSchema }) });
 const rangeResponseSchema = z.object({
@@ -53,7 +57,7 @@ export const etcdAdapter: DatabaseAdapter = {
   },
 };
 
-/** A record is a key; written again it is a key of version 2. */
+/** Each record is a key. A record that was written twice has version 2. */
 class EtcdSession implements DatabaseSession {
   readonly #agent: Agent = new Agent({ keepAlive: true, maxSockets: 1 });
   readonly #prefix: string;
@@ -86,13 +90,13 @@ class EtcdSession implements DatabaseSession {
     return this.#lastRevision;
   }
 
-  /** `serializable`: what this member has itself, without asking the others. */
+  /** `serializable` reads this member's local data, without contacting the other members. */
   async records(): ReturnType<DatabaseSession['records']> {
     const prefix = `${this.#prefix}/records/`;
     const { kvs } = rangeResponseSchema.parse(
       await this.#post('range', {
         key: toBase64(prefix),
-        // the key after all that begin with the prefix: '0' comes after '/'
+        // The first key after the prefix, because '0' follows '/' in ASCII.
         range_end: toBase64(`${this.#prefix}/records0`),
         serializable: true,
         keys_only: true,
@@ -107,7 +111,7 @@ class EtcdSession implements DatabaseSession {
   }
 
   async removeData(): Promise<void> {
-    // all keys that begin with the prefix and a slash: '0' comes after it
+    // The range covers all keys under the prefix, because '0' follows '/' in ASCII.
     const [key, end] = [`${this.#prefix}/`, `${this.#prefix}0`];
     await this.#post('deleterange', { key: toBase64(key), range_end: toBase64(end) });
   }
@@ -148,7 +152,7 @@ async function readResponse(response: IncomingMessage): Promise<unknown> {
   const text = Buffer.concat(chunks).toString('utf8');
   if (response.statusCode === 200) return JSON.parse(text) as unknown;
   const errorBody = errorResponseSchema.safeParse(tryParseJson(text));
-  // no code of etcd's: something between has answered
+  // Without an etcd error code, the response came from a proxy or another intermediary.
   if (!errorBody.success) throw new Error(`HTTP ${String(response.statusCode)}`);
   throw new EtcdError(errorBody.data.code, errorBody.data.message);
 }

@@ -1,6 +1,6 @@
 import type { DatabaseKind } from './database.ts';
 
-/** Every store that the probe `ledger` writes to. */
+/** Registers the databases that the `ledger` probe supports. */
 
 export const etcd: DatabaseKind = {
   about: 'etcd, through the HTTP gateway of the v3 API',

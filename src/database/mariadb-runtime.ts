@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
 
-/** After these the statement may be committed all the same; every other error ended it. */
+/** After these errors, the statement may still have been committed. All other errors abort it. */
 const MAYBE_COMMITTED_CODES = [
   'ER_SERVER_SHUTDOWN',
   'ER_QUERY_INTERRUPTED',
@@ -10,7 +10,7 @@ const MAYBE_COMMITTED_CODES = [
 ];
 const MISSING_TABLE_CODES = ['ER_BAD_DB_ERROR', 'ER_NO_SUCH_TABLE'];
 
-/** A row needs a primary key: Galera copies rows by it. */
+/** Every table needs a primary key, because Galera replicates rows by it. */
 const CREATE_TABLES = [
   'create database if not exists chaos',
   `create table if not exists chaos.records
@@ -22,13 +22,13 @@ const CREATE_TABLES = [
 export const mariadbAdapter: DatabaseAdapter = {
   async open(socket: Socket, ledger) {
     const connection = await createConnection({ stream: socket, user: 'root' });
-    // whoever waits for an answer is told as well
+    // The pending query receives the error too.
     connection.on('error', () => undefined);
     return new MariadbSession(connection, ledger);
   },
   classifyError(error) {
     const { code, sqlState } = error as { readonly code?: string; readonly sqlState?: string };
-    // only the server's own errors have a state
+    // Only errors from the server have an SQL state.
     if (code === undefined || sqlState === undefined) return undefined;
     return { told: MAYBE_COMMITTED_CODES.includes(code) ? 'unknown' : 'failed', problem: code };
   },
@@ -86,7 +86,7 @@ class MariadbSession implements DatabaseSession {
     this.#connection.destroy();
   }
 
-  /** The first write of all makes the tables. */
+  /** Executes a write, and creates the tables first if they are missing. */
   async #executeWrite(sql: string, values: readonly (string | number)[]): Promise<void> {
     const parameters = [this.#ledger, ...values];
     try {
@@ -98,7 +98,7 @@ class MariadbSession implements DatabaseSession {
     }
   }
 
-  /** Where there is no table, nothing was ever written. */
+  /** Returns no rows if the table is missing, because nothing has been written yet. */
   async #queryRows(sql: string, values: readonly string[]): Promise<readonly RowDataPacket[]> {
     try {
       const [rows] = await this.#connection.query<RowDataPacket[]>(sql, [this.#ledger, ...values]);

@@ -3,13 +3,13 @@ import pg from 'pg';
 import type { DatabaseAdapter, StoredRecord, DatabaseSession } from './database.ts';
 
 /**
- * SQLSTATEs after which the statement may be committed all the same. Every other error ended its transaction. A server that
- * shuts down gives up waiting for its standbys, with what it has committed.
+ * After these SQLSTATEs, the statement may still have been committed. All other errors abort the transaction. A server
+ * that shuts down stops waiting for its standbys, but keeps its local commits.
  */
 const MAYBE_COMMITTED_CODES = ['40003', '57P01', '57P02'];
 const CONNECTION_EXCEPTION = /^08/;
 const UNDEFINED_TABLE = '42P01';
-/** somebody else makes the tables at this moment */
+/** Another client is creating the tables at the same time. */
 const CONCURRENT_CREATE_CODES = ['23505', '42P07', '42710'];
 
 const CREATE_TABLES = `
@@ -35,7 +35,7 @@ export const postgresAdapter: DatabaseAdapter = {
       database: 'postgres',
       application_name: 'chaos',
     });
-    // whoever waits for an answer is told as well
+    // The pending query receives the error too.
     client.on('error', () => undefined);
     await client.connect();
     return new PostgresLedgerSession(client, ledger);
@@ -48,7 +48,7 @@ export const postgresAdapter: DatabaseAdapter = {
   },
 };
 
-/** The library connects whatever it is given. */
+/** Replaces `connect` with a stub, because the library calls it even on a connected socket. */
 function stubConnect(socket: Socket): Socket {
   socket.connect = () => {
     process.nextTick(() => socket.emit('connect'));
@@ -106,7 +106,7 @@ class PostgresLedgerSession implements DatabaseSession {
     void this.#client.end().catch(() => undefined);
   }
 
-  /** The first write of all makes the tables. */
+  /** Executes a write, and creates the tables first if they are missing. */
   async #executeWrite(sql: string, values: readonly unknown[]): Promise<void> {
     const parameters = [this.#ledger, ...values];
     try {
@@ -126,7 +126,7 @@ class PostgresLedgerSession implements DatabaseSession {
     }
   }
 
-  /** Where there is no table, nothing was ever written. */
+  /** Returns no rows if the table is missing, because nothing has been written yet. */
   async #queryRows<Row extends pg.QueryResultRow>(
     sql: string,
     values: readonly unknown[],

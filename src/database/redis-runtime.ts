@@ -1,12 +1,15 @@
 import { AbstractConnector, Redis, ReplyError } from 'ioredis';
 import type { DatabaseAdapter, DatabaseSession } from './database.ts';
 
-/** The first word of an error is its code. A server that answers with an error has not done what it was asked, but for these. */
+/**
+ * The first word of an error is its code. An error reply means that the command was not applied, except for these
+ * codes.
+ */
 const MAYBE_APPLIED_CODES = ['UNBLOCKED'];
 
 export const redisAdapter: DatabaseAdapter = {
   async open(socket, ledger) {
-    /** A new one would go another way than the client's node. */
+    /** Uses the given socket, because a new connection would not start in the client's node. */
     class ExistingSocketConnector extends AbstractConnector {
       constructor() {
         super(0);
@@ -26,7 +29,7 @@ export const redisAdapter: DatabaseAdapter = {
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
     });
-    // whoever waits for an answer is told as well
+    // The pending command receives the error too.
     client.on('error', () => undefined);
     await client.connect();
     return createSession(client, `chaos:${ledger}`);
@@ -58,7 +61,7 @@ function createSession(client: Redis, prefix: string): DatabaseSession {
       const keys = [`${prefix}:records`];
       const registers = client.scanStream({ match: `${prefix}:register:*`, count: 1000 });
       for await (const found of registers as AsyncIterable<string[]>) keys.push(...found);
-      // one by one: in a Redis Cluster they are in different places
+      // Delete the keys one by one, because Redis Cluster stores them in different slots.
       for (const key of new Set(keys)) await client.del(key);
     },
     close() {

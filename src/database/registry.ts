@@ -3,5 +3,5 @@ import type { DatabaseKind } from './database.ts';
 
 export type DatabaseName = keyof typeof kinds;
 
-/** By the name that a scenario uses. */
+/** All databases, keyed by the name that scenarios use. */
 export const databaseKinds: Readonly<Record<DatabaseName, DatabaseKind>> = kinds;

@@ -14,24 +14,21 @@ import { frameClassKey } from './frame-class-key.ts';
 import type { Impairment, DesiredEffect } from './desired-effect.ts';
 
 /**
- * Composition: what all active faults want together of one direction of one wire. A function of the *set* of wants:
- * their order and grouping make no difference.
- *
- * | several at once | become |
- * |---|---|
- * | cut, carrier | the set of reasons: open again when the last is gone |
- * | loss, drop | one rule and counters each, one after the other: losses combine as independent |
- * | send, join | each for itself |
- * | duplicate | decided independently, at most one copy: 1 - (1-p1)(1-p2) |
- * | delay | the sum |
- * | jitter | the sum of independent variables (delay-table.ts) |
- * | corrupt | 1 - (1-p1)(1-p2) |
- * | rate, limit | the smallest |
- * | gemodel, 4-state, reorder, slot | one at a time: more are refused (refuseCombination) |
- * | impair with a class of frames | a frame gets what all its classes want, after what is wanted of every frame |
+ * Combines the effects of all active faults into one desired state per wire direction. The result does not depend on
+ * their order or grouping.
+ * - cut, carrier: the set of faults is kept, and the link recovers when the last one ends
+ * - loss, drop: one rule with counters per fault, in sequence, so losses are independent
+ * - send, join: applied separately
+ * - duplicate: decided independently, with at most one copy: 1 - (1-p1)(1-p2)
+ * - delay: the sum
+ * - jitter: the sum of independent random variables (delay-table.ts)
+ * - corrupt: 1 - (1-p1)(1-p2)
+ * - rate, limit: the minimum
+ * - gemodel, 4-state, reorder, slot: only one at a time (see `findFaultConflict`)
+ * - impairments of a traffic class: a frame gets those of all its classes, after those for all frames
  */
 
-/** The desired state of every direction that somebody wants something of, by `directionKey`, in order of key. */
+/** Returns the desired state of every direction that has an effect, keyed and sorted by `directionKey`. */
 export function composeStates(
   effects: readonly DesiredEffect[],
 ): ReadonlyMap<string, DirectionState> {
@@ -46,7 +43,10 @@ export function composeStates(
 const stateCache = new Map<string, DirectionState>();
 const MAX_CACHED_STATES = 4096;
 
-/** At an edge most directions stay as they are: theirs is the very same state as before, and costs next to nothing. */
+/**
+ * Most directions do not change at a step boundary. The cache returns the identical state object for them, at almost no
+ * cost.
+ */
 function composeCached(effects: readonly DesiredEffect[]): DirectionState {
   const key = JSON.stringify(effects);
   let state = stateCache.get(key);
@@ -126,20 +126,20 @@ export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }):
   return frameClassKey(rule.match) === '';
 }
 
-/** Members that are rules of nftables. */
+/** The fields that nftables rules implement. */
 const RULE_FIELDS: ReadonlySet<string> = new Set([
   'lossRatio',
   'duplicateRatio',
 ] satisfies (keyof Impairment)[]);
 
-/** It asks for more than rules can do. */
+/** Returns true if the impairment needs more than nftables rules. */
 export function hasQdiscImpairment(impairment: Impairment): boolean {
   return Object.entries(impairment).some(
     ([name, value]) => value !== undefined && !RULE_FIELDS.has(name),
   );
 }
 
-/** Does netem have to be there? A link's own rate and queue are done without it. */
+/** Returns true if the effect needs netem. The rate and queue limit of a whole link do not. */
 export function needsNetem(effect: DesiredEffect): boolean {
   if (effect.kind !== 'impair') return false;
   const { limitPackets: _, rateBitPerSec, ...rest } = effect.impairment;
@@ -160,7 +160,10 @@ function composeClasses(rules: readonly ImpairRule[]): readonly TrafficClassStat
     .map(([key, { match, impairments }]) => ({ key, match, impairments }));
 }
 
-/** Several impairments of the same frames as one netem. What can't be one is refused before (refuseCombination). */
+/**
+ * Combines several impairments of the same frames into one netem. `findFaultConflict` has already rejected incompatible
+ * ones.
+ */
 export function composeNetem(impairments: readonly Impairment[]): NetemSettings {
   const slots = impairments.filter((each) => each.slotMaxNs !== undefined);
   const reorders = impairments.filter((each) => each.reorderRatio !== undefined);
@@ -196,7 +199,7 @@ function sum(values: readonly (number | undefined)[]): number {
   return values.reduce<number>((total, value) => total + (value ?? 0), 0);
 }
 
-/** 1 - (1-p1)(1-p2)..., in order of size: a product of floating-point numbers depends on the order. */
+/** Computes 1 - (1-p1)(1-p2)... The ratios are sorted first, because a floating-point product depends on the order. */
 function combineProbabilities(ratios: readonly (number | undefined)[]): number {
   const positive = ratios.filter((ratio): ratio is number => ratio !== undefined && ratio > 0);
   positive.sort((a, b) => a - b);
@@ -204,13 +207,13 @@ function combineProbabilities(ratios: readonly (number | undefined)[]): number {
   return 1 - positive.reduce((kept, ratio) => kept * (1 - ratio), 1);
 }
 
-/** the smallest that is given; 0 when none is */
+/** Returns the smallest positive value, or 0 if there is none. */
 function minPositive(values: readonly (number | undefined)[]): number {
   const positive = values.filter((value): value is number => value !== undefined && value > 0);
   return positive.length === 0 ? 0 : Math.min(...positive);
 }
 
-/** One order for any set of rules: by fault, then by class and figures. */
+/** Sorts rules into a canonical order: by fault, then by class, then by values. */
 function sortRules<R extends { readonly fault: string; readonly match: ImpairRule['match'] }>(
   rules: readonly R[],
 ): readonly R[] {
@@ -222,7 +225,7 @@ function sortRules<R extends { readonly fault: string; readonly match: ImpairRul
     .map(({ rule }) => rule);
 }
 
-/** JSON with the keys in order: {a, b} and {b, a} are the same value. */
+/** Returns JSON with sorted keys, so that {a, b} and {b, a} are equal. */
 function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_, inner: unknown) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)
@@ -231,7 +234,7 @@ function canonicalJson(value: unknown): string {
   );
 }
 
-/** By code unit: the same on every machine, whatever its locale. */
+/** Compares by code unit, so that the order does not depend on the locale. */
 function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

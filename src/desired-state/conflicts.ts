@@ -6,11 +6,11 @@ import type { Impairment, DesiredEffect } from './desired-effect.ts';
 
 export interface FaultConflict {
   readonly message: string;
-  /** the two faults (`<step>` or `<step>#<index>`) that don't go together */
+  /** The two conflicting faults, each as `<step>` or `<step>#<index>`. */
   readonly faults: readonly [string, string];
 }
 
-/** What a netem can do once, and what to say when two faults want it of the same frames at the same time. */
+/** Impairments that a netem supports only once, with the error for two faults that apply one to the same frames. */
 const EXCLUSIVE_IMPAIRMENTS: readonly {
   readonly asks: (impairment: Impairment) => boolean;
   readonly message: string;
@@ -30,7 +30,10 @@ const EXCLUSIVE_IMPAIRMENTS: readonly {
   },
 ];
 
-/** The first pair of wants that can't be in force together, or undefined. For `validate`, before anything starts. */
+/**
+ * Returns the first pair of effects that cannot be active together, or undefined. It runs during validation, before the
+ * lab starts.
+ */
 export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConflict | undefined {
   const byNetem = new Map<string, { fault: string; impairment: Impairment }[]>();
   const classes = new Map<string, Map<string, string>>();
@@ -41,7 +44,7 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
     const sharing = byNetem.get(`${direction} ${key}`) ?? [];
     sharing.push(effect);
     byNetem.set(`${direction} ${key}`, sharing);
-    // loss and duplication are rules: they need no band of their own
+    // Loss and duplication are nftables rules, so they need no band.
     if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
     const faultByClass = classes.get(direction) ?? new Map<string, string>();
     if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);

@@ -1,35 +1,35 @@
 import type { DelayDistribution } from './desired-effect.ts';
 
 /**
- * Delay distributions as netem has them: a table of 16-bit values t; a frame's delay is
- * mean + jitter * t / 8192 with t drawn from the table (sch_netem.c `tabledist`). Ours are made here, in order of
- * size (quantiles), and are loaded with every change: netem keeps an older table otherwise and can't be told to
- * forget it.
+ * Builds netem delay distributions. A distribution is a table of 16-bit values, and a frame's delay is mean + jitter *
+ * t / 8192 for a random entry t (`tabledist` in sch_netem.c). These tables are sorted, so they are lists of quantiles.
+ * A table is loaded with every change, because netem would otherwise keep the old one and cannot clear it.
  */
 
-/** NETEM_DIST_SCALE: the t of one jitter */
+/** NETEM_DIST_SCALE, the table value that equals one jitter. */
 export const TABLE_SCALE = 8192;
 const T_MAX = 32767;
 const T_MIN = -32768;
-/** as many as iproute2's tables have; NETEM_DIST_MAX is 16384 */
+/** The same length as iproute2's tables. NETEM_DIST_MAX is 16384. */
 export const TABLE_LENGTH = 4096;
 
-/** One source of jitter: what it spreads by, and how. */
+/** One source of jitter, with its magnitude and distribution. */
 export interface JitterPart {
   readonly jitterNs: number;
   readonly distribution: DelayDistribution;
 }
 
 export interface DelayTable {
-  /** what goes into netem's jitter */
+  /** The value for netem's jitter parameter. */
   readonly jitterNs: number;
   readonly table: Int16Array;
 }
 
 /**
- * The quantile function of a distribution with jitter 1, at (k + 0.5) / TABLE_LENGTH or where iproute2 takes it.
- * uniform: ±1. normal, pareto, paretonormal: as iproute2's normal.c, pareto.c (shape 3, centred, times 4/3) and
- * paretonormal.c (a quarter normal, three quarters pareto) make them, so that results compare with tc's.
+ * Evaluates the quantile function for jitter 1, at (k + 0.5) / TABLE_LENGTH or at the point that iproute2 uses. The
+ * uniform distribution spans ±1.
+ * The others follow iproute2, so that results are comparable with tc: normal.c, pareto.c (shape 3, centered, times 4/3)
+ * and paretonormal.c (one quarter normal, three quarters pareto).
  */
 function quantile(distribution: DelayDistribution, k: number): number {
   switch (distribution) {
@@ -46,14 +46,14 @@ function quantile(distribution: DelayDistribution, k: number): number {
   }
 }
 
-/** What netem can hold: ±4 jitters. iproute2's own tables are cut there as well. */
+/** Clamps to netem's range of ±4 jitters, as iproute2's tables do. */
 function clampTableValue(t: number): number {
   return Math.max(T_MIN, Math.min(T_MAX, Math.round(t)));
 }
 
 const unitTables = new Map<DelayDistribution, Float64Array>();
 
-/** The distribution with jitter 1, in ascending order. */
+/** Returns the distribution for jitter 1, in ascending order. */
 function unitTable(distribution: DelayDistribution): Float64Array {
   let table = unitTables.get(distribution);
   if (table === undefined) {
@@ -67,15 +67,15 @@ function unitTable(distribution: DelayDistribution): Float64Array {
 }
 
 /**
- * The sum of independent jitters (a convolution), as one table. Correlation is not offered: netem takes the *low* bits
- * of its correlated number (`rnd % size`), which are as good as independent.
+ * Builds one table for the sum of independent jitters, by convolution. Correlation is not supported, because netem uses
+ * the low bits of its correlated number (`rnd % size`), which are practically independent.
  */
 export function buildDelayTable(parts: readonly JitterPart[]): DelayTable {
   const effective = parts.filter((part) => part.jitterNs > 0);
   const [only] = effective;
   if (only === undefined) return { jitterNs: 0, table: new Int16Array(0) };
   const deviations = effective.length === 1 ? scaledTable(only) : convolve(effective);
-  // a table reaches 4 jitters; the sum of two cut tails reaches further than 4 of its own
+  // A table spans ±4 jitters, but the sum of two clamped tails can reach further. The jitter is then scaled up.
   const widest = Math.max(-(deviations[0] ?? 0) / -T_MIN, (deviations.at(-1) ?? 0) / T_MAX);
   const rootSquare = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
   const jitterNs = Math.ceil(Math.max(rootSquare, widest * TABLE_SCALE));
@@ -89,12 +89,12 @@ function scaledTable(part: JitterPart): Float64Array {
   return unitTable(part.distribution).map((t) => t * part.jitterNs);
 }
 
-/** How many cells the grid of a convolution has, over its whole range. */
+/** The number of grid cells across the whole range of a convolution. */
 const CELLS = 16384;
-/** How many quantiles of the second distribution are added to each cell of the first. */
+/** The number of quantiles of the second distribution that are added to each cell of the first. */
 const STEPS = 1024;
 
-/** Quantiles of the sum, ns. Each part after the first is spread over a grid of 1/16384 of the whole range. */
+/** Returns the quantiles of the sum in nanoseconds, computed on a grid of `CELLS` cells. */
 function convolve(parts: readonly JitterPart[]): Float64Array {
   const tables = parts.map(scaledTable);
   const low = tables.reduce((sum, table) => sum + (table[0] ?? 0), 0);
@@ -128,13 +128,13 @@ function densityToQuantiles(density: Float64Array, low: number, cell: number): F
     const probability = (k + 0.5) / TABLE_LENGTH;
     while (i < density.length - 1 && below + density[i]! < probability) below += density[i++]!;
     const fraction = density[i]! > 0 ? (probability - below) / density[i]! : 0.5;
-    // a cell's weight lies around its point
+    // A cell's weight is centered on its grid point.
     table[k] = low + (i + Math.min(1, fraction) - 0.5) * cell;
   }
   return table;
 }
 
-/** The value at a fractional rank. */
+/** Returns the value at a fractional rank. */
 function interpolate(table: Float64Array, rank: number): number {
   const low = Math.max(0, Math.min(table.length - 1, Math.floor(rank)));
   const high = Math.min(table.length - 1, low + 1);
@@ -142,7 +142,10 @@ function interpolate(table: Float64Array, rank: number): number {
   return table[low]! * (1 - fraction) + table[high]! * fraction;
 }
 
-/** Quantile of the standard normal distribution; Wichura 1988, algorithm AS 241 (PPND7: seven digits, 16 bits need five). */
+/**
+ * Returns a quantile of the standard normal distribution, with algorithm AS 241 (Wichura 1988). PPND7 gives seven
+ * digits, and 16 bits need five.
+ */
 function inverseNormal(p: number): number {
   const q = p - 0.5;
   if (Math.abs(q) <= 0.425) {

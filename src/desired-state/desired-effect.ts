@@ -1,4 +1,4 @@
-/** One direction of one wire: frames that enter at one endpoint of a link and leave at the other. */
+/** One direction of a link, from one endpoint to the other. */
 export type Direction = 'a>b' | 'b>a';
 
 export function oppositeDirection(direction: Direction): Direction {
@@ -11,16 +11,16 @@ export interface WireDirection {
 }
 
 /**
- * A class of frames. All members given must match. Which nft text that becomes: wire/rules/selector.ts; facts: RFC numbers
- * and the table in docs. An empty selector is every frame.
+ * A traffic class. A frame must match all given fields, and an empty class matches every frame. wire/rules/selector.ts
+ * translates a class to nft rules and cites the RFCs.
  */
 export interface FrameClass {
   readonly protocol?: ProtocolClass;
   readonly largerThanBytes?: number;
   readonly flow?: FlowClass;
-  /** Ethernet source addresses, one of which it has */
+  /** The frame must have one of these source MAC addresses. */
   readonly sourceMacs?: readonly string[];
-  /** TCP segments that ask for a connection (SYN without ACK); those of connections that there are pass */
+  /** Matches only TCP segments that open a connection (SYN without ACK). Established connections are not affected. */
   readonly opens?: true;
 }
 
@@ -57,7 +57,7 @@ export type ProtocolClass = (typeof PROTOCOL_CLASSES)[number];
 
 const ARP: readonly (ProtocolClass | undefined)[] = ['arp', 'arp-request', 'arp-reply', 'garp'];
 
-/** Frames of ARP have addresses, and are no IP packets. */
+/** Returns true for the ARP classes, whose frames contain addresses but are not IP packets. */
 export function isArp(protocol: ProtocolClass | undefined): boolean {
   return ARP.includes(protocol);
 }
@@ -70,17 +70,17 @@ export interface FlowClass {
   readonly destinationPort?: number;
 }
 
-/** Gilbert-Elliott, tc-netem(8) `loss gemodel p r 1-h 1-k`; all ratios 0..1. */
+/** The Gilbert-Elliott model, `loss gemodel p r 1-h 1-k` in tc-netem(8). All values are ratios from 0 to 1. */
 export interface GilbertElliott {
   readonly p: number;
   readonly r: number;
-  /** loss probability in the bad state (1-h) */
+  /** The loss probability in the bad state (1-h). */
   readonly lossBad: number;
-  /** loss probability in the good state (1-k) */
+  /** The loss probability in the good state (1-k). */
   readonly lossGood: number;
 }
 
-/** netem's 4-state Markov loss, tc-netem(8) `loss state p13 p31 p32 p23 p14`; ratios. */
+/** The four-state Markov model, `loss state p13 p31 p32 p23 p14` in tc-netem(8). All values are ratios from 0 to 1. */
 export interface FourStateLoss {
   readonly p13: number;
   readonly p31: number;
@@ -91,7 +91,7 @@ export interface FourStateLoss {
 
 export type DelayDistribution = 'uniform' | 'normal' | 'pareto' | 'paretonormal';
 
-/** What netem does to every frame of a class. Ratios 0..1, times ns. */
+/** The impairments for every frame of a class. Ratios are from 0 to 1. */
 export interface Impairment {
   readonly delayNs?: number;
   readonly jitterNs?: number;
@@ -109,7 +109,9 @@ export interface Impairment {
   readonly limitPackets?: number;
 }
 
-/** reset: of TCP; every other packet is told `port-unreachable`. The others are messages of ICMP and ICMPv6. */
+/**
+ * `reset` sends a TCP reset, or `port-unreachable` for other protocols. The other replies are ICMP or ICMPv6 errors.
+ */
 export const REJECT_REPLIES = [
   'reset',
   'port-unreachable',
@@ -119,79 +121,85 @@ export const REJECT_REPLIES = [
 ] as const;
 export type RejectReply = (typeof REJECT_REPLIES)[number];
 
-/** What one active fault wants of one direction of one wire: a value; nothing is done by making it. */
+/**
+ * One active fault's contribution to the desired state of one wire direction. It is plain data, and creating it has no
+ * side effects.
+ */
 export type DesiredEffect = WireDirection & {
-  /** `<step>` or `<step>#<index>`: who wants it; counters and doses carry it */
+  /** The fault, as `<step>` or `<step>#<index>`. Counters and verification reports carry this name. */
   readonly fault: string;
 } & (
     | { readonly kind: 'cut' }
-    /** carrier of the direction's *entering* endpoint is lost: that node sees NO-CARRIER */
+    /** The direction's entry endpoint loses carrier, so that node sees NO-CARRIER. */
     | { readonly kind: 'carrier' }
     | {
         readonly kind: 'drop';
         readonly match: FrameClass;
         readonly ratio: number;
-        /** what its sender is told; absent: nothing */
+        /** The reply to the sender. By default, frames are dropped silently. */
         readonly answer?: RejectReply;
       }
     | {
         readonly kind: 'impair';
         readonly match: FrameClass;
         readonly impairment: Impairment;
-        /** its figures change while it is in force: what is asked depends on what is met when */
+        /** Set if the values vary while the fault is active, so the expected effect depends on when frames arrive. */
         readonly changes?: true;
       }
     | ({ readonly kind: 'send' } & SentFrames)
-    /** what enters here is also delivered at the far end of `to`: with its mirror image a cable between two ports */
+    /**
+     * Frames that enter here are also delivered at the exit of `to`. With the reverse join, this acts as a cable
+     * between two ports.
+     */
     | { readonly kind: 'join'; readonly to: WireDirection }
   );
 
-/** Frames that the room itself puts on a wire, where the direction leaves: its rate, queue and delay hold for them. */
+/** Frames that chaos injects at a direction's exit. The direction's rate, queue and delay apply to them. */
 export interface SentFrames {
-  /** sent in turn, from the Ethernet header on, without FCS */
+  /** Sent in rotation. Each starts at the Ethernet header and has no FCS. */
   readonly frames: readonly CraftedFrame[];
   readonly perSecond: number;
-  /** where a big-endian u32 that counts the frames is written; null: they are all alike */
+  /** The offset at which a big-endian u32 frame counter is written, or null for no counter. */
   readonly countAt: number | null;
-  /** stop when on some segment more of them pass than this for each that was sent; null: never (they are no storm) */
+  /** Sending stops if any segment carries more copies than this per frame sent. Null if the frames are not a storm. */
   readonly mostAmplified: number | null;
 }
 
 export interface CraftedFrame {
   readonly hex: string;
-  /** as long as this, the rest zeros */
+  /** The frame is padded with zeros to this size. */
   readonly bytes: number;
 }
 
-/** Ethernet source addresses of storms begin with it: so their frames are counted, wherever they turn up. */
+/** The source MAC prefix of storm frames, by which they are counted on every wire. */
 export const STORM_SOURCE = '02:ca:05';
 
-/** What a fault's counters are expected to show; the room's dose reports carry the same `quantity`. */
+/** The effect that fault verification expects to measure. Verification reports carry the same `quantity`. */
 export type ExpectedEffect =
-  /** every frame that enters while it is in force is dropped */
+  /** Every frame that enters while the fault is active is dropped. */
   | { readonly quantity: 'cut' }
-  /** nothing to count: the read-back of the carrier is the proof */
+  /** Verified by reading back the carrier state, because there is nothing to count. */
   | { readonly quantity: 'carrier' }
   | {
       readonly quantity: 'loss';
       readonly ratio: number;
-      /** how alike neighbouring frames fare: bursts in time, or a chain that steps with each frame */
+      /** The correlation between consecutive frames, from time-based bursts or from a per-frame Markov chain. */
       readonly dependence?: LossDependence;
     }
-  /** of the frames that were taken and may be answered: their senders were told */
+  /** Every dropped frame that allows a reply gets one. */
   | { readonly quantity: 'refused' }
   | { readonly quantity: 'duplicate'; readonly ratio: number }
-  /** of each frame, one way: the mean of what it adds */
+  /** The mean one-way delay added to each frame. */
   | { readonly quantity: 'delay'; readonly ns: number }
-  /** the jitter that gives such a spread */
+  /** The jitter parameter that matches the measured spread. */
   | { readonly quantity: 'jitter'; readonly ns: number }
-  /** at which frames leave that have to wait for each other */
+  /** The rate at which queued frames leave. */
   | { readonly quantity: 'rate'; readonly bitPerSec: number }
-  /** frames sent a second, over the time that it was in force */
+  /** The frames sent per second while the fault is active. */
   | { readonly quantity: 'sent'; readonly perSecond: number }
-  /** frames that were delivered at a second port: as many as entered at the first */
+  /** Every frame that enters the first port is also delivered at the second. */
   | { readonly quantity: 'joined' }
-  /** frames that met the netem, and those that it dropped; ratio null: it is not there to drop */
+  /** The fraction of its frames that the netem drops, or null if it is not meant to drop any. */
   | {
       readonly quantity: 'impair';
       readonly ratio: number | null;
@@ -199,7 +207,7 @@ export type ExpectedEffect =
     };
 
 export type LossDependence =
-  /** correlation time of the on/off process: length * (1 - mean) */
+  /** The correlation time of the on/off process: length * (1 - mean). */
   | { readonly per: 'time'; readonly correlationNs: number }
-  /** correlation of one frame's state with the next one's: 1 - p - r */
+  /** The correlation between the states of consecutive frames: 1 - p - r. */
   | { readonly per: 'frame'; readonly correlation: number };

@@ -13,15 +13,15 @@ import type {
 export interface DropRule {
   readonly fault: string;
   readonly match: FrameClass;
-  /** 0 counts without dropping: the good phase of a burst schedule */
+  /** A ratio of 0 counts frames without dropping them, as in the good phase of burst loss. */
   readonly ratio: number;
-  /** the ratio is another one from time to time: what it asks of the frames that it meets is added up */
+  /** Set if the ratio varies over time. The expected loss is then accumulated over the matched frames. */
   readonly changes?: true;
-  /** what senders are told of frames that are lost by it */
+  /** The reply to the sender of a dropped frame. */
   readonly answer?: RejectReply;
 }
 
-/** What one fault asks of netem, of frames of one class; it has its own counter. */
+/** One fault's netem impairment for one traffic class. Each has a separate counter. */
 export interface ImpairRule {
   readonly fault: string;
   readonly match: FrameClass;
@@ -33,7 +33,7 @@ export type LossModel =
   | ({ readonly type: 'gemodel' } & GilbertElliott)
   | ({ readonly type: 'four-state' } & FourStateLoss);
 
-/** All that one netem does; 0 means "not". */
+/** The complete settings of one netem. A value of 0 disables a feature. */
 export interface NetemSettings {
   readonly delayNs: number;
   readonly jitters: readonly JitterPart[];
@@ -46,12 +46,12 @@ export interface NetemSettings {
   readonly slotMaxNs: number;
 }
 
-/** Frames that a fault sends here. */
+/** Frames that a fault injects in this direction. */
 export interface SendRule extends SentFrames {
   readonly fault: string;
 }
 
-/** What enters here is also delivered at the far end of `to`. */
+/** Frames that enter here are also delivered at the exit of `to`. */
 export interface JoinRule {
   readonly fault: string;
   readonly to: WireDirection;
@@ -60,26 +60,26 @@ export interface JoinRule {
 export interface DirectionState {
   readonly link: string;
   readonly direction: Direction;
-  /** faults that take the carrier of the entering endpoint */
+  /** The faults that remove the carrier of the entry endpoint. */
   readonly carrier: readonly string[];
   readonly cut: readonly string[];
   readonly drops: readonly DropRule[];
   readonly duplicates: readonly DropRule[];
   readonly joins: readonly JoinRule[];
   readonly sends: readonly SendRule[];
-  /** every fault that has a part in `whole` or in a class: to count what it met */
+  /** Every fault that contributes to `whole` or to a class, so that its frames can be counted. */
   readonly impairs: readonly ImpairRule[];
-  /** the link itself: what is left of its rate and queue; 0: as the lab says */
+  /** The reduced rate and queue limit of the link itself. A value of 0 keeps the lab's setting. */
   readonly rateBitPerSec: number;
   readonly limitPackets: number;
-  /** for every frame */
+  /** The netem for all frames. */
   readonly whole: NetemSettings;
-  /** for frames of a class, on top of `whole`; sorted by key */
+  /** The impairments of traffic classes, applied in addition to `whole`. Sorted by key. */
   readonly classes: readonly TrafficClassState[];
 }
 
 export interface TrafficClassState {
-  /** the class as text: equal classes have equal keys */
+  /** The class as a string. Equal classes have equal keys. */
   readonly key: string;
   readonly match: FrameClass;
   readonly impairments: readonly Impairment[];
@@ -97,12 +97,12 @@ export const NEUTRAL_NETEM: NetemSettings = {
   slotMaxNs: 0,
 };
 
-/** `<link> <direction>`: how directions are named in maps of states. */
+/** Returns `<link> <direction>`, the key of a direction in maps of states. */
 export function directionKey(at: { readonly link: string; readonly direction: Direction }): string {
   return `${at.link} ${at.direction}`;
 }
 
-/** A direction of which nobody wants anything. */
+/** Returns the state of a direction without faults. */
 export function neutralState(link: string, direction: Direction): DirectionState {
   return {
     link,

@@ -1,6 +1,9 @@
 import type { FrameClass } from './desired-effect.ts';
 
-/** A class of frames as text, 'udp >1400B from=10.0.0.1': equal classes have equal keys, every frame has ''. */
+/**
+ * Returns a traffic class as a string, such as 'udp >1400 from=10.0.0.1'. Equal classes have equal keys, and the class
+ * of all frames has ''.
+ */
 export function frameClassKey(match: FrameClass): string {
   const { source, destination, ipProtocol, sourcePort, destinationPort } = match.flow ?? {};
   const parts: readonly (readonly [label: string, value: string | number | undefined])[] = [

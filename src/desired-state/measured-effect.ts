@@ -1,19 +1,22 @@
 import type { ExpectedEffect, LossDependence } from './desired-effect.ts';
 
-/** What a fault did, as a share of the frames that it met. Ratios 0..1. */
+/** A fault's effect, as a fraction from 0 to 1 of the frames that it matched. */
 export interface MeasuredEffect {
-  /** null: nothing that can be counted was asked for */
+  /** The configured value, or null if the fault has no countable effect. */
   readonly asked: number | null;
-  /** null: no frame met it */
+  /** Null if the fault matched no frame. */
   readonly measured: number | null;
-  /** where the true share lies, in 99.9 of 100 such runs (Wilson's score interval); null: no frame met it */
+  /** The 99.9% confidence interval (Wilson score interval), or null if the fault matched no frame. */
   readonly interval: readonly [low: number, high: number] | null;
 }
 
-/** Normal quantile of 99.9 %, two-sided: of a thousand doses that are right, one is called wrong. */
+/** The two-sided normal quantile for 99.9% confidence. One in a thousand correct faults fails its verification. */
 export const Z_99_9 = 3.2905;
 
-/** @param forNs how long the fault was in force: bursts in time are few, however many frames they hit */
+/**
+ * @param activeNs how long the fault was active. For time-based bursts, this limits the sample size regardless of the
+ * number of frames.
+ */
 export function computeMeasuredEffect(
   expected: ExpectedEffect | undefined,
   counted: { readonly seen: number; readonly hit: number },
@@ -25,7 +28,7 @@ export function computeMeasuredEffect(
     const perSecond = activeNs === 0 ? null : seen / (activeNs / 1e9);
     return { asked: ratio, measured: perSecond, interval: null };
   }
-  // their figures come with the report
+  // The values of timing faults come with the report.
   const isTiming =
     expected !== undefined && ['delay', 'jitter', 'rate'].includes(expected.quantity);
   if (seen === 0 || isTiming) return { asked: ratio, measured: null, interval: null };
@@ -61,8 +64,8 @@ function expectedValue(expected: ExpectedEffect): number | null {
 }
 
 /**
- * How many independent frames these are worth: those of one burst fare alike, and the variance of their mean is that of so
- * many (Bayley and Hammersley 1946).
+ * Returns the number of independent frames whose mean has the same variance. Frames in one burst are correlated (Bayley
+ * and Hammersley 1946).
  */
 export function effectiveSampleSize(
   seen: number,
@@ -77,7 +80,10 @@ export function effectiveSampleSize(
   return Math.max(1, Math.min(seen, activeNs / (2 * dependence.correlationNs)));
 }
 
-/** Wilson 1927: unlike p ± z * error it stays within 0..1, and is right near both ends. */
+/**
+ * Computes the Wilson score interval (Wilson 1927). Unlike p ± z * error, it stays within 0 to 1 and is accurate near
+ * both ends.
+ */
 function wilsonInterval(ratio: number, n: number): readonly [number, number] {
   const center = (ratio + Z_99_9 ** 2 / (2 * n)) / (1 + Z_99_9 ** 2 / n);
   const halfWidth =

@@ -7,7 +7,7 @@ export interface Obstacle extends WireDirection {
   readonly lost: readonly FrameClass[];
   /** Classes that an impairment may block completely, such as a loss model that never recovers. */
   readonly mayBeLost: readonly FrameClass[];
-  /** Directions whose far ends get a copy of each frame. */
+  /** The directions at whose exits a copy of each frame is delivered. */
   readonly copiedTo: readonly WireDirection[];
 }
 

@@ -3,26 +3,26 @@ import type { TrafficClassState, DirectionState, NetemSettings } from './directi
 import { NEUTRAL_NETEM } from './direction-state.ts';
 
 /**
- * Frames of an impaired class carry a bit in their mark; the set of bits chooses the band of the prio qdisc
- * (`ca05:`) and so the netem that they pass. 4 bits make 15 sets, prio has 16 bands, and band 1 is for all others.
+ * Each impaired traffic class sets one bit in a frame's mark. The bits select a band of the prio qdisc (`ca05:`), and
+ * with it a netem. Four bits give 15 combinations. The qdisc has 16 bands, and band 1 is for all other frames.
  */
 export const MAX_CLASSES = 4;
 export const BANDS_MAJOR = 0xca05;
-/** the mark bits that choose a band; higher bits are ours too, within the chain */
+/** The mark bits that select a band. The fault chains use the higher bits for other purposes. */
 export const BAND_MASK = 2 ** MAX_CLASSES - 1;
 
-/** A class and its bit. */
+/** A traffic class with its mark bit. */
 export interface SteeredClass extends TrafficClassState {
   readonly bit: number;
 }
 
-/** A state with the bits of its classes; what the room remembers of a direction. */
+/** A direction's state together with the mark bits of its classes. */
 export type SteeredState = DirectionState & { readonly steered: readonly SteeredClass[] };
 
 /**
- * Which bit each class has, on one direction. A class that stays keeps its bit: frames that wait in a band must not
- * be overtaken by those that come after a change. One that is no longer impaired stays steered (its netem neutral,
- * with a rate: see netem-options.ts) until `drained` says that nothing waits there, or its bit is needed.
+ * Assigns a mark bit to each class of a direction. A class keeps its bit across changes, so that later frames cannot
+ * overtake those queued in its band. A class that is no longer impaired stays steered until it has drained or its bit
+ * is needed. Its netem is then neutral but preserves order (see netem-options.ts).
  */
 export function assignClassBits(
   before: readonly SteeredClass[],
@@ -48,7 +48,7 @@ export function assignClassBits(
   return [...assigned.values()].sort((a, b) => a.bit - b.bit);
 }
 
-/** A bit that nobody has, else the lowest that only lingers. */
+/** Returns an unused bit, or else the lowest bit whose class is no longer impaired. */
 function findFreeBit(assigned: ReadonlyMap<number, SteeredClass>): number | undefined {
   const bits = Array.from({ length: MAX_CLASSES }, (_, bit) => bit);
   return (
@@ -58,8 +58,8 @@ function findFreeBit(assigned: ReadonlyMap<number, SteeredClass>): number | unde
 }
 
 /**
- * The netem of each band that frames can be steered to: minor number of the class (2..16, `ca05:2`..`ca05:10` in tc's
- * hexadecimal) to netem. Band 1 (all other frames) is never in it.
+ * Returns the netem of each band that frames can be steered to. The key is the minor class number from 2 to 16
+ * (`ca05:2` to `ca05:10` in tc's hexadecimal). Band 1 is never included.
  */
 export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number, NetemSettings> {
   const netems = new Map<number, NetemSettings>();
@@ -75,7 +75,7 @@ export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number
   return netems;
 }
 
-/** mark 1..15 to band 2..16 */
+/** Maps marks 1 to 15 to bands 2 to 16. */
 export function markToBand(mark: number): number {
   return mark + 1;
 }

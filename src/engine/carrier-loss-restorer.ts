@@ -16,7 +16,7 @@ interface NodeNetworkSnapshot {
   nextHops: readonly NextHopObject[];
   readonly routes: readonly RouteMessage[];
   proxies: readonly Buffer[];
-  /** What the kernel has deleted, by the index of the interface that has no carrier. */
+  /** The configuration that the kernel has deleted, by the index of the interface that lost carrier. */
   readonly lost: Map<number, SavedNetwork>;
 }
 
@@ -37,8 +37,8 @@ export class CarrierLossRestorer {
   }
 
   /**
-   * Call this after anything that may have changed the node's configuration. Interfaces that a user's command has shut
-   * down are not restored; `isLinkFault` says that a fault has shut them down.
+   * Records a node's configuration. Call it after anything that may have changed it. Interfaces that a user's command
+   * has shut down are not restored. `isLinkFault` means that a fault shut them down.
    */
   record(name: string, isLinkFault = false): void {
     const node = this.#lab.node(name);
@@ -47,7 +47,7 @@ export class CarrierLossRestorer {
     const lost = snapshot?.lost ?? new Map<number, SavedNetwork>();
     withNodeNetlink(node, (socket) => {
       if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxies.length > 0) {
-        // the report of a carrier loss may still be on its way
+        // The report of a carrier loss may not have arrived yet.
         for (const link of socket.dump(dumpLinks(), decodeLink)) {
           if ((link.adminUp || isLinkFault) && !link.carrier)
             recordCarrierLoss(snapshot, link.index);
@@ -71,7 +71,7 @@ export class CarrierLossRestorer {
     if (snapshot === undefined) return;
     const lost = snapshot.lost.get(ifindex);
     if (gone || isPoweredOff(this.#lab.node(name))) {
-      // a node that boots again runs its own setup commands
+      // A node that reboots runs its setup commands again.
       snapshot.lost.delete(ifindex);
       snapshot.nextHops = snapshot.nextHops.filter(({ index }) => index !== ifindex);
       snapshot.proxies = snapshot.proxies.filter(
@@ -96,7 +96,7 @@ export class CarrierLossRestorer {
         this.record(name);
       })
       .catch((error: unknown) => {
-        // a link that has lost carrier again is restored when it returns
+        // A link that has lost carrier again is restored when it returns.
         if (isPoweredOff(node) || this.#nodes.get(name)?.lost.has(index) === true) return;
         this.#failures.push(`${name}:${device}: ${errorMessage(error)}`);
       });

@@ -3,7 +3,7 @@ import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { ConditionState } from '../events/events.ts';
 import type { SignalBoard } from './signal-board.ts';
 
-/** Do they all hold now? Unknown is no. */
+/** Returns whether all conditions are true now. Unknown counts as false. */
 export function areAllConditionsTrue(
   conditions: readonly PlannedCondition[],
   board: SignalBoard,
@@ -13,7 +13,7 @@ export function areAllConditionsTrue(
   );
 }
 
-/** Each condition with its value and the last values of what it reads: what a person needs to see why not. */
+/** Returns each condition with its value and the latest values of its signals, to show the user why it is not met. */
 export function getConditionStates(
   conditions: readonly PlannedCondition[],
   board: SignalBoard,
@@ -50,8 +50,8 @@ export interface ConditionWaitOptions {
 }
 
 /**
- * Wait until the conditions have held for `holdNs` without a break. Gives the lab time from which they held, or null
- * when `withinNs` is over. The moment of *having held* is that plus holdNs.
+ * Waits until the conditions have been true for `holdNs` without interruption. Returns the lab time at which they
+ * became true, or null if `withinNs` elapses first. The hold is complete at the returned time plus `holdNs`.
  */
 export async function waitForConditions(options: ConditionWaitOptions): Promise<number | null> {
   const { conditions, board, holdNs, withinNs, now, signal } = options;

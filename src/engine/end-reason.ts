@@ -5,7 +5,10 @@ import type { EngineFile } from '../events/engine-file.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 
-/** In a lab that runs already somebody else may have changed what faults need: no fault of ours. */
+/**
+ * Converts an error report. In an existing lab, another process may have changed the interfaces, so it is not an
+ * internal error.
+ */
 export function toLinkNamespaceError(
   { message, isLimit = false }: Extract<LinkNamespaceReport, { type: 'error' }>,
   { plan }: EngineFile,
@@ -15,13 +18,13 @@ export function toLinkNamespaceError(
   return new ChaosError('lab-failed', `a node was modified while it had active faults: ${message}`);
 }
 
-/** How a run ends that could not go on, and what people are told. */
+/** Returns the end reason and the user message for a run that failed or was interrupted. */
 export function getEndReason(
   error: unknown,
   signal: AbortSignal,
 ): { reason: RunEndReason; message: string } {
   const original: unknown = signal.aborted ? signal.reason : error;
-  // limits of this user, and of the machine
+  // A resource limit of the user or the machine is not an internal error.
   const shortage = isResourceExhausted(original)
     ? toFileError(original, { operation: 'read' })
     : undefined;

@@ -5,7 +5,7 @@ import type { EngineFile } from '../events/engine-file.ts';
 import { executeRunInEngine } from './engine.ts';
 import { createRunnerChannel } from './runner-channel.ts';
 
-/** The program inside a sandbox: `node engine-main.js <run directory>`. Exit code 0 when events.ndjson is whole. */
+/** Runs `node engine-main.js <run directory>` inside a sandbox. Exits with 0 if events.ndjson is complete. */
 async function main(): Promise<number> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
@@ -17,7 +17,7 @@ async function main(): Promise<number> {
 
 main().then(
   (code) => {
-    // nothing that is still open (sockets, children) may hold the sandbox up
+    // Exit explicitly, so that open sockets and child processes do not keep the sandbox alive.
     process.exit(code);
   },
   (error: unknown) => {

@@ -10,9 +10,9 @@ import { RestartTracker } from '../undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../undo/undo-context.ts';
 
-/** Undoing in the engine, which holds the nodes of its lab. */
+/** Executes undo actions inside the engine, which holds the nodes of its lab. */
 export class EngineUndoContext implements UndoContext, EngineUndo {
-  /** given when it is up */
+  /** Set when the lab is up. */
   lab: StartedLab | null = null;
   readonly engine: EngineUndo = this;
   readonly #restarts = new RestartTracker(this);
@@ -29,17 +29,20 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     return message;
   }
 
-  /** Describes the restarted programs that differ from the killed ones. Call it before `endedAgain`. */
+  /**
+   * Describes the restarted programs that differ from the killed ones. Call it before checking for exits, which clears
+   * the list.
+   */
   restartDifferences(): Promise<readonly string[]> {
     return this.#restarts.findDifferences();
   }
 
-  /** At the end of a run: what was started again, and has ended since. */
+  /** Returns the restarted programs that have exited since. Call it at the end of a run. */
   endedAgain(): Promise<readonly string[]> {
     return this.#restarts.findExited();
   }
 
-  /** Without power there is nothing to undo: it boots with what it was given. */
+  /** A powered-off node has nothing to undo, because it boots with its original configuration. */
   node({ name }: NodeRef): Promise<UndoNode | AbsentNode> {
     const node = this.#node(name);
     if (node.power?.isOn !== false) return Promise.resolve(node);
@@ -51,7 +54,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     const node = this.#node(name);
     const daemon = getNodeService(node, service);
     if (daemon.pid !== null) return `${name}: ${service} is running ${formatServicePid(daemon)}`;
-    // it starts with everything else then
+    // The daemon starts when the node boots.
     if (node.power?.isOn === false) return `${name}: is powered off`;
     await daemon.start();
     return `${name}: ${service} restarted ${formatServicePid(daemon)}`;
@@ -81,7 +84,7 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     return getNodeService(this.#node(name), service).pid;
   }
 
-  /** The command of a lab file may be over soon. */
+  /** Excludes the lab file's `cmd`, which may exit at any time. */
   daemons(name: string): readonly string[] {
     const names = this.#node(name).services.map((service) => service.name);
     return names.filter((service) => service !== COMMAND_SERVICE);

@@ -37,13 +37,13 @@ import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
 import { createLiveEventFilter } from './live-event-filter.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 
-/** Lab time. In warp a second passes in 20 ms, and to wake up for nothing is a good part of what a quiet one costs. */
+/** In lab time. With the warp clock, a second takes about 20 ms, and idle wake-ups are a large part of that cost. */
 const FLUSH_INTERVAL_MS = { real: 500, warp: 2000 } as const;
 const HEARTBEAT_INTERVAL_MS = { real: 1000, warp: 2000 } as const;
 /** Recovery cannot end before the probes have results for this much traffic after the last step. */
 const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
-/** What the phases of a run share. */
+/** The state that all phases of a run share. */
 interface EngineRun extends LabResources {
   readonly file: EngineFile;
   readonly runner: RunnerChannel;
@@ -55,11 +55,11 @@ interface EngineRun extends LabResources {
   readonly programs: ProgramWatch;
   readonly abort: AbortController;
   readonly hold: LabHold;
-  /** the real clock's alone */
+  /** Set only with the real clock. */
   readonly pace: PaceMonitor | undefined;
 }
 
-/** Execute a run inside its sandbox: from an empty room to a closed events.ndjson. */
+/** Executes a run inside its sandbox, from creating the link namespace to closing events.ndjson. */
 export async function executeRunInEngine(
   file: EngineFile,
   directory: string,
@@ -108,7 +108,7 @@ function chooseFrameWriter(
   { clock }: EngineFile,
   directory: string,
 ): LinkNamespaceOptions['frames'] {
-  // even to look for the file would make another run
+  // With the warp clock, even checking for the file would change the run.
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
   return existsSync(path) ? { by: 'room', path } : undefined;
@@ -182,7 +182,7 @@ function createRun(
   };
 }
 
-/** The lab is up, everything watches; nothing is known to be well yet. */
+/** Starts the lab, the observers and the probes. The lab may not be ready yet. */
 async function setUp(run: EngineRun): Promise<StartedLab> {
   const { file, linkNamespace, log, runner, abort } = run;
   const { plan } = file;
@@ -235,7 +235,7 @@ async function execute(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
   if (!(await waitUntilReady(run, lab))) return 'never-ready';
   await run.timeline.play(lab, run.abort.signal, () => run.hold.pause(lab));
   await observeRecovery(run);
-  // a check may ask for longer than a lab that recovers early would be watched
+  // A check's window may extend beyond an early recovery.
   await run.timeline.waitForCheckWindows(run.abort.signal);
   await run.hold.released();
   run.abort.signal.throwIfAborted();
@@ -325,12 +325,12 @@ function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel):
   });
 }
 
-/** 'ENOSPC' */
+/** Returns a code such as 'ENOSPC', or else the message. */
 function getErrorCode(error: Error): string {
   return (error as NodeJS.ErrnoException).code ?? error.message;
 }
 
-/** Lab time goes on: events leave, and the outer process sees it. */
+/** Periodically flushes events and reports lab time to the runner. Returns a function that stops both. */
 function startHeartbeat(run: EngineRun): () => void {
   const { clock } = run.file;
   const flushTimer = setInterval(() => {

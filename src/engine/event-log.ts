@@ -4,8 +4,8 @@ import { writeAll } from '../linux/fs/full-disk.ts';
 import type { RunEvent, RunEventBody } from '../events/events.ts';
 
 /**
- * How long an event may arrive after a later one: reports of the room come in batches. Events wait here for so long
- * (lab time) and leave in order of time, so the file is in order and a killed run loses a moment at most.
+ * How long events are buffered for sorting, in lab time. Reports from the link namespace arrive in batches, so events
+ * can arrive out of order. A killed run loses only its most recent events.
  */
 const REORDER_WINDOW_NS = 500_000_000;
 
@@ -16,8 +16,8 @@ interface BufferedEvent {
 }
 
 /**
- * events.ndjson. Times come in as lab ns and go out as ns since *ready*; until that moment is known, everything
- * waits in memory. An event's own times (`since`, `from`, ...) are given in lab ns too and are moved alike.
+ * Writes events.ndjson. Callers pass lab ns, and the file has ns since ready. Events stay in memory until the ready
+ * time is known. Timestamp fields such as `since` and `from` are converted in the same way.
  */
 export class EventLog {
   readonly #file: number;
@@ -29,7 +29,7 @@ export class EventLog {
   #failure: Error | null = null;
 
   constructor(path: string, onWritten: (event: RunEvent) => void) {
-    // commands of the lab print into it: for its owner alone, as run.json
+    // Private like run.json, because it contains the output of lab commands.
     this.#file = openSync(path, 'w', 0o600);
     this.#onWritten = onWritten;
   }
@@ -38,22 +38,22 @@ export class EventLog {
     this.#buffer.push({ labNs, order: this.#order++, event });
   }
 
-  /** Why it cannot be written on (the disk is full): it ends where it is, and nothing more is written. */
+  /** The first write error, such as a full disk. Nothing is written after it. */
   get failure(): Error | null {
     return this.#failure;
   }
 
-  /** From now on t = 0 is this moment of the lab clock. */
+  /** Sets the lab time that becomes t = 0. */
   startAt(labNs: number): void {
     this.#originNs = labNs;
   }
 
-  /** Write what can no longer be overtaken. */
+  /** Writes the events that are older than the reorder window. */
   flush(nowNs: number): void {
     if (this.#originNs !== null) this.#write(nowNs - REORDER_WINDOW_NS);
   }
 
-  /** Write everything, make it durable; returns the digest of the whole file, or null when it is not whole. */
+  /** Writes all events and syncs the file. Returns its checksum, or null if it is incomplete. */
   close(nowNs: number): string | null {
     this.#originNs ??= nowNs;
     this.#write(Number.POSITIVE_INFINITY);
@@ -100,5 +100,4 @@ export class EventLog {
   }
 }
 
-/** The members of events that are moments. */
 const TIMESTAMP_FIELDS = ['since', 'scheduled', 'from', 'to'] as const;

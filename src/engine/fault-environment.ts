@@ -3,7 +3,7 @@ import { faultKinds } from '../fault/registry.ts';
 import type { LabContext } from '../lab/lab.ts';
 import type { EngineFile } from '../events/engine-file.ts';
 
-/** What the steps of a run will do in its nodes, as far as these must be raised for it. */
+/** Returns the lab options that give daemons the environment variables that the planned faults need. */
 export function getFaultEnvironment({
   plan,
 }: Pick<EngineFile, 'plan'>): Required<Pick<LabContext, 'environmentOf'>> {

@@ -3,7 +3,10 @@ import { summarizeFrame } from '../observe/decode/decode.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 import type { EventLog } from './event-log.ts';
 
-/** Far more than protocols say, far fewer than go round in a loop (millions of adverts: half a gigabyte of events). */
+/**
+ * Far above normal protocol rates, and far below a loop, where millions of advertisements would produce 500 MB of
+ * events.
+ */
 const MAX_FRAMES_PER_SECOND = 100;
 
 type OmittedFramesReport = Extract<LinkNamespaceReport, { type: 'frames-left-out' }>;
@@ -11,15 +14,15 @@ type FrameCapturePoint = Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stag
 
 interface FrameRateWindow {
   second: number;
-  /** by protocol: the hello that a storm holds up is worth more than one more frame of the storm */
+  /** Counted per protocol, so that a storm cannot crowd out the hellos that it delays. */
   written: Map<string, number>;
   omitted: number;
   sinceNs: number;
 }
 
 /**
- * Control frames as events, up to a number a second of each protocol on each end of a wire; beyond that only how many there were.
- * Observers are given more: whatever is not the same again within milliseconds (wire/capture/flood-gate.ts).
+ * Logs control frames as events, with a rate limit per protocol and link end. Frames above the limit are only counted.
+ * Observers receive more: all frames except duplicates within a few milliseconds.
  */
 export class FrameLog {
   readonly #log: EventLog;
@@ -44,7 +47,7 @@ export class FrameLog {
     this.#log.add(tNs, { type: 'frame', protocol, link, direction, stage, summary });
   }
 
-  /** So many that are like others came too thick for the observers as well. */
+  /** Counts duplicate frames that the capture already dropped, so that observers did not see them either. */
   addOmitted(report: OmittedFramesReport): void {
     const rateWindow = this.#getWindow(report);
     if (rateWindow.omitted === 0) rateWindow.sinceNs = report.sinceNs;
@@ -80,7 +83,7 @@ export class FrameLog {
     return rateWindow;
   }
 
-  /** Say what was left out so far. */
+  /** Logs the remaining counts of omitted frames. */
   close(nowNs: number): void {
     for (const rateWindow of this.#windows.values()) this.#close(rateWindow, nowNs);
   }

@@ -15,7 +15,7 @@ export interface LabHoldContext {
   readonly file: EngineFile;
   readonly directory: string;
   readonly runner: RunnerChannel;
-  /** Stops the timeline for good. */
+  /** Stops the timeline permanently. */
   readonly freeze: () => void;
   readonly flushEvents: () => void;
   readonly end: (reason: unknown) => void;
@@ -48,7 +48,7 @@ export class LabHold {
     this.#schedule(lab, sinceReadyNs, delayNs, 'request');
   }
 
-  /** Resolves when the run may go on. `chaos lab down` interrupts the run instead. */
+  /** Resolves when the run may continue. `chaos lab down` interrupts the run instead. */
   async pause(lab: StartedLab): Promise<void> {
     if ((await this.#holdInRealTime(lab, 'pause')) !== 'resume') this.#end();
   }
@@ -59,7 +59,7 @@ export class LabHold {
     if (existsSync(join(this.#context.directory, KEEP_LAB_FILE))) {
       await this.#holdInRealTime(lab, 'end');
     } else if (reason === 'never-ready' && !this.#isScheduled) {
-      // With the boot time as the origin, a request for the moment 0 is due at once.
+      // With the boot time as the origin, a request for time 0 is due immediately.
       const delayNs = this.#context.file.holdAtNs === undefined ? undefined : 0;
       this.#schedule(lab, Number(process.hrtime.bigint()), delayNs, 'end');
       await sleep(5);
@@ -67,7 +67,7 @@ export class LabHold {
     }
   }
 
-  /** Resolves at once unless `chaos debug` holds the lab. */
+  /** Resolves immediately unless `chaos debug` holds the lab. */
   async released(): Promise<void> {
     await this.#released;
   }

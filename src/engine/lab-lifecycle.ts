@@ -12,16 +12,16 @@ import type { LinkNamespace, LinkNamespaceOptions } from '../wire/link-namespace
 import type { RunnerChannel } from './runner-channel.ts';
 import { EngineUndoContext } from './engine-undo-context.ts';
 
-/** Whose steps in the journal are the lab's own: they are undone last, when everything in it has been. */
+/** The journal owner of the lab itself. Its steps are undone last, after everything inside the lab. */
 export const LAB_JOURNAL_OWNER = 'lab';
 
-/** What is there before a lab and after it: the room of its wires, and the journal of what is to be undone. */
+/** The resources that exist before a lab starts and after it stops: the link namespace and the undo journal. */
 export interface LabResources {
-  /** of the run; undo.ndjson is in it */
+  /** The run directory, which contains undo.ndjson. */
   readonly directory: string;
   readonly linkNamespace: LinkNamespace;
   readonly journal: UndoJournal;
-  /** does what the journal says, in the lab that `raiseLab` has given it */
+  /** Executes the journal's actions. `startLabWithDriver` gives it the lab. */
   readonly undoContext: EngineUndoContext;
 }
 
@@ -33,7 +33,7 @@ export function openLabResources(directory: string, options: LinkNamespaceOption
   return { directory, linkNamespace, journal, undoContext };
 }
 
-/** Where the layers are that this engine was started with (src/kernel/sandbox.ts). */
+/** Maps image layers to the directories that the sandbox passed to this engine. */
 export function locateImageLayers(
   images: LabImages | null | undefined,
   directories: string | undefined,
@@ -52,7 +52,7 @@ export function locateImageLayers(
   };
 }
 
-/** Bring a lab up on its site, by the driver of that name. */
+/** Starts a lab with the named driver. */
 export async function startLabWithDriver(
   { directory, linkNamespace, journal, undoContext }: LabResources,
   topology: Topology,
@@ -72,7 +72,7 @@ export async function startLabWithDriver(
   return {
     topology: lab.topology,
     node: (name) => lab.node(name),
-    // who is still there when the others go would fence them
+    // Close the power switches first. Otherwise the remaining nodes would fence the nodes that stop earlier.
     stop() {
       switches.close();
       return lab.stop();
@@ -80,7 +80,7 @@ export async function startLabWithDriver(
   };
 }
 
-/** What a lab makes is made by its driver: here it is only written down. */
+/** Returns a function that only records undo actions. The driver makes the changes itself. */
 export function createLabJournal(
   journal: UndoJournal,
   signal: AbortSignal,
@@ -90,10 +90,9 @@ export function createLabJournal(
 }
 
 /**
- * Take the lab down and remove what would outlive us, whatever of it fails: each is tried. What could not be removed stays
- * in the journal, and others try again.
- *
- * @param lab undefined: it did not come up
+ * Stops the lab and removes everything that would outlive the engine, continuing after failures. Anything that could
+ * not be removed stays in the journal for a later cleanup.
+ * @param lab undefined if the lab failed to start
  */
 export async function tearDownLab(
   { linkNamespace, journal }: Pick<LabResources, 'linkNamespace' | 'journal'>,

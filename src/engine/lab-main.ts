@@ -19,7 +19,10 @@ import type { RunFile } from '../events/run-file.ts';
 /** Daemons that are ready may still be reading their configuration. */
 const SERVICE_LOG_DELAY_MS = 500;
 
-/** The program of `chaos lab up`, inside a sandbox: `node lab-main.js <directory>`; no faults, no probes, no end. */
+/**
+ * Runs `node lab-main.js <directory>` inside a sandbox, for `chaos lab up`. It holds the lab until it is stopped,
+ * without faults or probes.
+ */
 async function main(): Promise<void> {
   const directory = process.argv[2];
   if (directory === undefined) throw new ChaosError('usage', 'lab-main: no directory');
@@ -41,7 +44,7 @@ async function main(): Promise<void> {
   };
   let stopping: Promise<void> | undefined;
   const stopAndExit = (): void => {
-    // asked by a terminal and by `chaos lab down`: once
+    // Stop only once, even if both the terminal and `chaos lab down` request it.
     stopping ??= stopLab().then(() => process.exit(0), exitWithError);
   };
   runner.onInterrupt(() => {
@@ -78,12 +81,12 @@ async function main(): Promise<void> {
   }
   try {
     if (file.kernel === 'embedded') {
-      // what is said to us would come back between our own words
+      // The console would echo the runner's lines into the engine's messages.
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
       serveRelayed(lab, runner, stopAndExit);
     } else await serveLab(lab, join(directory, 'control.sock'), stopAndExit);
   } catch (error) {
-    // nobody could work with it
+    // The lab is unusable without its control connection.
     await stopLab();
     throw error;
   }

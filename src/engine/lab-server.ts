@@ -13,7 +13,10 @@ import type { RunnerChannel } from './runner-channel.ts';
 
 const execFileAsync = promisify(execFile);
 
-/** Answer `chaos lab exec|shell|list|down` at a Unix socket; resolves when it listens. Gives what ends that. */
+/**
+ * Serves `chaos lab exec|shell|list|down` on a Unix socket. Resolves when it is listening, with a function that closes
+ * the server.
+ */
 export async function serveLab(
   lab: StartedLab,
   socketPath: string,
@@ -33,8 +36,8 @@ export async function serveLab(
 }
 
 /**
- * The same through our own standard streams, which a socket at the other end of them is joined to (src/runner/held-lab/relay.ts):
- * for a lab in the embedded kernel, and for a held run. The returned function hangs up on all commands and ignores later requests.
+ * Serves the same requests over the standard streams, which the runner relays to a socket. This is used for a lab in
+ * the embedded kernel, and for a held run. The returned function closes all connections and ignores later requests.
  */
 export function serveRelayed(
   lab: StartedLab,
@@ -92,7 +95,7 @@ function handleConnection(lab: StartedLab, connection: Duplex, onDown: () => voi
   };
   connection.on('error', () => child?.kill('SIGKILL'));
   connection.on('close', () => child?.kill('SIGHUP'));
-  // what one request comes to is its own affair: the lab goes on
+  // A failed request must not stop the lab.
   const replyWithError = (error: unknown): void => {
     reply({ type: 'error', message: errorMessage(error) });
     connection.end();
@@ -147,7 +150,7 @@ function execute(
     connection.end();
     return undefined;
   }
-  // script(1) gives a terminal without a native module; -e hands the exit code on
+  // script(1) provides a terminal without a native module. -e passes on the exit code.
   const argv = request.terminal
     ? ['script', '-qefc', request.argv.map(shellQuote).join(' '), '/dev/null']
     : request.argv;
@@ -170,7 +173,7 @@ function execute(
   });
   child.once('exit', (code, signal) => {
     void waitForOutput(child).then(() => {
-      // as `docker exec`: what it has left in the background goes on, and speaks to nobody
+      // As with `docker exec`, background processes keep running and their output is discarded.
       for (const stream of [child.stdout, child.stderr])
         stream?.removeAllListeners('data').resume();
       reply({ type: 'exit', code, signal });
@@ -188,7 +191,7 @@ async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {
   return Promise.all(
     lab.topology.nodes.map(async (node) => {
       const started = lab.node(node.name);
-      // by the machine's program: an image need not have one
+      // Use the engine's `ip`, because the node's image may not have one.
       const { stdout } = await started.inNet(() => execFileAsync('ip', ['-br', 'address']));
       const addresses = stdout
         .trim()

@@ -2,7 +2,10 @@ import type { Plan } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RunEvent } from '../events/events.ts';
 
-/** A person who watches wants transitions: of signals that the scenario asks about, of steps, of services. */
+/**
+ * Returns a filter for the events to show live: transitions of steps, of services, and of the signals that the scenario
+ * uses.
+ */
 export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean {
   const triggers = plan.steps.flatMap(({ starts, ends, guard }) => [
     ...(guard?.conditions ?? []),
@@ -19,7 +22,7 @@ export function createLiveEventFilter(plan: Plan): (event: RunEvent) => boolean 
       case 'signal':
         return usedSignals.has(event.signal);
       case 'edge':
-        // a trace has thousands
+        // A trace has thousands of rows.
         return event.edge !== 'row';
       case 'triggered':
       case 'skipped':

@@ -23,15 +23,15 @@ export interface NodeFaultInjectorContext {
 }
 
 /**
- * Faults that act in nodes, brought into force and out of it: journaled, timed, read back. What is done to one node is
- * done in order, what is done to several at the same time.
+ * Injects and heals node faults, and logs their timing and the state read back. Changes to one node run in order, and
+ * changes to different nodes run concurrently.
  */
 export class NodeFaultInjector {
   readonly #context: NodeFaultInjectorContext;
   readonly #nodeMutex = new KeyedMutex();
-  /** whether what is in force has had an effect, by owner */
+  /** The effect checks of the active faults, by journal owner. */
   readonly #effectChecks = new Map<string, EffectCheck[]>();
-  /** what does not run again is said once */
+  /** The restart failures that were already logged. */
   readonly #reportedNotRecovered = new Set<string>();
   #carrierRestorer: CarrierLossRestorer | undefined;
 
@@ -40,8 +40,8 @@ export class NodeFaultInjector {
   }
 
   /**
-   * Do what an edge asks for. What cannot be done is in the log and makes the dose not delivered; it ends nothing.
-   * `scheduledNs` is lab ns.
+   * Applies the node changes of a step boundary. A failure is logged and fails the fault verification, but does not end
+   * the run. `scheduledNs` is in lab ns.
    */
   async apply(
     changes: readonly NodeChange[],
@@ -61,7 +61,7 @@ export class NodeFaultInjector {
     );
   }
 
-  /** Load what acts before the clock matters: modules take their time. */
+  /** Loads the runtime parts in advance, because importing modules would delay the timeline. */
   async prepare(steps: readonly PlannedStep[]): Promise<void> {
     const kinds = new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
     for (const kind of kinds) await loadNodeFault(kind);
@@ -79,7 +79,9 @@ export class NodeFaultInjector {
     this.#carrierRestorer?.record(node);
   }
 
-  /** The end of the run, whatever it was: undo all that is still in force but the lab itself, and say what could not be undone. */
+  /**
+   * Undoes everything except the lab itself, and logs the failures. Call it at the end of every run, even a failed one.
+   */
   async undoAll(): Promise<void> {
     const { linkNamespace, log, journal, undoContext } = this.#context;
     const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
@@ -101,7 +103,7 @@ export class NodeFaultInjector {
     if (what.length > 0) log.add(linkNamespace.now(), { type: 'not-back', what });
   }
 
-  /** Done whole or not at all. */
+  /** Injects a fault into all of its nodes, or rolls it back in all of them. */
   async #inject(
     parts: readonly NodeFaultPart[],
     lab: StartedLab,
@@ -150,7 +152,7 @@ export class NodeFaultInjector {
     });
   }
 
-  /** The same for what was in force until now: did anybody take notice? */
+  /** Checks whether an active fault had an effect, and then heals it. */
   #verifyAndHeal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
     return this.#forEachPart(parts, async ({ owner }) => {
       const unheeded: string[] = [];
@@ -173,7 +175,7 @@ export class NodeFaultInjector {
       notReady,
     } = await this.#context.journal.undo(owner);
     this.#logNotRecovered(notBack);
-    // those may be ready yet: the end of the run tells
+    // Programs that are not ready yet are checked again at the end of the run.
     return { shown: [...shown, ...notReady], problems: failures };
   }
 
@@ -208,12 +210,12 @@ export class NodeFaultInjector {
   }
 }
 
-/** What a fault does in one of its nodes. */
+/** The part of a fault that affects one node. */
 interface NodeFaultPart {
   readonly node: string;
-  /** in the journal */
+  /** The owner name in the journal. */
   readonly owner: string;
-  /** with that node alone as its target */
+  /** The fault, with only this node as its target. */
   readonly fault: PlannedFault;
 }
 

@@ -2,21 +2,21 @@ import type { EngineMessage } from '../events/engine-message.ts';
 import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 
 const SAMPLE_INTERVAL_MS = 100;
-/** Timers are late by less on a machine that has time for us. */
+/** On a machine that is not overloaded, timers are less late than this. */
 const MIN_STALL_MS = 50;
 
 export interface PaceMonitorContext {
-  /** lab ns */
+  /** Returns lab time in ns. */
   readonly now: () => number;
-  /** ms of CPU time that this process has had */
+  /** Returns the CPU time that this process has used. */
   readonly busyMs: () => number;
   readonly tell: (message: EngineMessage) => void;
 }
 
 /**
- * Whether the machine keeps up with the real clock, from *ready* to the end of what is watched. An engine that was
- * stopped, or that shares its machine with too much, sends late and sees late; what it computed itself meanwhile is no
- * fault of the machine. In the warp clock nothing can be late.
+ * Checks whether the machine keeps up with the real clock, from ready to the end of the observation. An engine that is
+ * stopped or starved of CPU sends and observes late. The engine's own CPU time does not count as a stall. With the warp
+ * clock, nothing can be late.
  */
 export class PaceMonitor {
   readonly #context: PaceMonitorContext;
@@ -30,7 +30,7 @@ export class PaceMonitor {
     this.#context = context;
   }
 
-  /** t = 0 */
+  /** Starts monitoring, with `originNs` as t = 0. */
   startAt(originNs: number): void {
     const { now, busyMs } = this.#context;
     this.#originNs = originNs;
@@ -47,12 +47,12 @@ export class PaceMonitor {
     this.#late.maxNs = Math.max(this.#late.maxNs, report.maxLateNs);
   }
 
-  /** Say what was late since the last time. */
+  /** Reports the late sends since the previous report, if there were any. */
   flush(): void {
     if (this.#late.count > 0) this.#sendLateCount();
   }
 
-  /** Nothing matters any more. Says so even if nothing was late: who finds no word of it knows that nobody looked. */
+  /** Stops monitoring. Always sends a final report, so that a missing report means that the pace was not monitored. */
   end(): void {
     if (this.#originNs !== null) this.sample();
     clearInterval(this.#timer);

@@ -4,13 +4,15 @@ export interface RepeatOptions {
   readonly linkNamespace: Pick<LinkNamespace, 'now'>;
   readonly signal: AbortSignal;
   readonly periodNs: number;
-  /** of the first call */
+  /** The lab time of the first call. */
   readonly firstNs: number;
   readonly body: () => void | Promise<void>;
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Call `body` at multiples of the period after the first call, on the lab clock; a slow body makes calls drop out, not pile up. */
+/**
+ * Calls `body` at a fixed period on the lab clock. If a call is slow, the missed calls are skipped instead of queued.
+ */
 export function repeat({
   linkNamespace,
   signal,
@@ -28,7 +30,7 @@ export function repeat({
         Promise.resolve()
           .then(body)
           .then(() => {
-            // timers may be a little early: what was due now is not due again
+            // A timer may fire slightly early, so always advance by at least one period.
             const missed = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
             dueNs += (missed + 1) * periodNs;
             next();

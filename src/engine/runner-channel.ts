@@ -2,19 +2,19 @@ import { createInterface } from 'node:readline';
 import type { EngineMessage } from '../events/engine-message.ts';
 import { parseRelayLine, type RelayChunk } from '../events/relay-line.ts';
 
-/** The process that started the engine: it reads our standard output and holds our standard input open. */
+/** The connection to the runner, which reads the engine's standard output and holds its standard input open. */
 export interface RunnerChannel {
   tell(message: EngineMessage): void;
-  /** the line `interrupt` arrived */
+  /** Called when the line `interrupt` arrives. */
   onInterrupt(listener: () => void): void;
   onResume(listener: () => void): void;
-  /** a piece of a conversation with a lab that is held */
+  /** Called with each chunk of a relayed connection to a held lab. */
   onTalk(listener: (chunk: RelayChunk) => void): void;
 }
 
 /**
- * Standard output carries messages, standard input words (engine-message.ts). When it ends, the outer process is gone, and so must
- * we be at once: the sandbox's death is the undo.
+ * Sends messages on standard output and reads commands from standard input (see `EngineMessage`). End of input means
+ * that the runner is gone. The engine then exits immediately, and destroying the sandbox undoes everything.
  */
 export function createRunnerChannel(): RunnerChannel {
   const interruptListeners: (() => void)[] = [];

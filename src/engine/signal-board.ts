@@ -3,16 +3,16 @@ import type { SignalValue } from '../scenario/expression/ast.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { EventLog } from './event-log.ts';
 
-/** The signals of a run: their last values, a declaration before the first one, an event per change. */
+/** Holds the current value of every signal. Logs a declaration for each signal, and an event for each change. */
 export class SignalBoard {
   readonly #log: EventLog;
   readonly #specs: ReadonlyMap<string, SignalSpec>;
-  /** since when each signal has had its value */
+  /** When each signal took its current value. */
   readonly #fromNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
-  /** since when the values are as they are, and whether that has been said */
+  /** The time of the last change. The next field records whether the `onSettled` listeners have been notified of it. */
   #lastNs = -Infinity;
   #isSettled = true;
 
@@ -21,12 +21,12 @@ export class SignalBoard {
     this.#specs = new Map(specs.map((spec) => [spec.path, spec]));
   }
 
-  /** Declare every signal; all are unknown until they are set. */
+  /** Declares every signal. A signal is unknown until it is set. */
   declareAll(atNs: number): void {
     for (const spec of this.#specs.values()) this.#declare(spec, atNs);
   }
 
-  /** Declares those signals of an observer again that claim a finer resolution. The last declaration counts. */
+  /** Redeclares the signals of an observer that claim a finer resolution. The last declaration counts. */
   limitResolution(id: string, resolutionNs: number, atNs: number): void {
     for (const spec of this.#specs.values()) {
       if (!spec.path.startsWith(`${id}.`) || spec.resolutionNs >= resolutionNs) continue;
@@ -39,7 +39,7 @@ export class SignalBoard {
     const isUnknownLonger = value === null && fromNs < (this.#fromNs.get(path) ?? -Infinity);
     if (this.#values.get(path) === value && !isUnknownLonger) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
-    // what lasted no time at all (several changes at one instant) was not
+    // Changes at the same instant settle together, so listeners never see a state of zero duration.
     if (atNs > this.#lastNs) this.#notifySettled();
     this.#values.set(path, value);
     this.#fromNs.set(path, fromNs);
@@ -64,12 +64,12 @@ export class SignalBoard {
     for (const listener of this.#settledListeners) listener(this.#lastNs);
   }
 
-  /** null while it is not known */
+  /** Returns null while the signal is unknown. */
   get(path: string): SignalValue {
     return this.#values.get(path) ?? null;
   }
 
-  /** a value of this signal as people read it */
+  /** Formats a value of this signal for display. */
   formatValue(path: string, value: SignalValue): string {
     return formatSignalValue(value, this.#specs.get(path)?.valueType);
   }
@@ -78,7 +78,7 @@ export class SignalBoard {
     this.#listeners.push(listener);
   }
 
-  /** The values have been as they are now since the moment that is given. */
+  /** Calls `listener` after all changes of one instant, with the time of that instant. */
   onSettled(listener: (labNs: number) => void): void {
     this.#settledListeners.push(listener);
   }

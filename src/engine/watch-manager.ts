@@ -20,15 +20,15 @@ export interface WatchManagerContext {
   readonly board: SignalBoard;
   readonly signal: AbortSignal;
   readonly journal: UndoJournal;
-  /** who else wants every control frame */
+  /** An additional receiver of every control frame. */
   readonly onFrame: (frame: ControlFrame) => void;
-  /** what went wrong in a watch: it ends the run */
+  /** Called when an observer or probe fails. This ends the run. */
   readonly onFailure: (error: unknown) => void;
 }
 
 /**
- * Every observer and probe of the run. Reports of the room that come before they are started are kept and given to
- * them then: the state that the lab came up with is part of what they must know.
+ * Runs all observers and probes. Reports from the link namespace are buffered until they start, because they need the
+ * lab's initial state.
  */
 export class WatchManager {
   readonly #context: WatchManagerContext;
@@ -71,7 +71,10 @@ export class WatchManager {
     for (const listener of this.#labListeners) listener(event);
   }
 
-  /** Lets watches prepare for the timeline of a lab that was ready at `readyNs`. Gives the moment at which it can begin. */
+  /**
+   * Lets observers and probes prepare for the timeline of a lab that was ready at `readyNs`. Returns the time at which
+   * it can start.
+   */
   async prepare(readyNs: number): Promise<number> {
     if (this.#preparations.length === 0) return readyNs;
     await Promise.all(this.#preparations.map(async (body) => body()));
@@ -85,18 +88,18 @@ export class WatchManager {
     this.#byId.set(id, watch);
   }
 
-  /** Why a signal is not what one would want; also when it is no longer watched. */
+  /** Returns explanations for a signal's current value. It also works after `stop`. */
   readonly explain = (path: string): readonly string[] => {
     const end = path.search(/[.[]/);
     return this.#byId.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
   };
 
-  /** Until what is watched is known up to a moment: an outage that began just before it is one. */
+  /** Waits until all signals are known up to `toNs`, so that an outage that began just before is not missed. */
   async waitUntilKnown(toNs: number): Promise<void> {
     await Promise.all(this.#watches.flatMap((watch) => watch.known?.(toNs) ?? []));
   }
 
-  /** Like `known`, but only for the probes that provide these signals. */
+  /** Waits in the same way, but only for the probes that provide these signals. */
   async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
     const probes = this.#context.plan.probes.filter(({ id }) =>
       paths.some((path) => path.startsWith(`${id}.`)),

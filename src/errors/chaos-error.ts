@@ -1,21 +1,21 @@
 /** The category of a {@link ChaosError}. docs/reference/errors.md describes each code, and a test keeps the two in sync. */
 export type ErrorCode =
-  | 'usage' // the command line is invalid
-  | 'invalid' // a scenario, lab or topology file has one or more problems
-  | 'not-found' // a named file, run, lab or node does not exist
-  | 'not-yet' // the input is valid, but this version cannot execute it
-  | 'cannot-run-here' // the machine lacks something that the run needs
-  | 'lab-failed' // the lab failed to start
-  | 'stalled' // lab time stopped advancing
-  | 'interrupted' // Ctrl-C or SIGTERM
-  | 'bug'; // an internal error
+  | 'usage' // The command line is invalid.
+  | 'invalid' // A scenario, lab or topology file has one or more problems.
+  | 'not-found' // A named file, run, lab or node does not exist.
+  | 'not-yet' // The input is valid, but this version cannot execute it.
+  | 'cannot-run-here' // The machine lacks something that the run needs.
+  | 'lab-failed' // The lab failed to start.
+  | 'stalled' // Lab time stopped advancing.
+  | 'interrupted' // Ctrl-C or SIGTERM.
+  | 'bug'; // An internal error.
 
 /** A location in an input file. */
 export interface SourcePosition {
   readonly file: string;
-  /** 1-based */
+  /** Starts at 1. */
   readonly line: number;
-  /** 1-based */
+  /** Starts at 1. */
   readonly column: number;
 }
 
@@ -67,27 +67,32 @@ export function formatProblem(problem: Problem): string {
   return lines.join('\n');
 }
 
-/** The same error for whoever shows its message alone: with all problems and the hint in it. */
+/** Returns a copy whose message includes all problems and the hint, for callers that only show the message. */
 export function withFullMessage({ code, message, hint, problems, cause }: ChaosError): ChaosError {
   const lines = [...problems.map(formatProblem), ...(hint === undefined ? [] : [`hint: ${hint}`])];
   return new ChaosError(code, [message, ...lines].join('\n'), { hint, problems, cause });
 }
 
-/** What an error says; of anything else that was thrown, its text. */
+/** Returns the message of an error, or any other thrown value as a string. */
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What moves the cursor, colours what follows, ends a text or turns its direction round. */
+/** Matches characters that move the cursor, change colors, end a string or reverse the text direction. */
 const CONTROL_CHARACTERS =
   /[\0-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu;
 
-/** A text of users as every printer shows it: a replacement character for what would steer. Line feeds and tabs stay. */
+/**
+ * Makes user-provided text safe to print, by replacing control characters with U+FFFD. Line feeds and tabs are kept.
+ */
 export function replaceControlCharacters(text: string): string {
   return text.replaceAll(CONTROL_CHARACTERS, '\ufffd');
 }
 
-/** JSON with a line feed at its end, in which the same characters are escaped, so that data stays what it is. */
+/**
+ * Returns indented JSON with a final line feed. Control characters are escaped, so the text is safe to print and the
+ * data is unchanged.
+ */
 export function toSafeJson(value: unknown): string {
   const escape = (c: string): string => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return `${JSON.stringify(value, null, 2).replaceAll(CONTROL_CHARACTERS, escape)}\n`;

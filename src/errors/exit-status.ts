@@ -25,12 +25,12 @@ export interface ExitStatus {
   readonly signal: string | null;
 }
 
-/** The crash signal that ended a program or, if it is a shell, its last command. */
+/** Returns the crash signal that ended a program or, for a shell, its last command. */
 export function crashSignal(status: ExitStatus): string | undefined {
   return findSignal(CRASH_SIGNALS, status);
 }
 
-/** The stop signal that ended a program or, if it is a shell, its last command. */
+/** Returns the stop signal that ended a program or, for a shell, its last command. */
 export function stopSignal(status: ExitStatus): string | undefined {
   return findSignal(STOP_SIGNALS, status);
 }

@@ -2,9 +2,9 @@ import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { RunFile } from './run-file.ts';
 
 /**
- * engine.json: what the engine reads of a run. In warp even the size of what it reads shows in its times (a system call
- * more, a collection of garbage earlier), so nothing is in it that does not belong to the run itself: no path, no date,
- * no commit, no comment of the scenario, no answer and no picture that reports make of it. People find those in run.json.
+ * The content of engine.json, which is the engine's input. With the warp clock, even its size affects timing, through
+ * an extra system call or an earlier garbage collection. So it omits everything that is not part of the run: paths,
+ * dates, commits, descriptions, answers and drawings. Those are in run.json.
  */
 export type EngineFile = Pick<
   RunFile,
@@ -13,10 +13,10 @@ export type EngineFile = Pick<
 
 const EMPTY_POSITION: SourcePosition = { file: '', line: 0, column: 0 };
 
-/** The file is read by a system call per so many bytes. */
+/** The number of bytes that one read system call returns. */
 const BLOCK_BYTES = 64 * 1024;
 
-/** engine.json as text, in whole blocks. */
+/** Serializes engine.json, padded to whole blocks. */
 export function serializeEngineFile(run: RunFile): string {
   const { kernel, clock, driver, noFaults, pauseAt, images, holdAtNs } = run;
   const { answers: _answers, ...plan } = run.plan;

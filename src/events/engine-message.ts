@@ -7,40 +7,40 @@ export const KEEP_LAB_FILE = 'keep-lab';
 export type HoldCause = 'pause' | 'request' | 'end';
 
 /**
- * What the engine prints on its standard output, one JSON object a line: live progress for the outer process. The
- * truth is events.ndjson; a hostfs page cache may hold that back, a console line never. On its standard input the
- * engine takes the line `interrupt` (end the run in good order) and `resume` (leave a hold); end of file means
- * that the outer process is gone: the engine ends at once. A lab that is held in the embedded kernel is talked to in
- * `talk` lines as well (relay-line.ts).
+ * A live progress message for the runner, printed on the engine's standard output as one line of JSON. events.ndjson is
+ * authoritative, but the hostfs page cache may delay it, unlike a console line.
+ *
+ * On standard input, the engine accepts `interrupt` (end the run cleanly), `resume` (leave a hold), and `talk` lines
+ * for a held lab (see `RelayLine`). End of input means that the runner is gone, and the engine exits immediately.
  */
 export type EngineMessage =
-  /** a transition worth a line in the terminal (never frames or probe seconds); `shown`: a signal's value for people */
+  /** A transition to show in the terminal, never a frame or probe event. `shown` is the formatted value of a signal. */
   | { readonly type: 'event'; readonly event: RunEvent; readonly shown?: string }
-  /** lab time goes on: once a lab second; before ready `t` is negative and counts from the start of the engine */
+  /** A periodic heartbeat. `labMs` counts from ready, or from the start of the engine before that. */
   | { readonly type: 'beat'; readonly labMs: number }
-  /** before ready: what is being done */
+  /** The current setup activity, before ready. */
   | { readonly type: 'progress'; readonly text: string }
-  /** the engine holds the lab and accepts `talk` lines */
+  /** The engine holds the lab and accepts `talk` lines. */
   | { readonly type: 'held'; readonly cause: HoldCause }
-  /** from the runner, after `held`: the lab is in `chaos lab list` under this name */
+  /** Sent by the runner after `held`. The lab appears in `chaos lab list` under this name. */
   | {
       readonly type: 'lab-open';
       readonly cause: HoldCause;
       readonly lab: string;
       readonly why: string;
-      /** for a run on a lab host, the end of a command that reaches the lab: ' --on lab' */
+      /** For a run on a lab host, the suffix of a command that reaches the lab, such as ' --on lab'. */
       readonly on?: string;
     }
-  /** from the runner: the hold of `lab-open` has ended */
+  /** Sent by the runner when the hold of `lab-open` has ended. */
   | { readonly type: 'lab-closed' }
-  /** sends that were late in the real clock since the last beat */
+  /** The sends that were late since the last heartbeat. Real clock only. */
   | { readonly type: 'late'; readonly count: number; readonly maxMs: number }
-  /** real clock: the engine got no time for so long, until `labMs` since ready */
+  /** The engine was stalled for `ms`, until `labMs` since ready. Real clock only. */
   | { readonly type: 'stood-still'; readonly labMs: number; readonly ms: number }
-  /** events.ndjson cannot be written on: the errno */
+  /** Writing events.ndjson failed with this errno. */
   | { readonly type: 'log-failed'; readonly code: string }
-  /** of a conversation with a lab that is held (lab-control.ts): what it answers; null: it has ended it */
+  /** Response data on a relayed connection to a held lab (see `LabReply`). Null closes the connection. */
   | { readonly type: 'talk'; readonly conversation: number; readonly base64: string | null }
-  /** a `talk` line has come */
+  /** Acknowledges a `talk` line. */
   | { readonly type: 'heard' }
   | { readonly type: 'done'; readonly reason: string; readonly digest: string | null };

@@ -36,8 +36,8 @@ export type { ConditionState, TargetResolvedEvent } from './step-events.ts';
 export type { FrameEvent, ProbeSecond, RequestFailed } from './wire-events.ts';
 
 /**
- * events.ndjson, one JSON object a line: the truth. Written by the engine alone, lab clock only, digested.
- * `t` is integer nanoseconds since *ready* (set-up is negative). Lines are in order of `t`.
+ * One line of events.ndjson, the authoritative record of a run. Only the engine writes it, using only the lab clock,
+ * and it has a checksum. `t` is in integer ns since ready, so it is negative during setup. Lines are sorted by `t`.
  */
 export type RunEvent = { readonly t: number } & RunEventBody;
 
@@ -62,11 +62,11 @@ export type RunEventBody =
   | FaultActiveEvent
   | FaultVerificationEvent
   | NodeFaultEvent
-  /** what faults had ended was started again, and does not run: 'r1: zebra was started again, and ...' */
+  /** Programs that were restarted after a fault, but are not running. */
   | { readonly type: 'not-back'; readonly what: readonly string[] }
-  /** what was done to nodes and could not be undone, at the end of the run */
+  /** Changes to nodes that could not be undone at the end of the run. */
   | { readonly type: 'not-undone'; readonly what: readonly string[] }
-  /** a storm that multiplied beyond its limit was stopped, and its frames were taken out of every wire */
+  /** A storm exceeded its amplification limit. It was stopped, and its frames were removed from all links. */
   | StormAborted
   | FrameEvent
   | FramesOmittedEvent
@@ -80,9 +80,11 @@ export type RunEventBody =
   | DatabaseRequestEvent
   | DatabaseContentEvent
   | DatabaseClosedEvent
-  /** records of a source were lost: what depends on it is unknown from `since` until `t` */
+  /** Records from a source were lost. Signals that depend on it are unknown from `since` until `t`. */
   | { readonly type: 'gap'; readonly source: string; readonly lost: number; readonly since: number }
-  /** the recovery condition: held (with the moment from which it holds) or not within its limit */
+  /**
+   * The recovery condition has been true since `since`. If it is not met in time, 'not-recovered' is logged instead.
+   */
   | { readonly type: 'recovered'; readonly since: number }
   | { readonly type: 'not-recovered'; readonly conditions: readonly ConditionState[] }
   | {
@@ -101,13 +103,13 @@ export interface SignalDeclared {
   readonly signal: string;
   readonly about: string;
   readonly valueType: SignalType;
-  /** the unit for people: '', 'ms', '%', 'masters', ... */
+  /** The display unit, such as '', 'ms', '%' or 'masters'. */
   readonly unit: string;
-  /** how exactly a change is placed in time */
+  /** The time precision of a change. */
   readonly resolutionNs: number;
 }
 
-/** A step of a step function. `since` (default: t) is when it became true, where that is known only later. */
+/** A change of a signal's value. If the change was detected late, `since` is when it happened. It defaults to `t`. */
 export interface SignalChanged {
   readonly type: 'signal';
   readonly signal: string;
@@ -115,99 +117,108 @@ export interface SignalChanged {
   readonly since?: number;
 }
 
-/** Read back from the kernel after an edge: what the wire does now. */
+/** The state of a link direction, read back from the kernel after a step boundary. */
 export interface FaultActiveEvent {
   readonly type: 'in-force';
   readonly step: string;
   readonly link: string;
-  /** frames that enter at endpoint a of the link and leave at b ('a>b'), or the other way */
+  /** 'a>b' means frames that enter at the link's endpoint a and leave at b. */
   readonly direction: Direction;
   readonly readBack: string;
 }
 
-/** A fault that acts in nodes was brought into force or out of it. */
+/** A node fault was injected or healed. */
 export interface NodeFaultEvent {
   readonly type: 'node-fault';
   readonly step: string;
-  /** index of the fault in its step */
+  /** The index of the fault in its step. */
   readonly fault: number;
   readonly edge: 'on' | 'off';
-  /** when the timeline wanted it */
+  /** The scheduled time. */
   readonly scheduled: number;
-  /** the interval in which it was done */
+  /** The interval in which the change was made. */
   readonly from: number;
   readonly to: number;
-  /** what the nodes showed afterwards */
+  /** The state of the nodes afterwards. */
   readonly readBack: string;
-  /** what could not be done; none when all was */
+  /** The operations that failed, if any. */
   readonly problems: readonly string[];
-  /** at the end of what was done all the same: why nothing came of it, as nobody took notice */
+  /** For 'off': the reasons why a successfully injected fault had no effect. */
   readonly unheeded?: readonly string[];
 }
 
-/** What a fault really did, per direction, from the counters where it acts. */
+/** The measured effect of a fault on one direction, from the counters at the point of injection. */
 export interface FaultVerificationEvent {
   readonly type: 'dose';
   readonly step: string;
-  /** index of the fault in its step */
+  /** The index of the fault in its step. */
   readonly fault: number;
   readonly link: string;
   readonly direction: Direction;
-  /** what is measured: 'loss', 'delay', 'cut', ... */
+  /** The measured quantity, such as 'loss', 'delay' or 'cut'. */
   readonly quantity: string;
-  /** in canonical units (ratio, ns, ...); null where the kind asks for nothing that can be counted */
+  /** The configured value in canonical units (ratio, ns, ...), or null if the kind configures nothing countable. */
   readonly asked: number | null;
   readonly measured: number | null;
-  /** where the true share lies, 99.9 % sure; absent where no packet met it */
+  /** The 99.9 % confidence interval. Absent if no packet reached the fault. */
   readonly interval?: readonly [low: number, high: number];
-  /** packets that met the fault, and packets that it hit */
+  /** The number of packets that reached the fault. `hit` counts those that it affected. */
   readonly seen: number;
   readonly hit: number;
-  /** of a fault for large frames: those that were nearly as large, or larger; with nothing `seen` senders keep to that */
+  /**
+   * For a size filter: the packets that were near or above the limit. If `seen` is 0, the senders stayed within the
+   * limit.
+   */
   readonly near?: number;
-  /** how alike neighbouring frames fare: it makes the spread of a measured ratio wider than that of independent frames */
+  /** The correlation between consecutive frames. It makes a measured ratio vary more than with independent frames. */
   readonly dependence?: VerificationDependence;
 }
 
 export type VerificationDependence =
-  /** correlation time of the process behind it */
+  /** The correlation time of the underlying process. */
   | { readonly per: 'time'; readonly correlationNs: number }
-  /** correlation of one frame's state with the next one's */
+  /** The correlation between the states of consecutive frames. */
   | { readonly per: 'frame'; readonly correlation: number };
 
-/** A kernel had no memory left, and has ended processes to get some. */
+/** The kernel ran out of memory and killed processes. */
 export interface OutOfMemory {
   readonly type: 'out-of-memory';
-  /** what the embedded kernel has; null: it was the machine, or the control group of the run */
+  /** The memory of the embedded kernel. Null if the machine or the run's cgroup ran out. */
   readonly guestMemoryMb: number | null;
-  /** names of the processes, each once */
+  /** The distinct names of the killed processes. */
   readonly killed: readonly string[];
 }
 
-/** host.ndjson: wall-clock facts, written by the outer process alone. `wall` is ms since the Unix epoch. */
+/**
+ * One line of host.ndjson, which holds wall-clock facts. Only the runner writes it. `wall` is in ms since the Unix
+ * epoch.
+ */
 export type HostEvent = { readonly wall: number } & (
   | { readonly type: 'started'; readonly argv: readonly string[]; readonly pid: number }
   | { readonly type: 'engine-started'; readonly kernel: string; readonly clock: string }
-  /** lab time (ns since ready) seen at this wall time */
+  /** The lab time at this wall time, in ns since ready. */
   | { readonly type: 'progress'; readonly t: number }
   | {
       readonly type: 'stall';
       readonly wallMs: number;
       readonly culprit: string;
-      /** wires on which frames went round meanwhile, the busiest first: 1 is the first link of the lab */
+      /** The links on which frames looped during the stall, busiest first. The lab's first link is 1. */
       readonly busiest?: readonly number[];
     }
-  /** sends after their time since the last such record; the engine's last word is one, though nothing was late */
+  /** The late sends since the previous such record. The engine always sends a final one, even if nothing was late. */
   | { readonly type: 'late'; readonly count: number; readonly maxMs: number }
-  /** the engine did not run for so long, up to `t` (lab ns since ready): stopped, or on a machine without time for it */
+  /** The engine did not run for `ms`, until `t` (lab ns since ready). It was stopped, or the machine was overloaded. */
   | { readonly type: 'stood-still'; readonly t: number; readonly ms: number }
-  /** the wall clock was set: time stamps of frames and packets around it are off by as much */
+  /** The wall clock was stepped. Frame and packet timestamps around that time are off by the same amount. */
   | { readonly type: 'clock-set'; readonly byMs: number }
-  /** the run stopped at the time of `--pause-at` */
+  /** The run stopped at the time of `--pause-at`. */
   | { readonly type: 'paused' }
-  /** somebody ran a command or a shell in this node before the observation ended; empty: the request was not understood */
+  /**
+   * A user ran a command or shell in this node before the observation ended. `node` is empty if the request could not
+   * be parsed.
+   */
   | { readonly type: 'touched'; readonly node: string }
-  /** events.ndjson could not be written on */
+  /** Writing events.ndjson failed. */
   | { readonly type: 'log-failed'; readonly message: string }
   | OutOfMemory
   | { readonly type: 'interrupt'; readonly signal: string; readonly second: boolean }
@@ -215,7 +226,7 @@ export type HostEvent = { readonly wall: number } & (
   | { readonly type: 'engine-ended'; readonly code: number | null; readonly signal: string | null }
   | { readonly type: 'fingerprint'; readonly when: 'before' | 'after'; readonly digest: string }
   | { readonly type: 'left-behind'; readonly what: readonly string[] }
-  /** the engine was dead: what others undid from its journal, and what they could not */
+  /** The engine died. Lists the journal steps that another process undid, and those that failed. */
   | {
       readonly type: 'undone';
       readonly by: 'watchdog' | 'runner' | 'cleanup';
@@ -223,8 +234,8 @@ export type HostEvent = { readonly wall: number } & (
       readonly failures: readonly string[];
     }
   /**
-   * The seal: `events` is the SHA-256 of events.ndjson by the engine's own word (null: it gave none), `host` that of this
-   * file up to here. Absent in logs of runs whose run.json does not promise it.
+   * The seal. `events` is the SHA-256 of events.ndjson as reported by the engine, or null if it reported none. `host`
+   * is the SHA-256 of this file up to here. Both are absent if run.json does not list 'seal' in `records`.
    */
   | {
       readonly type: 'ended';

@@ -12,17 +12,17 @@ export type ProgramRole = 'service' | 'background' | 'child';
 export interface ProgramExited {
   readonly type: 'program-exited';
   readonly node: string;
-  /** the service name, or else the process name */
+  /** The service name, or else the process name. */
   readonly program: string;
   readonly role: ProgramRole;
-  /** `code` and `signal` are both null if the kernel does not report the exit status */
+  /** Both `code` and `signal` are null if the kernel does not report the exit status. */
   readonly code: number | null;
   readonly signal: string | null;
-  /** its last lines of output; null if chaos cannot read its output */
+  /** The last lines of output, or null if chaos cannot read them. */
   readonly output: readonly string[] | null;
 }
 
-/** For example 'a: cmd exited with code 3. Last output: fatal'. */
+/** Returns a message such as 'a: cmd exited with code 3. Last output: fatal'. */
 export function formatProgramExit({
   node,
   program,

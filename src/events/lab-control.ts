@@ -1,6 +1,7 @@
 /**
- * What `chaos lab exec|shell|list|down` say to a lab that is up, over the Unix socket `control.sock` in its
- * directory: one JSON object a line, both ways. One request a connection; `input` and `end-of-input` may follow.
+ * A request from `chaos lab exec|shell|list|down` to a running lab, over the Unix socket `control.sock` in its
+ * directory. Requests and replies are lines of JSON. Each connection carries one request, which `input` and
+ * `end-of-input` may follow.
  */
 export type LabRequest =
   | { readonly type: 'list' }
@@ -8,7 +9,7 @@ export type LabRequest =
       readonly type: 'exec';
       readonly node: string;
       readonly argv: readonly string[];
-      /** give it a terminal of its own (a shell) */
+      /** Whether to allocate a pseudo-terminal, as for a shell. */
       readonly terminal: boolean;
     }
   | { readonly type: 'input'; readonly base64: string }
@@ -25,6 +26,6 @@ export interface LabNodeState {
   readonly name: string;
   readonly image: string;
   readonly level: string;
-  /** `interface address` */
+  /** Entries of the form `interface address`. */
   readonly addresses: readonly string[];
 }

@@ -1,9 +1,9 @@
 import type { ProgramExited } from './exit-events.ts';
 
-/** What becomes of a lab by itself: its driver says it, and it is in events.ndjson. */
+/** A lifecycle event that the lab's driver reports. It is stored in events.ndjson. */
 export type LabEvent =
   | { readonly type: 'node-up'; readonly node: string; readonly level: NodeLevel }
-  /** `end`: its first process ended by itself, or by somebody else's hand; absent where we turned it off */
+  /** `end` is set if the init process exited or was killed from outside. It is absent if chaos powered off the node. */
   | { readonly type: 'node-down'; readonly node: string; readonly end?: NodeInitExit }
   | { readonly type: 'service-started'; readonly node: string; readonly service: string }
   | {
@@ -14,24 +14,30 @@ export type LabEvent =
       readonly signal: string | null;
     }
   | ProgramExited
-  /** something that the lab asks for and that is not as it asks */
+  /** A setting of the lab that was not applied as configured. */
   | {
       readonly type: 'notice';
       readonly node?: string;
       readonly key?: string;
       readonly message: string;
-      /** a part of the lab does not work here, and may elsewhere: a run tells nothing of the lab that was meant */
+      /**
+       * Part of the lab does not work here, but may work elsewhere. The run is then not representative of the intended
+       * lab.
+       */
       readonly otherLab?: true;
     };
 
-/** What the first process of a node ended by. */
+/** How the init process of a node exited. */
 export interface NodeInitExit {
-  /** exit code; null where a signal ended it */
+  /** The exit code, or null if a signal killed the process. */
   readonly code: number | null;
   readonly signal: string | null;
-  /** the kernel has killed processes of the node, for want of memory */
+  /** The kernel's OOM killer has killed processes of the node. */
   readonly outOfMemory: boolean;
 }
 
-/** net: a network namespace, no process; files: private directories too; pid: also an init. */
+/**
+ * The isolation of a node. 'net' is a network namespace without processes, 'files' adds private directories, and 'pid'
+ * adds an init.
+ */
 export type NodeLevel = 'net' | 'files' | 'pid';

@@ -1,49 +1,52 @@
-/** Events of record/events.ts that tell what clients asked of a store, what they were told, and what it holds in the end. */
+/** Events that record the requests of database clients, their outcomes, and the final content of the database. */
 
-/** What a client was told. 'failed': surely not applied. 'unknown': no answer, or one that leaves it open. */
+/**
+ * The outcome that a client saw. 'failed' means certainly not applied. 'unknown' means no response, or an ambiguous
+ * one.
+ */
 export type DatabaseRequestOutcome = 'acked' | 'failed' | 'unknown';
 
-/** What was asked: a numbered record was added, or a register (a key with one value) was written or read. */
+/** Appends a numbered record, or writes or reads a register (a key with a single value). */
 export type DatabaseOperation =
   | { readonly does: 'append'; readonly record: number }
   | ({ readonly does: 'write'; readonly value: string } & RegisterAccess)
-  /** null: nothing was ever written there */
+  /** A null value means that the register was never written. */
   | ({ readonly does: 'read'; readonly value: string | null } & RegisterAccess);
 
 interface RegisterAccess {
   readonly register: string;
-  /** The store's version number of the value. Absent if the store has none or did not acknowledge the request. */
+  /** The database's version number of the value. Absent if the database has none or did not acknowledge the request. */
   readonly revision?: number;
 }
 
-/** One request of a client, written down when its outcome was known; `since` is when it was begun. */
+/** A client request, logged when its outcome is known. `since` is when it started. */
 export type DatabaseRequestEvent = {
   readonly type: 'store-request';
   readonly ledger: string;
   readonly client: string;
-  /** the node or address that was asked */
+  /** The node or address that received the request. */
   readonly member: string;
   readonly since: number;
   readonly told: DatabaseRequestOutcome;
-  /** why it was not acked: the store's own code, or that of the connection */
+  /** Why the request was not acknowledged: an error code of the database or the connection. */
   readonly problem?: string;
 } & DatabaseOperation;
 
-/** What a member of the store held after everything: read after the last request. */
+/** The content of a database member, read after the last request. */
 export interface DatabaseContentEvent {
   readonly type: 'store-content';
   readonly ledger: string;
   readonly member: string;
   readonly since: number;
   /**
-   * By client: the numbers of its records in the order that the store has them in, as runs: '1-120,122,121'. null: the member
-   * could not be read.
+   * The record numbers of each client in database order, as ranges such as '1-120,122,121'. Null if the member could
+   * not be read.
    */
   readonly records: Readonly<Record<string, string>> | null;
   readonly problem?: string;
 }
 
-/** No client asks any more. Requests without an outcome are in the log as unknown. */
+/** All clients have stopped. Requests without an outcome are logged as unknown. */
 export interface DatabaseClosedEvent {
   readonly type: 'store-closed';
   readonly ledger: string;

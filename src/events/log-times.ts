@@ -1,9 +1,12 @@
-/** When the logs under logs/ grew, by lab time: beside the events, so that these are the same bytes with it and without. */
+/**
+ * Records when the files under logs/ grew, in lab time. It is a separate file, so that it does not affect the event
+ * log.
+ */
 export const LOG_TIMES_FILE = 'log-times.ndjson';
 
-/** A line of it. The room's thread writes them (wire/logs/log-times.ts). */
+/** A line of log-times.ndjson. The link namespace thread writes it. */
 export type LogTime =
-  /** first: the moment of the event `run-started`, by the clock of all the others */
+  /** The first line: the time of the `run-started` event, on the same clock as the other lines. */
   | { readonly startedNs: number }
-  /** at this moment that log, named from logs/, had so many bytes */
+  /** The size of a log at a point in time. The path is relative to logs/. */
   | { readonly atNs: number; readonly log: string; readonly bytes: number };

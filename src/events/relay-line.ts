@@ -1,12 +1,12 @@
 /**
- * What a user says to a lab that is held in the embedded kernel: no socket leads there, but lines on the engine's standard
- * input do. `talk 3 eyJ0e...`; without data: conversation 3 is over.
+ * Carries a user's data to a lab that is held in the embedded kernel. No socket reaches that lab, so the data is sent
+ * as lines on the engine's standard input, such as `talk 3 eyJ0e...`. A line without data closes the connection.
  */
 export type RelayLine = `talk ${number} ${string}`;
 
 /**
- * That input is a terminal in there, which holds 4096 bytes and then has its driver stand still. So a line is half as long at
- * most, and the next one is sent when it has been heard.
+ * In the guest, that input is a terminal whose driver blocks after 4096 bytes. So a line is at most half that long, and
+ * the next line is sent only after an acknowledgment.
  */
 const CHUNK_BYTES = 1500;
 
@@ -24,11 +24,11 @@ export function encodeRelayEnd(conversation: number): RelayLine {
 
 export interface RelayChunk {
   readonly conversation: number;
-  /** null: it is over */
+  /** Null if the connection is closed. */
   readonly data: Buffer | null;
 }
 
-/** undefined: it is another line */
+/** Returns undefined if the line is not a relay line. */
 export function parseRelayLine(line: string): RelayChunk | undefined {
   const [word, conversation, base64 = ''] = line.trimEnd().split(' ');
   if (word !== 'talk') return undefined;

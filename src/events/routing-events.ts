@@ -1,29 +1,35 @@
 export type RoutingProtocol = 'ospf' | 'ospf6' | 'isis' | 'bgp' | 'bfd' | 'zebra';
 
 /**
- * detected: a neighbour or session went, or came fully up. flooded: news (LSA, LSP, UPDATE) was made or taken in.
- * computed: SPF or the choice of best paths ran. in-zebra: zebra was handed a route, or its withdrawal.
+ * A stage of routing convergence.
+ * - detected: a neighbor or session went down, or came fully up
+ * - flooded: an update (LSA, LSP or UPDATE) was originated or received
+ * - computed: SPF or best-path selection ran
+ * - in-zebra: zebra received a route or its withdrawal
  */
 export type RoutingStage = 'detected' | 'flooded' | 'computed' | 'in-zebra';
 
-/** What a routing daemon did on the way from a change of the network to new routes, by its own word. */
+/** One convergence step, as reported by a routing daemon. */
 export interface RoutingStep {
   readonly type: 'routing-step';
   readonly node: string;
   readonly protocol: RoutingProtocol;
   readonly stage: RoutingStage;
-  /** for people: 'neighbour 10.0.0.2 on eth1 went: dead interval over' */
+  /** A description for the user, such as why a neighbor went down. */
   readonly what: string;
-  /** the daemon's own time stamp */
+  /** The daemon's timestamp. */
   readonly since: number;
 }
 
-/** The timers that decide how fast a daemon converges, as it has them in force. */
+/** The active timers that determine how fast a daemon converges. */
 export interface RoutingTimers {
   readonly type: 'routing-timers';
   readonly node: string;
   readonly protocol: RoutingProtocol;
-  /** name: 'hello', 'dead', 'SPF delay', ...; one that differs among interfaces or sessions is there once for each value */
+  /**
+   * Names are 'hello', 'dead', 'SPF delay' and so on. A timer that differs between interfaces or sessions appears once
+   * per value.
+   */
   readonly timers: readonly { readonly name: string; readonly valueNs: number }[];
 }
 
@@ -32,7 +38,10 @@ export interface RoutesChanged {
   readonly type: 'routes-changed';
   readonly observer: string;
   readonly node: string;
-  /** via: '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1', 'discard'; null: they are gone */
+  /**
+   * `via` is, for example, '10.0.12.2 eth1, 10.0.13.2 eth2', 'eth1' or 'discard'. Null means that the routes were
+   * removed.
+   */
   readonly routes: readonly {
     readonly via: string | null;
     readonly prefixes: readonly string[];
@@ -41,14 +50,14 @@ export interface RoutesChanged {
   }[];
 }
 
-/** The address that the packets of a probe are sent to: routes for it are the flow's. */
+/** Records a probe's destination address, which identifies the routes that its flow uses. */
 export interface FlowStarted {
   readonly type: 'flow-started';
   readonly probe: string;
   readonly address: string;
 }
 
-/** Packets of a probe that came twice, or after a later one: when the first and the last of them arrived. */
+/** Packets of a probe were duplicated or reordered. `from` and `to` are the arrival times of the first and the last. */
 export interface FlowDisordered {
   readonly type: 'flow-disordered';
   readonly probe: string;

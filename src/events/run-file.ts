@@ -10,29 +10,31 @@ export interface RunDocker {
 }
 
 /**
- * What the logs of a run hold beyond those of the first version, so that its absence says something: 'pace', whether the
- * machine kept up with the real clock; 'seal', the digests of both logs.
+ * Records that were added after the first log format. Listing them makes their absence from a log meaningful. 'pace' is
+ * whether the machine kept up with the real clock, and 'seal' is the checksums of both logs.
  */
 export const PROMISED_RECORDS = ['pace', 'seal'] as const;
 export type PromisedRecord = (typeof PROMISED_RECORDS)[number];
 
-/** SHA-256, 16 hex digits each. */
+/** SHA-256 checksums of a run's inputs, 16 hex digits each. */
 export interface RunSources {
-  /** the scenario file */
+  /** The scenario file. */
   readonly scenario: string;
-  /** the lab file */
+  /** The lab file. */
   readonly lab: string;
-  /** the files that the lab binds; absent: not readable */
+  /** The files that the lab binds. Absent if they are not readable. */
   readonly files?: string;
-  /** the names of the executable files among them; absent in files of older versions */
+  /** The names of the executable bound files. Absent in files of older versions. */
   readonly executables?: string;
-  /** engine.json and the lab's date: with them, the same files and the same build, there is one result in the warp clock */
+  /**
+   * Covers engine.json and the lab date. With the same files and build, they determine the result on the warp clock.
+   */
   readonly plan: string;
 }
 
 /**
- * run.json: everything that a run needs and everything that is needed to run it again. Written before the start.
- * The engine reads the part of it that is in engine.json (engine-file.ts).
+ * The content of run.json: everything needed to execute and reproduce a run. It is written before the run starts. The
+ * engine reads only the subset in `EngineFile`.
  */
 export interface RunFile {
   readonly schema: 'chaos.run/1';
@@ -40,29 +42,29 @@ export interface RunFile {
   readonly plan: Plan;
   readonly scenarioText: string;
   readonly labText: string;
-  /** a key of the driver registry */
+  /** A key of the driver registry. */
   readonly driver: string;
   readonly kernel: KernelName;
   readonly clock: ClockName;
-  /** why this kernel and clock */
+  /** The reason why this kernel and clock were chosen. */
   readonly why: string;
-  /** where the Docker of a lab of containers runs, and why; absent in files of older versions */
+  /** Where the Docker daemon of a container lab runs, and why. Absent in files of older versions. */
   readonly docker?: RunDocker | null;
-  /** what the logs of this run hold, if they are whole; absent in files of older versions, which promise nothing */
+  /** The records that the complete logs of this run contain. Absent in files of older versions. */
   readonly records?: readonly PromisedRecord[];
   /** The date at which the warp clock started, ISO 8601. Absent for the default date and on the real clock. */
   readonly labDate?: string;
-  /** ISO 8601, wall clock */
+  /** The wall-clock start time, in ISO 8601. */
   readonly startedAt: string;
-  /** when the command began that this run is one of, likewise; absent in files of older versions */
+  /** When the command that includes this run started, in ISO 8601. Absent in files of older versions. */
   readonly invokedAt?: string;
-  /** the exact command to run it again */
+  /** The exact command that repeats the run. */
   readonly command: readonly string[];
   readonly noFaults: boolean;
   readonly pauseAt: string | null;
   /** `chaos debug`: the timeline stops this long after ready. */
   readonly holdAtNs?: number;
-  /** what "the same build" is made of */
+  /** The components that must match for two runs to have the same build. */
   readonly build: {
     readonly chaos: string;
     readonly kernel: string;
@@ -71,11 +73,17 @@ export interface RunFile {
   };
   /** Identifies the sources and npm dependencies of the chaos that made the run. Absent in files of older versions. */
   readonly buildId?: string;
-  /** digests of what people wrote for it; absent in files of older versions, and where somebody may have changed the lab by hand */
+  /**
+   * Checksums of the user's input files. Absent in files of older versions, and if the lab may have been changed by
+   * hand.
+   */
   readonly sources?: RunSources;
-  /** the copy of each bound file -> its path as seen from the lab file; absent for paths outside the lab's directory */
+  /**
+   * Maps the copy of each bound file to its path relative to the lab file. Paths outside the lab's directory are
+   * omitted.
+   */
   readonly boundPaths?: Readonly<Record<string, string>>;
-  /** what nodes are made of; absent where a driver has images of its own, and in files of older versions */
+  /** The node images. Absent if the driver provides the images, and in files of older versions. */
   readonly images?: LabImages;
   readonly versions: Readonly<Record<string, string>>;
   readonly git: { readonly head: string; readonly dirty: boolean } | null;

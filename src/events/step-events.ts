@@ -1,57 +1,57 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/* Events of steps, a part of RunEvent (events.ts). Times are ns since ready. */
+/* The value of a condition, as logged in events. */
 
 export interface ConditionState {
   readonly text: string;
   readonly value: SignalValue;
-  /** the signals that it reads, with their last values */
+  /** The latest values of the signals that the condition reads. */
   readonly signals: Readonly<Record<string, SignalValue>>;
-  /** the same for people: '60.001 ms' */
+  /** The same values, formatted for display, such as '60.001 ms'. */
   readonly shown?: Readonly<Record<string, string>>;
-  /** of one that does not hold: why, as far as those who watch know it */
+  /** Explanations from observers and probes, if the condition is not true. */
   readonly because?: readonly string[];
 }
 
 /**
- * One edge of a step: a fault goes into force (`on`), out of force (`off`), or on to the next row of its trace (`row`);
- * start/end bound the step's window.
+ * A step boundary. `start` and `end` bound the step's window. `on` and `off` activate and clear its faults, and `row`
+ * advances a trace.
  */
 export interface StepBoundaryEvent {
   readonly type: 'edge';
   readonly step: string;
   readonly edge: 'start' | 'on' | 'off' | 'end' | 'row';
-  /** of a row: which one, from 1, of which of the step's faults */
+  /** For 'row': the 1-based row number. `fault` is the index of the fault in the step. */
   readonly row?: number;
   readonly fault?: number;
-  /** when the timeline wanted it */
+  /** The scheduled time. */
   readonly scheduled: number;
-  /** the interval in which it took effect: clock before and after the call */
+  /** The interval in which the change took effect: the clock before and after the call. */
   readonly from: number;
   readonly to: number;
 }
 
-/** Why a step began or ended at a moment that only the run could know. */
+/** A condition started or ended a step. */
 export interface StepTriggered {
   readonly type: 'triggered';
   readonly step: string;
   readonly edge: 'start' | 'end';
-  /** the conditions as written */
+  /** The conditions as written in the scenario. */
   readonly text: string;
-  /** they held from here on (and for as long as they had to) */
+  /** When the conditions became true. They then stayed true for the required hold time. */
   readonly since: number;
 }
 
-/** On what a fault acts where the plan did not say it: a signal has named it, or chance has. Said at its start. */
+/** The target that a signal or a random pick selected for a fault. It is logged when the step starts. */
 export interface TargetResolvedEvent {
   readonly type: 'target';
   readonly step: string;
-  /** index of the fault in its step */
+  /** The index of the fault in its step. */
   readonly fault: number;
-  /** 'end: now gw.master', 'link: pick 1 of 3' */
+  /** How the target was selected, such as 'end: now gw.master' or 'link: pick 1 of 3'. */
   readonly by: string;
-  /** what was named */
+  /** The selected names. */
   readonly names: readonly string[];
   readonly directions: readonly { readonly link: string; readonly direction: Direction }[];
   readonly endpoints: readonly string[];
@@ -64,25 +64,25 @@ export interface GuardTripped {
   readonly guard: string;
   readonly step: string;
   readonly then: 'heal' | 'stop';
-  /** the conditions as written */
+  /** The conditions as written in the scenario. */
   readonly text: string;
   readonly since: number;
 }
 
-/** An operator's action, done or failed. */
+/** An action step has finished or failed. */
 export interface ActionFinishedEvent {
   readonly type: 'act';
   readonly step: string;
   readonly node: string;
   readonly argv: readonly string[];
-  /** null: it was killed, or could not be started */
+  /** The exit code, or null if the command was killed or could not be started. */
   readonly rc: number | null;
   readonly expected: number;
-  /** the end of what it said */
+  /** The end of the command's output. */
   readonly output: string;
   readonly from: number;
   readonly to: number;
-  /** why there is no exit code */
+  /** The reason why there is no exit code. */
   readonly problem?: string;
 }
 
@@ -91,8 +91,8 @@ export interface StepSkipped {
   readonly type: 'skipped';
   readonly step: string;
   readonly reason: string;
-  /** the guard that stopped the timeline before */
+  /** The guard that stopped the timeline before this step. */
   readonly guard?: string;
-  /** of a trigger that did not fire: what it waited for */
+  /** The conditions of a trigger that did not fire. */
   readonly conditions?: readonly ConditionState[];
 }

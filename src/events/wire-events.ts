@@ -1,33 +1,36 @@
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** Events of events.ts that tell what passed on the wires. */
+/** Events that describe the traffic on links. */
 
-/** `segment`: where its frames passed most often, so often for each that was sent. */
+/**
+ * A storm was stopped. `segment` is where its frames passed most often, and `amplification` is how often per sent
+ * frame.
+ */
 export interface StormAborted {
   readonly type: 'storm-aborted';
   readonly step: string;
-  /** index of the fault in its step */
+  /** The index of the fault in its step. */
   readonly fault: number;
   readonly link: string;
   readonly direction: Direction;
   readonly segment: { readonly link: string; readonly direction: Direction };
   readonly amplification: number;
-  /** the limit */
+  /** The amplification limit. */
   readonly most: number;
 }
 
-/** A control frame seen entering (`in`: before any fault) or leaving (`out`: after drop and delay) a wire. */
+/** A control frame entered a link (`in`, before any fault) or left it (`out`, after drop and delay). */
 export interface FrameEvent {
   readonly type: 'frame';
   readonly protocol: string;
   readonly link: string;
   readonly direction: Direction;
   readonly stage: 'in' | 'out';
-  /** one line for people: 'VRRPv2 vrid 51 prio 150 from 10.0.0.2' */
+  /** A one-line description, such as 'VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */
   readonly summary: string;
 }
 
-/** Control frames came so thick that not all of them are written: so many were not, from `since` until `t`. */
+/** Control frames exceeded the logging rate limit. `count` frames were omitted between `since` and `t`. */
 export interface FramesOmittedEvent {
   readonly type: 'frames-left-out';
   readonly link: string;
@@ -37,11 +40,11 @@ export interface FramesOmittedEvent {
   readonly since: number;
 }
 
-/** One second of a probe, by time of sending. */
+/** The statistics of the packets that a probe sent in one second. */
 export interface ProbeSecond {
   readonly type: 'probe';
   readonly probe: string;
-  /** start of the second */
+  /** The start of the second. */
   readonly since: number;
   readonly sent: number;
   readonly received: number;

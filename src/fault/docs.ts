@@ -5,7 +5,7 @@ import type { FaultKind } from './fault.ts';
 import { faultKinds } from './registry.ts';
 import { FRAME_CLASSES } from './wire/frame-class.ts';
 
-/** What docs/reference/faults.md says: every kind with its parameters, from the schemas themselves. Markdown. */
+/** Generates docs/reference/faults.md from the schemas of all fault kinds. */
 export function renderFaultDocs(): string {
   const kinds = Object.values(faultKinds);
   return [
@@ -107,7 +107,7 @@ function renderSection(kind: FaultKind<unknown>): readonly string[] {
   ];
 }
 
-/** What the counters of its example are compared with. */
+/** Describes the measurements that verify the kind's example. */
 function renderMeasurements(kind: FaultKind<unknown>): readonly string[] {
   const example = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const params = Object.entries(example[kind.name] ?? {}).filter(

@@ -1,4 +1,4 @@
-/** `<step>` for the only fault of a step, else `<step>#<index>`. */
+/** Returns `<step>` for the only fault of a step, and `<step>#<index>` otherwise. */
 export function formatFaultName(
   step: { readonly id: string; readonly faults: readonly unknown[] },
   index: number,
@@ -6,7 +6,7 @@ export function formatFaultName(
   return step.faults.length === 1 ? step.id : `${step.id}#${index}`;
 }
 
-/** The step and the index of the fault in it. */
+/** Splits a fault name into the step ID and the fault's index in that step. */
 export function parseFaultName(fault: string): { readonly step: string; readonly index: number } {
   const match = /^(.*)#(\d+)$/su.exec(fault);
   if (match === null) return { step: fault, index: 0 };

@@ -15,34 +15,37 @@ import type {
   DesiredEffect,
 } from '../desired-state/desired-effect.ts';
 
-/** What names mean in the lab of a scenario. */
+/** Resolves the names in a fault's parameters against the scenario's lab. */
 export interface FaultResolveContext {
   readonly topology: Topology;
   /**
-   * The nodes that a node's name, a group's name or a selector means, in the lab's order. undefined: none, which has
-   * been said. `at`: the keys within the fault's parameters where the name stands
+   * Resolves a node name, group name or selector to nodes, in lab order. Reports an error and returns undefined if no
+   * node matches. `at` is the path of the name within the fault's parameters.
    */
   nodes(name: string, at: YamlPath): readonly string[] | undefined;
-  /** this fault's own */
+  /** A random generator for this fault only. */
   readonly random: RandomGenerator;
-  /** The file that is named at `at`, relative to the scenario; undefined: it cannot be read, which has been said. */
+  /**
+   * Reads the file named at `at`, relative to the scenario. Reports an error and returns undefined if it is not
+   * readable.
+   */
   read(file: string, at: YamlPath): ReferencedFile | undefined;
 }
 
-/** A file that a scenario names. */
+/** A file that a scenario refers to. */
 export interface ReferencedFile {
   readonly text: string;
-  /** something is wrong in it; line and column from 1 */
+  /** Reports a problem in the file. Line and column are 1-based. */
   refuse(
     at: { readonly line: number; readonly column: number },
     refusal: Omit<ParamRejection, 'path'>,
   ): void;
 }
 
-/** For how long a fault can be in force. */
+/** The maximum time for which a fault can be active. */
 export interface FaultDurationLimit {
   readonly ns: number;
-  /** what to do about it; `lasts` is the time that the step wants */
+  /** Suggests a fix, given the formatted duration of the step. */
   hint(duration: string): string;
 }
 
@@ -57,53 +60,60 @@ export interface ExpandedFaultInput {
 
 interface FaultKindBase<P> {
   readonly name: string;
-  /** one sentence: what happens to the wire or the node */
+  /** Describes the effect on the link or the node, for the docs. */
   readonly about: string;
-  /** the parameters as written in YAML, without the target keys (link, end, toward, direction) */
+  /** Parses the YAML parameters, without the target keys (link, end, toward, direction). */
   readonly schema: z.ZodType<P>;
-  /** For names in what is written that stand for more of it (a profile): all of it. Before the schema reads it. */
+  /** Expands shorthands, such as a profile name, before the schema parses the parameters. */
   unfold?(input: Readonly<Record<string, unknown>>): ExpandedFaultInput | ParamRejectionDetails;
-  /** a line of YAML that works, shown by docs and `chaos list faults` */
+  /** A working YAML example, shown in the docs and by `chaos list faults`. */
   readonly example: string;
-  /** how it is known that it had an effect, for docs: 'the frames that it took are counted' */
+  /** Explains for the docs how the effect is verified, such as 'chaos counts the dropped packets'. */
   readonly knownBy: string;
-  /** one line for the timeline: 'delay 20ms ±5ms, loss 30% in bursts of 200ms' */
+  /** Returns one line for the timeline, such as 'delay 20ms ±5ms, loss 30% in bursts of 200ms'. */
   describe(params: P): string;
-  /** what cannot be combined or makes no sense and is not already said by the schema: a text is about all of them */
+  /**
+   * Rejects invalid parameter combinations that the schema does not catch. A plain string is a message about the
+   * parameters as a whole.
+   */
   refuse?(params: P): ParamRejectionInput | undefined;
   /**
-   * For parameters that name parts of the lab: what they mean there, or what is wrong with them. Called by the plan.
-   * undefined: what is wrong has been said.
+   * Resolves parameters that name parts of the lab, or rejects them. The planner calls it. Returns undefined if it has
+   * already reported an error.
    */
   inLab?(
     params: P,
     lab: FaultResolveContext,
   ): ResolvedFaultParams<P> | ParamRejectionDetails | undefined;
-  /** it says itself where it acts (inLab gives `directions`): it has none of the keys link, end, toward, direction */
+  /** The kind resolves its own `directions`, so it takes none of the keys link, end, toward and direction. */
   readonly saysWhere?: true;
-  /** a window in which it would be in force for longer is refused: a safeguard, or there is no more of it */
+  /**
+   * Returns the maximum active time. A longer step is rejected, as a safeguard or because the fault's data runs out.
+   */
   longest?(params: P): FaultDurationLimit;
-  /** it acts on frames of a class alone: a wire without any is no test of it */
+  /** Returns whether the fault affects only one class of frames. If so, a link without such frames does not test it. */
   ofClass?(params: P): boolean;
-  /** interfaces lose carrier while it is active, so the kernel deletes their next-hop objects */
+  /** Interfaces lose carrier while the fault is active, so the kernel deletes their next-hop objects. */
   readonly takesCarrier?: true;
-  /** frames may go round or flood the lab: that keeps the machine busy */
+  /** Frames may loop or flood the lab, which keeps the machine busy. */
   readonly storms?: true;
 }
 
-/** A network fault is a value: what it wants of each wire direction. Pure. */
+/** A link fault. It is a pure value that defines the desired state of each link direction. */
 export interface WireFaultKind<P> extends FaultKindBase<P> {
   readonly acts: 'wire';
-  /** what its counters are expected to show, per direction */
+  /** Returns the effects that the counters of each direction should show. */
   asks(params: P): readonly ExpectedEffect[];
-  /** its frames speak to somebody: whether they do as these say */
+  /** For a fault that sends protocol frames: how to verify that the receivers reacted to them. */
   readonly heeded?: FrameReactionCheck<P>;
-  /** `fault` is the name that its wants carry. With `phases`: what it wants outside of any phase */
+  /**
+   * Returns the desired states, each tagged with the name `fault`. If the fault has `phases`, they apply outside the
+   * phases.
+   */
   wants(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
   /**
-   * For a fault that changes by itself while it is in force: when, and what it wants then. Phases are in order of
-   * time, don't overlap, and lie within the span. undefined: it does not change. `random` is this fault's and
-   * direction's own.
+   * Returns the phases of a fault that changes while it is active, or undefined if it is constant. Phases are sorted by
+   * time, do not overlap, and lie within the span. Each fault and direction has a separate `random`.
    */
   phases?(
     params: P,
@@ -114,54 +124,65 @@ export interface WireFaultKind<P> extends FaultKindBase<P> {
   ): readonly FaultPhase[] | undefined;
 }
 
-/** How it is known that frames which a fault sends are heeded, and what it means that they are not. */
+/** Defines how to verify that nodes reacted to a fault's frames, and the messages to show if they did not. */
 export interface FrameReactionCheck<P> {
-  /** those whom they are for went on as they were */
+  /** The message for receivers that did not react. */
   readonly ignored: string;
-  /** nobody was ever there whom they are for */
+  /** The message for frames that never had a receiver. */
   readonly unheard?: string;
-  /** the half that looks (`x-run.ts`): loaded by the engine, and by nobody else */
+  /** Loads the runtime part. Only the engine calls this. */
   load(): Promise<StartReactionCheck<P>>;
 }
 
-/** An interval of lab time, ns since ready; `toNs` is not part of it. */
+/** An interval of lab time, in ns since ready. `toNs` is exclusive. */
 export interface FaultSpan {
   readonly fromNs: number;
   readonly toNs: number;
 }
 
 export interface FaultPhase extends FaultSpan {
-  /** everything that it wants during the phase, instead of `wants` */
+  /** The desired states during the phase. They replace the fault's regular ones. */
   readonly wants: readonly DesiredEffect[];
-  /** which row of a trace it is, from 1: its edge is an event */
+  /** The 1-based row of a trace. If set, the start of the phase is logged as an event. */
   readonly row?: number;
 }
 
-/** A fault that acts in a node. */
+/** A fault that is injected inside a node. */
 export interface NodeFaultKind<P> extends FaultKindBase<P> {
   readonly acts: 'node';
-  /** the half that acts (`x-run.ts`): loaded by the engine, and by nobody else */
+  /** Loads the runtime part. Only the engine calls this. */
   load(): Promise<InjectNodeFault>;
-  /** what it acts on: interfaces (`end:`, `link:`), or nodes (`node:`) */
+  /** The target type: interfaces (`end:`, `link:`) or nodes (`node:`). */
   readonly on: 'ends' | 'nodes';
-  /** daemons that it names: every node of its target must run them; of a nested list, any one is enough */
+  /** Returns the daemons that every target node must run. In a nested list, any one daemon is enough. */
   services?(params: P): readonly (string | readonly string[])[];
-  /** what a daemon of its nodes gets in its environment when the lab starts, so that the fault can come to it */
+  /** Returns the environment variables that a daemon on a target node needs at lab start for this fault to work. */
   environmentOf?(params: P, service: string): Readonly<Record<string, string>>;
-  /** what it uses of the machine that it runs on */
+  /** Returns the programs and libraries that the fault requires. */
   needs?(): readonly RequiredFile[];
-  /** why it cannot be had there; undefined: it can */
+  /**
+   * Returns the reason why this driver, kernel or clock does not support the fault, or undefined if it is supported.
+   */
   refuseWhere?(params: P, runTarget: FaultRunTarget): string | undefined;
-  /** what is gone from the network while it is in force, with its wires: for what a plan says of its reach */
+  /**
+   * The element that leaves the network, with its links, while the fault is active. The plan uses it to describe the
+   * impact.
+   */
   readonly takes?: 'node' | 'end';
-  /** what it wants of the wires of its nodes on top, while it is in force; and what their counters are to show */
+  /**
+   * Returns additional desired states for the links of the target nodes. The next method returns their expected
+   * effects.
+   */
   wants?(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
   asks?(params: P): readonly ExpectedEffect[];
 }
 
-/** A program or a library, and the Debian package that brings it. */
+/** A program or library, and the Debian package that provides it. */
 export interface RequiredFile {
-  /** it is a node that needs it, and our images have it; otherwise the engine, which has it in the embedded kernel */
+  /**
+   * Set if a node needs the file. The built-in images include it. Otherwise the engine needs it, and the embedded
+   * kernel includes it.
+   */
   readonly inNode?: true;
   readonly path: string;
   readonly package: string;
@@ -169,9 +190,9 @@ export interface RequiredFile {
   readonly trialArguments?: readonly string[];
 }
 
-/** Where a run happens. */
+/** The driver, kernel and clock of a run. */
 export interface FaultRunTarget {
-  /** what makes its lab real: a key of the driver registry */
+  /** A key of the driver registry. */
   readonly driver: string;
   readonly kernel: 'host' | 'embedded';
   readonly clock: 'real' | 'warp';

@@ -2,32 +2,35 @@ import type { StartedLab } from '../lab/lab.ts';
 import type { UndoScope } from '../undo/journal.ts';
 import type { PlannedFault } from './planned-fault.ts';
 
-/** Why nobody took notice of a fault; undefined: somebody did, or that cannot be seen. */
+/** Returns the reason why a fault had no effect, or undefined if it had one or the effect cannot be observed. */
 export type EffectCheck = () => string | undefined | Promise<string | undefined>;
 
-/** What a fault that acts in nodes gets from the engine. */
+/** The context that the engine passes to a node fault. */
 export interface NodeFaultContext {
   readonly fault: PlannedFault;
   readonly lab: StartedLab;
-  /** whatever it does to a node is a step of this: journaled, and undone from there */
+  /** Every change to a node must be a step of this scope, which journals it and undoes it later. */
   readonly undo: UndoScope;
   /**
-   * Look, just before the fault is undone, whether anybody took notice of it: the reason why nobody did, or undefined.
-   * For what can be done without having an effect; the same words each time.
+   * Registers a check that runs just before the fault is undone. Use it for faults that can be injected without any
+   * effect. The check must use the same wording each time.
    */
   readonly heeded: (check: EffectCheck) => void;
-  /** What the fault itself has started again ended at once: that is no failure of the fault, but what came of it. */
+  /**
+   * Reports that a process restarted by the fault exited immediately. This is an outcome of the fault, not an injection
+   * failure.
+   */
   readonly notBack: (message: string) => void;
   /** Reports a side effect of the fault in a node. The report shows it as a note. */
   readonly notice?: (node: string, message: string) => void;
-  /** the run is over: no more acts, no more waiting */
+  /** Aborted when the run ends. The fault must then stop making changes and stop waiting. */
   readonly signal: AbortSignal;
-  /** lab ns, on the clock of the room */
+  /** Returns lab time in ns, on the clock of the link namespace. */
   readonly now: () => number;
 }
 
 /**
- * Bring the fault into force. Gives what the nodes show then, as read back from them, for people:
- * 'r1: ospfd (pid 42) ended by SIGKILL'. Rejects when it cannot be done whole; what was done is then undone.
+ * Injects a node fault. Returns a description of the state read back from the nodes, such as 'r1: ospfd (pid 42) ended
+ * by SIGKILL'. Rejects if the fault cannot be injected completely. The completed steps are then undone.
  */
 export type InjectNodeFault = (context: NodeFaultContext) => Promise<string>;

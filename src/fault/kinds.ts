@@ -1,4 +1,4 @@
-/** Every kind of fault: a line each. */
+/** Registers every fault kind, one per line. */
 export { adminDown } from './admin-down/admin-down.ts';
 export { bgpReset } from './bgp-reset/bgp-reset.ts';
 export { blackHole } from './black-hole/black-hole.ts';

@@ -1,39 +1,39 @@
 import type { WireDirection } from '../desired-state/desired-effect.ts';
 
-/** Where a fault of a step acts, once the plan has resolved it. */
+/** The resolved target of a fault. */
 export interface FaultTarget {
-  /** wire faults: the directions that it acts on */
+  /** The link directions that a link fault affects. */
   readonly directions: readonly WireDirection[];
-  /** faults that act on interfaces of nodes (admin-down): the endpoints `node:interface` */
+  /** The endpoints (`node:interface`) of an interface fault such as admin-down. */
   readonly endpoints: readonly string[];
-  /** faults that act on whole nodes (kill, node-stop): their names */
+  /** The node names of a node fault such as kill or node-stop. */
   readonly nodes?: readonly string[];
 }
 
-/** A fault of the plan: kind, checked parameters (canonical units), target. Plain JSON. */
+/** A fault in the plan, with validated parameters in canonical units. It is plain JSON. */
 export interface PlannedFault {
   readonly kind: string;
   readonly params: unknown;
-  /** nothing, where `live` says it at the moment of injection */
+  /** Empty if `live` selects the target at injection time. */
   readonly target: FaultTarget;
-  /** a target that a signal names when the fault is injected */
+  /** A target that a signal selects when the fault is injected. */
   readonly live?: LiveTarget;
-  /** what chance has decided of the target, when the plan was made */
+  /** The random target choices that the planner made. */
   readonly picked?: readonly PickedTarget[];
-  /** of a fault taken over from another run: the seed and the place in its step by which its bursts were drawn there */
+  /** For a fault copied from another run: the seed and the index in its step that determined its bursts in that run. */
   readonly drawnAs?: { readonly seed: number; readonly index: number };
 }
 
-/** `end: {now: gw.master}` */
+/** A target such as `end: {now: gw.master}`. */
 export interface LiveTarget {
-  /** the key that it stands under */
+  /** The target key, such as `end`. */
   readonly key: string;
   readonly signal: string;
-  /** what the signal can be, and what that means; other values mean nothing in the lab */
+  /** Maps each possible signal value to a target. Other values have no target in the lab. */
   readonly choices: Readonly<Record<string, FaultTarget>>;
 }
 
-/** Where it may act: a target that a signal names is any of its choices. */
+/** Returns every target that a fault may have, including all choices of a live target. */
 export function getPossibleTargets({
   target,
   live,
@@ -41,10 +41,10 @@ export function getPossibleTargets({
   return [target, ...Object.values(live?.choices ?? {})];
 }
 
-/** `link: {pick: 1, of: [a, b, c]}` */
+/** A target such as `link: {pick: 1, of: [a, b, c]}`. */
 export interface PickedTarget {
   readonly key: string;
   readonly names: readonly string[];
-  /** out of how many */
+  /** The number of candidates. */
   readonly of: number;
 }

@@ -4,29 +4,33 @@ import type { Watch } from '../observe/watch.ts';
 import type { FaultVerificationEvent } from '../events/events.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
 
-/** `seen`: who was spoken to, `hit`: who did as told. */
+/** `seen` counts the receivers of a fault's frames, and `hit` counts the receivers that reacted. */
 export type ReactionCounts = Pick<FaultVerificationEvent, 'seen' | 'hit'>;
 
-/** What tells of nodes and wires reaches it, as it does observers. */
+/** Receives frames and node reports, like an observer. */
 export type ReactionListener = Pick<Watch, 'onFrame' | 'onReport'> & {
-  /** The lab is ready, and no fault is in force yet. `now`: lab ns */
+  /** Called when the lab is ready, before any fault is active. `now` returns lab time in ns. */
   onReady?(lab: StartedLab, now: () => number): void;
 };
 
-/** The listener of this class: one for all faults of a run, which hears everything from before the lab is raised. */
+/**
+ * Returns the instance of a listener class. All faults of a run share it, and it listens from before the lab starts.
+ */
 export type GetReactionListener = <L extends ReactionListener>(
   listenerClass: new (topology: Topology) => L,
 ) => L;
 
-/** Asked when the fault ends, with when it was in force, lab ns. null: that cannot be seen. */
+/**
+ * Called at the end of the fault with its active period, in lab ns. Returns null if the reaction cannot be observed.
+ */
 export type MeasureReaction = (activePeriod: {
   readonly fromNs: number;
   readonly toNs: number;
 }) => ReactionCounts | null;
 
 /**
- * Whether those to whom the frames of a fault speak, on one direction of a wire, do as these say. As of a method, so that
- * a kind with parameters of its own is one of all kinds.
+ * Starts checking whether nodes react to a fault's frames on one link direction. It is declared as a method so that its
+ * parameters are bivariant, which makes a specific kind assignable to `FaultKind<unknown>`.
  */
 export type StartReactionCheck<P> = {
   start(params: P, at: WireDirection, getListener: GetReactionListener): MeasureReaction;

@@ -2,22 +2,22 @@ import { groupBy } from '../collections/group-by.ts';
 import type { NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** What went through the scenarios once: a command, or several that shared them out. */
+/** One pass through the scenarios: a single command, or several commands that divided the scenarios among them. */
 export interface RunBatch {
-  /** when its first command began, ISO 8601 */
+  /** The start time of its first command, in ISO 8601. */
   readonly at: string;
-  /** `invokedAt` of all its commands */
+  /** The `invokedAt` of each of its commands. */
   readonly commands: readonly string[];
 }
 
-/** CI systems start a command for each scenario, one after the other or on several machines. */
+/** CI systems may start one command per scenario, in sequence or on several machines. */
 const MAX_GAP_MS = 3600_000;
 
 type BatchMember = Pick<NotRun, 'scenario' | 'file' | 'variant' | 'seed' | 'invokedAt'>;
 
 /**
- * The oldest first. A command belongs to the night before it when that went on within the last hour, and asked for nothing
- * that this command asks for again.
+ * Returns the batches, oldest first. A command joins the previous batch if that batch was active within the last hour
+ * and the command repeats none of its runs.
  */
 export function groupIntoBatches(
   runs: readonly RunEntry[],
@@ -67,7 +67,7 @@ function conflictingKey(key: string): string {
   return key.startsWith(REQUESTED) ? REJECTED + key.slice(1) : key;
 }
 
-/** The runs of each night, oldest first. */
+/** Returns the runs of each batch, oldest first. */
 export function runsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
   const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
   return groupIntoBatches(runs).map(({ commands }) =>

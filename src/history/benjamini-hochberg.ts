@@ -1,6 +1,6 @@
 /**
- * Which of many tests found something (Benjamini and Hochberg): where nothing is to be found, all of them together find
- * something with this probability; else no larger share of what they find is mere chance.
+ * Returns the indexes of the significant tests by the Benjamini-Hochberg procedure. It limits the expected fraction of
+ * false discoveries to `falseDiscoveryRate`. If there is no real effect, that is also the probability of any discovery.
  */
 export function benjaminiHochberg(
   pValues: readonly number[],

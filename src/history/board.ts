@@ -1,7 +1,7 @@
 import { groupBy } from '../collections/group-by.ts';
 import type { PackedHistory, DashboardRun } from './packed-history.ts';
 
-/** What became of a row in a night, over all of its seeds; the gravest first. */
+/** The possible states of a row in one batch, over all its seeds, most severe first. */
 export const BOARD_STATES = [
   'not-clean',
   'fail',
@@ -17,9 +17,9 @@ export interface BoardCell {
   readonly row: number;
   readonly night: number;
   readonly state: BoardState;
-  /** the gravest first; of runs that were made again the last ones */
+  /** Sorted with the most severe first. If a seed ran several times, only its last run is included. */
   readonly runs: readonly DashboardRun[];
-  /** why some did not come to be */
+  /** The reasons why some runs did not start. */
   readonly notRun: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export function isFailingState(state: BoardState): boolean {
   return state === 'fail' || state === 'not-clean';
 }
 
-/** Does it say anything of the scenario? */
+/** Returns true if the state is a pass or a failure. */
 export function isConclusiveState(state: BoardState): boolean {
   return state === 'pass' || isFailingState(state);
 }
@@ -41,7 +41,10 @@ export function bySeverity(a: BoardState, b: BoardState): number {
   return BOARD_STATES.indexOf(a) - BOARD_STATES.indexOf(b);
 }
 
-/** @param notRun the reason of each run that could not start */
+/**
+ * Creates the cell for one row and batch.
+ * @param notRun the reason for each run that could not start
+ */
 export function createBoardCell(
   row: number,
   night: number,
@@ -53,7 +56,7 @@ export function createBoardCell(
   return { row, night, state: states.sort(bySeverity)[0] ?? 'not-run', runs: sorted, notRun };
 }
 
-/** Row -> its cells, the oldest first. */
+/** Returns the cells of each row, oldest first. */
 export function buildBoard(
   runs: readonly DashboardRun[],
   { notRun, texts }: Pick<PackedHistory, 'notRun' | 'texts'>,
@@ -75,15 +78,18 @@ export function buildBoard(
 
 export type RowStatusKind = 'new' | 'still' | 'unknown' | 'fixed' | 'good';
 
-/** What somebody wants to know of a row in the morning. */
+/** The state of a row in a batch, compared with the earlier batches. */
 export interface RowStatus {
   readonly kind: RowStatusKind;
   readonly cell: BoardCell;
-  /** the night in which it began to fail; for what is fixed, the one that failed last */
+  /** The batch in which the row started failing. For a fixed row, the last batch in which it failed. */
   readonly since: number;
 }
 
-/** @param cells of one row; undefined: it is not in this night */
+/**
+ * Returns the status of a row in a batch, or undefined if the row is not in that batch.
+ * @param cells the cells of one row
+ */
 export function getRowStatus(cells: readonly BoardCell[], night: number): RowStatus | undefined {
   const cell = cells.findLast((candidate) => candidate.night === night);
   if (cell === undefined) return undefined;

@@ -1,20 +1,19 @@
 import { median } from 'simple-statistics';
 import { createFixedShuffle } from './shuffle.ts';
 
-/** A level that returns its very figures is none of noise after this many. */
+/** A value that repeats exactly this many times is a level, not noise. */
 const MIN_LEVEL_LENGTH = 3;
-/** How often each test takes mere noise for a change. Of ten nights a single cut cannot be surer than one in a hundred. */
+/** The false positive rate of each test. With ten batches, a single cut cannot reach a p-value below about 0.01. */
 const FALSE_POSITIVE_RATES = { cut: 0.02, stretch: 0.01 } as const;
 const SHUFFLES = 299;
-/** What is further from the median than so many times the usual distance counts as that far. */
+/** Values that are farther from the median than this many median absolute deviations are clamped. */
 const OUTLIER_LIMIT = 4;
 
 /**
- * Where another level begins, over a whole series of known values. Noise alone has a change in one of 30 series at most,
- * whatever its distribution; a single value that stands out is none.
- *
- * First the best cut in two, then the best stretch between two levels; each against the same values shuffled, and then
- * again within what it parted (circular binary segmentation).
+ * Returns the indexes at which a series changes its level. Pure noise of any distribution gives a change in at most one
+ * of 30 series. A single outlier is not a change.
+ * Uses circular binary segmentation. It tries the best single cut, then the best inner segment, tests each against
+ * shuffled values, and recurses into the parts.
  */
 export function findChangePoints(values: readonly number[]): readonly number[] {
   const exact = findExactLevels(values);
@@ -32,7 +31,10 @@ export function findChangePoints(values: readonly number[]): readonly number[] {
   });
 }
 
-/** Runs of the warp clock repeat to the last digit: there each other value is another level, once it has held. */
+/**
+ * Handles runs with the warp clock, whose values repeat exactly. Each new value is then a new level, provided that it
+ * lasts.
+ */
 function findExactLevels(values: readonly number[]): readonly number[] | undefined {
   const starts = values.flatMap((value, i) => (i > 0 && value !== values[i - 1] ? [i] : []));
   const boundaries = [0, ...starts, values.length];
@@ -45,7 +47,10 @@ function findExactLevels(values: readonly number[]): readonly number[] | undefin
   return isStable ? starts : undefined;
 }
 
-/** How far each value is from the median, in usual distances and around 0; one wild night must not drown the others. */
+/**
+ * Returns each value's clamped distance from the median, in median absolute deviations and centered on 0. This keeps
+ * one outlier from dominating.
+ */
 function normalizeRobustly(values: readonly number[]): Float64Array {
   const middle = median([...values]);
   const medianDeviation = median(values.map((value) => Math.abs(value - middle)));
@@ -58,12 +63,12 @@ function normalizeRobustly(values: readonly number[]): Float64Array {
 }
 
 interface BestSplit {
-  /** how far the level between the cuts is from the others', in equal steps of chance */
+  /** The standardized difference between the level within the cuts and the other values. */
   readonly distance: number;
   readonly cuts: readonly number[];
 }
 
-/** The best cuts, unless shuffled values have as good ones too often. */
+/** Returns the best cuts, or undefined if shuffled values too often give equally good cuts. */
 function significantCuts(
   centered: Float64Array,
   findBest: (centered: Float64Array) => BestSplit,
@@ -75,7 +80,7 @@ function significantCuts(
   let atLeastAsExtreme = 0;
   for (let i = 0; i < SHUFFLES; i++) {
     shuffle(shuffled);
-    // sums in another order differ in their last digit
+    // Allow for rounding differences from summing in another order.
     if (findBest(shuffled).distance >= distance * (1 - 1e-9)) atLeastAsExtreme++;
     if ((atLeastAsExtreme + 1) / (SHUFFLES + 1) > falsePositiveRate) return undefined;
   }
@@ -93,7 +98,7 @@ function bestCut(centered: Float64Array): BestSplit {
   return { distance, cuts: [at] };
 }
 
-/** A stretch in the middle that is unlike what is around it: no single cut parts it well. */
+/** Finds an inner segment that differs from the values around it, which a single cut would miss. */
 function bestSegment(centered: Float64Array): BestSplit {
   const n = centered.length;
   const sums = new Float64Array(n + 1);

@@ -8,7 +8,7 @@ type DecidedCheckOutcome = 'pass' | 'fail' | 'known';
 const CLEANUP_CHECK = 'nothing is left behind on the machine';
 const UNEXPLAINED_FAILURE_CHECK = 'the run fails only by its checks';
 
-/** The failure rate of every check before and after, not yet tested for significance. */
+/** Computes the failure rate of every check before and after. Significance is tested later. */
 export function compareChecks(
   before: readonly RunEntry[],
   after: readonly RunEntry[],
@@ -34,7 +34,7 @@ export function compareChecks(
   });
 }
 
-/** The checks that a conclusive run decides. A run that ended early decides only those that failed. */
+/** Returns the checks that a conclusive run decides. A run that ended early decides only the checks that failed. */
 export function getDecidedOutcomes(run: RunEntry): ReadonlyMap<string, DecidedCheckOutcome> {
   const isUnexplained =
     run.outcome === 'fail' && !run.checks.some(({ outcome }) => outcome === 'fail');

@@ -6,10 +6,10 @@ import { createFixedRandom } from './shuffle.ts';
 /** The difference between the means of two samples. */
 export interface MeanDifference {
   readonly difference: number;
-  /** 95 % confidence interval; infinite when the samples are too small */
+  /** The 95 % confidence interval. It is infinite if the samples are too small. */
   readonly low: number;
   readonly high: number;
-  /** the two-sided p-value */
+  /** The two-sided p-value. */
   readonly chance: number;
 }
 
@@ -24,8 +24,8 @@ const STAGES = [
 const MAX_DRAWN_VALUES = 20_000_000;
 
 /**
- * A permutation test and its confidence interval. Each permutation gives the true difference for which it would be exactly
- * as extreme as the samples, and the interval is the middle 95 % of these. No distribution is assumed.
+ * Runs a permutation test and computes its confidence interval. Each permutation gives the true difference for which it
+ * would be exactly as extreme as the samples, and the interval is the middle 95 % of these. No distribution is assumed.
  */
 export function compareMeans(from: readonly number[], to: readonly number[]): MeanDifference {
   if (from.length === 0 || to.length === 0) throw new RangeError('no values to compare');
@@ -65,12 +65,15 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
   };
 }
 
-/** The distance between the ranges of two samples; zero or less when they overlap. */
+/** Returns the distance between the ranges of two samples. It is zero or negative if they overlap. */
 export function gapBetween(a: readonly number[], b: readonly number[]): number {
   return Math.max(min([...a]) - max([...b]), min([...b]) - max([...a]));
 }
 
-/** Deals the values out anew, `to` being the smaller part; undefined: as they were. */
+/**
+ * Returns a function that draws a permutation and returns its shift, or undefined if no value changed sides. `to` is
+ * the smaller sample.
+ */
 function createPermuter(from: readonly number[], to: readonly number[]): () => number | undefined {
   const random = createFixedRandom();
   const values = Float64Array.from([...to, ...from]);
@@ -89,7 +92,8 @@ function createPermuter(from: readonly number[], to: readonly number[]): () => n
       if (index >= size) swapped++;
     }
     if (swapped === 0) return undefined;
-    // were it the true difference, taken off each value of `to`, both ways to deal would be as far apart
+    // If this shift were subtracted from each value of `to`, the permuted and the original samples would differ
+    // equally.
     const shift = (total - permutedSum) / swapped;
     return Math.abs(shift) <= epsilon ? 0 : shift;
   };

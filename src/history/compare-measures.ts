@@ -4,7 +4,7 @@ import { compareMeans } from './compare-means.ts';
 import type { ComparedMeasure, ComparedValue } from './comparison.ts';
 import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
-/** The values of every measure before and after, not yet tested for significance. */
+/** Collects the values of every measure before and after. Significance is tested later. */
 export function compareMeasures(
   before: readonly RunEntry[],
   after: readonly RunEntry[],
@@ -36,7 +36,7 @@ export function measuresByName(runs: readonly RunEntry[]): Map<string, EntryMeas
   );
 }
 
-/** The exact value of a measure. Traffic that a fault did not disturb has converged in 0 s. */
+/** Returns the exact value of a measure. Traffic that a fault did not disturb has converged in 0 s. */
 export function comparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
   if (status === 'no-change') return 0;
   return status === undefined ? (value ?? undefined) : undefined;
@@ -44,13 +44,15 @@ export function comparableValue({ value, status }: EntryMeasure): ComparedValue 
 
 type MeasureSamples = Pick<ComparedMeasure, 'before' | 'after'>;
 
-/** Whether "lower" and "higher" mean anything for these values. True is higher than false. */
+/** Returns true if the values can be ordered. `true` is higher than `false`. */
 export function isOrdered({ before, after }: MeasureSamples): boolean {
   const all = [...before, ...after];
   return ['number', 'boolean'].some((type) => all.every((value) => typeof value === type));
 }
 
-/** The values as numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise. */
+/**
+ * Converts the values to numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise.
+ */
 export function toNumericSamples(sides: MeasureSamples): [number[], number[]] {
   const { before, after } = sides;
   if (isOrdered(sides)) return [before.map(Number), after.map(Number)];
@@ -61,7 +63,7 @@ export function toNumericSamples(sides: MeasureSamples): [number[], number[]] {
   return [before.map(isMostCommon), after.map(isMostCommon)];
 }
 
-/** The tolerance in the unit of the measure. */
+/** Returns the tolerance in the unit of the measure. */
 export function absoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
   const numbers = before.filter((value) => typeof value === 'number');
   if (numbers.length < before.length || numbers.length === 0) return 0;

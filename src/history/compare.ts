@@ -13,7 +13,7 @@ import { diffRunInputs } from './input-changes.ts';
 type Runs = readonly RunEntry[];
 
 export interface CompareOptions {
-  /** a share: 0.1 */
+  /** A fraction, such as 0.1. */
   readonly tolerance: number;
 }
 
@@ -81,14 +81,16 @@ function compareScenario(before: Runs, after: Runs, tolerance: number): Compared
   };
 }
 
-/** The same events give other results when the scenario's checks or measures have changed. */
+/**
+ * Includes the results, because the same events give other results if the scenario's checks or measures have changed.
+ */
 function resultIdentity({ digest, outcome, checks, measures }: RunEntry): string {
   const values = measures.map(({ name, value }) => [name, value]);
   const outcomes = checks.map((check) => [check.name, check.outcome]);
   return JSON.stringify([digest, outcome, outcomes, values]);
 }
 
-/** Identical runs in the warp clock are one sample. The newest of them is kept. */
+/** Counts identical runs with the warp clock as one sample, and keeps the newest of them. */
 function distinctRuns(runs: Runs): Runs {
   const getKey = (run: RunEntry): string | RunEntry =>
     run.clock === 'warp' && run.digest !== '' ? resultIdentity(run) : run;

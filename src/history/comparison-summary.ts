@@ -13,20 +13,20 @@ import type {
 } from './comparison.ts';
 import type { RenamedCheck } from './comparison.ts';
 
-/** What a comparison says, the same on a terminal and on a page. */
+/** Comparison text that the terminal and the HTML page share. */
 
-/** 'flaky-wan, loss=10%' */
+/** Returns, for example, 'flaky-wan, loss=10%'. */
 export function formatScenarioName({ scenario, variant }: ScenarioName): string {
   return [scenario, ...variant].join(', ');
 }
 
-/** 'flaky-wan: "old name" → "new name"' */
+/** Returns, for example, 'flaky-wan: "old name" → "new name"'. */
 export function formatRename(rename: RenamedCheck): string {
   const matched = formatList(rename.matched.map((name) => `"${name}"`));
   return `${formatScenarioName(rename)}: ${matched} → "${rename.name}"`;
 }
 
-/** The terminal block that lists the checks matched through `formerly`. Empty if there are none. */
+/** Returns the terminal block that lists the checks matched through `formerly`. It is empty if there are none. */
 export function formatRenameLines(renamed: readonly RenamedCheck[]): readonly string[] {
   if (renamed.length === 0) return [];
   return [
@@ -41,7 +41,7 @@ export const RESULT_LABELS: Readonly<Record<string, string>> = {
   'not-clean': 'with failed cleanup',
 };
 
-/** '10 runs: 8 passed, 2 failed' */
+/** Returns, for example, '10 runs: 8 passed, 2 failed'. */
 export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
   const counts = Object.entries(outcomes).map(([outcome, count]) => {
     return `${String(count)} ${RESULT_LABELS[outcome] ?? outcome}`;
@@ -49,7 +49,7 @@ export function formatComparedRuns({ runs, outcomes }: ComparedRuns): string {
   return `${formatCount(runs.length, 'run')}: ${counts.join(', ')}`;
 }
 
-/** The mean of numbers, or the count of each other value: 'fw-a in 8 of 10, fw-b in 2 of 10' */
+/** Formats the mean of numeric values. Other values are counted: 'fw-a in 8 of 10, fw-b in 2 of 10'. */
 export function formatMeanOrCounts(values: readonly ComparedValue[], unit: string): string {
   if (values.length === 0) return '-';
   const numbers = values.filter((value) => typeof value === 'number');
@@ -60,7 +60,7 @@ export function formatMeanOrCounts(values: readonly ComparedValue[], unit: strin
     .join(', ');
 }
 
-/** '1.91 s → 3.4 s' */
+/** Returns, for example, '1.91 s → 3.4 s'. */
 export function formatBeforeAfter({
   before,
   after,
@@ -73,7 +73,7 @@ function formatSigned(value: number, unit: string): string {
   return `${value > 0 ? '+' : ''}${formatMeasure({ value, unit })}`;
 }
 
-/** '+1.5 s', of what is no number the share of runs: '-40 %' */
+/** Formats the difference, such as '+1.5 s'. For non-numeric values it is a percentage of runs, such as '-40 %'. */
 export function formatSignedDifference(measure: ComparedMeasure): string {
   const delta = measure.difference?.difference;
   if (delta === undefined) return '';
@@ -82,7 +82,7 @@ export function formatSignedDifference(measure: ComparedMeasure): string {
     : `${delta > 0 ? '+' : ''}${formatPercent(delta)}`;
 }
 
-/** Where the true difference is, 95 % sure: '+0.8 to +2.2 s'; '' where nothing is known of it */
+/** Formats the 95 % confidence interval of the difference, such as '+0.8 to +2.2 s'. Returns '' if there is none. */
 export function formatConfidenceInterval(measure: ComparedMeasure): string {
   const { low = -Infinity, high = Infinity } = measure.difference ?? {};
   if (!Number.isFinite(low) || !Number.isFinite(high) || !isNumeric(measure)) return '';
@@ -102,7 +102,7 @@ function isNumeric({ before, after }: ComparedMeasure): boolean {
   return [...before, ...after].every((value) => typeof value === 'number');
 }
 
-/** 'failed in 2 of 10 runs' */
+/** Returns, for example, 'failed in 2 of 10 runs'. */
 function formatCheckCount({ held: passed, failed, known }: CheckCount): string {
   const total = passed + failed + known;
   if (total === 0) return 'no result';
@@ -113,7 +113,7 @@ function formatCheckCount({ held: passed, failed, known }: CheckCount): string {
   return `${failed === 0 ? 'failed as expected' : 'failed'} in ${runs(count)}`;
 }
 
-/** 'passed in 10 of 10 runs → failed in 2 of 10 runs' */
+/** Returns, for example, 'passed in 10 of 10 runs → failed in 2 of 10 runs'. */
 export function formatCheckChange({ before, after }: ComparedCheck): string {
   return `${formatCheckCount(before)} → ${formatCheckCount(after)}`;
 }
@@ -124,7 +124,9 @@ export function formatUnrepeatable(count: number): string {
 
 export type ChangeDirection = 'worse' | 'better' | 'moved';
 
-/** Which way it went, of what moved more than chance and the tolerance; undefined: it did not */
+/**
+ * Returns the direction of a change that is significant and exceeds the tolerance, or undefined for any other change.
+ */
 export function classifyMeasureChange(
   measure: ComparedMeasure,
   tolerance: number,
@@ -137,7 +139,10 @@ export function classifyMeasureChange(
   return delta > 0 === (better === 'lower') ? 'worse' : 'better';
 }
 
-/** One that held everywhere, and fails, needs no statistics: somebody has to look at it. */
+/**
+ * Returns the direction of a check's change. A check that always passed and now fails is worse, without a significance
+ * test.
+ */
 export function classifyCheckChange({
   before,
   after,
@@ -153,19 +158,19 @@ export function classifyCheckChange({
   return (difference?.difference ?? 0) > 0 ? 'worse' : 'better';
 }
 
-/** A scenario's figures by what became of them; worse first. */
+/** The checks and measures of a scenario, grouped by how they changed. Regressions come first. */
 export interface ClassifiedResults {
   readonly checks: readonly { readonly check: ComparedCheck; readonly way: ChangeDirection }[];
   readonly measures: readonly {
     readonly measure: ComparedMeasure;
     readonly way: ChangeDirection;
   }[];
-  /** their means differ, but there are too few runs to rule out chance */
+  /** Measures whose means differ, but with too few runs to rule out chance. */
   readonly differing: readonly ComparedMeasure[];
-  /** checks that fail more often, but not significantly */
+  /** Checks that fail more often, but not significantly. */
   readonly suspect: readonly ComparedCheck[];
   readonly withinTolerance: number;
-  /** the same in so few runs that this proves nothing */
+  /** The number of results that are equal, but in too few runs to prove anything. */
   readonly tooFewRuns: number;
   readonly open: number;
   readonly unknown: number;
@@ -208,7 +213,6 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
   };
 }
 
-/** Whether a scenario has nothing to report. */
 export function hasNothingToReport(
   scenario: ComparedScenario,
   classified: ClassifiedResults,
@@ -220,13 +224,13 @@ export function hasNothingToReport(
   return unknown === 0 && !hasNewInputs && lists.every((list) => list.length === 0);
 }
 
-/** 'about 6 seeds are needed on each side' */
+/** Returns, for example, 'about 6 seeds are needed on each side'. */
 export function formatSeedsNeeded(...items: readonly ComparedItem[]): string {
   const maxSeeds = Math.max(...items.map(({ seedsNeeded = 0 }) => seedsNeeded));
   return `about ${String(maxSeeds)} seeds are needed on each side`;
 }
 
-/** '2 regressions, 1 improvement in 14 scenarios' */
+/** Returns, for example, '2 regressions and 1 improvement in 14 scenarios'. */
 export function formatComparisonHeadline(comparison: RunComparison): string {
   const { scenarios, onlyBefore, absent = [] } = comparison;
   const isIncomplete =
@@ -268,7 +272,7 @@ const CHANGE_NOUNS: Readonly<Record<ChangeDirection, string>> = {
   moved: 'significant change',
 };
 
-/** 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change' */
+/** Returns, for example, 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change'. */
 export function formatUnchangedCounts(
   { withinTolerance: unmoved, tooFewRuns: equal, open, unknown }: ClassifiedResults,
   tolerance: number,

@@ -3,16 +3,16 @@ import type { MeanDifference } from './compare-means.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
 import type { ChangedInputs, InputChanges } from './input-changes.ts';
 
-/** Two sets of runs side by side: the output of `chaos compare --json`. */
+/** The comparison of two sets of runs. It is the output of `chaos compare --json`. */
 export interface RunComparison {
   readonly schema: 'chaos.compare/1';
-  /** a measure that changes by less than this share of its earlier mean is unchanged */
+  /** A measure that changes by less than this fraction of its earlier mean counts as unchanged. */
   readonly tolerance: number;
-  /** the scenarios that are in both sets, in the order of the later runs */
+  /** The scenarios that are in both sets, in the order of the later runs. */
   readonly scenarios: readonly ComparedScenario[];
   readonly onlyBefore: readonly ScenarioName[];
   readonly onlyAfter: readonly ScenarioName[];
-  /** later runs that could not run, and records that cannot be read */
+  /** Later runs that could not start, and records that cannot be read. */
   readonly absent?: readonly (MissingEvidence & { readonly scenario: string })[];
   /** Checks that were matched through `formerly`. Absent if there are none. */
   readonly renamed?: readonly RenamedCheck[];
@@ -33,22 +33,25 @@ export interface ScenarioName {
 export interface ComparedScenario extends ScenarioName {
   readonly before: ComparedRuns;
   readonly after: ComparedRuns;
-  /** how many later runs have the same event log and results as an earlier run */
+  /** The number of later runs that have the same event log and results as an earlier run. */
   readonly repeated: number;
-  /** how the inputs of the last later run differ from those of the last earlier run */
+  /** The differences between the inputs of the last earlier run and the last later run. */
   readonly changed: InputChanges;
-  /** the same in detail; absent if the directory of one of these runs is gone or cannot be read */
+  /** The same differences in detail. Absent if either run directory is gone or unreadable. */
   readonly inputs?: ChangedInputs;
-  /** directories of runs that differ despite the same plan, seed and build in the warp clock: a bug in chaos */
+  /**
+   * The directories of warp clock runs that differ despite the same plan, seed and build. This indicates a bug in
+   * chaos.
+   */
   readonly unrepeatable: readonly { readonly before: string; readonly after: string }[];
   readonly checks: readonly ComparedCheck[];
   readonly measures: readonly ComparedMeasure[];
-  /** results that a complete comparison would need */
+  /** The results that a complete comparison would need. */
   readonly missing: readonly MissingEvidence[];
 }
 
 export interface MissingEvidence {
-  /** the name of a check or a measure, or 'runs' or 'baseline' */
+  /** The name of a check or a measure, or 'runs' or 'baseline'. */
   readonly what: string;
   readonly why: string;
 }
@@ -56,26 +59,30 @@ export interface MissingEvidence {
 export interface ComparedRuns {
   readonly runs: readonly Pick<RunEntry, 'id' | 'directory' | 'report' | 'seed' | 'outcome'>[];
   readonly outcomes: Readonly<Partial<Record<RunOutcome, number>>>;
-  /** the number of conclusive runs */
+  /** The number of conclusive runs. */
   readonly proofs: number;
 }
 
 /**
- * moved: a significant change. steady: the confidence interval lies within the tolerance. open: neither of these.
- * too-few: no change could be significant with so few runs. unknown: one side has no value.
+ * The result of a significance test:
+ * - moved: the change is significant
+ * - steady: the confidence interval lies within the tolerance
+ * - open: neither of these
+ * - too-few: no change could be significant with so few runs
+ * - unknown: one side has no value
  */
 export type SignificanceResult = 'moved' | 'steady' | 'open' | 'too-few' | 'unknown';
 
 export interface ComparedItem {
   readonly name: string;
-  /** null: one side has no result */
+  /** null if one side has no result. */
   readonly difference: MeanDifference | null;
   readonly judged: SignificanceResult;
-  /** an estimate of the seeds on each side that would decide a figure which is 'open' or 'too-few' */
+  /** For 'open' and 'too-few', the estimated number of seeds on each side that would decide the result. */
   readonly seedsNeeded?: number;
 }
 
-/** Its difference is that of the failure rates. */
+/** A compared check. `difference` is the difference of the failure rates. */
 export interface ComparedCheck extends ComparedItem {
   readonly before: CheckCount;
   readonly after: CheckCount;
@@ -84,16 +91,19 @@ export interface ComparedCheck extends ComparedItem {
 export interface CheckCount {
   readonly held: number;
   readonly failed: number;
-  /** expected failures */
+  /** The number of expected failures. */
   readonly known: number;
 }
 
-/** Its difference is that of the means. For text values it is that of the share of runs with the most common earlier value. */
+/**
+ * A compared measure. `difference` is the difference of the means. For text values, it compares the fraction of runs
+ * that have the most common earlier value.
+ */
 export interface ComparedMeasure extends ComparedItem {
   readonly unit: string;
-  /** null: not known */
+  /** null if the direction of improvement is unknown. */
   readonly better: BetterDirection | null;
-  /** the exact values; identical runs count once */
+  /** The exact values. Identical runs count once. */
   readonly before: readonly ComparedValue[];
   readonly after: readonly ComparedValue[];
 }

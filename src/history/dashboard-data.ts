@@ -54,7 +54,7 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
 function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): RunEntry[] {
   let excess = runs.length - MAX_DASHBOARD_RUNS;
   const kept = runs.filter((run) => latest.has(run) || excess-- <= 0);
-  // If the latest results alone are too many, passes go before failures.
+  // If even the latest results are too many, drop passes before failures.
   excess = kept.length - MAX_DASHBOARD_RUNS;
   return kept.filter((run) => run.outcome !== 'pass' || excess-- <= 0).slice(-MAX_DASHBOARD_RUNS);
 }

@@ -9,7 +9,7 @@ import { selectLatestResults, type LatestResults, type LiveHistory } from './lat
 import { encodePathAsUrl } from './packed-history.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** index.html: every run of a directory. */
+/** Renders index.html, the dashboard of all runs in a directory. */
 export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): string {
   const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
   const latest = selectLatestResults(data);
@@ -17,7 +17,7 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
   return renderHtmlPage({ title, data: buildDashboardData(data, latest), plain }, assets);
 }
 
-/** Without scripts (some CI systems let none run in what they keep) there are the newest runs, failures first. */
+/** Some CI systems block scripts in artifacts. The page then lists this many of the newest runs, failures first. */
 const MAX_NOSCRIPT_RUNS = 200;
 const WORST_FIRST = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'];
 

@@ -29,7 +29,7 @@ import { formatInputChanges, inputLabel } from './input-changes.ts';
 
 const WIDTH = 80;
 
-/** For a terminal: what moved, and all else in a line. */
+/** Renders a comparison for a terminal: the significant changes in detail, and the rest in one line. */
 export function renderComparisonText(
   rawComparison: RunComparison,
   { isVerbose = false }: { readonly isVerbose?: boolean } = {},
@@ -163,7 +163,7 @@ function measureLines(
   ];
 }
 
-/** Where names leave no room for all columns, before and after say it as well as the difference. */
+/** Drops the change column if the table is too wide, because before and after imply it. */
 function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
   const all = alignColumns(rows, ['left', 'right']);
   const fits = all.every((line) => line.length + 2 <= WIDTH);

@@ -15,7 +15,7 @@ const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
   unknown: 'UNKNOWN  there is not enough evidence to rule out a regression',
 };
 
-/** Names the runs that were compared, so that a result for old nights is recognized as such. */
+/** Describes the compared runs, so that the reader notices if the result is about old batches. */
 export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
   const describe = ({ runs }: RunSet): string => {
     const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
@@ -32,7 +32,7 @@ export function formatComparedSets(baseline: RunSet, candidate: RunSet): string 
   return `tested    ${describe(candidate)}\nbaseline  ${describe(used)}${note}\n`;
 }
 
-/** For a terminal: the outcome, its reasons, and the failures and renames that the gate accepted. */
+/** Renders the gate for a terminal: the outcome, its reasons, and the failures and renames that it accepted. */
 export function renderGateText(rawGate: GateResult): string {
   const gate = sanitizeStrings(rawGate);
   const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
@@ -59,7 +59,7 @@ export function renderGateText(rawGate: GateResult): string {
     .join('\n\n')}\n`;
 }
 
-/** ' (1 check still fails, as in the baseline; 2 expected failures)' */
+/** Returns, for example, ' (1 check still fails, as in the baseline; 2 expected failures)'. */
 function formatAcceptedFailures({ stillFailing, expectedFailures }: GateResult): string {
   const failing = formatCount(stillFailing.length, 'check still fails', 'checks still fail');
   const parts = [

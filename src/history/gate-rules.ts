@@ -10,7 +10,12 @@ import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
 /** The reason why one check or measure does not pass the gate. */
 export interface GateObjection {
-  /** worse: a regression. suspect: it looks worse, or it changed in an unknown direction. imprecise: it only needs more runs */
+  /**
+   * The kinds are:
+   * - worse: a regression
+   * - suspect: it looks worse, or it changed in an unknown direction
+   * - imprecise: it only needs more runs
+   */
   readonly kind: 'worse' | 'suspect' | 'imprecise';
   readonly why: string;
 }

@@ -12,11 +12,11 @@ import type { NotRun } from './history-data.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
 
-/** One regression is enough for 'worse', even if other results are unknown. */
+/** The result of `chaos gate`. One regression is enough for 'worse', even if other results are unknown. */
 export interface GateResult {
   readonly outcome: 'nothing-worse' | 'worse' | 'unknown';
   readonly worse: readonly GateFinding[];
-  /** the results for which there is no evidence that they are as good as the baseline */
+  /** The results that lack evidence of being as good as the baseline. */
   readonly unknown: readonly GateFinding[];
   /** Checks that fail, but not more often than in the baseline. They do not affect the outcome. */
   readonly stillFailing: readonly GateFinding[];
@@ -27,19 +27,19 @@ export interface GateResult {
 }
 
 export interface GateFinding {
-  /** with its variant */
+  /** The scenario name with its variant. */
   readonly scenario: string;
-  /** the name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history' */
+  /** The name of a check or a measure, or 'scenario', 'runs', 'baseline' or 'history'. */
   readonly what: string;
   readonly why: string;
 }
 
 /** One side of a comparison, including the runs that have no result. */
 export interface RunSet {
-  /** oldest first */
+  /** Sorted with the oldest first. */
   readonly runs: readonly RunEntry[];
   readonly notRun: readonly NotRun[];
-  /** records that may belong to this set but cannot be read, each with its place and the reason */
+  /** The records that may belong to this set but cannot be read, each with its location and the reason. */
   readonly unreadable: readonly string[];
 }
 
@@ -109,7 +109,10 @@ function checksWhere(
   );
 }
 
-/** A run is no evidence for itself. Only a scenario whose runs all pass may be its own baseline. */
+/**
+ * Removes the tested runs from the baseline, because a run is no evidence for itself. A scenario may be its own
+ * baseline only if all its runs pass.
+ */
 export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
   const isTested = createMembershipTest(candidate);
   const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((group) => {
@@ -132,7 +135,9 @@ function runIdentity(run: RunEntry): string {
   return JSON.stringify([run.id, run.startedAt, run.digest]);
 }
 
-/** Several batches that are their own baseline would hide a regression from one of them to the next. */
+/**
+ * Finds scenarios whose baseline is the same several batches. That would hide a regression from one batch to the next.
+ */
 function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const isInBaseline = createMembershipTest(baseline);
   const why =
@@ -143,7 +148,7 @@ function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly Gate
     .map((runs) => ({ scenario: formatScenarioName(runs[0]!), what: 'baseline', why }));
 }
 
-/** The number of baseline runs that are also tested runs. */
+/** Returns the number of baseline runs that are also tested runs. */
 export function sharedRunCount(baseline: RunSet, candidate: RunSet): number {
   return baseline.runs.filter(createMembershipTest(candidate)).length;
 }
@@ -168,8 +173,8 @@ function findObjections({ scenarios, tolerance }: RunComparison): readonly Class
 }
 
 /**
- * Compares the newest night of each side as well. Otherwise old failures in the baseline would excuse a failure that was
- * fixed and has come back, and old successes in the candidate would dilute a new regression.
+ * Also compares the newest batch of each side. Otherwise old failures in the baseline would excuse a failure that was
+ * fixed and has come back, and old passes in the candidate would dilute a new regression.
  */
 function findRecentObjections(
   baseline: readonly RunEntry[],
@@ -203,7 +208,7 @@ function findLastingObjections(
   );
 }
 
-/** The runs that were requested but left no result to compare. */
+/** Returns the runs that were requested but left no result to compare. */
 export function findAbsentRuns(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const unreadable = new Set([...candidate.unreadable, ...baseline.unreadable]);
   return [

@@ -13,7 +13,7 @@ export interface ScenarioState {
   readonly state: BoardState;
 }
 
-/** The most severe first. A scenario is counted once, under the first problem that it has. */
+/** Sorted with the most severe first. A scenario is counted once, under its first problem. */
 const PROBLEMS: readonly { readonly words: string; readonly is: (state: BoardState) => boolean }[] =
   [
     { words: 'failing', is: isFailingState },
@@ -22,7 +22,7 @@ const PROBLEMS: readonly { readonly words: string; readonly is: (state: BoardSta
   ];
 
 /**
- * Summarises results, for example "1 of 3 scenarios failing, 1 running".
+ * Summarizes results, for example "1 of 3 scenarios failing, 1 running".
  * @param running the scenario name of each run in progress
  */
 export function buildDashboardHeadline(

@@ -1,23 +1,25 @@
 import type { RunEntry } from './run-entry.ts';
 
-/** Something that was asked for and never became a run: a scenario that is wrong, a lab that this machine cannot raise. */
+/**
+ * A requested run that never started, for example because the scenario is invalid or this machine cannot start the lab.
+ */
 export interface NotRun {
-  /** its name, or its file where that could not be read */
+  /** The scenario name, or the file name if the file could not be read. */
   readonly scenario: string;
-  /** the scenario's; absent in what older versions wrote */
+  /** The scenario file. Absent in records of older versions. */
   readonly file?: string;
   readonly variant: readonly string[];
-  /** null: its file says no seed that could be read */
+  /** null if no seed could be read from the file. */
   readonly seed: number | null;
   readonly invokedAt: string;
   readonly reason: string;
 }
 
-/** All that index.html shows. */
+/** The input of the dashboard. */
 export interface HistoryData {
-  /** the oldest first */
+  /** Sorted with the oldest first. */
   readonly runs: readonly RunEntry[];
   readonly notRun?: readonly NotRun[];
-  /** pages with the runs of a loop side by side (table-<scenario>.html), relative to the same directory */
+  /** The pages that compare the runs of a batch (table-<scenario>.html), relative to the same directory. */
   readonly tables?: readonly string[];
 }

@@ -2,27 +2,27 @@ import type { RunEntry } from './run-entry.ts';
 
 type RunInputVersions = RunEntry['madeOf'];
 
-/** Of every run that says what it was made of; whatever else there is are versions of the daemons in its nodes. */
+/** The inputs that every run records. All other keys are versions of the daemons in its nodes. */
 const COMMON_INPUTS = [
   ...['scenario', 'lab', 'files of the lab', 'chaos', 'engine'],
   ...['images', 'kernel build', 'kernel', 'node', 'driver', 'clock'],
 ];
 
-/** Those are digests, of which nobody wants to see more than that there is another. */
+/** These inputs are checksums, so only the fact that they changed is displayed. */
 const CHECKSUM_INPUTS: readonly string[] = [
   ...['scenario', 'lab', 'files of the lab', 'engine', 'images', 'kernel build'],
 ];
 
 export interface InputChange {
   readonly name: string;
-  /** versions; '' of a digest, and of what one of both did not have */
+  /** The versions before and after. They are '' for a checksum, and for an input that one run lacks. */
   readonly from: string;
   readonly to: string;
 }
 
 export interface InputChanges {
   readonly changes: readonly InputChange[];
-  /** one of both does not say: it may have changed or not */
+  /** The inputs that one of the runs did not record, so they may or may not have changed. */
   readonly unknown: readonly string[];
 }
 
@@ -35,13 +35,16 @@ export interface ChangedInputs {
 export interface ChangedFile {
   readonly name: string;
   readonly change: 'changed' | 'added' | 'removed';
-  /** a unified diff, or the reason why there is none; absent unless it was requested */
+  /** A unified diff, or the reason why there is none. Absent unless it was requested. */
   readonly diff?: string;
 }
 
 const FILE_CHECKSUM_INPUTS: readonly string[] = ['scenario', 'lab', 'files of the lab'];
 
-/** Replaces the digests of the scenario and the lab by the names of parameters and files. */
+/**
+ * Formats the changes. With `inputs`, the names of parameters and files replace the checksums of the scenario and the
+ * lab.
+ */
 export function formatInputChanges(
   { changes }: InputChanges,
   inputs?: ChangedInputs,
@@ -58,7 +61,7 @@ export function formatInputChanges(
   ];
 }
 
-/** What is another in a run than it was in one before, as far as both say. */
+/** Compares the recorded inputs of two runs. */
 export function diffRunInputs(before: RunInputVersions, after: RunInputVersions): InputChanges {
   const daemons = new Set([before, after].flatMap((inputs) => daemonNames(inputs)));
   const bothHaveDaemons = [before, after].every((inputs) => daemonNames(inputs).length > 0);
@@ -96,7 +99,7 @@ export function inputLabel(name: string): string {
   return INPUT_LABELS.get(name) ?? name;
 }
 
-/** 'keepalived 2.2.7 → 2.2.8', 'scenario file' */
+/** Returns, for example, 'keepalived 2.2.7 → 2.2.8' or 'scenario file'. */
 export function formatInputChange(change: InputChange): string {
   return formatChange({ ...change, name: inputLabel(change.name) });
 }

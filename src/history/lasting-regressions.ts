@@ -17,9 +17,9 @@ import { isDeterministicChange } from './significance.ts';
 type Runs = readonly RunEntry[];
 
 /**
- * Compares the newest runs of a scenario with each night of its baseline. A regression that stays becomes part of the
- * baseline, and after some nights it no longer differs from the mean. Only unmistakable changes count here, because a
- * significance test for each night would raise false alarms.
+ * Compares the newest runs of a scenario with each batch of its baseline. A regression that persists becomes part of
+ * the baseline, and after a few batches it no longer differs from the mean. Only unmistakable changes count here,
+ * because a significance test for each batch would cause false positives.
  * @param baseline conclusive runs, like `candidate`
  */
 export function findLastingRegressions(

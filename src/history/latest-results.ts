@@ -4,7 +4,7 @@ import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry } from './run-entry.ts';
 
 export interface LiveHistory extends HistoryData {
-  /** Directories of the runs in progress. */
+  /** The directories of the runs in progress. */
   readonly running?: readonly string[];
 }
 
@@ -20,8 +20,7 @@ type RunAttempt = RunEntry | NotRun;
 
 /**
  * Selects the latest result of each scenario and parameter combination:
- *
- * - its runs in the newest batch that asked for it;
+ * - its runs in the newest batch that requested it;
  * - every older run that did not pass, until the same seed runs again;
  * - "could not run", until a later attempt. This replaces older passes, but never a failure.
  */
@@ -83,7 +82,10 @@ export function seedKey(attempt: RunAttempt): string {
   return `${variantKey(attempt)} ${String(attempt.seed)}`;
 }
 
-/** A replay runs a stored plan, so it says nothing about the scenario as it is now. */
+/**
+ * Removes replays of variants that also have normal runs. A replay uses a stored plan, so it does not test the current
+ * scenario.
+ */
 export function withoutReplays(runs: readonly RunEntry[]): readonly RunEntry[] {
   const originals = new Set(runs.filter(({ isReplay }) => isReplay !== true).map(variantKey));
   return runs.filter((run) => run.isReplay !== true || !originals.has(variantKey(run)));
@@ -123,7 +125,7 @@ function attemptTime(attempt: RunAttempt): string {
   return 'startedAt' in attempt ? attempt.startedAt : attempt.invokedAt;
 }
 
-/** Whether the attempt shows that the rejected scenario has been accepted since. */
+/** Returns true if the attempt shows that the rejected scenario has been accepted since. */
 function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
   if (attemptTime(attempt) < rejection.invokedAt) return false;
   // Within one command, another file may have the same scenario name.

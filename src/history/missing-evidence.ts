@@ -100,7 +100,7 @@ function findMissingChecks(before: Runs, after: Runs): readonly MissingEvidence[
 
 const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
 
-/** Whether a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
+/** Returns true if a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
 function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
   const now = after.flatMap(({ checks }) => checks);
   if (now.some((check) => check.name === name || check.formerly?.includes(name) === true))
@@ -110,7 +110,7 @@ function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
   return now.some((check) => !earlier.has(check.name));
 }
 
-/** A check or a measure may exist for some seeds only, so the shares of runs that have it are compared. */
+/** Compares the fractions of runs that have a check or measure, because it may exist for some seeds only. */
 function explainAbsence(
   before: Runs,
   after: Runs,

@@ -5,10 +5,10 @@ import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
 
-/** A gauge of OpenMetrics: the one kind that the older format of Prometheus' text files knows under the same name. */
+/** An OpenMetrics gauge. This is the only type that has the same name in the older Prometheus text format. */
 interface MetricFamily {
   readonly name: string;
-  /** the end of its name, as the format wants it; '': it has none */
+  /** The unit, which the format requires as the suffix of the name. An empty string means no unit. */
   readonly unit: string;
   readonly help: string;
   readonly samples: readonly MetricSample[];
@@ -19,7 +19,7 @@ interface MetricSample {
   readonly value: number;
 }
 
-/** Units of measures in base units: what they are called, and the factor to get there. */
+/** Maps each unit of a measure to the name of its base unit and the conversion factor. */
 const UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> = {
   s: ['seconds', 1],
   ms: ['seconds', 1e-3],
@@ -30,8 +30,9 @@ const UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> =
 };
 
 /**
- * The latest result of each scenario, for Prometheus' textfile collector and other OpenMetrics readers. No label changes from
- * batch to batch, so the number of series depends only on the scenarios, variants, checks and measures.
+ * Renders the latest result of each scenario for the Prometheus textfile collector and other OpenMetrics consumers. No
+ * label changes from batch to batch, so the number of series depends only on the scenarios, variants, checks and
+ * measures.
  */
 export function renderOpenMetrics(history: LiveHistory): string {
   const batch = groupIntoBatches(history.runs, history.notRun).at(-1);
@@ -79,7 +80,7 @@ export function renderOpenMetrics(history: LiveHistory): string {
   return [...families.flatMap(formatFamily), '# EOF', ''].join('\n');
 }
 
-/** All outcomes, those that did not come too: a series that ends is no zero. */
+/** Every outcome gets a sample even if its count is 0, because a missing series is not the same as zero. */
 const OUTCOMES = [
   'pass',
   'fail',
@@ -128,7 +129,10 @@ function checkSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[]
   );
 }
 
-/** The minimum, mean and maximum leave these runs out, so they can look better than the network is. */
+/**
+ * Counts the runs without a value. The minimum, mean and maximum omit these runs, so they can look better than the
+ * network is.
+ */
 function missingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
   const measures = groupBy(
     variantRuns.flatMap((run) => run.measures),
@@ -145,7 +149,7 @@ function missingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricS
     });
 }
 
-/** A family for each unit. What no run knows has no sample. */
+/** Returns one family per unit. A measure without a value in any run has no sample. */
 function measureFamilies(variants: readonly (readonly RunEntry[])[]): readonly MetricFamily[] {
   const found = variants.flatMap((variantRuns) => {
     const measures = groupBy(

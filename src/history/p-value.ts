@@ -2,14 +2,14 @@ import { max, mean } from 'simple-statistics';
 
 /** Exact p-values and bounds for the permutation test of two means. All of them are two-sided. */
 
-/** The smallest p-value that samples of these sizes can give: every value of one lies above every value of the other. */
+/** Returns the smallest p-value that samples of these sizes can give. It occurs when the samples do not overlap. */
 export function smallestPValue(from: number, to: number): number {
   return Math.min(1, 2 * Math.exp(-logBinomial(from + to, to)));
 }
 
 /**
- * Fisher's exact test, with the smaller tail doubled. For samples with two distinct values, such as passed and failed, this
- * is the permutation test itself. Returns undefined for other samples.
+ * Runs Fisher's exact test, with the smaller tail doubled. For samples with two distinct values, such as passed and
+ * failed, this is the permutation test itself. Returns undefined for other samples.
  */
 export function fisherPValue(from: readonly number[], to: readonly number[]): number | undefined {
   const all = [...from, ...to];
@@ -35,8 +35,9 @@ export function fisherPValue(from: readonly number[], to: readonly number[]): nu
 }
 
 /**
- * An upper bound on the p-value, for differences that are too extreme to occur in random permutations. It is Chernoff's
- * bound, which also holds for sampling without replacement (Hoeffding 1963, theorem 4), so it assumes no distribution.
+ * Returns an upper bound on the p-value, for differences that are too extreme to occur in random permutations. It is
+ * Chernoff's bound, which also holds for sampling without replacement (Hoeffding 1963, theorem 4), so it assumes no
+ * distribution.
  */
 export function chernoffBound(from: readonly number[], to: readonly number[]): number {
   const center = mean([...to]);

@@ -4,7 +4,7 @@ import type { HistoryData, NotRun } from './history-data.ts';
 import type { RunEntry, RunOutcome } from './run-entry.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
 
-/** What is compared from night to night: a scenario with its parameters, over all of its seeds. */
+/** The unit that is compared between batches: a scenario with its parameters, over all its seeds. */
 export interface DashboardRow {
   readonly scenario: string;
   readonly about: string;
@@ -12,23 +12,26 @@ export interface DashboardRow {
   readonly measures: readonly { readonly name: string; readonly unit: string }[];
 }
 
-/** What index.html embeds: every text once, a run as a list, so that thousands of them are read at once. */
+/**
+ * The history as index.html embeds it. Each text is stored once and each run as a tuple, so that thousands of runs load
+ * quickly.
+ */
 export interface PackedHistory {
   readonly rows: readonly DashboardRow[];
-  /** when each night began, ISO 8601; the oldest first */
+  /** The start time of each batch in ISO 8601, oldest first. */
   readonly nights: readonly string[];
   readonly texts: readonly string[];
   readonly madeOf: readonly RunEntry['madeOf'][];
   readonly runs: readonly PackedRun[];
   readonly notRun: readonly PackedNotRun[];
   readonly tables: readonly string[];
-  /** older runs, which are not in the page */
+  /** The number of older runs that the page omits. */
   readonly leftOut: number;
-  /** The indexes of the runs that `chaos replay` made. */
+  /** The indexes of the runs that `chaos replay` created. */
   readonly replays: readonly number[];
 }
 
-/** The names say an index in the lists above, or the figure itself; -1: none. */
+/** Each element is either a value or an index into a list of `PackedHistory`. An index of -1 means none. */
 export type PackedRun = readonly [
   row: number,
   night: number,
@@ -43,7 +46,7 @@ export type PackedRun = readonly [
   judgementText: number,
   failedChecksText: number,
   madeOf: number,
-  /** the run that it should have repeated */
+  /** The earlier run to which this one should have been identical. */
   differsFromRun: number,
   ...values: PackedMeasureValue[],
 ];
@@ -54,10 +57,10 @@ export type PackedNotRun = readonly [row: number, night: number, reasonText: num
 
 export const PACKED_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
 
-/** More of them make a page that nobody waits for. */
+/** More runs would make the page too slow to load. */
 export const MAX_DASHBOARD_RUNS = 20_000;
 
-/** Each item once, and where it is. */
+/** Stores each distinct item once, and returns its index. */
 class InternTable<T> {
   readonly items: T[] = [];
   private readonly indexes = new Map<string, number>();
@@ -124,7 +127,7 @@ export function packHistory(data: HistoryData): PackedHistory {
       ...(row === undefined ? [] : packMeasureValues(run, row)),
     ];
   });
-  // people change what a scenario asks: the newest is what it asks
+  // A scenario's description may change, so use the newest one.
   const abouts = new Map(
     runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]),
   );
@@ -150,7 +153,7 @@ export function packHistory(data: HistoryData): PackedHistory {
   };
 }
 
-/** An interrupted loop that went on has run in the end what it had not begun. */
+/** Drops the entries of runs that took place after all, when an interrupted batch was resumed. */
 function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   if (notRun.length === 0) return [];
   const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
@@ -160,14 +163,16 @@ function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   return [...last.values()];
 }
 
-/** The reason without the answer that it begins with. */
 function reasonWithoutAnswer({ answer, reason }: RunEntry): string {
   const start = answer?.replace(/[.]$/u, '');
   if (start === undefined || !reason.startsWith(start)) return reason;
   return reason.slice(start.length).replace(/^[.]\s*/u, '');
 }
 
-/** In the order of the row's measures, to which new ones are added; nothing after the last that is known. */
+/**
+ * Returns the values in the order of the row's measures, and adds new measures to the row. Trailing unknown values are
+ * dropped.
+ */
 function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): PackedMeasureValue[] {
   const values: PackedMeasureValue[] = [];
   for (const { name, unit, value } of measures) {
@@ -186,16 +191,16 @@ function packMeasureValues({ measures }: RunEntry, row: MutableDashboardRow): Pa
   return all.slice(0, all.findLastIndex((value) => value !== null) + 1);
 }
 
-/** As exact as anybody sees it on a screen. */
+/** Rounds to a precision that is sufficient for display. */
 function roundValue(value: PackedMeasureValue): PackedMeasureValue {
   if (typeof value === 'string') return replaceControlCharacters(value);
   if (typeof value !== 'number' || Number.isInteger(value)) return value;
   return Number(value.toPrecision(7));
 }
 
-/** A run as the page shows it. */
+/** An unpacked run, as the dashboard shows it. */
 export interface DashboardRun {
-  /** its place among all */
+  /** The index in the list of all runs. */
   readonly index: number;
   readonly row: number;
   readonly night: number;
@@ -204,19 +209,19 @@ export interface DashboardRun {
   readonly startedMs: number;
   readonly durationMs: number;
   readonly wallMs: number | null;
-  /** of its report; null: there is none (any more) */
+  /** The URL of the report, or null if there is none. */
   readonly href: string | null;
   readonly answer: string;
   readonly judgement: string;
   readonly failedChecks: string;
   readonly madeOf: RunEntry['madeOf'];
-  /** the run that it should have repeated; -1: it did, or there is none */
+  /** The index of the earlier run to which this one should have been identical, or -1. */
   readonly differsFrom: number;
   readonly values: readonly PackedMeasureValue[];
 }
 
 export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly DashboardRun[] {
-  // no spread objects: there are thousands, and somebody waits
+  // Avoids object spread, which is too slow for thousands of runs.
   return runs.map((run, index) => {
     const [row, night, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
     return {
@@ -239,14 +244,13 @@ export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly Das
   });
 }
 
-/** In a packed run. */
 const FIRST_VALUE_INDEX = 14;
 
-/** Nearly all are like that. */
+/** Almost all paths match this and need no encoding. */
 const URL_SAFE_PATH = /^[\w.=+/-]*$/u;
 const LONE_SURROGATE = /\p{Surrogate}/gu;
 
-/** Directories have any name: '#', '?' and '%' in it are parts of the path. */
+/** Joins a path and encodes it as a URL. Directory names may contain '#', '?' and '%'. */
 export function encodePathAsUrl(...path: readonly string[]): string {
   if (path.every((part) => URL_SAFE_PATH.test(part)))
     return path.filter((part) => part !== '').join('/');

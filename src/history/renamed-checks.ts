@@ -9,15 +9,15 @@ type Runs = readonly RunEntry[];
 /** All names that `formerly:` connects, directly or through several renames. */
 interface CheckRenameGroup {
   readonly names: ReadonlySet<string>;
-  /** the name in the newest run that has the check */
+  /** The name in the newest run that has the check. */
   readonly current: string;
-  /** the names that one run uses for different checks; empty if there is no such run */
+  /** The names that a single run uses for different checks. Empty if there is no such run. */
   readonly ambiguous: readonly string[];
 }
 
 /**
- * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter which
- * run declares the rename. Ambiguous names stay as they are, and `ambiguousRenames` reports them.
+ * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter
+ * which run declares the rename. Ambiguous names are left unchanged, and `findAmbiguousRenames` reports them.
  */
 export function createCheckRenamer(runs: Runs): (run: RunEntry) => RunEntry {
   const currentNames = new Map(
@@ -39,7 +39,10 @@ export function createCheckRenamer(runs: Runs): (run: RunEntry) => RunEntry {
   };
 }
 
-/** Lists the checks to which `checkRenamer` gives the results of another name, so that a wrong `formerly` is visible. */
+/**
+ * Lists the checks to which `createCheckRenamer` gives the results of another name, so that a wrong `formerly` is
+ * visible.
+ */
 export function findRenamedChecks(runs: Runs): readonly RenamedCheck[] {
   return [...groupBy(runs, variantKey).values()].flatMap((group) => {
     const { scenario, variant } = group[0]!;
@@ -53,8 +56,9 @@ export function findRenamedChecks(runs: Runs): readonly RenamedCheck[] {
 }
 
 /**
- * Lists the renames that would merge two different checks, so that the gate does not pass on the results of the wrong one.
- * @param runs of one scenario and variant
+ * Lists the renames that would merge two different checks, so that the gate does not pass on the results of the wrong
+ * one.
+ * @param runs the runs of one scenario and variant
  */
 export function findAmbiguousRenames(runs: Runs): readonly MissingEvidence[] {
   return groupRenames(runs)

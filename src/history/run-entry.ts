@@ -5,28 +5,28 @@ import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { ranAsConfigured } from '../report/run-table.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 
-/** 'unfinished': it was killed, goes on still, or its reports were never written: nobody knows what it would have said */
+/** 'unfinished' means that the run was killed, is still in progress, or has no reports. Its result is unknown. */
 export type RunOutcome = Report['verdict']['outcome'] | 'unfinished';
 
-/** A run among many: what their pages, comparisons and dashboards are made of. */
+/** The summary of a run that dashboards, comparisons and metrics are built from. */
 export interface RunEntry {
   readonly id: string;
-  /** its directory, relative to the one that all runs are in; '' is that itself */
+  /** The run directory, relative to the directory of all runs. An empty string is that directory itself. */
   readonly directory: string;
-  /** only its figures are left: it was removed, or a later run is in its directory */
+  /** True if only this entry remains, because the directory was removed or now holds a later run. */
   readonly isGone?: boolean;
-  /** the report in it for people: a file name; null: there is none, or none any more */
+  /** The file name of the human-readable report, or null if there is none. */
   readonly report: string | null;
   readonly scenario: string;
   readonly about: string;
-  /** The scenario file as it was named. Absent in older history files. */
+  /** The scenario file, as given on the command line. Absent in older history files. */
   readonly file?: string;
-  /** Made by `chaos replay` from a stored plan. */
+  /** True if `chaos replay` created the run from a stored plan. */
   readonly isReplay?: boolean;
-  /** parameters set on the command line, name=value; '--no-faults' of a control run */
+  /** The parameters set on the command line as name=value, and '--no-faults' for a control run. */
   readonly variant: readonly string[];
   readonly seed: number;
-  /** ISO 8601; runs of one command have `invokedAt` in common: a night */
+  /** The start time of the command, in ISO 8601. All runs of one command share it. */
   readonly invokedAt: string;
   readonly startedAt: string;
   readonly durationMs: number;
@@ -34,17 +34,26 @@ export interface RunEntry {
   readonly outcome: RunOutcome;
   readonly reason: string;
   readonly answer?: string;
-  /** it came to its end, with the faults that were asked for, on a machine that kept up: of others no measure is known */
+  /**
+   * True if the run completed, its faults had the configured effect, and the host was fast enough. Otherwise its
+   * measures are unknown.
+   */
   readonly isAsAsked: boolean;
   readonly checks: readonly EntryCheck[];
-  /** value null: not known in this run, or of a run that is not the one that was asked for */
+  /** A value is null if it is unknown or the run did not go as configured. */
   readonly measures: readonly EntryMeasure[];
-  /** SHA-256 of events.ndjson: with the same seed and `madeOf`, in the warp clock, another one is a fault of chaos; '': not known */
+  /**
+   * The SHA-256 of events.ndjson, or '' if unknown. With the warp clock, the same seed and `madeOf` must give the same
+   * checksum.
+   */
   readonly digest: string;
   readonly clock: Report['run']['clock'];
-  /** digest of all that its engine was told, the seed too; absent: not known */
+  /** The checksum of the engine's whole input, including the seed. Absent if unknown. */
   readonly plan?: string;
-  /** what could make its result another: name -> version or digest. What is not known is absent, and never the same */
+  /**
+   * The version or checksum of each input that could affect the result. Unknown inputs are absent and never count as
+   * equal.
+   */
   readonly madeOf: Readonly<Record<string, string>>;
 }
 
@@ -54,13 +63,13 @@ export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
 }
 
 export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'value'> {
-  /** null: not known */
+  /** null if the direction of improvement is unknown. */
   readonly better: BetterDirection | null;
-  /** the form, the expression and the window; absent in older history files */
+  /** The form, the expression and the window. Absent in older history files. */
   readonly definition?: string;
-  /** absent: the value is exact */
+  /** Absent if the value is exact. */
   readonly status?: Exclude<MeasureStatus, 'exact'>;
-  /** for the latency of a probe: the share of packets or requests that were answered */
+  /** For the latency of a probe, the fraction of packets or requests that were answered. */
   readonly answered?: number;
 }
 
@@ -69,7 +78,7 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
   return outcome === 'fail' || (isAsAsked && (outcome === 'pass' || outcome === 'not-clean'));
 }
 
-/** @param report of this version, or of an older one */
+/** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, page: string | null): RunEntry {
   const { run, verdict } = report;
   const isMeasured = ranAsConfigured(report);
@@ -108,7 +117,7 @@ export function toRunEntry(report: Report, directory: string, page: string | nul
   };
 }
 
-/** Reports of older versions have no status. They state the same facts in fixed words in the notes. */
+/** Reports of older versions have no status. Their notes state the same facts in fixed phrases. */
 function statusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
   const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
   if (value !== null) {
@@ -133,7 +142,7 @@ interface RunInputSources extends Pick<Report['run'], 'driver' | 'clock'> {
   readonly sources?: RunSources | Report['run']['sources'];
 }
 
-/** Names that people read: they are said where a figure changes. */
+/** Collects the inputs under readable names, which are displayed when a measure changes. */
 function collectInputs({
   build,
   versions,
@@ -153,7 +162,10 @@ function collectInputs({
   );
 }
 
-/** A run that has no report, or none that can be read. @param reason why nothing is known of it */
+/**
+ * Creates an entry for a run that has no readable report.
+ * @param reason explains why the result is unknown
+ */
 export function toUnfinishedEntry(run: RunFile, directory: string, reason: string): RunEntry {
   const { plan } = run;
   return {

@@ -2,15 +2,15 @@ import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus';
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 
-/** Digits of pi: from a state with few bits in it the first numbers are hardly random. */
+/** Digits of pi. A state with few set bits would make the first numbers barely random. */
 const SEED_STATE = [0x243f6a88, 0x85a308d3, 0x13198a2e, 0x03707344];
 
-/** Always the same numbers: who asks twice for a chance gets the same answer. */
+/** Returns a generator with a fixed seed, so that the same data always gives the same p-value. */
 export function createFixedRandom(): RandomGenerator {
   return xoroshiro128plusFromState(SEED_STATE.map((word) => word | 0));
 }
 
-/** Shuffles in place. */
+/** Returns a deterministic function that shuffles in place. */
 export function createFixedShuffle(): (values: Float64Array) => void {
   const random = createFixedRandom();
   return (values) => {

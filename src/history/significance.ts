@@ -7,12 +7,11 @@ import type { ComparedScenario, SignificanceResult } from './comparison.ts';
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
 import { smallestPValue } from './p-value.ts';
 
-/** The false discovery rate of one comparison. */
 const FALSE_DISCOVERY_RATE = 0.01;
 
 type TestedItem = ComparedCheck | ComparedMeasure;
 
-/** Decides which figures changed significantly. The figures of all scenarios form one family of tests. */
+/** Decides which checks and measures changed significantly. Those of all scenarios form one family of tests. */
 export function testSignificance(
   scenarios: readonly ComparedScenario[],
   tolerance: number,
@@ -20,7 +19,7 @@ export function testSignificance(
   const varying = scenarios
     .flatMap((scenario): readonly TestedItem[] => [...scenario.checks, ...scenario.measures])
     .filter((item) => item.difference !== null && new Set(toSamples(item).flat()).size > 1);
-  // A figure with too few runs to ever be significant would only raise the bar for the others.
+  // An item with too few runs to ever be significant would only make the test stricter for the others.
   const tested = varying.filter((item) => minPValue(item) <= FALSE_DISCOVERY_RATE);
   const found = benjaminiHochberg(
     tested.map(({ difference }) => difference?.chance ?? 1),
@@ -74,7 +73,10 @@ export function isDeterministicChange(from: number[], to: number[]): boolean {
 
 /** With fewer runs on each side, the 95 % confidence interval is infinite. */
 const MIN_RUNS_FOR_INTERVAL = 4;
-/** Standard errors that the difference must span: a p-value of 1 % with a power of 80 %, and a 95 % interval. */
+/**
+ * The number of standard errors that the difference must span: for a p-value of 1 % with a power of 80 %, and for a 95
+ * % interval.
+ */
 const [ERRORS_TO_DETECT, ERRORS_TO_BOUND] = [3.4, 2];
 
 /** Estimates the runs on each side that would confirm the observed change, or show that it is within the tolerance. */

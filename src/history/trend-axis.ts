@@ -1,8 +1,8 @@
-/** The axis spans at least this share of the values, so that tiny variations look flat and the labels differ. */
+/** The axis spans at least this fraction of the values, so that tiny variations look flat and the labels differ. */
 const MIN_SPAN = 0.05;
 const MAX_TICKS = 4;
 
-/** Evenly spaced round values, in ascending order, that include the range from `min` to `max`. */
+/** Returns evenly spaced round values, in ascending order, that cover the range from `min` to `max`. */
 export function axisTicks(min: number, max: number): readonly number[] {
   const span = Math.max(max - min, MIN_SPAN * Math.max(Math.abs(min), Math.abs(max)));
   if (min === max || !Number.isFinite(span)) return [min];

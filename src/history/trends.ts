@@ -4,18 +4,21 @@ import { findChangePoints } from './change-points.ts';
 import type { DashboardRun } from './packed-history.ts';
 import { diffRunInputs, type InputChanges } from './input-changes.ts';
 
-/** A measure in a night, over its seeds. */
+/** The values of a measure in one batch, over all its seeds. */
 export interface TrendPoint {
   readonly night: number;
   readonly min: number;
   readonly median: number;
   readonly max: number;
-  /** in order of size */
+  /** Sorted in ascending order. */
   readonly values: readonly number[];
   readonly madeOf: DashboardRun['madeOf'];
 }
 
-/** @param runs of one row; nights in which the measure was no known number have no point */
+/**
+ * Builds the trend of a measure. Batches without a numeric value get no point.
+ * @param runs the runs of one row
+ */
 export function buildTrend(runs: readonly DashboardRun[], measure: number): readonly TrendPoint[] {
   const batches = [...groupBy(runs, ({ night: batch }) => batch)].sort(([a], [b]) => a - b);
   return batches.flatMap(([batch, batchRuns]) => {
@@ -29,15 +32,18 @@ export function buildTrend(runs: readonly DashboardRun[], measure: number): read
 }
 
 export interface TrendChange {
-  /** of the first point at another level */
+  /** The index of the first point at the new level. */
   readonly index: number;
-  /** the medians of the levels before and after it */
+  /** The medians of the levels before and after the change. */
   readonly from: number;
   readonly to: number;
   readonly what: InputChanges;
 }
 
-/** Where another level begins, and what else was new then. It takes a while: a hundred series a second or so. */
+/**
+ * Finds the step changes of a trend, and the inputs that changed at the same time. It is slow: about 100 series per
+ * second.
+ */
 export function detectTrendChanges(trend: readonly TrendPoint[]): readonly TrendChange[] {
   const medians = trend.map(({ median }) => median);
   const starts = findChangePoints(medians);

@@ -2,8 +2,8 @@ import { groupBy } from '../collections/group-by.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /**
- * Runs with another digest than an earlier one of the same plan, files and build in the warp clock, each with that earlier
- * run. Nothing that users did can be the reason: it is a fault of chaos. Where anything of it is not known, so is this.
+ * Finds warp clock runs whose checksum differs from an earlier run with the same plan, files and build, and maps each
+ * to that earlier run. This is always a bug in chaos. Runs with unknown inputs are skipped.
  */
 export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<RunEntry, RunEntry> {
   const comparable = runs.filter(

@@ -1,14 +1,14 @@
 import { existsSync, lstatSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** Beside what a Debian package brings: names in the image's root directory. */
+/** Files that chaos adds to those of a Debian package. Paths are relative to the image's root. */
 export interface AddedFiles {
-  /** by name; where there is something of that name already it stays */
+  /** Symbolic link targets by path. An existing file is not replaced. */
   readonly links?: Readonly<Record<string, string>>;
   readonly programs?: Readonly<Record<string, string>>;
 }
 
-/** Names that busybox answers to and that no package of the base has: those that scripts written for Alpine call. */
+/** BusyBox applets that scripts written for Alpine call, and that no base package provides. */
 const BUSYBOX_APPLETS = [
   ...[
     'ash',
@@ -26,15 +26,15 @@ const BUSYBOX_APPLETS = [
   ...['time', 'ts', 'udhcpc', 'udhcpd', 'unix2dos', 'unzip', 'vi', 'xxd'],
 ];
 
-/** What public images have where Debian has nothing, or has it elsewhere; by the package that does the work. */
+/** Files that public images have but Debian lacks or puts elsewhere, by the package that they depend on. */
 export const ADDED_FILES: Readonly<Record<string, AddedFiles>> = {
   busybox: {
     links: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
   },
-  // how frrouting/frr starts: labs put a script of their own before it
+  // frrouting/frr starts through this path, and labs put their own script in front of it.
   tini: { links: { 'usr/sbin/tini': '../bin/tini' } },
   frr: {
-    // Debian 13 has it as a unit of systemd alone
+    // Debian 13 has only a systemd unit.
     links: { 'etc/init.d/frr': '/usr/lib/frr/frrinit.sh' },
     programs: {
       'usr/lib/frr/docker-start': `#!/bin/bash
@@ -47,7 +47,7 @@ exec /usr/lib/frr/watchfrr $(daemon_list)
   },
 };
 
-/** Adds what belongs to these packages, which are installed in `root`. */
+/** Adds the extra files for packages that are installed in `root`. */
 export function addPackageFiles(root: string, packages: readonly string[]): void {
   for (const { links = {}, programs = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
     for (const [name, target] of Object.entries(links)) {
@@ -61,7 +61,7 @@ export function addPackageFiles(root: string, packages: readonly string[]): void
   }
 }
 
-/** A link counts whatever it leads to: outside of the image that is something else. */
+/** Does not follow symbolic links, because their targets are meaningful only inside the image. */
 function entryExists(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }

@@ -3,17 +3,16 @@ import type { LockedPackage } from './package-lock.ts';
 import { BASE_IMAGE, RECIPES } from './recipes.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** An image of ours with other Debian packages in a layer above it. */
+/** A built-in image with additional Debian packages in a layer above it. */
 export interface AddedPackagesRequest {
   readonly below: ImageManifest;
-  /** sorted */
+  /** Sorted by name. */
   readonly packages: readonly string[];
 }
 
-/** By name, with the SHA-256 of their files. */
+/** Locked versions and SHA-256 checksums, by package name. */
 export type LockedPackages = Readonly<Record<string, LockedPackage>>;
 
-/** Those that the image does not have anyway. */
 export function packagesNotInImage(image: string, packages: readonly string[]): readonly string[] {
   const included = [BASE_IMAGE, image].flatMap((name) => RECIPES[name]?.packages ?? []);
   return packages.filter((name) => !included.includes(name));
@@ -21,14 +20,14 @@ export function packagesNotInImage(image: string, packages: readonly string[]): 
 
 const MAX_NAME_LENGTH = 80;
 
-/** 'keepalived+haproxy' */
+/** Returns a name such as 'keepalived+haproxy'. */
 export function extendedImageName({ below, packages }: AddedPackagesRequest): string {
   const name = [below.name, ...packages].join('+');
   if (name.length <= MAX_NAME_LENGTH) return name;
   return `${name.slice(0, MAX_NAME_LENGTH)}-${shortDigest(packages).slice(0, 8)}`;
 }
 
-/** Names what such an image was made from: another version of a package is another image. */
+/** Returns a digest of the image's inputs. A different package version gives a different image. */
 export function extendedImageRecipe(
   { below, packages }: AddedPackagesRequest,
   added: LockedPackages,
@@ -45,7 +44,7 @@ function shortDigest(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 }
 
-/** Is it that image, with no other version of a package than the locked one? */
+/** Checks whether an image matches the request and uses only the locked versions. */
 export function matchesAddedPackages(
   { release, recipe, added }: ImageManifest,
   request: AddedPackagesRequest,
@@ -58,14 +57,14 @@ export function matchesAddedPackages(
   );
 }
 
-/** A package of which the archive has something else than the lock. */
+/** A package whose version or checksum in the archive differs from the lock. */
 export interface PackageDifference {
   readonly name: string;
   readonly locked: LockedPackage;
   readonly found: LockedPackage;
 }
 
-/** What is not locked is no difference. */
+/** Packages that are not locked are skipped. */
 export function findLockDifferences(
   found: LockedPackages,
   locked: LockedPackages,
@@ -78,7 +77,7 @@ export function findLockDifferences(
   });
 }
 
-/** The entries for which no other version may be used. */
+/** Returns the entries for which no other version may be used. */
 export function requiredPackages(locked: LockedPackages): LockedPackages {
   return Object.fromEntries(
     Object.entries(locked).filter(([, entry]) => entry.isReplaceable !== true),

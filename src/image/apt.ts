@@ -11,10 +11,10 @@ import type { DebianRelease } from '../service/release.ts';
 import { INSTALL_ENVIRONMENT } from './build-environment.ts';
 import { architecture } from './package-lock.ts';
 
-/** Of dpkg(1): it does not wait for the disk after every file. Whoever keeps a layer does, once (keep.ts). */
+/** Stops dpkg(1) from syncing every file. `storeLayer` syncs once instead. */
 export const DPKG_UNSAFE_IO = 'force-unsafe-io';
 
-/** The lines of sources.list for a release: from the mirror, or from the snapshot of `time`. */
+/** Returns the sources.list lines for a release, from the mirror or from the snapshot at `time`. */
 export function releaseSourceLines(
   mirror: DebianMirror,
   release: DebianRelease,
@@ -24,28 +24,28 @@ export function releaseSourceLines(
   return suites.map((suite) => formatAptSource(mirror, suite, time));
 }
 
-/** apt with lists and packages of its own: what the machine has installed, or takes its packages from, is not in it. */
+/** A private apt setup that is independent of the host's packages and sources. */
 export interface Apt {
-  /** apt.conf(5), for APT_CONFIG */
+  /** The apt.conf(5) file for APT_CONFIG. */
   readonly config: string;
   readonly lists: string;
-  /** which versions are taken */
+  /** The preferences file that pins versions. */
   readonly preferences: string;
-  /** where packages are downloaded to */
+  /** The directory for downloaded packages. */
   readonly archives: string;
-  /** sources.list(5) */
+  /** The sources.list(5) file. */
   readonly sources: string;
   readonly mirror: DebianMirror;
 }
 
-/** Sets apt up in a directory. It has no sources yet. */
+/** Sets up apt in a directory, initially without sources. */
 export async function createApt(directory: string, environment: NodeJS.ProcessEnv): Promise<Apt> {
   const mirror = resolveDebianMirror(environment);
   const pathTo = (...names: string[]): string => join(directory, ...names);
   const lists = pathTo('state', 'lists');
   const archives = pathTo('archives');
   const preferences = pathTo('etc', 'preferences.d', 'locked');
-  // without a cache every apt-get reads all lists again
+  // Without a cache directory, every apt-get call reads all lists again.
   for (const path of [
     join(lists, 'partial'),
     join(archives, 'partial'),
@@ -67,15 +67,15 @@ export async function createApt(directory: string, environment: NodeJS.ProcessEn
     'APT::Install-Recommends "false";',
     // A lab may have locked an older version than this machine's image has.
     'APT::Get::allow-downgrades "true";',
-    // the user that apt would change to may not read this directory
+    // The user that apt would switch to cannot read this directory.
     'APT::Sandbox::User "root";',
     'Acquire::Languages "none";',
-    // apt takes itself to be essential, and nothing of ours needs it
+    // apt considers itself essential, but no built-in image needs it.
     'pkgCacheGen::ForceEssential ",";',
     `DPkg::Options { "--${DPKG_UNSAFE_IO}"; };`,
     `Dir "${pathTo()}";`,
     `Dir::Etc "${pathTo('etc')}";`,
-    // Debian's keys, and no other that the machine trusts
+    // Trust only Debian's keys, not the other keys of the host.
     'Dir::Etc::Trusted "/dev/null";',
     `Dir::Etc::TrustedParts "${pathTo('etc', 'trusted.gpg.d')}";`,
     `Dir::State "${pathTo('state')}";`,
@@ -93,7 +93,7 @@ export function writeSources({ sources }: Apt, lines: readonly string[]): void {
   writeFileSync(sources, lines.map((line) => `${line}\n`).join(''));
 }
 
-/** How the machine reaches archives (proxies, time limits), and nothing else of its settings. */
+/** Returns only the network settings of the host's apt, such as proxies and timeouts. */
 async function readHostNetworkSettings(): Promise<readonly string[]> {
   const { stdout } = await execa('apt-config', ['dump']);
   return stdout.split('\n').filter((line) => /^Acquire::(https?|Retries)\b.*"[^"]+"/.test(line));
@@ -101,13 +101,13 @@ async function readHostNetworkSettings(): Promise<readonly string[]> {
 
 interface AptOptions {
   readonly env?: Readonly<Record<string, string>>;
-  /** 0: as long as it takes */
+  /** 0 means no timeout. */
   readonly timeoutMs?: number;
-  /** apt runs dpkg, so no variable of the user (TMPDIR, proxies) may be passed on to package scripts. */
+  /** Set this when apt runs dpkg. The user's variables (TMPDIR, proxies) must not reach package scripts. */
   readonly runsScripts?: boolean;
 }
 
-/** apt-get with these settings; what it says is in the error when it fails. */
+/** Runs apt-get with this setup. On failure, the error contains its output. */
 export async function runApt(
   apt: Pick<Apt, 'config'>,
   argv: readonly string[],

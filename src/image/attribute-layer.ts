@@ -22,22 +22,22 @@ import {
 } from './layer-files.ts';
 
 /**
- * Where the contents of a file are whose attributes are in an attribute layer: in the layer below, which is refused outside of the
- * machine's own user namespace, or in a copy.
+ * Where the files of an attribute layer get their contents: from the layer below, or from a copy. The former works only
+ * in the initial user namespace.
  */
 export type AttributeLayerMode = 'layer below' | 'copy';
 
-/** The option of an overlay with the directories that it is made of, the uppermost first. */
+/** Returns the overlay option for the given directories, topmost first. */
 export function formatLowerdirOption(directories: readonly string[]): string {
   return `lowerdir=${directories.map((path) => path.replaceAll(/[\\:,]/g, '\\$&')).join(':')}`;
 }
 
 const METACOPY = 'trusted.overlay.metacopy';
-/** S_IFCHR of inode(7), with the number 0 */
+/** S_IFCHR (inode(7)). A whiteout has the device number 0. */
 const WHITEOUT = 0o20000;
 const FIFO = 0o010000;
 
-/** Whether what is in a directory may have its contents in a layer below it. */
+/** Detects whether files in `directory` can take their contents from a lower layer. */
 export function detectAttributeLayerMode(directory: string): AttributeLayerMode {
   try {
     setXattr(directory, 'trusted.chaos', Buffer.from('1'));
@@ -48,8 +48,8 @@ export function detectAttributeLayerMode(directory: string): AttributeLayerMode 
 }
 
 /**
- * Makes a directory that lies directly over a plain layer in an overlay, and in which its files are what they are in the image:
- * their modes, owners and capabilities. Gives false, and makes nothing, for a layer whose files have them themselves.
+ * Creates a directory to put directly above a plain layer in an overlay. It gives the files their real modes, owners
+ * and capabilities. Returns false without creating anything if the layer's files already have them.
  */
 export function makeAttributeLayer(
   layer: string,
@@ -63,7 +63,7 @@ export function makeAttributeLayer(
     if (directories.has(name)) return;
     if (name !== '') makeDirectory(parentPath(name));
     mkdirSync(join(target, name), { recursive: name === '' });
-    // it covers the layer's, of which the disk says all that the list does not
+    // This directory hides the layer's. If it is not listed, its mode on disk is correct.
     const { mode } = lstatSync(join(layer, name));
     directories.set(name, listed.get(name) ?? { mode, uid: 0, gid: 0 });
   };
@@ -99,7 +99,7 @@ function makeFile(
       symlinkSync(readlinkSync(from), to);
       break;
     case 'special':
-      // a node has a /dev of its own, and nobody listens at a socket that came in an image
+      // A node has a separate /dev, and a socket from an image has no listener.
       libc.mknod(to, (attributes.mode & TYPE_MASK) === FIFO ? FIFO : WHITEOUT, 0);
       break;
     default:
@@ -113,7 +113,7 @@ function makeFile(
   applyAttributes(from, to, attributes);
 }
 
-/** In the order in which one does not take away another. */
+/** The order matters, because chown clears setuid bits and capabilities. */
 function applyAttributes(
   from: string,
   to: string,

@@ -5,8 +5,8 @@ const DOWNLOAD_VARIABLES =
   /^(?:HOME|TMPDIR|\w+_proxy|npm_config_\w+|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+|CHAOS_DEBIAN_\w+)$/i;
 
 /**
- * The environment of an image build. System directories come first in PATH, so that a `tar` or `dpkg-deb` of the user
- * cannot change an image. The user's directories follow because npm may be installed only there.
+ * Returns the environment of an image build. System directories come first in PATH, so that the user's `tar` or
+ * `dpkg-deb` cannot change an image. The user's directories follow, because npm may be installed only there.
  */
 export function buildEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
@@ -29,9 +29,9 @@ export const INSTALL_ENVIRONMENT: Readonly<Record<string, string>> = {
   LANG: 'C.UTF-8',
   LC_ALL: 'C.UTF-8',
   TZ: 'UTC',
-  // dates that programs write into what they make: when a password was changed, for instance
+  // Fixes the dates that programs write into files, such as the date of a password change.
   SOURCE_DATE_EPOCH: '1700000000',
   HOME: '/root',
-  // modules that python imports while it compiles others would have time stamps in them, where the others have digests
+  // Modules that Python imports while compiling others would get bytecode with timestamps instead of hashes.
   PYTHONDONTWRITEBYTECODE: '1',
 };

@@ -31,11 +31,11 @@ export interface BuildImagesCommand {
   readonly act: 'build';
   readonly release: DebianRelease;
   readonly names: readonly string[];
-  /** the base, where it is there already */
+  /** The base image, if it is already built. */
   readonly base?: ImageManifest;
 }
 
-/** Builds images of ours, as root of the sandbox. */
+/** Builds built-in images. It runs as root in the sandbox. */
 export async function buildLayers(
   workspace: StoreWorkspace,
   command: BuildImagesCommand,
@@ -136,7 +136,7 @@ export interface LayerRecipe {
   readonly needsManDirectories?: true;
 }
 
-/** Installs downloaded packages in an overlay over an image: what the overlay took is the layer. */
+/** Installs downloaded packages in an overlay on an image. The upper directory becomes the new layer. */
 export async function buildLayer(
   workspace: StoreWorkspace,
   apt: Apt,

@@ -27,12 +27,12 @@ import type { ImageManifest } from './manifest.ts';
 
 export interface AddPackagesCommand extends AddedPackagesRequest {
   readonly act: 'packages';
-  /** the layers of `below`, lowest first: another user's store may have them */
+  /** The layer directories of `below`, lowest first. They may be in another user's store. */
   readonly directories: readonly string[];
   readonly locked: LockedPackages;
 }
 
-/** Puts packages in a layer above an image of ours, as root of the sandbox. */
+/** Adds packages in a layer above a built-in image. It runs as root in the sandbox. */
 export async function buildPackages(
   workspace: StoreWorkspace,
   command: AddPackagesCommand,
@@ -93,7 +93,7 @@ export async function buildPackages(
   storeManifest(workspace, manifest, report);
 }
 
-/** Who is no root of the machine can change no files of root's: he gets his own, which are the same. */
+/** Copies a layer into the user's store, because an unprivileged build cannot modify files that root owns. */
 async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Promise<void> {
   const digest = basename(directory);
   if (existsSync(join(workspace.layers, digest))) return;
@@ -104,7 +104,7 @@ async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Pro
   await storeLayer(workspace, copy, digest);
 }
 
-/** @throws ChaosError 'cannot-run-here' where the archive has none of the locked files any more */
+/** @throws ChaosError 'cannot-run-here' if the archive no longer has a locked package file */
 function requireLocked(added: LockedPackages, { locked, ...request }: AddPackagesCommand): void {
   const [first, ...more] = findLockDifferences(added, requiredPackages(locked));
   if (first === undefined) return;

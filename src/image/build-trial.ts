@@ -17,13 +17,13 @@ const MAX_BASE_ID = 65534;
 
 const LOCAL_DISK_HINT = 'put the cache on a local disk: XDG_CACHE_HOME=/DIRECTORY chaos …';
 
-/** Does each kind of operation of an image build once, without downloads. Runs as root of the sandbox. */
+/** Tries each kind of operation in an image build once, without downloads. It runs as root in the sandbox. */
 export async function buildTrial(workspace: StoreWorkspace): Promise<void> {
   const pathTo = (...names: string[]): string => join(workspace.work, ...names);
   await Promise.all([
     ...['apt-get', 'dpkg-deb', 'tar', 'bash'].map((program) => execa(program, ['--version'])),
     runNpm(['--version'], workspace.work),
-    // dpkg refuses to run unless it finds ldconfig.
+    // Without ldconfig, dpkg does not run.
     runInChroot('/', ['ldconfig', '--version']),
   ]);
   for (const name of ['proc', 'dev', 'run', 'tmp', 'usr/sbin']) {

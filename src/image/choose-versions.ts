@@ -10,14 +10,14 @@ import { failureOutput } from './explain-failure.ts';
 
 export interface AptInstallRequest {
   readonly packages: readonly string[];
-  /** a copy of the image's dpkg status file; apt creates lock files next to it */
+  /** A copy of the image's dpkg status file. apt creates lock files next to it. */
   readonly statusFile: string;
   readonly builtInLock: LockedPackages;
-  /** takes precedence over the built-in lock */
+  /** Takes precedence over the built-in lock. */
   readonly labLock?: LockedPackages;
 }
 
-/** What apt will do. */
+/** The changes that apt will make. */
 export interface AptSolution {
   readonly installs: PackageVersions;
   readonly removes: readonly string[];

@@ -8,7 +8,7 @@ import { makePlain } from './make-plain.ts';
 import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
 
-/** Layers that are not plain. Whoever gives it has locked them. */
+/** Converts layers that are not plain. The caller must have locked them. */
 export interface ConvertLayersCommand {
   readonly act: 'renew';
   readonly layers: readonly string[];
@@ -17,20 +17,23 @@ export interface ConvertLayersCommand {
 const AT_CWD = -100;
 const RENAME_EXCHANGE = 2;
 
-/** Digests of layers in this directory that somebody may have changed, or that others may run as somebody else. */
+/**
+ * Returns the digests of the layers that other users could have modified, or could use to gain another user's
+ * privileges.
+ */
 export function findLegacyLayers(layers: string): readonly string[] {
   const { uid } = lstatSync(layers);
   return readdirSync(layers).filter((digest) => {
     const stats = lstatSync(join(layers, digest));
-    // where others may write, the list may be theirs
+    // If other users can write to the layer, they may have written the attributes file.
     const isProtected = stats.isDirectory() && stats.uid === uid && (stats.mode & 0o022) === 0;
     return !isProtected || !existsSync(join(layers, digest, ATTRIBUTES_FILE));
   });
 }
 
 /**
- * Puts a plain copy in the place of each. A copy, because files that others could write may still be open for them. A layer
- * that is not what its name says is taken away, with its images.
+ * Replaces each layer with a plain copy. It must be a copy, because other users may still have writable files open. A
+ * layer that does not match its digest is removed with its images.
  */
 export async function convertLayers(
   workspace: StoreWorkspace,
@@ -48,7 +51,10 @@ export async function convertLayers(
   }
 }
 
-/** In the work directory, by one who owns all; undefined for a layer that is not what its name says. */
+/**
+ * Copies a layer to the work directory and makes it plain, which needs root privileges. Returns undefined if the layer
+ * does not match its digest.
+ */
 export async function createPlainCopy(
   { layers, work, ownsAll }: StoreWorkspace,
   digest: string,
@@ -60,7 +66,9 @@ export async function createPlainCopy(
   return copy;
 }
 
-/** At once, where the file system can: some cannot, and an overlay cannot rename what is in a layer below. */
+/**
+ * Swaps atomically if possible. Some file systems cannot, and an overlay cannot rename a directory of a lower layer.
+ */
 function swapDirectories(copy: string, directory: string): void {
   try {
     libc.renameat2(AT_CWD, copy, AT_CWD, directory, RENAME_EXCHANGE);

@@ -9,14 +9,14 @@ import { compareWithLock, parsePackageFileName } from './package-lock.ts';
 import type { StoreProgress } from './store-workspace.ts';
 
 interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
-  /** directories of the image that the packages are added to, lowest first; none for a new image */
+  /** The layer directories of the image that gets the packages, lowest first. Empty for a new image. */
   readonly layers: readonly string[];
 }
 
 /**
- * Downloads packages with the dependencies that the image lacks, and reports each locked version that is replaced. A file
- * of a locked version with another checksum is an error, before anything in it runs.
- * @returns every package that an installation with this apt will install or upgrade
+ * Downloads packages and the dependencies that the image lacks, and reports each locked version that is replaced. A
+ * checksum mismatch for a locked version is an error, raised before any package script runs.
+ * @returns Every package that this apt will install or upgrade.
  */
 export async function downloadPackages(
   apt: Apt,
@@ -63,7 +63,7 @@ export async function downloadPackages(
   return Object.fromEntries(files.map(({ name, version, sha256 }) => [name, { version, sha256 }]));
 }
 
-/** apt creates lock files next to the status file, and a layer must not change. */
+/** Copies the status file, because apt creates lock files next to it and a layer must not change. */
 function copyStatus({ config }: Apt, layers: readonly string[]): string {
   const copy = join(dirname(config), 'installed', 'status');
   mkdirSync(dirname(copy), { recursive: true });

@@ -1,4 +1,4 @@
-/** The start of a report of dpkg on one package. Its details follow on indented lines. */
+/** The start of dpkg's error report for a package. The details follow on indented lines. */
 const ERROR = /^dpkg(?:-deb)?: (?:error|unrecoverable)/;
 /** Progress lines. Output between one of them and an error comes from the script that failed. */
 const PROGRESS =
@@ -9,8 +9,8 @@ const SCRIPT_LINES = 4;
 const MAX_LINES = 10;
 
 /**
- * Extracts from the standard output of apt-get why dpkg failed: for each broken package, the last output of its script and
- * the error of dpkg. Returns no lines if dpkg reported no error.
+ * Extracts the cause of a dpkg failure from the output of apt-get. For each broken package, it returns the last output
+ * of its script and dpkg's error. The result is empty if dpkg reported no error.
  */
 export function extractDpkgErrors(output: string): readonly string[] {
   const lines = output.split(/[\r\n]+/).filter((line) => line.trim() !== '');

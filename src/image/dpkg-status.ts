@@ -1,15 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** dpkg's list of installed packages, relative to the root of an image. */
+/** The list of installed packages, relative to the image's root. */
 export const DPKG_STATUS_PATH = 'var/lib/dpkg/status';
 
-/** The status file that is visible in an image. @param layers directories, lowest first */
+/**
+ * Returns the status file that is visible in an image.
+ * @param layers The layer directories, lowest first.
+ */
 export function findStatusFile(layers: readonly string[]): string | undefined {
   return layers.map((layer) => join(layer, DPKG_STATUS_PATH)).findLast((path) => existsSync(path));
 }
 
-/** Versions by package name. A removed package that has left its configuration behind does not count. */
+/** Returns the versions by package name. A removed package that left its configuration behind does not count. */
 export function readInstalledVersions(statusFile: string): ReadonlyMap<string, string> {
   const versions = new Map<string, string>();
   for (const paragraph of readFileSync(statusFile, 'utf8').split('\n\n')) {
@@ -21,7 +24,7 @@ export function readInstalledVersions(statusFile: string): ReadonlyMap<string, s
   return versions;
 }
 
-/** The versions of those of the packages that are installed. */
+/** Returns the versions of the given packages, skipping those that are not installed. */
 export function readPackageVersions(
   statusFile: string,
   packages: readonly string[],

@@ -16,9 +16,9 @@ import {
 import type { ImageManifest } from './manifest.ts';
 
 /**
- * The trees of images of ours, in the order asked ('frr', 'frr@trixie'); those that are missing are made first, which
- * takes a minute or two each and the network.
- * @throws ChaosError 'not-found' for a name that is none of ours, 'cannot-run-here' when one cannot be made
+ * Returns the named built-in images ('frr', 'frr@trixie') in order. Missing ones are built first, which needs the
+ * network and takes a minute or two each.
+ * @throws ChaosError 'not-found' for an unknown name, 'cannot-run-here' if a build fails
  */
 export async function ensureBuiltInImages(
   names: readonly string[],
@@ -57,7 +57,7 @@ async function buildMissing(
   await importPrebuilt(missing, release, options);
   const chooseCommand = (): BuildImagesCommand | undefined => {
     if (isDone()) return undefined;
-    // that of another user's store has owners who do not exist for this one
+    // A base image in another user's store has owners that do not exist in this user's namespace.
     const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
     const base = userImages.find(isCurrent({ name: BASE_IMAGE, release }));
     return { act: 'build', release, names: missing(), ...(base && { base }) };
@@ -74,7 +74,9 @@ async function buildMissing(
   }
 }
 
-/** From a package that brings images ready made (docs/contributing/releasing.md), where one has any of those that are missing. */
+/**
+ * Imports missing images from an npm package with prebuilt images (docs/contributing/releasing.md), if one has them.
+ */
 async function importPrebuilt(
   missing: () => readonly string[],
   release: DebianRelease,
@@ -100,7 +102,7 @@ function requireBuiltInName(text: string): BuiltInImageName {
   });
 }
 
-/** As this version of chaos makes it. */
+/** Finds the image as this version of chaos builds it. */
 function findCurrentBuild(
   name: BuiltInImageName,
   { environment, kernel: seenBy }: StoreOptions,

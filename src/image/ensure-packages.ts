@@ -24,10 +24,10 @@ import {
 import type { ImageManifest } from './manifest.ts';
 
 /**
- * The tree of an image of ours with packages beside its own, with the locked versions; what is not there is made first, which
- * takes the network.
- * @param isRenewed the archive is asked, whatever is there
- * @throws ChaosError 'cannot-run-here' where the archive has no such versions, 'invalid' for a package that it never had
+ * Returns a built-in image with added packages at the locked versions. If it is missing, it is built first, which needs
+ * the network.
+ * @param refresh Queries the archive even if a matching image exists.
+ * @throws ChaosError 'cannot-run-here' if the archive lacks a locked version, 'invalid' for an unknown package
  */
 export async function ensureImageWithPackages(
   request: AddedPackagesRequest,
@@ -38,7 +38,7 @@ export async function ensureImageWithPackages(
   const find = (): ImageManifest | undefined => findLatestBuild(request, locked, options);
   const existing = refresh ? undefined : find();
   if (existing !== undefined) return existing;
-  // another process may make it meanwhile
+  // Another process may build it in the meantime.
   const isDone = (): boolean => !refresh && find() !== undefined;
   const chooseCommand = (): AddPackagesCommand | undefined => {
     if (isDone()) return undefined;
@@ -59,7 +59,7 @@ export async function ensureImageWithPackages(
   );
 }
 
-/** Without a lock there may be several, with other versions. */
+/** Without a lock, there may be several builds with different versions. */
 function findLatestBuild(
   request: AddedPackagesRequest,
   locked: LockedPackages,
@@ -92,8 +92,8 @@ function findLatestBuild(
 }
 
 /**
- * Whether the added layer replaces a version of the built-in lock only where the lab's lock asks for that: for the package
- * itself, or for another package of its source, which has the same version.
+ * Checks that the added layer replaces a version of the built-in lock only if the lab's lock requires it. The lab may
+ * lock the package itself, or another package from the same source, which has the same version.
  */
 function keepsBuiltInLock(
   { added = {} }: ImageManifest,
@@ -107,7 +107,7 @@ function keepsBuiltInLock(
   return findLockDifferences(added, builtIn).every(({ found }) => labVersions.has(found.version));
 }
 
-/** When the image was stored on this machine, or now if it is not here. */
+/** Returns when the image was stored on this machine, or the current time if it is not here. */
 export function storedAtMs(
   manifest: ImageManifest,
   environment: StoreOptions['environment'],
@@ -118,7 +118,7 @@ export function storedAtMs(
   return times.find((ms) => ms > 0) ?? Date.now();
 }
 
-/** An image may be removed while others are looked at. */
+/** Returns 0 for a missing file, because another process may remove an image during the scan. */
 function modifiedAtMs(file: string): number {
   return existsSync(file) ? statSync(file).mtimeMs : 0;
 }

@@ -1,20 +1,20 @@
 import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
 import { extractDpkgErrors } from './dpkg-errors.ts';
 
-/** What went wrong in an act on images, and what to do about it. */
+/** The reason why an image operation failed, and how to fix it. */
 export interface ImageFailure {
   readonly reason: string;
   readonly hint?: string;
 }
 
-/** Programs of an act that a machine may lack, by the Debian package that has them. */
+/** The Debian package for each program that may be missing. */
 const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   npm: 'npm',
   skopeo: 'skopeo',
   umoci: 'umoci',
 };
 
-/** By what apt, skopeo and umoci say. */
+/** Hints for the error messages of apt, skopeo and umoci. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [/NO_PUBKEY|EXPKEYSIG|Missing key|no keyring is specified/, NEWER_KEYS_HINT],
   [
@@ -30,7 +30,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'check the network, or set CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR; to work offline, run chaos images export on a machine that has the image, then chaos images import here',
   ],
   [
-    // skopeo before 1.14.2 speaks a version of Docker's interface that Docker 25 and later refuse
+    // Before 1.14.2, skopeo uses an API version that Docker 25 and later reject.
     /cannot connect to the docker daemon|client version \S+ is too old/i,
     'run docker save NAME -o FILE, then chaos images import FILE',
   ],
@@ -54,19 +54,20 @@ const NOT_DEBIAN_HINT =
 
 const MAX_LINES = 12;
 
-/** Of a program that failed, what it said; of anything else, its message. */
+/** Returns the error output of a failed program, or the message of any other error. */
 export function failureOutput(error: unknown): string {
   const { stdout, stderr, message } = error as Partial<
     Record<'stdout' | 'stderr' | 'message', string>
   >;
   if (stderr === undefined || stderr === '') return message ?? String(error);
-  // apt-get passes the errors of dpkg to its standard output. They come last because only the end of the text is shown.
+  // The errors of dpkg are in the standard output of apt-get. They come last, because only the end of the text is
+  // shown.
   return [stderr.trimEnd(), ...extractDpkgErrors(typeof stdout === 'string' ? stdout : '')].join(
     '\n',
   );
 }
 
-/** Of what the program wrote on its standard error: pure. */
+/** Derives a reason and a hint from a program's standard error. */
 export function explainImageFailure(stderr: string): ImageFailure {
   const [, program] = /spawn (\S+) ENOENT/.exec(stderr) ?? [];
   if (program !== undefined) {
@@ -90,7 +91,7 @@ function isRelevant(line: string): boolean {
   return !/ level=(?:warning|info) /.test(line);
 }
 
-/** `time="…" level=fatal msg="no \"x\""` → `no "x"` */
+/** Converts `time="…" level=fatal msg="no \"x\""` to `no "x"`. */
 function extractLogMessage(line: string): string {
   const quoted = /^time=.* msg=("(?:[^"\\]|\\.)*")/.exec(line)?.[1];
   if (quoted === undefined) return line;

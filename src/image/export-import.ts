@@ -25,8 +25,8 @@ export interface ImportImagesCommand {
 }
 
 /**
- * Owners by number, and capabilities of files: layers that are not plain have them. A colon in the name of an archive would
- * make it a file of another machine.
+ * Keeps numeric owners and file capabilities, which layers that are not plain have. Without --force-local, a colon in
+ * the archive's name would mean a remote file.
  */
 const TAR_OPTIONS = [
   '--force-local',
@@ -35,10 +35,10 @@ const TAR_OPTIONS = [
   '--xattrs-include=security.capability',
 ];
 
-/** All of a plain layer is the owner's of the store, whoever that is. */
+/** All files of a plain layer belong to the store's owner, so they are archived as root's. */
 const ROOT_OWNER_OPTIONS = ['--owner=0', '--group=0'];
 
-/** Writes images into one tar archive, compressed as its name says; it has that name when it is whole. */
+/** Writes images to a tar archive, compressed according to its file name. The file appears only when it is complete. */
 export async function writeExportArchive(
   workspace: StoreWorkspace,
   { file, trees: manifests }: ExportImagesCommand,
@@ -49,10 +49,11 @@ export async function writeExportArchive(
   );
   const layers = listLayers(manifests);
   const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
-  // the store is only read; without all users' rights there are no copies, and the archive has the owners
+  // An export does not change the store. Without root privileges no plain copies can be made, so the archive keeps the
+  // owners.
   const copied = workspace.ownsAll ? legacyLayers : [];
   for (const digest of copied) await copyForArchive(workspace, digest);
-  // the suffix says the compression
+  // Keep the suffix, which selects the compression.
   const temporaryFile = join(workspace.work, `whole-${basename(file)}`);
   await runTar([
     ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
@@ -74,8 +75,8 @@ async function copyForArchive(workspace: StoreWorkspace, digest: string): Promis
 }
 
 /**
- * Takes the images of such an archive.
- * @throws ChaosError 'invalid' for one that is not as `exportTrees` writes it, or a layer that is not what its name says
+ * Imports the images of an exported archive.
+ * @throws ChaosError 'invalid' if the archive has the wrong format, or a layer does not match its digest
  */
 export async function importExportArchive(
   workspace: StoreWorkspace,
@@ -108,7 +109,7 @@ function listLayers(manifests: readonly ImageManifest[]): readonly string[] {
   return [...new Set(manifests.flatMap((manifest) => manifest.layers))].sort();
 }
 
-/** In a process that ends with this one, also where there is no sandbox that would end it. */
+/** Runs tar so that it dies with this process, even without a sandbox. */
 async function runTar(argv: readonly string[]): Promise<void> {
   const [program, ...rest] = dieWithParent(['tar', ...argv]);
   await execa(program, rest);
@@ -119,7 +120,7 @@ function isPlain(layer: string): boolean {
 }
 
 function readContents(path: string): readonly ImageManifest[] {
-  // a link would have this read, and a message quote, any file of the machine
+  // With a symbolic link, an archive could have any host file read and quoted in a message.
   if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
   try {
     return z.array(imageManifestSchema).parse(JSON.parse(readFileSync(path, 'utf8')));
@@ -128,7 +129,7 @@ function readContents(path: string): readonly ImageManifest[] {
   }
 }
 
-/** @throws Error where it is not what its name says */
+/** @throws Error if the layer does not match its digest */
 function checkLayer({ ownsAll }: StoreWorkspace, directory: string): void {
   const digest = basename(directory);
   const stats = lstatSync(directory, { throwIfNoEntry: false });

@@ -12,19 +12,19 @@ import {
 import { join } from 'node:path';
 import { walkDirectory } from './layer-files.ts';
 
-/** Emptied: what is in them is of the machine or of the moment. */
+/** The contents of these directories depend on the machine or the time. */
 const EMPTIED_DIRECTORIES = [
   ...['dev', 'proc', 'run', 'sys', 'tmp', 'var/tmp'],
-  // packages make a database, and no two are alike
+  // Packages create a database here, which is different each time.
   ...['etc/postgresql', 'var/lib/mysql', 'var/lib/postgresql'],
-  // keys and certificates that corosync-qnetd makes for this very machine
+  // corosync-qnetd generates machine-specific keys and certificates.
   'etc/corosync/qnetd/nssdb',
 ];
 
-/** Here directories stay, with the owners that packages gave them. */
+/** Only the files are removed here. The directories keep the owners that packages gave them. */
 const DIRECTORIES_WITHOUT_FILES = ['var/cache', 'var/lib/apt', 'var/lib/systemd', 'var/log'];
 
-/** Names of files that packages or tools leave and that differ from one time to the next. */
+/** Files left by packages or tools that differ between builds. */
 const REMOVED_FILES = [
   'etc/.pwd.lock',
   'etc/apt/apt.conf.d/99mmdebstrap',
@@ -35,15 +35,15 @@ const REMOVED_FILES = [
   'etc/gshadow-',
   'etc/hostname',
   'etc/machine-id',
-  // a key that pacemaker makes for this very machine, and needs for remote nodes alone
+  // pacemaker generates this key, and needs it only for remote nodes.
   'etc/pacemaker/authkey',
   'etc/passwd-',
   'etc/resolv.conf',
   'etc/shadow-',
-  // a key and a certificate that ssl-cert makes for this very machine
+  // ssl-cert generates a machine-specific key and certificate.
   'etc/ssl/certs/ssl-cert-snakeoil.pem',
   'etc/ssl/private/ssl-cert-snakeoil.key',
-  // host keys of this very machine: whoever starts sshd calls ssh-keygen -A first
+  // Machine-specific host keys. A lab that starts sshd must run `ssh-keygen -A` first.
   ...['ecdsa', 'ed25519', 'rsa'].flatMap((type) => [
     `etc/ssh/ssh_host_${type}_key`,
     `etc/ssh/ssh_host_${type}_key.pub`,
@@ -61,12 +61,12 @@ const REMOVED_FILES = [
   'var/lib/dpkg/triggers/Lock',
 ];
 
-/** Files that are there, empty, so that something can be bound over them. */
+/** Empty files that serve as bind mount targets. */
 const EMPTY_FILES = ['etc/hostname', 'etc/hosts', 'etc/machine-id', 'etc/resolv.conf'];
 
 /**
- * Makes of a directory in which packages were installed since `startedMs` a layer: without what is not of the packages,
- * readable for everybody, and with the time stamps of the packages.
+ * Turns a directory in which packages were installed since `startedMs` into a reproducible layer. It removes
+ * machine-specific files, makes everything world-readable, and uses the packages' timestamps.
  */
 export function finishLayer(root: string, startedMs: number): void {
   for (const name of EMPTIED_DIRECTORIES) {
@@ -83,14 +83,14 @@ export function finishLayer(root: string, startedMs: number): void {
   }
   for (const name of REMOVED_FILES) rmSync(join(root, name), { force: true });
   removeDanglingLinks(join(root, 'etc', 'ssl', 'certs'));
-  // a whole tree, not one over another
+  // Only a complete root file system needs these, not an upper layer.
   if (existsSync(join(root, 'etc', 'passwd')) && existsSync(join(root, 'proc'))) {
     for (const name of EMPTY_FILES) {
       if (!existsSync(join(root, name))) writeFileSync(join(root, name), '');
     }
   }
   const paths = [...walkDirectory(root)];
-  // what was made here has the time of the newest file that came with a package
+  // Files created by the build get the time of the newest packaged file.
   const packagedMs = paths.map(([, stats]) => stats.mtimeMs).filter((ms) => ms < startedMs);
   const newestSeconds = Math.floor(packagedMs.reduce((a, b) => Math.max(a, b), 0) / 1000);
   for (const [path, stats] of paths.reverse()) {
@@ -99,7 +99,7 @@ export function finishLayer(root: string, startedMs: number): void {
   }
 }
 
-/** Links by which openssl finds certificates, to one that was removed. */
+/** Removes OpenSSL's lookup links to deleted certificates. */
 function removeDanglingLinks(directory: string): void {
   if (!existsSync(directory)) return;
   for (const name of readdirSync(directory)) {

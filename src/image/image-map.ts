@@ -2,7 +2,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import { canonicalReference, parseImageReference } from '../service/image-reference.ts';
 
-/** What the images of a lab are taken for: by their names as the lab file has them, with or without a tag. */
+/** Maps the images in a lab file to replacements, by name with or without a tag. */
 export class ImageMap {
   readonly #entries: ReadonlyMap<string, string>;
   readonly #used = new Set<string>();
@@ -12,7 +12,7 @@ export class ImageMap {
     this.#entries = new Map(Object.entries(images));
   }
 
-  /** The image that is meant; one that nobody maps is itself. */
+  /** Returns the replacement, or the image itself if it is not mapped. */
   readonly map = (image: string): string => {
     this.#seen.add(image);
     for (const [from, to] of this.#entries) {
@@ -23,7 +23,10 @@ export class ImageMap {
     return image;
   };
 
-  /** @throws ChaosError 'usage' for an image that the lab has not: a misspelt one would silently do nothing */
+  /**
+   * Rejects unused mappings, because a misspelled one would silently do nothing.
+   * @throws ChaosError 'usage' for an image that the lab does not use
+   */
   requireUsed(file: string): void {
     const unused = [...this.#entries.keys()].find((from) => !this.#used.has(from));
     if (unused === undefined) return;
@@ -35,7 +38,7 @@ export class ImageMap {
   }
 }
 
-/** A name without a tag means every tag. */
+/** A name without a tag matches every tag. */
 function matchesImage(from: string, image: string): boolean {
   if (from === image || canonicalReference(from) === canonicalReference(image)) return true;
   const [a, b] = [parseImageReference(from), parseImageReference(image)];

@@ -8,7 +8,7 @@ import type { ImageFileSource, ImageToPull, PullImagesCommand } from './pull.ts'
 import { parseBuiltInName } from './recipes.ts';
 import { ARCHIVE_INDEX_FILE } from './store.ts';
 
-/** What `docker save` writes for each image. */
+/** An entry in the manifest of `docker save`. */
 interface SavedImage {
   readonly RepoTags?: readonly string[] | null;
 }
@@ -18,13 +18,13 @@ interface LayoutIndex {
 }
 
 const REFERENCE_ANNOTATION = 'org.opencontainers.image.ref.name';
-/** containerd's and Docker's: the whole name, where the other one is a tag */
+/** containerd and Docker store the full name here, and only the tag in the OCI annotation. */
 const FULL_NAME_ANNOTATION = 'io.containerd.image.name';
 
 /**
- * What there is to take from a file or directory: an archive of `chaos images export`, of `docker save`, or an OCI layout.
- * @param name what the image is called here; default: as it is called there
- * @throws ChaosError 'not-found', 'invalid', or 'usage' for a name that cannot be given
+ * Returns the command that imports an archive from `chaos images export` or `docker save`, or an OCI layout.
+ * @param name The local name for the image. Default: its name in the source.
+ * @throws ChaosError 'not-found', 'invalid', or 'usage' if the name cannot be used
  */
 export async function createImportCommand(
   path: string,
@@ -39,7 +39,7 @@ export async function createImportCommand(
       hint: 'for example: --as acme/router:7',
     });
   }
-  // an image may have several tags
+  // An image may have several tags.
   const [first, ...others] = images === 'ours' ? [] : images;
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
     return { act: 'pull', images: [{ ...first, name }] };
@@ -59,7 +59,7 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
     if (!existsSync(index)) throw noImagesError(path);
     return parseOciLayout({ transport: 'oci', path }, readFileSync(index, 'utf8'));
   }
-  // a colon in its name would make it a file of another machine
+  // Without --force-local, a colon in the name would mean a remote file.
   const archive = ['--force-local', '--file', path];
   const { stdout, exitCode } = await execa('tar', ['--list', ...archive], { reject: false });
   const members = new Map(
@@ -107,7 +107,7 @@ function parseOciLayout(source: ImageFileSource, text: string): readonly ImageTo
   });
 }
 
-/** 'my-router' of `My router.tar.gz` */
+/** Returns 'my-router' for `My router.tar.gz`. */
 function imageNameFromPath(path: string): string {
   const name = basename(path).replace(/\.(?:tar|tgz|txz)\b.*$/, '');
   const words = name.toLowerCase().match(/[a-z\d]+/g) ?? ['image'];

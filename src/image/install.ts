@@ -10,7 +10,7 @@ import { architecture } from './package-lock.ts';
 
 const ARCHIVES = 'var/cache/apt/archives';
 
-/** What no image has: people read it elsewhere. */
+/** Images contain no documentation or translations. */
 const EXCLUDED_PATHS = [
   'doc',
   'doc-base',
@@ -22,13 +22,13 @@ const EXCLUDED_PATHS = [
   'man',
 ].map((name) => `/usr/share/${name}/*`);
 
-/** For dpkg in every image; who may use the packages stays said. */
+/** The dpkg options of every image. License files are kept. */
 const DPKG_OPTIONS = [
   ...EXCLUDED_PATHS.map((path) => `path-exclude=${path}`),
   'path-include=/usr/share/doc/*/copyright',
 ];
 
-/** Directories of apt and dpkg, which no package of the base brings. */
+/** The directories of apt and dpkg that no base package creates. */
 const DIRECTORIES = [
   ...['apt.conf.d', 'preferences.d', 'sources.list.d'].map((name) => `etc/apt/${name}`),
   'etc/dpkg/dpkg.cfg.d',
@@ -38,7 +38,9 @@ const DIRECTORIES = [
   'var/log/apt',
 ];
 
-/** Makes a root directory of what Debian calls essential, and of these packages; all are downloaded. */
+/**
+ * Creates a root file system from Debian's essential packages and `packages`. All of them must already be downloaded.
+ */
 export async function bootstrapRoot(
   root: string,
   apt: Apt,
@@ -51,9 +53,9 @@ export async function bootstrapRoot(
   writeFileSync(pathTo('etc/dpkg/dpkg.cfg.d/99mmdebstrap'), `${DPKG_OPTIONS.join('\n')}\n`);
   writeFileSync(pathTo('etc/fstab'), '# UNCONFIGURED FSTAB FOR BASE SYSTEM\n');
   const essential = await listEssentialFiles(apt);
-  // dpkg needs a system to run in, and unpacks all of it again
+  // Unpack the files first, because dpkg needs a system to run in. It then unpacks them again.
   await execa('bash', ['-c', UNPACK_SCRIPT, 'unpack', root, ...essential], { stdin: 'ignore' });
-  // with it go the mounts in it
+  // Unmounting this bind mount later also removes the mounts below it.
   libc.mount(root, root, null, MOUNT_FLAG.BIND, null);
   try {
     mountChrootFileSystems(root, apt);
@@ -66,7 +68,7 @@ export async function bootstrapRoot(
   }
 }
 
-/** No `dpkg-deb --extract`: it puts directories in the place of links. */
+/** `dpkg-deb --extract` would replace symbolic links with directories. */
 const UNPACK_SCRIPT = `set -euo pipefail
 root=$1; shift
 for deb; do
@@ -74,10 +76,10 @@ for deb; do
     tar -C "$root" --keep-directory-symlink -x ${EXCLUDED_PATHS.map((path) => `--exclude='.${path}'`).join(' ')}
 done`;
 
-/** In the order in which apt would install them. */
+/** Returns the essential package files in apt's installation order. */
 async function listEssentialFiles(apt: Apt): Promise<readonly string[]> {
   const list = join(apt.archives, '..', 'essential');
-  // apt does all but call dpkg
+  // These options make apt do everything except call dpkg.
   const options = ['Debug::pkgDpkgPm=1', 'Debug::NoLocking=1', 'Dir::Log=/dev/null'];
   const hook = `DPkg::Pre-Install-Pkgs::=cat >"$ESSENTIAL"`;
   const argv = [...options, hook].flatMap((option) => ['-o', option]);
@@ -87,7 +89,7 @@ async function listEssentialFiles(apt: Apt): Promise<readonly string[]> {
   return readFileSync(list, 'utf8').trimEnd().split('\n');
 }
 
-/** Installs packages, which are downloaded, in a mount. */
+/** Installs downloaded packages in a mounted root. */
 export async function installPackages(
   root: string,
   apt: Apt,
@@ -97,7 +99,7 @@ export async function installPackages(
   await runAptIn(root, apt, packages);
 }
 
-/** What scripts of packages look for, and nothing of the machine's. */
+/** Mounts the file systems that package scripts need, without exposing the host's. */
 export function mountChrootFileSystems(root: string, apt: Pick<Apt, 'archives'>): void {
   const pathTo = (...names: string[]): string => join(root, ...names);
   libc.mount('proc', pathTo('proc'), 'proc', 0, null);
@@ -109,10 +111,10 @@ export function mountChrootFileSystems(root: string, apt: Pick<Apt, 'archives'>)
   symlinkSync('/proc/self/fd', pathTo('dev', 'fd'));
   libc.mount('run', pathTo('run'), 'tmpfs', 0, 'mode=755');
   libc.mount('tmp', pathTo('tmp'), 'tmpfs', 0, 'mode=1777');
-  // dpkg runs inside and reads the packages there
+  // The dpkg in the chroot reads the packages from here.
   mkdirSync(pathTo(ARCHIVES), { recursive: true });
   libc.mount(apt.archives, pathTo(ARCHIVES), null, MOUNT_FLAG.BIND, null);
-  // packages must not start what they install; it does not stay (finish-layer.ts)
+  // Keeps packages from starting their services. `finishLayer` removes the file.
   writeFileSync(pathTo('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
 }
 

@@ -7,7 +7,7 @@ import type { ImageManifest } from './manifest.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Tells of an image of other people whether it is among these, whichever way its name is written. */
+/** Returns a function that checks whether a foreign image is among `manifests`, in any spelling of its reference. */
 export function createPulledImageCheck(
   manifests: readonly ImageManifest[],
 ): (image: string) => boolean {
@@ -16,7 +16,7 @@ export function createPulledImageCheck(
   return (image) => names.has(canonicalReference(image));
 }
 
-/** One of other people that is here, whichever way its name is written. */
+/** Finds a stored foreign image by any spelling of its reference. */
 export function findPulledImage(
   image: string,
   environment: Environment,
@@ -27,7 +27,7 @@ export function findPulledImage(
   );
 }
 
-/** The version of the program that an image of ours is there for, as the lock has it. */
+/** Returns the locked version of a built-in image's main program. */
 export function builtInImageVersion({ name, release }: BuiltInImageName): string | undefined {
   const program = mainPackage(name);
   const locked =

@@ -11,11 +11,11 @@ import { architecture, type LockedPackage } from './package-lock.ts';
 import type { ImageManifest } from './manifest.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
 
-/** The packages that a lab adds to its nodes, as everybody who has the lab is to get them. */
+/** The locked versions of the packages that a lab adds to its nodes, so that all users of the lab get the same ones. */
 export interface LabLock {
-  /** beside the lab file; undefined: what is locked is written nowhere */
+  /** The lock file next to the lab file, or undefined if the lock is not saved. */
   readonly file: string | undefined;
-  /** by release and architecture: 'bookworm-amd64' */
+  /** By release and architecture, such as 'bookworm-amd64'. */
   readonly packages: Readonly<Record<string, LockedPackages>>;
 }
 
@@ -28,7 +28,7 @@ const schema = z.strictObject({
     z.record(
       z.string().regex(/^[a-z\d][a-z\d+.-]+$/, 'expected a Debian package name'),
       z.strictObject({
-        // deb-version(7)
+        // See deb-version(7).
         version: z.string().regex(/^[A-Za-z\d.+:~-]+$/, 'expected a Debian package version'),
         sha256: z
           .string()
@@ -45,16 +45,16 @@ const schema = z.strictObject({
   ),
 });
 
-/** 'pair.clab.lock.json' of 'pair.clab.yml'; undefined where the lab is in no file. */
+/** Returns 'pair.clab.lock.json' for 'pair.clab.yml', or undefined if the lab is not in a file. */
 export function packageLockPathFor(labFile: string): string | undefined {
   if (labFile === '-' || !exists(labFile)) return undefined;
   return `${labFile.replace(/\.ya?ml$/i, '')}.lock.json`;
 }
 
 /**
- * A run never writes the lock of a bundled lab. Users cannot renew that lock either, so its versions are replaceable, like
- * those of built-in images.
- * @throws ChaosError 'invalid' for a file that is not as `writeLabLock` writes it
+ * Reads a lab's lock. A run never writes the lock of a bundled lab. Users cannot renew that lock either, so its
+ * versions are replaceable, like those of built-in images.
+ * @throws ChaosError 'invalid' if the file has the wrong format
  */
 export function readLabLock(labFile: string): LabLock {
   const lock = readLockFile(packageLockPathFor(labFile));
@@ -103,7 +103,7 @@ function readLockFile(file: string | undefined): LabLock {
   });
 }
 
-/** What a run had. */
+/** Returns a lock with the package versions that a run used. */
 export function lockFromManifests(manifests: readonly ImageManifest[]): LabLock {
   const packages: Record<string, LockedPackages> = {};
   for (const { release, added = {} } of manifests) {
@@ -118,8 +118,8 @@ export function getLockedPackages({ packages }: LabLock, release: string): Locke
 }
 
 /**
- * Adds the packages of a tree that are not locked yet. Returns the same object if there are none.
- * @param builtMs when the tree was built
+ * Adds the packages of an image that are not locked yet. Returns the same object if there are none.
+ * @param builtMs When the image was built.
  */
 export function addToLabLock(
   lock: LabLock,

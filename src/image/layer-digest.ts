@@ -3,8 +3,8 @@ import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
 import { listLayerFiles, getFileType, type LayerFile } from './layer-files.ts';
 
 /**
- * The name of a layer: 16 hex digits of what is in it (paths, types, modes, owners, capabilities, contents), as the image has it
- * and not the disk. Time stamps and the order in which it was written are not.
+ * Returns a layer's name: 16 hex digits of a hash over its paths, types, modes, owners, capabilities and contents. It
+ * uses the attributes in the image, not those on disk. Timestamps and write order do not matter.
  */
 export function layerDigest(root: string): string {
   const digest = createHash('sha256');
@@ -30,7 +30,7 @@ function describeContent({ path, attributes }: LayerFile): string {
   }
 }
 
-/** By parts: node reads no file of more than 2 GiB at once. */
+/** Files are read in chunks, because Node.js cannot read more than 2 GiB at once. */
 const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
 function hashFile(path: string): string {

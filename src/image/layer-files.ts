@@ -3,39 +3,38 @@ import { join, relative } from 'node:path';
 import { getXattr } from '../linux/fs/extended-attributes.ts';
 
 /**
- * A layer on the disk is plain: whoever has made the store owns all of it, everybody may read it, and nobody else may change
- * it or becomes anybody by running a program of it. What its files are in the image, where that is something else, is in this
- * file of its root directory.
+ * Layers are stored as plain files: the store's owner owns them, all users can read them, no other user can change
+ * them, and none is setuid or setgid. This file in the layer's root lists the real attributes of the files that differ.
  */
 export const ATTRIBUTES_FILE = '.chaos-attributes.json';
 
-/** What a file of an image is, beside its contents. */
+/** The attributes of a file in an image. */
 export interface FileAttributes {
-  /** st_mode of inode(7): the type too */
+  /** The `st_mode` of inode(7), including the type. */
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  /** the extended attribute security.capability, in hex */
+  /** The extended attribute security.capability, in hex. */
   readonly capability?: string;
-  /** st_rdev of a device */
+  /** The `st_rdev` of a device. */
   readonly device?: number;
 }
 
 export interface LayerFile {
   readonly path: string;
-  /** in the layer; '' is its root directory */
+  /** The path in the layer. Its root is ''. */
   readonly name: string;
-  /** on the disk */
+  /** The attributes on disk. */
   readonly stats: Stats;
-  /** in the image */
+  /** The attributes in the image. */
   readonly attributes: FileAttributes;
 }
 
-/** Types of files in st_mode. */
+/** The file type bits of `st_mode`. */
 const FILE_TYPES = { link: 0o120000, file: 0o100000, directory: 0o040000 } as const;
 export const TYPE_MASK = 0o170000;
 
-/** 'special': devices, whiteouts, sockets, pipes */
+/** 'special' covers devices, whiteouts, sockets and pipes. */
 export type FileType = keyof typeof FILE_TYPES | 'special';
 
 export function getFileType({ mode }: { readonly mode: number }): FileType {
@@ -43,12 +42,12 @@ export function getFileType({ mode }: { readonly mode: number }): FileType {
   return types.find((type) => FILE_TYPES[type] === (mode & TYPE_MASK)) ?? 'special';
 }
 
-/** What says in an overlay that something of a layer below is gone (Documentation/filesystems/overlayfs.rst). */
+/** A whiteout marks a file of a lower layer as deleted (Documentation/filesystems/overlayfs.rst). */
 export function isWhiteout(stats: Stats): boolean {
   return stats.isCharacterDevice() && stats.rdev === 0;
 }
 
-/** Every path below, and the directory itself first; a directory comes before what is in it. */
+/** Yields a directory and all paths below it. Each directory comes before its contents. */
 export function* walkDirectory(
   directory: string,
 ): Generator<readonly [path: string, stats: Stats]> {
@@ -61,7 +60,7 @@ export function* walkDirectory(
   }
 }
 
-/** Every file of a layer, plain or not, in the same order. */
+/** Yields every file of a layer, in the same order whether the layer is plain or not. */
 export function* listLayerFiles(root: string): Generator<LayerFile> {
   const listed = readAttributes(root);
   const attributesPath = join(root, ATTRIBUTES_FILE);
@@ -93,14 +92,17 @@ function attributesOnDisk(path: string, stats: Stats): FileAttributes {
   };
 }
 
-/** By name; undefined for a layer that is not plain: its files are what they are on the disk. */
+/**
+ * Returns the listed attributes by path. Returns undefined for a layer that is not plain, whose attributes are those on
+ * disk.
+ */
 export function readAttributes(root: string): ReadonlyMap<string, FileAttributes> | undefined {
   const path = join(root, ATTRIBUTES_FILE);
   if (!existsSync(path)) return undefined;
   return parseAttributes(readFileSync(path, 'utf8'));
 }
 
-/** One line a file; the mode is octal. */
+/** Writes one line per file, with the mode in octal. */
 export function formatAttributes(listed: ReadonlyMap<string, FileAttributes>): string {
   const lines = [...listed].map(([name, { mode, ...others }]) => {
     return `${JSON.stringify(name)}: ${JSON.stringify({ mode: mode.toString(8), ...others })}`;
@@ -108,7 +110,10 @@ export function formatAttributes(listed: ReadonlyMap<string, FileAttributes>): s
   return lines.length === 0 ? '{}\n' : `{\n${lines.join(',\n')}\n}\n`;
 }
 
-/** @throws Error for what `attributesText` does not write: an archive may bring anything, and names become paths */
+/**
+ * Validates strictly, because the text may come from an untrusted archive and the names become paths.
+ * @throws Error for an invalid entry
+ */
 export function parseAttributes(text: string): ReadonlyMap<string, FileAttributes> {
   const entries = Object.entries((JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>);
   return new Map(

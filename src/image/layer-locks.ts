@@ -5,8 +5,8 @@ import { trySharedLock, tryLock } from '../linux/fs/file-lock.ts';
 import { readArgv } from '../linux/process/processes.ts';
 
 /**
- * Until this is disposed of, or this process ends, nobody removes these layers: a lab stands on them.
- * @throws ChaosError 'cannot-run-here' for one that somebody removes at this moment
+ * Keeps layers from being removed while a lab uses them, until the result is disposed or the process exits.
+ * @throws ChaosError 'cannot-run-here' if a layer is being removed
  */
 export function holdLayers(directories: readonly string[]): Disposable {
   const fds: number[] = [];
@@ -35,21 +35,21 @@ function openIfExists(directory: string): number | undefined {
   }
 }
 
-/** It may have been moved away between its opening and its lock. */
+/** The directory may have been moved between opening and locking it. */
 function isSameDirectory(directory: string, fd: number): boolean {
   return statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino;
 }
 
-/** Layers that were locked to be removed. */
+/** Layers that are locked for removal. */
 export interface LockedLayers {
   readonly directories: readonly string[];
   readonly release: () => void;
 }
 
 /**
- * Lock layers that are to be removed.
- * @param others are left where they are while somebody uses them
- * @throws ChaosError 'cannot-run-here' with those who use the first ones
+ * Locks layers for removal.
+ * @param optional Layers that are skipped if they are in use.
+ * @throws ChaosError 'cannot-run-here' with the processes that use any of `directories`
  */
 export function lockUnusedLayers(
   directories: readonly string[],
@@ -80,7 +80,7 @@ export function lockUnusedLayers(
   );
 }
 
-/** 'chaos run a.yml (pid 7)', 'the lab pair (pid 9)': whoever has a lock on it, as /proc/locks says. */
+/** Lists the lock holders from /proc/locks, such as 'chaos run a.yml (pid 7)' or 'the lab pair (pid 9)'. */
 function describeLockHolders(directory: string): readonly string[] {
   const { ino } = statSync(directory);
   const lock = new RegExp(`^\\d+: FLOCK +\\S+ +READ +(\\d+) \\S+:${String(ino)} `, 'gm');
@@ -89,7 +89,7 @@ function describeLockHolders(directory: string): readonly string[] {
     const program = argv.findIndex((word) => /(?:main\.js|chaos|chaoslab)$/.test(word));
     const words = argv.slice(program + 1);
     const [first = ''] = words;
-    // what holds a lab in the background is given the lab's directory, and nothing else
+    // The process that holds a background lab has the lab's directory as its only argument.
     const isLab = words.length === 1 && first.startsWith('/');
     const description = isLab ? `the lab ${basename(first)}` : ['chaos', ...words].join(' ');
     return `${program < 0 ? 'another process' : description} (pid ${pid})`;

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { runInChroot } from './chroot.ts';
 import { walkDirectory } from './layer-files.ts';
 
-/** Numbers of elf(5), for 64 bits, the lowest byte first: every processor that we make images for. */
+/** The elf(5) constants for 64-bit little-endian, which covers all supported CPUs. */
 const HEADER = { magic: '\x7fELF\x02\x01', programs: 32, programBytes: 54, programCount: 56 };
 const SEGMENT = { load: 1, dynamic: 2 };
 const TAG = { end: 0n, strings: 5n, rpath: 15n, runpath: 29n };
@@ -16,12 +16,12 @@ interface ElfSegment {
   readonly bytes: number;
 }
 
-/** ld.so.conf(5) reads every file of that directory. */
+/** ld.so.conf(5) includes every file in this directory. */
 const LD_CONFIG_PATH = 'etc/ld.so.conf.d/chaos.conf';
 
 /**
- * Has the programs below `installed` find their libraries the same way on every CPU. `root` is the image that they are run in,
- * where they are too, and may be written to.
+ * Makes the programs below `installed` find their libraries in the same way on every CPU. `root` is the writable image
+ * in which they run, and also contains them.
  */
 export async function moveRunpathsToLdConfig(root: string, installed: string): Promise<void> {
   const files = [...walkDirectory(installed)].filter(
@@ -47,18 +47,18 @@ function isElf(path: string): boolean {
 }
 
 /**
- * Takes the directory out of a program or library in which it has its own libraries looked for (RUNPATH), and gives it;
- * undefined where there is none, or one that depends on where the file is ($ORIGIN).
+ * Removes the RUNPATH from a program or library and returns it. Returns undefined if there is none, or if it depends on
+ * the file's location ($ORIGIN).
  *
- * In such a directory the loader looks for libraries for each level of the CPU first (glibc-hwcaps/x86-64-v4, -v3, -v2):
- * so many system calls more on a newer CPU, which take lab time. What ld.so.conf(5) names is found in its cache, on every
- * CPU alike.
+ * In a RUNPATH directory, the loader first searches one subdirectory per CPU level (glibc-hwcaps/x86-64-v4, -v3, -v2).
+ * A newer CPU therefore makes more system calls, which take lab time. Directories in ld.so.conf(5) are resolved through
+ * the cache, equally on all CPUs.
  */
 export function removeRunpath(path: string): string | undefined {
   const file = readFileSync(path);
   const found = findRunpath(file);
   if (found === undefined) return undefined;
-  // the entries behind it move up; the last one, which ends the table, is there twice then
+  // Move the following entries up. The terminating entry then appears twice.
   file.copy(file, found.entry, found.entry + ENTRY_BYTES, found.end);
   writeFileSync(path, file);
   return found.directory;

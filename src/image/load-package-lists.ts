@@ -17,7 +17,7 @@ const UPDATE_ARGS = [
 
 interface PackageListsRequest {
   readonly locks: readonly Pick<PackageLock, 'packages'>[];
-  /** when the archive is known to have had the locked versions, the most likely time first */
+  /** The times at which the archive had the locked versions, most likely first. */
   readonly times: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export async function loadPackageLists(
   release: DebianRelease,
   { locks, times }: PackageListsRequest,
   report: StoreProgress,
-  // eslint-disable-next-line no-restricted-properties -- runs in store-main.ts, which has the environment of a build
+  // eslint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<Apt> {
   const apt = await createApt(directory, environment);
@@ -59,7 +59,7 @@ export async function loadPackageLists(
   return apt;
 }
 
-/** apt keeps no list whose signature it cannot verify, so a failed source only leaves versions missing. */
+/** A failed source only leaves versions missing, because apt keeps no list whose signature it cannot verify. */
 async function tryUpdate(apt: Apt, source: string, report: StoreProgress): Promise<void> {
   try {
     await runApt(apt, UPDATE_ARGS);

@@ -7,15 +7,15 @@ export function formatSnapshotTime(epochMs: number): string {
   return new Date(epochMs).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 }
 
-/** The inverse of `snapshotTime`. NaN for any other text. */
+/** The inverse of `formatSnapshotTime`. Returns NaN for any other text. */
 export function parseSnapshotTime(time: string): number {
   const parts = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
   return parts.test(time) ? Date.parse(time.replace(parts, '$1-$2-$3T$4:$5:$6Z')) : NaN;
 }
 
 /**
- * When the built-in locks of these images were written, the shared lock first. The times have a file of their own because
- * the content of a lock is part of the recipe digest.
+ * Returns when the built-in locks of these images were written, the shared lock first. The times are in a separate
+ * file, because the content of a lock is part of the recipe digest.
  */
 export function readLockTimes(
   release: DebianRelease,

@@ -11,16 +11,17 @@ import {
   type LayerFile,
 } from './layer-files.ts';
 
-/** Extended attributes that give rights (capabilities, access lists), or mean something in an overlay. */
+/** Extended attributes that grant privileges (capabilities, ACLs) or affect an overlay. */
 const PRIVILEGED_XATTRS = /^(?:security\.capability$|system\.posix_acl_|trusted\.|user\.)/;
 
 /**
- * Makes a layer plain (layer-files.ts), in a directory that nobody else may enter: until it has ended, a program of the layer may
- * be anybody's.
- * @param ownsAll by root, also of a user namespace, who takes all files; those of any other user are his already
+ * Makes a layer plain (see `ATTRIBUTES_FILE`). Other users must not have access to the directory, because it may
+ * contain setuid programs until this returns.
+ * @param ownsAll Whether the caller is root, possibly of a user namespace, and takes ownership of all files. Any other
+ * caller already owns them.
  */
 export function makePlain(root: string, ownsAll: boolean): void {
-  // one file may have several names: what it is has to be known before it is changed
+  // Read all attributes before changing any, because a file may have several hard links.
   const files = [...listLayerFiles(root)];
   const listed = new Map<string, FileAttributes>();
   for (const file of files) {
@@ -52,7 +53,7 @@ function makeFilePlain({ path, stats }: LayerFile, mode: number, ownsAll: boolea
   if (!stats.isSymbolicLink()) chmodSync(path, mode & 0o777);
 }
 
-/** st_mode on the disk. */
+/** Returns the `st_mode` to use on disk. */
 function plainMode({ stats, attributes }: LayerFile): number {
   const { mode } = attributes;
   switch (getFileType(attributes)) {

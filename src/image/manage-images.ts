@@ -18,7 +18,7 @@ import { planRemoval } from './remove.ts';
 import { formatImageName, userStorePath, imageStorePaths, listImagesIn } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** An image and the store that has it. */
+/** An image and the store that contains it. */
 export interface StoredImage {
   readonly manifest: ImageManifest;
   readonly store: string;
@@ -26,7 +26,7 @@ export interface StoredImage {
 
 type Environment = StoreOptions['environment'];
 
-/** Every image that is here, this user's own first; the same one in two stores once. */
+/** Lists all local images, starting with this user's. An image that is in two stores appears once. */
 export function listStoredImages(environment: Environment): readonly StoredImage[] {
   const all = imageStorePaths(environment).flatMap((store) =>
     listImagesIn(store).map((manifest): StoredImage => ({ manifest, store })),
@@ -38,7 +38,7 @@ export function listStoredImages(environment: Environment): readonly StoredImage
   );
 }
 
-/** @throws ChaosError 'not-found' with the nearest name */
+/** @throws ChaosError 'not-found' with the most similar name */
 export function findStoredImages(
   names: readonly string[],
   stored: readonly StoredImage[],
@@ -47,7 +47,7 @@ export function findStoredImages(
     const builtIn = parseBuiltInName(name);
     const canonicalName =
       builtIn === undefined ? canonicalReference(name) : formatImageName(builtIn);
-    // with packages beside its own: 'keepalived+haproxy'
+    // An image with added packages has a name such as 'keepalived+haproxy'.
     const builtInNames = [canonicalName, name, formatImageName({ name, release: DEFAULT_RELEASE })];
     const found = stored.find(({ manifest }) =>
       manifest.release === ''
@@ -63,7 +63,7 @@ export function findStoredImages(
   });
 }
 
-/** Fetches images of other people from their registries, or from where containers-transports(5) says. */
+/** Pulls foreign images from their registries, or from a source in containers-transports(5) syntax. */
 export async function pullImages(
   references: readonly string[],
   options: StoreOptions,
@@ -91,7 +91,7 @@ function parsePullReference(reference: string): ImageToPull {
   });
 }
 
-/** containers-transports(5): what they name lies in files */
+/** The containers-transports(5) that refer to files. */
 const FILE_TRANSPORTS: readonly string[] = ['docker-archive', 'oci', 'oci-archive', 'dir'];
 
 function hintForInvalidName(name: string): string {
@@ -104,7 +104,7 @@ function hintForInvalidName(name: string): string {
   return `chaos images pull ${isImageReference(lowercase) ? lowercase : 'quay.io/frrouting/frr:10.2.1'}`;
 }
 
-/** Takes the images of an archive or an OCI layout, ours or other people's. */
+/** Imports built-in or foreign images from an archive or an OCI layout. */
 export async function importImages(
   path: string,
   name: string | undefined,
@@ -115,7 +115,7 @@ export async function importImages(
   await removeOrphanedLayers(options);
 }
 
-/** Writes images into one archive, for a machine without network or a CI's cache. */
+/** Writes images to one archive, for an offline machine or a CI cache. */
 export async function exportImages(
   path: string,
   names: readonly string[],
@@ -144,7 +144,7 @@ export async function exportImages(
   await exportFromStore(store, dirname(file), { act: 'export', file, trees: manifests }, options);
 }
 
-/** Takes images of this user's store away. */
+/** Removes images from this user's store. */
 export async function removeImages(names: readonly string[], options: StoreOptions): Promise<void> {
   const userStore = userStorePath(options.environment);
   const manifests = findStoredImages(names, listStoredImages(options.environment)).map(
@@ -162,12 +162,15 @@ export async function removeImages(names: readonly string[], options: StoreOptio
   await removeManifests(manifests, options);
 }
 
-/** Takes away what a tag was before. Images that have come are there: a signal does not change that any more. */
+/**
+ * Removes the layers that a tag used to point to. It ignores the abort signal, because the new images are already
+ * stored.
+ */
 function removeOrphanedLayers(options: StoreOptions): Promise<void> {
   return removeManifests([], { ...options, signal: undefined });
 }
 
-/** With them go layers that no image has and nobody uses. */
+/** Also removes the unused layers that no image refers to. */
 async function removeManifests(
   manifests: readonly ImageManifest[],
   options: StoreOptions,

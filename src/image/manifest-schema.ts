@@ -4,7 +4,7 @@ import type { ImageManifest } from './manifest.ts';
 const stringList = z.array(z.string());
 const stringMap = z.record(z.string(), z.string());
 
-/** Trees that came in a file: what is written in one becomes a path. */
+/** Validates manifests from an archive, because their values become paths. */
 export const imageManifestSchema: z.ZodType<ImageManifest> = z.strictObject({
   name: z.string().min(1).max(200),
   layers: z.array(z.string().regex(/^[0-9a-f]{16}$/)).min(1),

@@ -1,21 +1,21 @@
 /**
- * The file tree of an image: what the root directory of a node is made of, on both kernels. Plain JSON; it travels in
- * run.json and engine.json, so there is no path of a machine in it.
+ * Describes the root file system of a node, on both kernels. It is plain JSON that is stored in run.json and
+ * engine.json, so it contains no host paths.
  */
 export interface ImageManifest {
-  /** one of ours ('frr'), or somebody's as its reference is written ('quay.io/frrouting/frr:10.5.1') */
+  /** A built-in name ('frr'), or the reference of a foreign image ('quay.io/frrouting/frr:10.5.1'). */
   readonly name: string;
-  /** digests, lowest first; each is a directory of that name in a store */
+  /** The layer digests, lowest first. Each names a directory in a store. */
   readonly layers: readonly string[];
-  /** the Debian release of one of ours; '' of others */
+  /** The Debian release of a built-in image. Empty for a foreign image. */
   readonly release: string;
-  /** versions by Debian package; of ours, those that the image is there for ({frr: '8.4.4-1.1~deb12u1'}) */
+  /** The versions of the packages in a built-in image's recipe, such as {frr: '8.4.4-1.1~deb12u1'}. */
   readonly packages: Readonly<Record<string, string>>;
-  /** of ours: digest of what it was to be made from (recipe-digest.ts); another version of chaos may want another */
+  /** The digest of a built-in image's inputs (recipe-digest.ts). It may differ between versions of chaos. */
   readonly recipe?: string;
-  /** of one of ours with packages beside its own: their files, with those that they need */
+  /** The packages added to a built-in image, including their dependencies. */
   readonly added?: Readonly<Record<string, AddedPackage>>;
-  /** what the image says of how it is run; ours say nothing, their services are in src/service */
+  /** How a foreign image runs. It is empty for built-in images, whose services are defined in src/service. */
   readonly config: ImageConfig;
 }
 
@@ -24,7 +24,7 @@ export interface AddedPackage {
   readonly sha256: string;
 }
 
-/** As in the OCI image configuration. */
+/** The fields follow the OCI image configuration. */
 export interface ImageConfig {
   readonly entrypoint?: readonly string[];
   readonly cmd?: readonly string[];
@@ -33,10 +33,10 @@ export interface ImageConfig {
   readonly workingDirectory?: string;
 }
 
-/** What the nodes of a lab run on. */
+/** The images of a lab's nodes. */
 export interface LabImages {
-  /** by key: the digest of the uppermost layer */
+  /** The manifests, keyed by the digest of the topmost layer. */
   readonly trees: Readonly<Record<string, ImageManifest>>;
-  /** key of its tree by node */
+  /** The key in `trees` for each node. */
   readonly ofNode: Readonly<Record<string, string>>;
 }

@@ -5,8 +5,8 @@ import { ENGINE_IMAGE, parseBuiltInName } from './recipes.ts';
 import type { ImageManifest } from './manifest.ts';
 
 /**
- * Whether no locked version was replaced in a built-in image. True for all other images. The answer comes from dpkg's
- * status file, so it is also right for imported images and for images that an earlier version of chaos built.
+ * Checks that no locked version was replaced in a built-in image. It is true for all other images. It reads dpkg's
+ * status file, so it also works for imported images and for images built by an earlier version of chaos.
  */
 export function matchesLock({ name, release, layers }: ImageManifest, store: string): boolean {
   const builtIn = parseBuiltInName(`${name}@${release}`);
@@ -25,5 +25,5 @@ export function matchesLock({ name, release, layers }: ImageManifest, store: str
   return matches;
 }
 
-/** A layer never changes. */
+/** Results can be cached, because a layer never changes. */
 const cache = new Map<string, boolean>();

@@ -1,6 +1,6 @@
 import type { ImageConfig } from './manifest.ts';
 
-/** The part of an OCI image configuration that says how it is run. */
+/** The part of an OCI image configuration that defines how the image runs. */
 export interface OciConfig {
   readonly os?: string;
   readonly architecture?: string;
@@ -13,7 +13,7 @@ export interface OciConfig {
   };
 }
 
-/** What is empty there is not said here. */
+/** Empty values are omitted. */
 export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
   const { Entrypoint, Cmd, Env, User, WorkingDir } = config;
   const env = (Env ?? []).map((line): [string, string] => {

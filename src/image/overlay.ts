@@ -4,7 +4,10 @@ import { libc } from '../linux/syscall/libc.ts';
 import { formatLowerdirOption } from './attribute-layer.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
 
-/** Mounts an overlay at `directory`/merged. Changes go to `directory`/upper. @param lower uppermost first */
+/**
+ * Mounts an overlay at `directory`/merged. Changes go to `directory`/upper.
+ * @param lower The lower directories, topmost first.
+ */
 export function mountOverlay(
   { isRoot }: Pick<StoreWorkspace, 'isRoot'>,
   directory: string,

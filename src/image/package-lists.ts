@@ -8,7 +8,7 @@ type AptLists = Pick<Apt, 'lists'>;
 /** Versions by package name. */
 export type PackageVersions = Readonly<Record<string, string>>;
 
-/** apt's package lists, each as deb822(5) paragraphs that begin with the package's name. */
+/** Yields apt's package lists as deb822(5) paragraphs, each starting with the package name. */
 function* packageLists({
   lists,
 }: AptLists): Generator<readonly [file: string, paragraphs: string[]]> {
@@ -31,17 +31,17 @@ function parseVersion(paragraph: string): string {
   return /\nVersion: (\S+)/.exec(paragraph)?.[1] ?? '';
 }
 
-/** 'name version' */
+/** Returns 'name version'. */
 function parseId(paragraph: string): string {
   return `${parseName(paragraph)} ${parseVersion(paragraph)}`;
 }
 
-/** Names of all packages that the archive has. */
+/** Returns the names of all packages in the archive. */
 export function listPackageNames(apt: AptLists): ReadonlySet<string> {
   return new Set(readParagraphs(apt).map(parseName));
 }
 
-/** Each package of these locks as 'name version'. */
+/** Returns each package of these locks as 'name version'. */
 export function lockedIds(locks: readonly Pick<PackageLock, 'packages'>[]): readonly string[] {
   const ids = locks.flatMap(({ packages }) =>
     Object.entries(packages).map(([name, { version }]) => `${name} ${version}`),
@@ -49,7 +49,7 @@ export function lockedIds(locks: readonly Pick<PackageLock, 'packages'>[]): read
   return [...new Set(ids)];
 }
 
-/** The ids ('name version') that are in none of the lists. */
+/** Returns the IDs ('name version') that are in none of the lists. */
 export function missingFromLists(apt: AptLists, ids: readonly string[]): readonly string[] {
   const listed = new Set(readParagraphs(apt).map(parseId));
   return ids.filter((id) => !listed.has(id));

@@ -4,12 +4,15 @@ import { fileURLToPath } from 'node:url';
 import { RECIPES } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
 
-/** Which packages our images are made of, so that every machine makes the same ones; scripts/lock-images.mjs writes it. */
+/**
+ * The package versions of the built-in images, so that every machine builds the same images. scripts/lock-images.mjs
+ * writes it.
+ */
 export interface PackageLock {
   readonly release: string;
-  /** as dpkg calls it */
+  /** The dpkg architecture name. */
   readonly architecture: string;
-  /** every package of every image, with the SHA-256 of its file */
+  /** Every package of every image, with the SHA-256 of its file. */
   readonly packages: Readonly<Record<string, LockedPackage>>;
 }
 
@@ -23,12 +26,12 @@ export interface LockedPackage {
 }
 
 const NODE_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
-/** of this machine, as dpkg and OCI call it */
+/** The architecture of this machine, as dpkg and OCI name it. */
 export const architecture: string = NODE_ARCHITECTURES[process.arch] ?? process.arch;
 
 /**
- * The lock of a release for this machine; without packages where there is none for its architecture. An image with a lock
- * of its own (`lockedAlone` of its recipe) has what stands in that one on top.
+ * Returns the lock of a release for this machine's architecture. It is empty if there is none. An image with a separate
+ * lock file gets its entries in addition to the shared ones.
  */
 export function getPackageLock(release: DebianRelease, image?: string): PackageLock {
   const shared = readLockCached(release);
@@ -46,7 +49,7 @@ function readLockCached(release: DebianRelease, image?: string): PackageLock {
   return lock;
 }
 
-/** 'bookworm-amd64.lock.json', 'bookworm-amd64.etcd.lock.json' */
+/** Returns a name such as 'bookworm-amd64.lock.json' or 'bookworm-amd64.etcd.lock.json'. */
 export function lockFileName(release: DebianRelease, image?: string): string {
   const suffix = image === undefined ? '' : `.${image}`;
   return `${release}-${architecture}${suffix}.lock.json`;
@@ -58,20 +61,19 @@ function readLock(release: DebianRelease, file: string): PackageLock {
   return JSON.parse(readFileSync(path, 'utf8')) as PackageLock;
 }
 
-/** apt_preferences(5) that pin these versions, by package name. A pin has no effect if apt does not know its version. */
+/** Returns apt_preferences(5) that pin these versions. A pin has no effect if apt does not know its version. */
 export function formatAptPreferences(versions: Readonly<Record<string, string>>): string {
   return Object.entries(versions)
     .map(([name, version]) => `Package: ${name}\nPin: version ${version}\nPin-Priority: 1001\n`)
     .join('\n');
 }
 
-/** A package as it was downloaded: its file's name is frr_8.4.4-1_amd64.deb, with `:` as %3a. */
+/** A downloaded package. Its file name looks like frr_8.4.4-1_amd64.deb, with `:` written as %3a. */
 export interface PackageFile {
   readonly file: string;
   readonly sha256: string;
 }
 
-/** What apt calls a package's file says both. */
 export function parsePackageFileName(file: string): {
   readonly name: string;
   readonly version: string;
@@ -81,20 +83,20 @@ export function parsePackageFileName(file: string): {
 }
 
 export interface LockComparison {
-  /** the archive had another version than the locked one */
+  /** The packages for which the archive had a different version. */
   readonly otherVersions: readonly string[];
-  /** the locked version, but not the locked file */
+  /** The packages with the locked version but a different checksum. */
   readonly checksumMismatches: readonly string[];
 }
 
-/** Compares what was downloaded with what is locked; pure. */
+/** Compares downloaded packages with the lock. */
 export function compareWithLock(
   files: readonly PackageFile[],
   lock: Pick<PackageLock, 'packages'>,
 ): LockComparison {
   const others: string[] = [];
   const wrong: string[] = [];
-  // nothing is known of another architecture's packages
+  // There is no lock for this architecture.
   if (Object.keys(lock.packages).length === 0)
     return { otherVersions: others, checksumMismatches: wrong };
   for (const { file, sha256 } of files) {

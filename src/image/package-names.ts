@@ -7,8 +7,8 @@ import type { DebianRelease } from '../service/release.ts';
 import { imageStorePaths } from './store.ts';
 
 /**
- * Names of all packages of a release, as the archive had them when an image was last made here; undefined where none was. A
- * stable release gets no new ones.
+ * Returns the package names of a release as of the last image build, or undefined if there was none. A stable release
+ * gets no new packages.
  */
 export function readPackageNames(
   release: DebianRelease,
@@ -24,7 +24,7 @@ function namesFileName(release: DebianRelease): string {
   return `packages-${release}.txt`;
 }
 
-/** Writes them down in the store, whoever is in it alone. */
+/** Saves the package names. The caller must hold the store lock. */
 export function savePackageNames(
   { images, work }: StoreWorkspace,
   names: ReadonlySet<string>,
@@ -37,7 +37,7 @@ export function savePackageNames(
   renameSync(file, join(dirname(images), namesFileName(release)));
 }
 
-/** @throws ChaosError 'invalid' for one that the archive does not have */
+/** @throws ChaosError 'invalid' for a package that is not in the archive */
 export function requirePackages(
   packages: readonly string[],
   names: ReadonlySet<string>,

@@ -23,35 +23,35 @@ export interface PullImagesCommand {
 }
 
 export interface ImageToPull {
-  /** what it is called here, as `image:` of a lab has it */
+  /** The local name, as used in a lab's `image:`. */
   readonly name: string;
-  /** containers-transports(5): docker://…, docker-daemon:…; or a file */
+  /** A containers-transports(5) reference (docker://…, docker-daemon:…), or a file. */
   readonly source: string | ImageFileSource;
-  /** a registry of this machine, which may speak plain HTTP */
+  /** Whether the registry is on this machine, and may use plain HTTP. */
   readonly isLocal?: boolean;
 }
 
-/** An archive or a layout. */
+/** An archive or an OCI layout. */
 export interface ImageFileSource {
   readonly transport: 'docker-archive' | 'oci' | 'oci-archive';
   readonly path: string;
-  /** of several images */
+  /** Selects one of several images. */
   readonly which?: string;
 }
 
-/** The tag of the one image in the layout that skopeo writes and umoci reads. */
+/** The tag of the single image in the layout that skopeo writes and umoci reads. */
 const TAG = 'image';
 
-/** What a runtime mounts in every container, and makes where an image of one program has it not. */
+/** The mount points of every container. A minimal image may lack them, so a runtime creates them. */
 const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 
-/** Fetches images of other people and keeps each as one layer, as it is. */
+/** Fetches foreign images and stores each one unmodified, as a single layer. */
 export async function fetchForeignImages(
   workspace: StoreWorkspace,
   { images }: PullImagesCommand,
   report: StoreProgress,
 ): Promise<void> {
-  // before anything large is fetched
+  // Check for umoci before a large download.
   await execa('umoci', ['--version']);
   for (const [index, image] of images.entries()) {
     const pathTo = (part: string): string => join(workspace.work, `${index.toString()}-${part}`);
@@ -60,7 +60,7 @@ export async function fetchForeignImages(
       'skopeo',
       [
         ...['--insecure-policy', '--tmpdir', workspace.work, 'copy', '--quiet'],
-        // umoci reads zstd since 0.5 only; what is gzip already stays as it is
+        // umoci reads zstd only since 0.5. Layers that are already gzip stay unchanged.
         ...['--dest-compress-format', 'gzip'],
         ...(image.isLocal === true ? ['--src-tls-verify=false'] : []),
         ...[await toSkopeoSource(image.source, pathTo('source')), `oci:${pathTo('oci')}:${TAG}`],
@@ -78,7 +78,7 @@ export async function fetchForeignImages(
     await unpack(pathTo('oci'), pathTo('bundle'));
     const root = join(pathTo('bundle'), 'rootfs');
     for (const name of MOUNT_POINTS) mkdirSync(join(root, name), { recursive: true });
-    // whoever makes an image of one of our layers brings it; these files are what they are here
+    // An image made from a chaos layer contains this file. The real attributes of the unpacked files apply instead.
     rmSync(join(root, ATTRIBUTES_FILE), { recursive: true, force: true });
     const digest = layerDigest(root);
     await storeLayer(workspace, root, digest);
@@ -90,7 +90,10 @@ export async function fetchForeignImages(
   }
 }
 
-/** umoci 0.4 now and then crashes in its read-ahead when it cannot write, and a stack is no reason: it is asked once more. */
+/**
+ * Retries once if umoci 0.4 crashes in its read-ahead, as it sometimes does when it cannot write. The stack trace would
+ * hide the cause.
+ */
 async function unpack(layout: string, bundle: string): Promise<void> {
   const argv = ['unpack', '--image', `${layout}:${TAG}`, bundle];
   try {
@@ -102,7 +105,7 @@ async function unpack(layout: string, bundle: string): Promise<void> {
   }
 }
 
-/** As skopeo has it: without a colon in the path, and not compressed. */
+/** skopeo needs an uncompressed source without a colon in its path. */
 async function toSkopeoSource(source: string | ImageFileSource, link: string): Promise<string> {
   if (typeof source === 'string') return source;
   const { transport, path, which } = source;
@@ -111,7 +114,7 @@ async function toSkopeoSource(source: string | ImageFileSource, link: string): P
   return [transport, link, ...(which === undefined ? [] : [which])].join(':');
 }
 
-/** The magic of tar(5), which every writer of today puts there. */
+/** Checks for the tar(5) magic, which all modern tools write. */
 function isPlainTar(path: string): boolean {
   const header = Buffer.alloc(512);
   const fd = openSync(path, 'r');
@@ -123,7 +126,7 @@ function isPlainTar(path: string): boolean {
   return header.toString('latin1', 257, 262) === 'ustar';
 }
 
-/** tar finds out how. */
+/** Uses tar, which detects the compression. */
 async function decompress(path: string, to: string): Promise<void> {
   const directory = `${to}-members`;
   mkdirSync(directory);
@@ -136,7 +139,7 @@ interface OciDescriptor {
   readonly digest: string;
 }
 
-/** The image configuration in a layout of one image. */
+/** Reads the image configuration from a layout with a single image. */
 function readConfig(layout: string): OciConfig {
   const read = (...names: string[]): unknown =>
     JSON.parse(readFileSync(join(layout, ...names), 'utf8'));

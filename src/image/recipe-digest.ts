@@ -4,7 +4,7 @@ import { getPackageLock } from './package-lock.ts';
 import { ENGINE_NODE } from './engine-node.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './recipes.ts';
 
-/** Names what an image of ours is to be made from: another one is another recipe, or another lock. */
+/** Returns a digest of a built-in image's inputs. It changes with the recipe and with the lock. */
 export function imageRecipeDigest(image: BuiltInImageName): string {
   const key = `${image.name}@${image.release}`;
   let digest = digests.get(key);

@@ -2,23 +2,24 @@ import { images } from '../service/registry.ts';
 import { DEFAULT_RELEASE, RELEASES, type DebianRelease } from '../service/release.ts';
 import type { ImageDefinition } from '../service/service.ts';
 
-/** What our own images are made of: Debian packages, one layer for each image over a base that all share. */
-
-/** The name of the layer below all others; it is also the root of the embedded kernel's guest. */
+/** The image below all others. It is also the root file system of the embedded kernel's guest. */
 export const BASE_IMAGE = 'base';
 
-/** What the engine runs on in the embedded kernel: no image of a node. */
+/** The image that provides the engine's Node.js in the embedded kernel. Nodes do not use it. */
 export const ENGINE_IMAGE = 'engine';
 
 interface ImageRecipe {
   readonly about: string;
-  /** Debian packages on top of the base; none: the image is the base */
+  /** The Debian packages on top of the base. If there are none, the image is the base. */
   readonly packages: readonly string[];
   readonly mainPackage?: ImageDefinition['mainPackage'] | undefined;
   readonly lockedAlone?: ImageDefinition['lockedAlone'] | undefined;
 }
 
-/** Every file tree of ours, by name: those of src/service, and what is below them. BASE has what Debian calls essential as well. */
+/**
+ * The recipes of all built-in images. Each is one layer of Debian packages on the shared base, which also has Debian's
+ * essential packages.
+ */
 export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
   [BASE_IMAGE]: {
     about: 'the base of all other images, with network diagnostic tools',
@@ -39,7 +40,7 @@ export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
       'iputils-ping',
       'iputils-tracepath',
       'jq',
-      // of the fault clock-skew, as strace is of disk-slow
+      // The `clock-skew` fault needs libfaketime, and `disk-slow` needs strace.
       'libfaketime',
       'libnftables1',
       'libstdc++6',
@@ -70,13 +71,13 @@ export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
   ),
 };
 
-/** One of ours as people write it: 'frr', or 'frr@trixie'. */
+/** A parsed name such as 'frr' or 'frr@trixie'. */
 export interface BuiltInImageName {
   readonly name: string;
   readonly release: DebianRelease;
 }
 
-/** undefined for what is none of ours */
+/** Returns undefined if the text does not name a built-in image. */
 export function parseBuiltInName(text: string): BuiltInImageName | undefined {
   const [name = '', release = DEFAULT_RELEASE, ...rest] = text.split('@');
   const isRelease = (value: string): value is DebianRelease =>

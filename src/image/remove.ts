@@ -4,24 +4,24 @@ import type { StoreWorkspace } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** Whoever gives it has locked the layers: nobody stands on them. */
+/** The caller must have locked the layers, so that no lab uses them. */
 export interface RemoveImagesCommand {
   readonly act: 'remove';
-  /** of images */
+  /** The manifest files. */
   readonly files: readonly string[];
   readonly layers: readonly string[];
 }
 
 interface RemovalPlan {
-  /** of every version of chaos that made it */
+  /** The manifest files from all versions of chaos that built the images. */
   readonly files: readonly string[];
-  /** digests of its layers that no other image stands on */
+  /** The digests of their layers that no other image uses. */
   readonly layers: readonly string[];
-  /** layers of no image: that of a tag, for instance, which is another image now */
+  /** The layers of no image, for example those that a tag used to point to. */
   readonly orphans: readonly string[];
 }
 
-/** What goes with these images. */
+/** Determines the files and layers to remove with these images. */
 export function planRemoval(
   { layers, images }: Pick<StoreWorkspace, 'layers' | 'images'>,
   manifests: readonly ImageManifest[],
@@ -45,7 +45,7 @@ export function removeFromStore(
   { files, layers: digests }: RemoveImagesCommand,
 ): Promise<void> {
   for (const file of files) rmSync(join(images, file), { force: true });
-  // away at once; how long the files take is nobody's business
+  // A rename removes the layer at once. Its files are deleted later with the work directory.
   for (const digest of digests) renameSync(join(layers, digest), join(work, digest));
   return Promise.resolve();
 }

@@ -4,12 +4,15 @@ import { DEFAULT_RELEASE, RELEASES } from '../service/release.ts';
 import { parseImageReference, parseImageRelease } from '../service/image-reference.ts';
 import { findBuiltInImage } from '../service/registry.ts';
 
-/** The version that one of ours has or will have; undefined for what has none: a tool box, a plain host. */
+/**
+ * Returns the version that a built-in image has or will have. Images without a main program, such as a plain host, have
+ * none.
+ */
 export type ImageVersionLookup = (name: BuiltInImageName) => string | undefined;
 
 /**
- * The image of ours that a node runs on: that of the release whose version is nearest to the one that the lab asks for
- * (`frrouting/frr:10.2.1`). undefined for an image of other people, which runs as it is.
+ * Returns a node's built-in image, from the release whose version is closest to the requested one
+ * (`frrouting/frr:10.2.1`). Returns undefined for a foreign image.
  */
 export function resolveBuiltInImage(
   { foreign, image, mappedImage: name }: Pick<TopologyNode, 'foreign' | 'image' | 'mappedImage'>,
@@ -29,8 +32,8 @@ export function resolveBuiltInImage(
 }
 
 /**
- * That of a node that is a container: such images are made once, for many labs, so another release than the usual one is taken
- * only where it is named (`frr@trixie`).
+ * Returns the built-in image of a container node. These images are built once for many labs, so a non-default release
+ * is used only if it is named (`frr@trixie`).
  */
 export function resolveContainerImage(
   node: Pick<TopologyNode, 'foreign' | 'image' | 'mappedImage'>,
@@ -38,13 +41,13 @@ export function resolveContainerImage(
   return resolveBuiltInImage(node, () => undefined);
 }
 
-/** '10.2.1' of `frrouting/frr:v10.2.1-alpine`; undefined where the tag says no version. */
+/** Returns '10.2.1' for `frrouting/frr:v10.2.1-alpine`, or undefined if the tag has no version. */
 function parseTagVersion(image: string): string | undefined {
   if (image === '') return undefined;
   return /^v?(\d+(?:\.\d+)*)(?![\da-z])/i.exec(parseImageReference(image).tag)?.[1];
 }
 
-/** The version that the authors gave, of a package's: '2.2.7' of '1:2.2.7-1+b2'. */
+/** Returns the upstream part of a Debian version: '2.2.7' for '1:2.2.7-1+b2'. */
 export function upstreamVersion(version: string): string {
   return version
     .replace(/^\d+:/, '')
@@ -63,15 +66,15 @@ function isCloser(
   return distance(candidate) < distance(other);
 }
 
-/** One number in the order of versions. */
+/** Converts a version to a number that sorts in the same order. */
 function versionToNumber(version: string): number {
   const [major = 0, minor = 0, patch = 0] = version.split('.').map(Number);
   return (major * 1000 + minor) * 1000 + patch;
 }
 
 /**
- * What a lab is to know of its images, once for each: that another version runs than it asks for, or that one of ours stands
- * in for an image whose name says no version.
+ * Returns one notice for each image that runs in a different version than requested, or that has no version and is
+ * replaced by a built-in image.
  */
 export function versionNotices(
   topology: Topology,
@@ -106,13 +109,13 @@ function describeVersionDifference(
       ? undefined
       : `using the built-in image "${builtIn.name}" ${actual} from Debian ${builtIn.release} instead of ${requested}`;
   }
-  // one of ours by its own name, or chosen by a label, is what was asked for
+  // A built-in image that is named directly or selected by a label needs no notice.
   if (findBuiltInImage(image)?.exact !== false) return undefined;
   const version = actual === undefined ? '' : ` ${actual}`;
   return `using the built-in image "${builtIn.name}"${version} from Debian ${builtIn.release} instead`;
 }
 
-/** The package whose version is that of an image, where the image is there for one program. */
+/** Returns the package that determines an image's version, if the image has a main program. */
 export function mainPackage(name: string): string | undefined {
   const { packages = [], mainPackage: main } = RECIPES[name] ?? {};
   return packages.length === 1 ? packages[0] : main;

@@ -12,21 +12,21 @@ import type { StoreWorkspace } from './store-workspace.ts';
 import type { ImageKernel } from './store.ts';
 import { explainImageFailure } from './explain-failure.ts';
 
-/** What every act on images is given. */
+/** The options of every operation on images. */
 export interface StoreOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** few lines, each for a step that takes seconds */
+  /** Receives one line for each step that takes seconds. */
   readonly progress: (line: string) => void;
-  /** where they are to be run; default: anywhere */
+  /** The kernel on which the images will run. Default: any. */
   readonly kernel?: ImageKernel;
-  /** ends the act; nothing of it stays */
+  /** Aborts the operation and discards its changes. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** src/image and dist/image are both two below it; what runs in a sandbox is always the compiled program. */
+/** Both src/image and dist/image are two levels below the package root. A sandbox always runs the compiled program. */
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** These get the environment of a build instead of the user's. */
+/** These commands get the build environment instead of the user's. */
 const INSTALLING_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'trial'];
 
 export function imageInterruptedError(): ChaosError {
@@ -34,9 +34,9 @@ export function imageInterruptedError(): ChaosError {
 }
 
 /**
- * Has store-main.ts do an act.
- * @param enter argv before it, of the sandbox that it is in
- * @throws ChaosError with what it says when it fails
+ * Runs a command in store-main.ts.
+ * @param sandboxArgv The command prefix that enters the sandbox.
+ * @throws ChaosError with the program's error message
  */
 export async function runStoreCommand(
   sandboxArgv: readonly string[],

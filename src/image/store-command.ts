@@ -7,7 +7,7 @@ import type { PullImagesCommand } from './pull.ts';
 import type { RemoveImagesCommand } from './remove.ts';
 import type { ConvertLayersCommand } from './convert-layers.ts';
 
-/** What the program store-main.ts can be told to do in a store. */
+/** The commands that store-main.ts executes. */
 export type StoreCommand =
   | BuildImagesCommand
   | ExportImagesCommand
@@ -18,7 +18,7 @@ export type StoreCommand =
   | ConvertLayersCommand
   | TrialBuildCommand;
 
-/** Its exit code when it ends with a ChaosError, which is the last line of its standard error: JSON. */
+/** The exit code of store-main.ts for a `ChaosError`. The last line of its standard error is then the error as JSON. */
 export const CHAOS_ERROR_EXIT_CODE = 65;
 
 export interface StoreCommandError {

@@ -15,8 +15,8 @@ import { convertLayers } from './convert-layers.ts';
 import { failureOutput } from './explain-failure.ts';
 
 /**
- * The program that writes to a store, inside the sandbox of in-store.ts and as root of it: who owns a file is part of an
- * image. Gets a place and an act as arguments, and says on standard output what it does.
+ * The program that writes to a store. It runs as root of the store's sandbox, because file owners are part of an image.
+ * Its arguments are a workspace and a command, and it prints its progress to standard output.
  */
 async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<void> {
   const report: StoreProgress = (line) => void process.stdout.write(`${line}\n`);
@@ -40,7 +40,7 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
   }
 }
 
-// what packages make must not depend on who installs them, nor who may read a store that is for every user
+// The user's umask must not affect installed files or the access to a shared store.
 process.umask(0o022);
 const [workspaceJson = '', commandJson = ''] = process.argv.slice(2);
 main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as StoreCommand).catch(

@@ -3,16 +3,18 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { StoreCommand } from './store-command.ts';
 import type { ImageKernel } from './store.ts';
 
-/** Mounts and processes of its own: all of it is gone when it ends. The network is the machine's, for packages. */
+/**
+ * The private mounts and processes disappear when the sandbox exits. It uses the host's network to download packages.
+ */
 const NAMESPACE_ARGS = ['--mount', '--pid', '--fork', '--mount-proc', '--propagation', 'private'];
 const USER_NAMESPACE_ARGS = ['--user', '--map-root-user', '--map-auto'];
 const KILL_CHILD_ARGS = ['--kill-child=KILL', '--'];
 
-/** For a container without privileges, as runners of CI are: what was made is run there. */
+/** Advice for unprivileged containers such as CI runners, which can run images but not build them. */
 export const BUILD_ELSEWHERE_HINT =
   'run chaos images build and chaos images export FILE on another machine, then chaos images import FILE here';
 
-/** They unpack what belongs to several users; the others do with files of one, as plain layers are. */
+/** These commands unpack files that belong to several users. The others need only one user, like plain layers. */
 const MULTI_USER_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'pull', 'trial'];
 
 function unshareArgs(): readonly string[] {
@@ -20,16 +22,16 @@ function unshareArgs(): readonly string[] {
   return [...users, ...NAMESPACE_ARGS, ...KILL_CHILD_ARGS];
 }
 
-/** Why this user gets no sandbox here, as unshare(1) says it; undefined: he does. */
+/** Returns the unshare(1) error if this user cannot create the sandbox, and otherwise undefined. */
 export function findStoreSandboxProblem(): string | undefined {
   const { status, stderr } = spawnSync('unshare', [...unshareArgs(), 'true'], { encoding: 'utf8' });
   return status === 0 ? undefined : (stderr.trim().split('\n')[0] ?? '');
 }
 
 /**
- * argv before a command that acts on a store: it makes the command root, with all users of an image. Empty for one
- * whom this machine does not let, where the act can do without.
- * @throws ChaosError 'cannot-run-here' where it cannot
+ * Returns the prefix that runs a store command as root, with all user IDs of an image. It is empty if no sandbox is
+ * available and the command does not need one.
+ * @throws ChaosError 'cannot-run-here' if the command needs an unavailable sandbox
  */
 export function storeSandboxArgv(
   commandName: StoreCommand['act'],
@@ -38,7 +40,7 @@ export function storeSandboxArgv(
   const problem = findStoreSandboxProblem();
   if (problem === undefined) return ['unshare', ...unshareArgs()];
   if (process.getuid?.() === 0) {
-    // who is root has the users of an image anyway, but packages are installed in mounts
+    // Root already has all user IDs, but installing packages also needs mounts.
     if (commandName !== 'build' && commandName !== 'trial') return [];
     throw new ChaosError('cannot-run-here', `images cannot be built on this machine (${problem})`, {
       hint: BUILD_ELSEWHERE_HINT,

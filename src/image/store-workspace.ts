@@ -1,14 +1,17 @@
-/** Where an act on a store takes place; every path is absolute. */
+/** The directories and privileges of a store command. All paths are absolute. */
 export interface StoreWorkspace {
-  /** a directory of its own in the store, gone afterwards */
+  /** A temporary directory in the store. */
   readonly work: string;
   readonly layers: string;
   readonly images: string;
-  /** of the machine */
+  /** Whether the user is the host's root. */
   readonly isRoot: boolean;
-  /** root of the machine or of a user namespace, who may give a file to any user; otherwise all files are this user's */
+  /**
+   * Whether the user is root of the host or of a user namespace, and can give files to any user. Otherwise all files
+   * belong to this user.
+   */
   readonly ownsAll: boolean;
 }
 
-/** Says what is done: few lines. */
+/** Reports a line of progress. */
 export type StoreProgress = (line: string) => void;

@@ -9,23 +9,26 @@ import type { ImageManifest } from './manifest.ts';
 
 const SHARED_STORE = join(SHARED_CACHE, 'trees');
 
-/** The first member of an archive of ours: its images, as the store has them. */
+/** The first member of an exported archive. It lists the manifests of the images. */
 export const ARCHIVE_INDEX_FILE = 'chaos-images.json';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Where trees are made: ${XDG_CACHE_HOME:-~/.cache}/chaos/trees, for root /var/cache/chaos/trees */
+/**
+ * Returns the store in which images are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/trees, or /var/cache/chaos/trees for
+ * root.
+ */
 export function userStorePath(environment: Environment): string {
   return join(cacheDirectory(environment), 'trees');
 }
 
-/** On which kernel a tree is to be seen: it decides who owns its files there. */
+/** The kernel on which an image is used. It determines who owns the image's files there. */
 export type ImageKernel = 'host' | 'embedded' | undefined;
 
 /**
- * Where trees are looked for, the best place first. An ordinary user is root of a user namespace on the host's kernel,
- * in which root's files belong to nobody: there only what he made himself will do. In the embedded kernel owners are those
- * of the disk, so that root's store has them right.
+ * Returns the stores to search, in order of preference. On the host kernel, an ordinary user is root of a user
+ * namespace in which root's files have no owner, so only the user's store works. The embedded kernel sees the owners on
+ * disk, so root's store is correct there.
  */
 export function imageStorePaths(environment: Environment, kernel?: ImageKernel): readonly string[] {
   const userStore = userStorePath(environment);
@@ -34,7 +37,7 @@ export function imageStorePaths(environment: Environment, kernel?: ImageKernel):
   return kernel === 'host' ? [userStore] : [SHARED_STORE, userStore];
 }
 
-/** The directory that is a layer; undefined where no store has it. */
+/** Returns the directory of a layer, or undefined if no store has it. */
 export function layerDirectory(
   digest: string,
   environment: Environment,
@@ -45,7 +48,7 @@ export function layerDirectory(
     .find((path) => existsSync(path));
 }
 
-/** Every image that a run may use, this user's own first. */
+/** Returns every image that a run may use, starting with this user's. */
 export function listUsableImages(
   environment: Environment,
   kernel?: ImageKernel,
@@ -65,8 +68,8 @@ export function listUsableImagesIn(
 }
 
 /**
- * The images of one store. Several versions of chaos may have made one of ours, each its own: that of this version comes
- * first.
+ * Returns the images in one store. Each version of chaos builds its own copy of a built-in image, and the copies of
+ * this version come first.
  */
 export function listImagesIn(store: string): readonly ImageManifest[] {
   const manifests = readManifests(join(store, 'images')).map(({ tree: manifest }) => manifest);
@@ -81,7 +84,7 @@ function isCurrentVersion({ name, release, recipe }: ImageManifest): boolean {
   return builtIn === undefined || imageRecipeDigest(builtIn) === recipe;
 }
 
-/** Every file of a directory of images, with what it says. */
+/** Returns the name and content of each manifest file in a directory. */
 export function readManifests(
   directory: string,
 ): readonly { readonly file: string; readonly tree: ImageManifest }[] {
@@ -95,7 +98,7 @@ export function readManifests(
     });
 }
 
-/** An image may be removed while others are read. */
+/** Another process may remove an image during the scan. */
 function readTextIfAny(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');
@@ -105,7 +108,7 @@ function readTextIfAny(path: string): string | undefined {
   }
 }
 
-/** The name of an image's file: `frr@trixie-<recipe>.json`; somebody's has its reference, `%2F` for `/`. */
+/** Returns `frr@trixie-<recipe>.json` for a built-in image, and the URL-encoded reference for a foreign image. */
 export function manifestFileName({
   name,
   release,
@@ -115,7 +118,7 @@ export function manifestFileName({
   return `${encodeURIComponent(name)}${suffix}.json`;
 }
 
-/** As people write it: 'frr@trixie', 'quay.io/frrouting/frr:10.5.1'. */
+/** Returns the name that users write: 'frr@trixie' or 'quay.io/frrouting/frr:10.5.1'. */
 export function formatImageName({
   name,
   release,

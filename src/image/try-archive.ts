@@ -10,17 +10,17 @@ import { failureOutput, explainImageFailure, type ImageFailure } from './explain
 
 const TIMEOUT_MS = 30_000;
 
-/** Of all that the archive has, only what is signed: a few hundred kilobytes. */
+/** Downloads only the signed release files, a few hundred kilobytes. */
 const RELEASE_FILES_ONLY = 'Acquire::IndexTargets::deb::Packages::DefaultEnabled=false';
 
 /**
- * Asks Debian's archive for the releases that images are made of, and has apt look who signed them. Gives why none of their packages
- * can be had here; undefined: they can.
+ * Fetches the release files from Debian's archive and lets apt verify their signatures. Returns why packages cannot be
+ * downloaded here, or undefined on success.
  */
 export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-archive-'));
   try {
-    // eslint-disable-next-line no-restricted-properties -- apt inherits the same environment
+    // eslint-disable-next-line no-restricted-properties -- apt inherits the same environment.
     const apt = await createApt(directory, process.env);
     // Without the opt-in to snapshots, both calls give the same lines.
     const sources = RELEASES.flatMap((release) => [

@@ -3,9 +3,9 @@ import { runNextToStore, type StoreOptions } from './update-store.ts';
 import type { ImageFailure } from './explain-failure.ts';
 
 /**
- * Tries what an image build needs, in the sandbox and the environment of a real build: its programs, chroot, file owners
- * and mounts on the cache's file system. It uses no network and leaves nothing behind.
- * @returns why this user cannot build images, or undefined if the trial succeeded
+ * Tests the requirements of an image build in the real sandbox and environment: programs, chroot, file owners, and
+ * mounts on the cache's file system. It uses no network and leaves nothing behind.
+ * @returns Why this user cannot build images, or undefined if the trial succeeded.
  */
 export async function tryImageBuild(
   environment: StoreOptions['environment'],

@@ -29,10 +29,12 @@ const WORK_PREFIX = 'work-';
 const RETRY_MS = 200;
 
 /**
- * Has the store of this user changed, by one process at a time. `decide` looks when nobody else can write any more, and
- * says what is to be done; undefined where there is nothing left to do. What earlier versions have left is brought in order before.
- * @param isDone looked at while another process has the store: who wants one image does not wait for all that are made there
- * @throws ChaosError 'cannot-run-here' when it fails; the store is then as it was. 'invalid' for a file that is not right
+ * Changes this user's store under an exclusive lock, after converting layers from earlier versions.
+ * @param chooseCommand Called with the lock held. Returns undefined if there is nothing left to do.
+ * @param isDone Polled while another process holds the lock, so that a caller that needs one image does not wait for
+ * all builds.
+ * @throws ChaosError 'cannot-run-here' if the command fails, which leaves the store unchanged; 'invalid' for a bad
+ * input file
  */
 export async function updateStore(
   options: StoreOptions,
@@ -44,7 +46,7 @@ export async function updateStore(
   const lock = await lockStore(store, options, isDone);
   if (lock === undefined) return;
   try {
-    // of a process that was killed: it would hold the lock
+    // These are left by killed processes. A live process would still hold the lock.
     const staleDirectories = readdirSync(store).filter((name) => name.startsWith(WORK_PREFIX));
     if (staleDirectories.length > 0)
       await removeAll(storeSandboxArgv('remove'), store, staleDirectories);
@@ -56,13 +58,13 @@ export async function updateStore(
   }
 }
 
-/** Whether the store of this user has layers of an earlier version, which the next act on it makes plain. */
+/** Checks whether this user's store has layers from an earlier version, which the next update makes plain. */
 export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
   const layers = join(userStorePath(environment), 'layers');
   return isWritable(layers) && findLegacyLayers(layers).length > 0;
 }
 
-/** It may not be there, or be on a file system that nobody writes to. */
+/** The directory may be missing, or on a read-only file system. */
 function isWritable(directory: string): boolean {
   try {
     accessSync(directory, constants.W_OK);
@@ -72,7 +74,7 @@ function isWritable(directory: string): boolean {
   }
 }
 
-/** Those that somebody stands on keep until another time; and so do all where it fails, for they still do. */
+/** Layers in use are converted later. A failure is not fatal, because the old layers still work. */
 async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
   const layers = join(store, 'layers');
   const legacyLayers = findLegacyLayers(layers);
@@ -110,7 +112,7 @@ async function runInStore(
   }
 }
 
-/** Runs an act on the file system of this user's store. The store is not created, locked or changed. */
+/** Runs a command on the file system of this user's store. The store is not created, locked or changed. */
 export async function runNextToStore(command: StoreCommand, options: StoreOptions): Promise<void> {
   const store = userStorePath(options.environment);
   let parent = store;
@@ -142,8 +144,8 @@ function createWorkspace(
 }
 
 /**
- * Has images of a store read, by one who sees the owners of their files as the images have them.
- * @param beside the directory in which a work directory may be made
+ * Exports images from a store, in a sandbox that sees the files with their owners in the image.
+ * @param workParent The directory in which to create a work directory.
  */
 export async function exportFromStore(
   store: string,
@@ -161,13 +163,13 @@ export async function exportFromStore(
   }
 }
 
-/** undefined: it is done before the lock is free. */
+/** Returns undefined if `isDone` becomes true before the lock is free. */
 async function lockStore(
   store: string,
   { progress, signal }: StoreOptions,
   isDone: () => boolean,
 ): Promise<number | undefined> {
-  // of its owner alone: whoever may open it could lock it for good
+  // Only the owner may open the file, because any user who can open it could hold the lock forever.
   const fd = openSync(join(store, 'lock'), 'a+', 0o600);
   fchmodSync(fd, 0o600);
   for (let tries = 0; ; tries += 1) {
@@ -187,7 +189,7 @@ async function lockStore(
   }
 }
 
-/** Files in there may belong to users that only exist inside. */
+/** Runs in the sandbox, because the files may belong to users that exist only there. */
 async function removeAll(
   sandboxArgv: readonly string[],
   store: string,

@@ -5,9 +5,9 @@ import { listXattrs, getXattr, removeXattr } from '../linux/fs/extended-attribut
 import { walkDirectory } from './layer-files.ts';
 
 /**
- * What an overlay took, as files alone: overlayfs also notes in attributes what a directory hides of those below, and
- * attributes are lost in archives of other tools and are not seen through the embedded kernel's hostfs. A whiteout is a
- * device file and stays.
+ * Replaces the overlayfs attributes in an upper directory with plain whiteouts. Overlayfs marks opaque directories with
+ * extended attributes, which other tools' archives lose and the embedded kernel's hostfs does not show. Whiteouts are
+ * device files, so they survive.
  */
 export async function removeOverlayAttributes(
   upper: string,
@@ -28,7 +28,7 @@ export async function removeOverlayAttributes(
   }
 }
 
-/** Names in the same directory of the layers below that this one does not have. */
+/** Returns the names that this directory has in the lower layers but not in the upper one. */
 function listHiddenNames(path: string, name: string, lower: readonly string[]): readonly string[] {
   const below = lower.map((layer) => join(layer, name)).filter(isDirectory);
   const names = new Set(below.flatMap((directory) => readdirSync(directory)));
@@ -39,7 +39,7 @@ function isDirectory(path: string): boolean {
   return existsSync(path) && lstatSync(path).isDirectory();
 }
 
-/** Dangling links exist. */
+/** A dangling symbolic link counts as existing. */
 function exists(path: string): boolean {
   const stats: Stats | undefined = lstatSync(path, { throwIfNoEntry: false });
   return stats !== undefined;

@@ -6,7 +6,7 @@ import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
 import { manifestFileName, formatImageName } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
-/** Takes a directory into the store, plain, as the layer of that digest. */
+/** Makes a directory plain and moves it into the store as the layer `digest`. */
 export async function storeLayer(
   { layers, ownsAll }: StoreWorkspace,
   root: string,
@@ -18,12 +18,12 @@ export async function storeLayer(
     return;
   }
   makePlain(root, ownsAll);
-  // a name must not be on the disk before the files are
+  // The files must be on disk before the layer's name is.
   await execa('sync', ['--file-system', root]);
   renameSync(root, directory);
 }
 
-/** Writes down an image whose layers are all there: from then on it can be taken. */
+/** Saves the manifest of an image whose layers are all stored, which makes the image available. */
 export function storeManifest(
   { images, work }: StoreWorkspace,
   manifest: ImageManifest,

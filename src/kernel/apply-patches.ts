@@ -6,7 +6,7 @@ import { throwIfInterrupted } from './build-command.ts';
 
 /** The part of a patch that changes or creates one file. */
 export interface FileDiff {
-  /** relative to the source tree */
+  /** The path relative to the source tree. */
   readonly file: string;
   readonly text: string;
 }
@@ -20,9 +20,8 @@ export function splitFileDiffs(patch: string): readonly FileDiff[] {
 
 /**
  * Applies the patches in order.
- *
- * Debian's point releases change lines near ours, so a hunk may ignore its outermost line of context (fuzz 1). It must still match
- * at least one line on each side of its change.
+ * Debian's point releases change nearby lines, so a hunk may ignore its outermost line of context (fuzz 1). It must
+ * still match at least one line on each side of its change.
  * @returns the changes that needed fuzz, as 'PATCH (FILE)'
  * @throws ChaosError 'cannot-run-here' if a patch does not apply; the tree is then partly patched
  */
@@ -52,7 +51,7 @@ export function applyPatches(tree: string, patches: readonly string[]): readonly
   return fuzzy;
 }
 
-/** True if every hunk starts and ends with at least two lines of context. */
+/** Returns whether every hunk starts and ends with at least two lines of context. */
 function hasSpareContext(diff: string): boolean {
   const [, ...hunks] = diff.replace(/\n$/, '').split(/\n@@ .*\n/);
   return hunks.every((hunk) => {

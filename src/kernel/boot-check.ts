@@ -8,14 +8,14 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 const MEMORY_MB = 128;
 
 export interface BootResult {
-  /** what it said when it did not boot */
+  /** The kernel's last output, if it did not boot. */
   readonly problem: string | undefined;
-  /** why its process has more of this machine than it should; undefined: it has not */
+  /** The reason why the kernel's process is not confined, or undefined if it is. */
   readonly unconfined: string | undefined;
 }
 
 interface BootOptions {
-  /** added to the kernel command line */
+  /** Additional kernel command-line parameters. */
   readonly parameters?: readonly string[];
   readonly timeoutMs?: number;
 }
@@ -75,7 +75,7 @@ export async function bootCheck(
   };
 }
 
-/** Of the lines of a kernel with patch 0014. */
+/** Extracts the confinement warnings from the output of a kernel with patch 0014. */
 export function findConfinementProblem(lines: readonly string[]): string | undefined {
   const found = lines.filter((line) => line.includes(' not confined: '));
   return found.length === 0 ? undefined : found.join('; ');

@@ -11,17 +11,17 @@ const TAIL_LINES = 8;
 
 export interface BuildCommandOptions {
   readonly cwd: string;
-  /** everything that it says is added to this file */
+  /** The file to which all output is appended. */
   readonly log: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** inherited, so that a build's lock is held until its last process is gone */
+  /** The lock's file descriptor. The command inherits it, so the lock is held until the last build process exits. */
   readonly lock: number;
   readonly onLine?: (line: string) => void;
-  /** how to start it so that its descendants die with us: see `dyingWithUs` */
+  /** A command prefix that makes all descendants die with this process. See `getDieWithParentPrefix`. */
   readonly prefix?: readonly string[];
 }
 
-/** Runs one command of a kernel build. If it fails, the error has the end of its output. */
+/** Runs one command of a kernel build. If it fails, the error includes the end of its output. */
 export async function runBuildCommand(
   argv: readonly [string, ...string[]],
   options: BuildCommandOptions,
@@ -48,7 +48,7 @@ export function throwIfInterrupted(code: number | null, signal: NodeJS.Signals |
   });
 }
 
-/** The exit code of a step; -1 where it could not start or was killed. */
+/** Runs one command and returns its exit code, or -1 if it could not start or was killed. */
 export async function tryBuildCommand(
   argv: readonly [string, ...string[]],
   options: BuildCommandOptions,

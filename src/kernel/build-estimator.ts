@@ -1,28 +1,31 @@
-/** How far a kernel build is at a moment, and what it has cost until then. */
+/** The progress and CPU time of a kernel build at one point in time. */
 export interface BuildSample {
   readonly atMs: number;
-  /** of the build and everything that it has started */
+  /** The CPU time of the build and all its child processes. */
   readonly cpuMs: number;
-  /** of the compiling, 0 to 1 */
+  /** The completed fraction of the compilation, from 0 to 1. */
   readonly fraction: number;
 }
 
-/** How long the machine's present speed is looked at: a neighbour that comes or goes is in the estimate a minute later. */
+/**
+ * The window for measuring the current speed. A change in machine load is fully reflected in the estimate after this
+ * time.
+ */
 const SPEED_WINDOW_MS = 60_000;
 
-/** Before so much is compiled, what a share costs is a guess. */
+/** Below this fraction, there is too little data for an estimate. */
 const MIN_FRACTION = 0.01;
 
 /**
- * How long a build will take, from what this machine has needed so far. A share costs CPU time, which is the same whatever
- * else the machine does; how much of it a second gives is what the last minute gave.
+ * Estimates the remaining build time. The remaining CPU time follows from the CPU time used so far, which does not
+ * depend on other load. It is divided by the CPU rate of the last minute.
  */
 export class BuildTimeEstimator {
   #first: BuildSample | undefined;
   #latest: readonly BuildSample[] = [];
 
   add(sample: BuildSample): void {
-    // The share drops when the build starts again with another series or other flags.
+    // The fraction drops when the build restarts with another series or other flags.
     if (sample.fraction < (this.#latest.at(-1)?.fraction ?? 0)) this.#first = sample;
     this.#first ??= sample;
     this.#latest = [...this.#latest, sample].filter(
@@ -30,7 +33,7 @@ export class BuildTimeEstimator {
     );
   }
 
-  /** undefined: too little is done to say */
+  /** Undefined if there is too little progress for an estimate. */
   get remainingMs(): number | undefined {
     const [from] = this.#latest;
     const now = this.#latest.at(-1);
@@ -43,13 +46,13 @@ export class BuildTimeEstimator {
   }
 }
 
-/** `42 %, about 7 min left` */
+/** Formats the progress, as in `42 %, about 7 min left`. */
 export function formatBuildProgress(fraction: number, leftMs?: number): string {
   const percent = `${Math.floor(fraction * 100).toString()} %`;
   return leftMs === undefined ? percent : `${percent}, ${formatRemainingTime(leftMs)}`;
 }
 
-/** As exact as an estimate is. */
+/** Rounds coarsely, because the time is only an estimate. */
 function formatRemainingTime(leftMs: number): string {
   const seconds = leftMs / 1000;
   if (seconds >= 5400) return `about ${Math.round(seconds / 3600).toString()} h left`;

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 
 /**
- * An exclusive lock on a directory, for as long as the returned file is open in any process: ours, or a step of the
- * build that outlives us. flock(1) locks the open file that it inherits, so it is ours when it returns. A builder that
- * was killed leaves no lock, and its work is taken over.
+ * Takes an exclusive lock on a directory. The lock is held while any process has the returned file open, including a
+ * build step that outlives this process. flock(1) locks the inherited open file, so the lock remains after it exits. A
+ * killed build leaves no lock, and the next build takes over its work.
  */
 export async function lockDirectory(
   directory: string,
   onWait: (holder: string) => void,
 ): Promise<{ readonly fd: number; release(): void }> {
   const path = join(directory, 'lock');
-  // of its owner alone: whoever may open it could lock it for good
+  // Only the owner may open the file, because any user who can open it could hold the lock forever.
   const fd = openSync(path, 'a+', 0o600);
   fchmodSync(fd, 0o600);
   if ((await flock(fd, '--nonblock')) !== 0) {

@@ -9,25 +9,25 @@ import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 
 const SCHEMA = 'chaos.kernel-progress/1';
 
-/** What a kernel build says of itself, to whoever has started it and to whoever waits for it. */
+/** Receives the progress of a kernel build, in the process that started it or in one that waits for it. */
 export interface BuildListener {
-  /** one line for people about what is being done */
+  /** Receives a one-line description of the current step. */
   readonly progress: (line: string) => void;
-  /** how much of the longest step is done, 0 to 1, and how long the rest will take; about once a second */
+  /** Receives the completed fraction of the longest step (0 to 1) and the remaining time, about once a second. */
   readonly fraction?: (done: number, leftMs?: number) => void;
 }
 
-/** The file beside the lock of a cache, while a build goes on there; also of one that was killed. */
+/** The progress file next to a cache's lock. It exists during a build, and stays behind if the build is killed. */
 export interface BuildProgress {
   readonly schema: typeof SCHEMA;
-  /** of the kernel that is made */
+  /** The recipe digest of the kernel that is being built. */
   readonly recipe: string;
   readonly pid: number;
   readonly startTicks: string;
   readonly doing: string;
   readonly share?: number;
   readonly leftMs?: number;
-  /** grows with every writing */
+  /** Increases with every write. */
   readonly beat: number;
 }
 
@@ -39,10 +39,10 @@ export interface RunningBuild {
 const FILE = 'progress.json';
 const HEARTBEAT_MS = 1000;
 
-/** One that says nothing for so long is stopped or hangs, and no run waits for it. */
+/** A build that is silent for this long is stopped or hung, so runs stop waiting for it. */
 const MAX_MISSED_HEARTBEATS = 60;
 
-/** Writes down what a build says of itself, adds how long it will take, and tells the listener. */
+/** Writes a build's progress to a file, adds a time estimate, and notifies the listener. */
 export class BuildReporter implements Disposable {
   readonly #path: string;
   readonly #listener: BuildListener;
@@ -92,7 +92,7 @@ export class BuildReporter implements Disposable {
     this.#listener.fraction?.(share, leftMs);
   }
 
-  /** In one step, and for every user to read: whoever runs a scenario wants to know. */
+  /** Writes atomically. The file is world-readable, because any user who runs a scenario may wait for the build. */
   #write(update: Partial<BuildProgress>): void {
     this.#state = { ...this.#state, ...update, beat: this.#state.beat + 1 };
     const temporary = `${this.#path}.new`;
@@ -101,19 +101,19 @@ export class BuildReporter implements Disposable {
       chmodSync(temporary, 0o644);
       renameSync(temporary, this.#path);
     } catch {
-      // what keeps it from being written (a full disk) ends the build as well, in the words of the step that meets it
+      // The cause, such as a full disk, also fails the build step, which reports it.
     }
   }
 }
 
-/** The build that goes on in this cache; undefined also where one was killed. */
+/** Returns the progress of the running build in this cache, or undefined if there is none or it was killed. */
 export function readBuildProgress(cache: string): BuildProgress | undefined {
   const text = readOrDefault('null', () => readFileSync(join(cache, FILE), 'utf8'));
   const progress = JSON.parse(text) as BuildProgress | null;
   return progress?.schema === SCHEMA && isAlive(progress) ? progress : undefined;
 }
 
-/** The build of this version's kernel that goes on where kernels are looked for, and the cache that it is in. */
+/** Searches the kernel caches for a running build of this version's kernel. */
 export function findRunningBuild(config?: KernelConfig): RunningBuild | undefined {
   const recipe = kernelRecipeDigest(config);
   for (const cache of kernelCaches()) {
@@ -123,7 +123,7 @@ export function findRunningBuild(config?: KernelConfig): RunningBuild | undefine
   return undefined;
 }
 
-/** Tells what any build in this cache says of itself, until `signal` is aborted. */
+/** Forwards the progress of any build in this cache, until `signal` is aborted. */
 export async function followBuilds(
   cache: string,
   listener: BuildListener,
@@ -136,7 +136,7 @@ export async function followBuilds(
   }
 }
 
-/** The same until the build that goes on has ended, or has said nothing for a minute: 'silent'. */
+/** Forwards the progress of the running build until it ends. Returns 'silent' if it reports nothing for a minute. */
 export async function awaitBuild(
   cache: string,
   listener: BuildListener,

@@ -16,9 +16,8 @@ import type { KernelSeries } from './series.ts';
 export interface SeriesWorkspace {
   readonly series: KernelSeries;
   readonly directory: string;
-  /** the source tree */
   readonly tree: string;
-  /** the compiler's output */
+  /** The compiler's output directory. */
   readonly out: string;
   readonly log: string;
 }
@@ -36,13 +35,13 @@ export interface BuildSteps {
 export interface BuiltSeries {
   readonly work: SeriesWorkspace;
   readonly version: string;
-  /** the series that were tried before */
+  /** The series that failed before this one. */
   readonly failures: readonly SeriesFailure[];
 }
 
 interface SeriesBuild extends BuildListener {
   readonly cache: string;
-  /** the recipe digest */
+  /** The recipe digest. */
   readonly recipe: string;
   readonly candidates: readonly KernelSeries[];
   readonly steps: BuildSteps;

@@ -34,19 +34,19 @@ import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
 import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
 
 export interface BuildKernelOptions extends CompileOptions {
-  /** Build this series only. Default: CHAOS_KERNEL_SERIES, or else the first supported series that works. */
+  /** Builds this series only. Defaults to CHAOS_KERNEL_SERIES, or else the first supported series that works. */
   readonly series?: KernelSeries;
   /**
-   * A directory that gets a new kernel, whatever is there already, and the source that it was made of: to publish it, or
-   * to see that it is the same again.
+   * Always builds a new kernel into this directory, together with its source. Use it to publish a kernel, or to verify
+   * that the build is reproducible.
    */
   readonly into?: string;
 }
 
-/** What a kernel was made of, patched; beside the kernel where that is to be published. */
+/** The patched source, stored next to a kernel that is built for publication. */
 const SOURCE_ARCHIVE = 'source.tar.xz';
 
-/** The same source is the same archive. */
+/** These options make the archive depend only on the content of the source. */
 const REPRODUCIBLE_TAR_OPTIONS = [
   ...['-I', 'xz -T0 -3', '--sort=name', '--mtime=@0'],
   ...['--owner=0', '--group=0', '--numeric-owner'],
@@ -165,7 +165,7 @@ function buildSteps(
     compile: (work) => compileKernel(work.tree, work.out, commandFor(work), options),
     async boot({ tree, out }) {
       const { problem } = await bootCheck(join(out, STRIPPED_KERNEL), {
-        // the modes that runs use
+        // Boot in the same modes as a run.
         parameters: ['time-travel=inf-cpu', ...(hasSeccompMode(tree) ? ['seccomp=on'] : [])],
         timeoutMs: BOOT_TIMEOUT_MS,
       });
@@ -179,7 +179,7 @@ function hasSeccompMode(tree: string): boolean {
   return readFileSync(startUp, 'utf8').includes('"seccomp="');
 }
 
-/** What root has built is for every user, whatever his umask was. */
+/** Makes a kernel that root has built usable by every user, regardless of the umask. */
 function makeWorldReadable(directory: string): void {
   makeCacheDirectory(dirname(directory));
   chmodSync(directory, 0o755);
@@ -187,7 +187,7 @@ function makeWorldReadable(directory: string): void {
   chmodSync(join(directory, 'info.json'), 0o644);
 }
 
-/** Moves the kernel into the cache in one step. */
+/** Moves the kernel into the cache atomically. */
 function install(linux: string, info: KernelInfo, target: string): void {
   const temporary = `${target}.new`;
   rmSync(temporary, { recursive: true, force: true });

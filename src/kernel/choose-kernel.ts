@@ -14,16 +14,16 @@ import {
 } from './limits.ts';
 import { findGuestMemoryShortage } from './memory-directory.ts';
 
-/** What a scenario and its lab need of the kernel that they run on. */
+/** The kernel features that a scenario and its lab require. */
 export interface KernelRequirements {
   readonly netem: boolean;
-  /** which embedded kernel it takes */
+  /** The required configuration of the embedded kernel. */
   readonly config?: KernelConfig;
-  /** absent: as small as most labs */
+  /** Defaults to the size of a typical lab. */
   readonly size?: LabSize;
-  /** devices and queueing disciplines that commands of the lab make */
+  /** The devices and qdiscs that the lab's commands create. */
   readonly features?: readonly KernelFeature[];
-  /** why it cannot run there; undefined: it can */
+  /** Returns the reason why the scenario cannot run with this kernel and clock, or undefined if it can. */
   readonly findProblem?: (place: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
 }
 
@@ -35,23 +35,23 @@ export interface KernelRequest {
 export interface KernelChoice {
   readonly kernel: KernelName;
   readonly clock: ClockName;
-  /** one line for people: what it saves, or how the fast one can be had */
+  /** A one-line explanation for users: the benefit of this choice, or how to get the warp clock. */
   readonly why: string;
 }
 
-/** What the choice depends on; tests hand in their own. */
+/** The machine state on which the choice depends. Tests pass their own. */
 export interface KernelAvailability {
   readonly host: HostFeatures;
   readonly embedded: EmbeddedKernel | undefined;
-  /** absent: no kernel is being built */
+  /** Set while a kernel is being built. */
   readonly building?: BuildProgress | undefined;
-  /** why the memory of a guest has no place here; absent: it has one */
+  /** Set if no directory has enough space for the guest's memory. */
   readonly guestMemoryShortage?: Shortage | undefined;
-  /** what this user, or the machine, has too little of for this lab on either kernel; absent: nothing */
+  /** The resource limits that are too low for this lab, for each kernel. */
   readonly shortages?: Readonly<Record<KernelName, readonly Shortage[]>>;
 }
 
-/** Something that the host lacks, and how it can be had. */
+/** A feature that the host lacks, and how to get it. */
 export interface MissingHostFeature {
   readonly name: string;
   readonly fix: string;
@@ -60,10 +60,11 @@ export interface MissingHostFeature {
 const WARP_REASON = 'idle time is skipped';
 
 /**
- * Where a run happens: in the embedded kernel with the warp clock, wherever it is there and the scenario can run in it;
- * otherwise on the host's kernel if that can do what scenario and lab need, otherwise in the embedded one in real time.
- * What was asked for by name is taken or refused, never replaced; nor is a kernel because of a limit that one command
- * raises.
+ * Chooses the kernel and clock of a run. The first choice is the embedded kernel with the warp clock, if it is
+ * installed and supports the scenario. The second is the host kernel, if it has the required features. The last is the
+ * embedded kernel in real time.
+ * An explicit request is either honored or rejected, never replaced. A resource limit that one command can raise also
+ * causes an error instead of a fallback.
  */
 export async function chooseKernel(
   requirements: KernelRequirements,
@@ -104,7 +105,7 @@ function getFix({ fix }: MissingHostFeature | Shortage): string {
   return fix;
 }
 
-/** The host is tried only when somebody asks: that takes as long as planning a run. */
+/** The host kernel is tested lazily, because the test takes as long as planning a run. */
 export async function detectKernelAvailability(
   requirements: KernelRequirements,
 ): Promise<KernelAvailability> {
@@ -126,7 +127,7 @@ export async function detectKernelAvailability(
   };
 }
 
-/** Why a run takes as long as its lab time, and how it would not; undefined: the warp clock can be had. */
+/** Returns the reason why the warp clock is unavailable, and how to get it. Returns undefined if it is available. */
 function explainNoWarp(
   requirements: KernelRequirements,
   requested: KernelRequest,
@@ -147,7 +148,7 @@ function formatFeatureNames(missing: readonly MissingHostFeature[]): string {
   return missing.map((feature) => feature.name).join(', no ');
 }
 
-/** What the host cannot do of what every lab (and this scenario) needs. */
+/** Returns the features that every lab or this scenario needs, and that the host lacks. */
 export function findMissingHostFeatures(
   requirements: KernelRequirements,
   host: HostFeatures,
@@ -182,14 +183,14 @@ export function findMissingHostFeatures(
   return [...common, ...(host.missing ?? []).map(describeMissingFeature)];
 }
 
-/** Modules have the names by which the kernel asks for them. */
+/** The fix uses the alias under which the kernel requests the module. */
 function describeMissingFeature({ type, name }: KernelFeature): MissingHostFeature {
   return type === 'link'
     ? { name: `devices of type ${name}`, fix: `modprobe rtnl-link-${name}` }
     : { name: `queueing discipline ${name}`, fix: `modprobe sch_${name}` };
 }
 
-/** The shell's "not found" is not the kernel's fault. */
+/** A "not found" from the shell means that the tool is missing, not the kernel feature. */
 function missingToolFix(host: HostFeatures, name: string): string | undefined {
   const tool = /\b(ip|tc|nft): not found/.exec(host.errors[name] ?? '')?.[1];
   if (tool === undefined) return undefined;

@@ -4,21 +4,21 @@ import { dirname, join, resolve } from 'node:path';
 import { groupBy } from '../collections/group-by.ts';
 
 /*
- * Half of the work of building a kernel is none of the compiler's: kbuild starts six processes for each object, and most files
- * parse the same headers. So make only says what it would compile (`make -n`), and one plain makefile does that, with
- * these headers precompiled. What is left out here (files that need others made first) the usual way compiles.
- * The code is the same either way, but for the prefix of a message that an inline function of a header has.
+ * Half of the kernel build time is overhead: kbuild starts six processes per object, and most files parse the same
+ * headers. So `make -n` only lists the commands, and one plain makefile runs them with precompiled headers. Files that
+ * depend on generated files are left to kbuild. The resulting code is the same, except for the prefix of messages in
+ * inline functions of headers.
  */
 
-/** A C file as kbuild would compile it. */
+/** The command with which kbuild would compile a C file. */
 export interface ObjectCommand {
   readonly target: string;
   readonly source: string;
-  /** text for a shell, which begins with the compiler */
+  /** The shell command, starting with the compiler. */
   readonly command: string;
 }
 
-/** What `make -n` says of C files of the kernel; not of programs that only the build runs. */
+/** Extracts the commands for kernel C files from the output of `make -n`. Build tools are skipped. */
 export function parseObjectCommands(dryRun: readonly string[]): readonly ObjectCommand[] {
   return dryRun.flatMap((line) => {
     const [, target = '', quoted = ''] =
@@ -30,22 +30,25 @@ export function parseObjectCommands(dryRun: readonly string[]): readonly ObjectC
 }
 
 interface ObjectParts extends ObjectCommand {
-  /** the compiler's arguments, but for what it reads and writes */
+  /** The compiler arguments, without input and output. */
   readonly allFlags: string;
-  /** what files have in common, for which headers are precompiled: all but names and directories */
+  /**
+   * The arguments without per-file defines and include directories. Files with the same value share a precompiled
+   * header.
+   */
   readonly sharedFlags: string;
-  /** the definitions that are the file's own, as a header */
+  /** The per-file defines, as the text of a header. */
   readonly defines: string;
 }
 
-/** For fewer files than these precompiling takes longer than it saves. */
+/** With fewer files, precompiling takes longer than it saves. */
 const MIN_FILES_TO_PRECOMPILE = 20;
 
-/** What make gives to every file; the precompiled headers begin with them. */
+/** The headers that make adds to every file. The precompiled header starts with them. */
 const FORCED_INCLUDES = / -include \S+\/(?:compiler-version|kconfig|compiler_types)\.h/g;
 const PER_FILE_DEFINES = / -D(\w*KBUILD_\w+)=(?:'([^']*)'|(\S+))/g;
 const INCLUDE_DIRECTORIES = / -I\S+/g;
-/** Warnings, and the list of headers that a file reads. */
+/** Matches warning flags and the flag that writes the dependency list. */
 const UNNEEDED_FLAGS = / -W(?!a,)\S+/g;
 
 function splitObjectCommand(object: ObjectCommand): ObjectParts {
@@ -58,21 +61,24 @@ function splitObjectCommand(object: ObjectCommand): ObjectParts {
   return { ...object, allFlags, sharedFlags: flags, defines: names.join('') };
 }
 
-/** As make hands it to a shell. */
+/** Expands escapes as make does before it runs a command. */
 function expandMakeEscapes(command: string): string {
   return command.replaceAll('$(pound)', '#').replaceAll('$$', '$');
 }
 
-/** Everything that headers say but for their comments, as words. */
+/** Returns all identifiers in the headers, ignoring comments. */
 export function collectIdentifiers(headers: readonly string[]): ReadonlySet<string> {
   const comments = /\/\*[^]*?\*\/|\/\/.*/g;
   return new Set(headers.flatMap((text) => text.replace(comments, ' ').match(/\w+/g) ?? []));
 }
 
-/** The names of messages: each header that has them leaves them to whoever uses it. */
+/** Message prefixes. Headers that use these macros let the including file define them. */
 const MESSAGE_PREFIX_MACROS = new Set(['pr_fmt', 'dev_fmt', 'KMSG_COMPONENT']);
 
-/** A file defines something before its last include that a header looks at: parsed before, that would say something else. */
+/**
+ * Returns whether a file defines a macro that a header uses before its last include. A precompiled header would miss
+ * that definition.
+ */
 export function definesHeaderMacro(headers: ReadonlySet<string>, source: string): boolean {
   const includes = [...source.matchAll(/^[ \t]*#[ \t]*include\b/gm)];
   const before = source.slice(0, includes.at(-1)?.index ?? 0);
@@ -80,7 +86,7 @@ export function definesHeaderMacro(headers: ReadonlySet<string>, source: string)
   return [...names].some(([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name));
 }
 
-/** The texts of all headers that `header` includes, as the compiler finds them in `cwd`. */
+/** Returns the text of all headers that `header` includes, as the compiler finds them in `cwd`. */
 function readIncludedHeaders(header: string, flags: string, cwd: string): readonly string[] {
   const command = `gcc${flags} -M ${header}`;
   const { stdout } = spawnSync('sh', ['-c', command], { cwd, encoding: 'utf8' });
@@ -89,7 +95,8 @@ function readIncludedHeaders(header: string, flags: string, cwd: string): readon
 }
 
 /**
- * Writes a makefile that compiles `objects` in the build directory `out`, and what make reads later to see that they are up to date.
+ * Writes a makefile that compiles `objects` in the build directory `out`. Also writes the files from which kbuild later
+ * sees that the objects are up to date.
  * @param headers the headers that most files include
  */
 export function writeObjectMakefile(
@@ -128,12 +135,12 @@ export function writeObjectMakefile(
   writeFileSync(path, rules.join(''));
 }
 
-/** Where make looks up by which command an object was made. */
+/** Returns the file in which kbuild looks up the command that built an object. */
 function savedCommandPath(out: string, target: string): string {
   return join(out, target.replace(/[^/]+$/, '.$&.cmd'));
 }
 
-/** An object is there when it is whole. One that does not compile this way make will compile in its own. */
+/** The rule creates its object atomically. It ignores failures, because kbuild compiles the missing objects later. */
 function formatRule(target: string, prerequisites: string, flags: string, source: string): string {
   const escaped = flags.replaceAll('$', '$$$$');
   return `${target}: |${prerequisites}

@@ -14,17 +14,17 @@ import {
 
 export interface CompileOptions extends BuildListener {
   readonly config: KernelConfig;
-  /** parallel compilers; default: one per processor */
+  /** The number of parallel compilers. Defaults to one per processor. */
   readonly jobs?: number;
 }
 
 /** The result of `compileKernel`, in its output directory. */
 export const STRIPPED_KERNEL = 'linux.stripped';
 
-/** Objects of a build for each that `writeObjectMakefile` compiles: the others are made of files that are made first. */
+/** The ratio of all objects to those that `writeObjectMakefile` compiles. The others depend on generated files. */
 const TOTAL_OBJECTS_FACTOR = 1.05;
 
-/** Options without which the kernel would be useless for us: a renamed one must not go unnoticed. */
+/** The kernel is useless without these options, so a renamed option must fail the build. */
 const REQUIRED_OPTIONS = [
   'UML_TIME_TRAVEL_SUPPORT',
   'HOSTFS',
@@ -41,7 +41,7 @@ const REQUIRED_OPTIONS = [
   'NFT_FWD_NETDEV',
 ];
 
-/** The same bytes on every machine with the same compiler: a guest sees these in uname(2). */
+/** These make the binary identical on all machines with the same compiler. A guest sees them in uname(2). */
 const REPRODUCIBLE_ENV = {
   KBUILD_BUILD_TIMESTAMP: 'Tue Nov 14 22:13:20 UTC 2023',
   KBUILD_BUILD_USER: 'chaos',

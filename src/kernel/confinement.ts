@@ -1,7 +1,7 @@
 import { GUEST_FD } from './guest-command.ts';
 import type { SandboxOptions } from './sandbox.ts';
 
-/** Programs and settings of this machine: the root of a guest that has a Docker of its own. */
+/** The host's programs and settings, which form the root of a guest that runs its own Docker. */
 const SYSTEM_DIRECTORIES = [
   '/usr',
   '/etc',
@@ -15,8 +15,8 @@ const SYSTEM_DIRECTORIES = [
 ];
 
 /**
- * What the kernel's process may open on the host once the guest starts, as its patch 0014 reads it: `r` or `w` and a path
- * each. A node that breaks out of the guest has no more than that.
+ * Returns the host paths that the kernel's process may open once the guest starts, in the format of patch 0014: `r` or
+ * `w`, followed by a path. A node that escapes from the guest can access nothing else.
  */
 export function buildConfinementRules({
   docker,
@@ -30,7 +30,7 @@ export function buildConfinementRules({
     ...hostPaths.map((path) => `r${path}`),
     ...opened.map((fd) => `r/proc/self/fd/${fd}`),
     `w/proc/self/fd/${runDirectory}`,
-    // consoles that nobody reads
+    // For unused consoles.
     'w/dev/null',
   ].join(' ');
 }

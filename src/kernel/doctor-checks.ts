@@ -22,18 +22,18 @@ import { packageRoot } from './package-paths.ts';
 import { missingBuildPackages } from './toolchain.ts';
 import { tryProgram, type Argv, type TryOptions } from './try-program.ts';
 
-/* The individual checks of `chaos doctor`. A check that is ok has done the thing that it names. */
+/* The individual checks of `chaos doctor`. Each check really performs the operation that it names. */
 
-/** One thing that was looked at. */
+/** The result of one check. */
 export interface DoctorCheck {
   readonly name: string;
   readonly ok: boolean;
-  /** chaos runs (somehow) without it: what it lacks then is in `detail` */
+  /** True if chaos can run without this. `detail` then describes the limitation. */
   readonly optional: boolean;
   readonly detail: string;
-  /** argv that repairs it; `fixCommands` puts those of a whole report together */
+  /** The command that fixes the problem. `fixCommands` combines the fixes of a report. */
   readonly fix?: readonly string[];
-  /** only runs with this option need it, e.g. '--driver containerlab'; absent: what is usual does */
+  /** Set if only runs with this option need it, such as '--driver containerlab'. */
   readonly onlyFor?: string;
 }
 
@@ -105,7 +105,10 @@ const TEST_SOURCES = {
   'a.y': '%%\nstart: ;\n',
 };
 
-/** bison and flex need m4, and gcc needs headers and a linker. Only real input shows that. */
+/**
+ * These steps use real input, because only that reveals a missing m4 (for bison and flex), or missing headers or linker
+ * (for gcc).
+ */
 const BUILD_STEPS: readonly (readonly [debianPackage: string, ...Argv])[] = [
   ['gcc', 'gcc', '-o', 'a', 'a.c'],
   ['binutils', 'strip', 'a'],
@@ -137,7 +140,7 @@ export function checkBuildTools(): DoctorCheck[] {
   }
 }
 
-/** Writes and runs a program where kernels and images are built. It does not create the cache. */
+/** Checks that a program can be written and run where kernels and images are built. It does not create the cache. */
 export function checkCache(environment: NodeJS.ProcessEnv): DoctorCheck {
   const directory = cacheDirectory(environment);
   const directories = new Set(
@@ -175,7 +178,7 @@ function inScratchDirectory<T>(parent: string, use: (directory: string) => T): T
   }
 }
 
-/** The wall between whoever breaks out of a guest and this machine (docs/concepts/security.md). */
+/** Checks the barrier between this machine and code that escapes from a guest (docs/concepts/security.md). */
 export function checkConfinement(
   { warp }: Pick<EmbeddedKernel, 'warp'>,
   { unconfined }: Pick<BootResult, 'unconfined'>,
@@ -192,7 +195,7 @@ export function checkConfinement(
   };
 }
 
-/** Without it addresses differ from run to run, and so do runs. */
+/** Checks that address space randomization can be disabled. Otherwise, runs are not reproducible. */
 export function checkFixedAddresses(): DoctorCheck {
   const ok = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' }).status === 0;
   return {
@@ -217,7 +220,7 @@ export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
   return { ...check, ok: true, detail: `${String(guestMemoryMb)} MB in ${directory}${slow}` };
 }
 
-/** What users, control groups and the machine are limited in, against what labs of this size take. */
+/** Compares the limits of the user, the cgroup and the machine with the needs of a lab of this size. */
 export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
   const found = findShortages(size, kernel, readResourceLimits());
   const detail = found.map(({ message: what, fix }) => `${what}: ${fix}`).join('; ');
@@ -229,7 +232,7 @@ export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
   };
 }
 
-/** A program that a kind of fault runs on the host's kernel. */
+/** A program that a fault kind runs on the host kernel. */
 export interface FaultProgram {
   readonly fault: string;
   readonly path: string;
@@ -244,7 +247,7 @@ export function checkFaultPrograms(needed: readonly FaultProgram[]): DoctorCheck
   );
 }
 
-/** Chaos Toolkit installs a program of the same name. */
+/** Checks which `chaos` is on the PATH, because Chaos Toolkit installs a program of the same name. */
 export function checkChaosOnPath(): DoctorCheck {
   const found = findProgram('chaos', process.env['PATH'] ?? '');
   const check = { name: 'chaos on PATH', optional: true };

@@ -11,7 +11,7 @@ import type { LabSize } from './limits.ts';
 export type { DoctorCheck, FaultProgram };
 
 export interface DoctorReport {
-  /** everything that is not optional is there, and a lab can run somewhere */
+  /** True if all required checks pass and at least one kernel can run labs. */
   readonly ok: boolean;
   readonly checks: readonly DoctorCheck[];
 }
@@ -34,11 +34,11 @@ export interface DoctorOptions {
   readonly others: readonly DoctorCheck[];
   /** The size of the largest lab. */
   readonly size: LabSize;
-  /** Absent if the labs do not run from images of chaos. */
+  /** Absent if the labs do not use chaos images. */
   readonly tryNode?: ((place: NodeTrialOptions) => Promise<NodeTrial>) | undefined;
 }
 
-/** Tries what a run needs on this machine. Takes a few seconds. */
+/** Tests everything that a run needs on this machine. This takes a few seconds. */
 export async function checkMachine({
   faults,
   others,
@@ -72,7 +72,7 @@ export async function checkMachine({
     ok: host.ok || embedded.ok,
     optional: false,
     detail: `the host kernel ${host.ok ? 'can' : 'cannot'} run labs; the embedded kernel ${embedded.ok ? 'can' : 'cannot'} run labs`,
-    // the first is the kernel itself
+    // The first check is for the kernel itself.
     ...(!host.ok && embedded.checks[0]?.ok === false && { fix: ['chaos', 'kernel', 'build'] }),
   };
   const all = [...checks, anyKernelCheck];
@@ -80,8 +80,9 @@ export async function checkMachine({
 }
 
 /**
- * The commands that repair what is not ok: packages in one apt-get, root by sudo. Of what only runs with some option
- * need, those for the option that is named; without one, those that usual runs need.
+ * Returns the commands that fix the failed checks. Packages are combined into one apt-get command, and sudo is added
+ * where needed. With `onlyFor`, it returns only the fixes for that option. Otherwise, it returns those for ordinary
+ * runs.
  */
 export function fixCommands(
   report: DoctorReport,
@@ -104,7 +105,7 @@ export function fixCommands(
 }
 
 interface KernelCheckResult {
-  /** The clock that a run takes on this kernel by default. */
+  /** The default clock on this kernel. */
   readonly clock: ClockName;
   readonly ok: boolean;
   readonly checks: readonly DoctorCheck[];

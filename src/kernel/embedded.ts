@@ -21,14 +21,14 @@ import { watchForStall } from './stall-watchdog.ts';
 
 const ENGINE_ENDED = /^chaos-engine-ended (\d+)$/;
 
-/** What the kernel says at every start and end; `running` answers the watchdog. */
+/** Matches lines that the kernel prints at every start and shutdown. `running` lines are replies to the watchdog. */
 const ROUTINE_OUTPUT =
   /^(chaos-engine-ended|Failed to initialize ubd device 0|sysrq: Power Off|reboot: Power down|running|make_umid|Failed to initialize umid|check_one_sigio failed|Can't release memory)/;
 
 /**
- * Starts the engine in the embedded kernel: one process (its guest processes are children of it that ask to die with
- * it), in a session of its own, that dies with this process. It leaves nothing on the disk: its memory is an unlinked
- * file, and it makes no directory for itself.
+ * Starts the engine in the embedded kernel. The kernel is one process in a new session, and dies with this process.
+ * Guest processes are its children and die with it. It leaves nothing on disk: its memory is an unlinked file, and it
+ * creates no directory.
  */
 export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
   const config = options.docker === undefined ? 'lab' : 'full';
@@ -57,7 +57,7 @@ export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
   return sandbox;
 }
 
-/** Modules of ours are under /chaos/dist in the guest; an absolute path is the guest's own. */
+/** In the guest, the modules of chaos are under /chaos/dist. An absolute path is used unchanged. */
 function engineCommand(options: SandboxOptions): readonly string[] {
   const module = options.module.startsWith('/') ? options.module : `/chaos/dist/${options.module}`;
   return [module, '/run-dir', ...options.args];
@@ -102,7 +102,10 @@ async function spawnKernel(
 
 let setarch: readonly string[] | undefined;
 
-/** Where personality(2) is refused (Docker's default seccomp profile), runs do not repeat; `doctor` says so. */
+/**
+ * If personality(2) is blocked, as in Docker's default seccomp profile, runs are not reproducible. `chaos doctor`
+ * reports this.
+ */
 function noAslrPrefix(): readonly string[] {
   if (setarch === undefined) {
     const result = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' });
@@ -111,7 +114,7 @@ function noAslrPrefix(): readonly string[] {
   return setarch;
 }
 
-/** Open directories and files, in the order of their numbers in GUEST_FD. */
+/** Opens the directories and files, in the order of their numbers in `GUEST_FD`. */
 function openGuestDescriptors({
   runDirectory,
   frames,
@@ -121,7 +124,7 @@ function openGuestDescriptors({
 }: SandboxOptions): number[] {
   const paths = [kernelFiles, distDirectory(), modulesDirectory(), runDirectory, node];
   const opened = paths.map((path) => openSync(path, 'r'));
-  // the numbers of those that follow are in the argument vector, so the places before them are always taken
+  // The kernel's arguments refer to later descriptors by number, so unused positions are filled with /dev/null.
   opened.push(frames === undefined ? openDevNull() : openSync(frames, 'w'));
   if (docker !== undefined) {
     opened.push(openSync(docker.programs, 'r'));

@@ -7,30 +7,36 @@ import { kernelCaches } from './package-paths.ts';
 import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 
-/** A User-Mode-Linux kernel that can be started here. */
+/** A User-Mode Linux kernel that can be started on this machine. */
 export interface EmbeddedKernel {
   readonly path: string;
-  /** names its bytes: SHA-256, 16 hex digits (another compiler makes another kernel of the same recipe) */
+  /** The SHA-256 of the binary, as 16 hex digits. Different compilers produce different binaries from one recipe. */
   readonly digest: string;
   readonly version: string;
   readonly source: 'built' | 'packaged';
-  /** deterministic, with the warp clock (our patches); a packaged kernel has the real clock only */
+  /**
+   * True if the kernel is deterministic and has the warp clock, which needs the chaos patches. A packaged kernel only
+   * supports real time.
+   */
   readonly warp: boolean;
-  /** has nftables at a device's ingress and forwarding there, of which every wire of a lab is made */
+  /** True if the kernel has nftables ingress hooks and forwarding, which every wire needs. */
   readonly wires: boolean;
-  /** runs guest processes under seccomp instead of ptrace (Linux since 6.16): twice as fast */
+  /**
+   * True if guest processes run under seccomp instead of ptrace, which is twice as fast. This needs Linux 6.16 or
+   * later.
+   */
   readonly seccomp: boolean;
-  /** why the build did not use a preferred series, one line for each */
+  /** The reasons why the build did not use a preferred series, one line for each. */
   readonly fallbackReasons?: readonly string[];
 }
 
-/** info.json beside a built kernel. */
+/** The content of info.json, next to a built kernel. */
 export interface KernelInfo {
   readonly schema: 'chaos.kernel/1';
   readonly recipe: string;
-  /** of recipe and source; the name of its directory */
+  /** The digest of the recipe and the source. It is also the directory name. */
   readonly digest: string;
-  /** of the kernel's bytes: SHA-256, 16 hex digits */
+  /** The SHA-256 of the binary, as 16 hex digits. */
   readonly binary?: string;
   readonly version: string;
   readonly seccomp: boolean;
@@ -39,11 +45,11 @@ export interface KernelInfo {
   readonly fallbackReasons?: readonly string[];
 }
 
-/** Where Debian's package user-mode-linux has its kernel. */
+/** The kernel of Debian's user-mode-linux package. */
 const PACKAGED_KERNEL_PATHS = ['/usr/bin/linux.uml'];
 const PACKAGED_CONFIG = '/usr/share/doc/user-mode-linux/config.gz';
 
-/** The command that makes one. */
+/** Returns the command that builds this kernel. */
 export function kernelBuildHint(config: KernelConfig = 'lab'): string {
   const series = selectedSeries();
   const options = [config === 'full' ? ' --full' : '', series ? ` --series ${series.name}` : ''];
@@ -51,9 +57,9 @@ export function kernelBuildHint(config: KernelConfig = 'lab'): string {
 }
 
 /**
- * The kernel that `chaos kernel build` made with this version's recipe; otherwise Debian's packaged one.
- * If CHAOS_KERNEL_SERIES is set, only a kernel of that series.
- * @param preferred digests that go before others, whatever their series
+ * Finds the kernel that `chaos kernel build` made with this version's recipe, or else Debian's packaged kernel. If
+ * CHAOS_KERNEL_SERIES is set, it only returns a kernel of that series.
+ * @param preferred digests that take precedence, regardless of their series
  */
 export function findKernel(
   config: KernelConfig = 'lab',
@@ -66,20 +72,20 @@ export function findKernel(
   );
 }
 
-/** Of those of our recipe, the ones that runs take here. */
+/** Returns the built kernel that runs use by default, for each configuration. */
 export function listDefaultKernels(): readonly EmbeddedKernel[] {
   return [listBuiltKernels('lab'), listBuiltKernels('full')].flatMap((kernels) =>
     kernels.slice(0, 1),
   );
 }
 
-/** The one that a run says it has. */
+/** Finds the kernel with the digest that a run has recorded. */
 export function findKernelByDigest(digest: string): EmbeddedKernel | undefined {
   const all = [...listKernelsOfRecipe('lab'), ...listKernelsOfRecipe('full'), findPackagedKernel()];
   return all.find((kernel) => kernel?.digest === digest);
 }
 
-/** The kernels of this recipe and of the selected series, if there is one. The best kernel comes first. */
+/** Returns the kernels of this recipe, best first. If a series is selected, it only returns kernels of that series. */
 export function listBuiltKernels(
   config: KernelConfig = 'lab',
   series: KernelSeries | undefined = selectedSeries(),
@@ -97,7 +103,7 @@ function listKernelsOfRecipe(config: KernelConfig): EmbeddedKernel[] {
     .map(({ info, directory }) => toEmbeddedKernel(info, directory));
 }
 
-/** A kernel of our recipe, in the directory that it was put into. */
+/** Describes the built kernel in `directory`. */
 export function toEmbeddedKernel(info: KernelInfo, directory: string): EmbeddedKernel {
   return {
     path: join(directory, 'linux'),
@@ -112,8 +118,8 @@ export function toEmbeddedKernel(info: KernelInfo, directory: string): EmbeddedK
 }
 
 /**
- * Every finished build, of this recipe or another, and the directory that it is in: of the packages that come with ours,
- * whose bytes are everybody's, then of the caches.
+ * Returns every finished build of any recipe, with its directory. Prebuilt packages come before the caches, because
+ * their binaries are the same for all users.
  */
 export function listCachedKernels(): { readonly info: KernelInfo; readonly directory: string }[] {
   const inCaches = kernelCaches()
@@ -142,7 +148,7 @@ function findPackagedKernel(): EmbeddedKernel | undefined {
   };
 }
 
-/** The package says what its kernel was built with; Debian 12's has no wires. */
+/** Reads the configuration of the packaged kernel. The kernel of Debian 12 does not support wires. */
 function packagedKernelSupportsWires(): boolean {
   if (!existsSync(PACKAGED_CONFIG)) return false;
   const config = gunzipSync(readFileSync(PACKAGED_CONFIG)).toString();

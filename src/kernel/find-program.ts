@@ -4,7 +4,9 @@ import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 
 export { SYSTEM_PATH };
 
-/** Where a program is, on this PATH or among the system's; undefined where it is not installed. */
+/**
+ * Searches `path` for a program, by default the user's and the system's PATH. Returns undefined if it is not installed.
+ */
 export function findProgram(
   name: string,
   path: string = `${process.env['PATH'] ?? ''}:${SYSTEM_PATH}`,

@@ -4,7 +4,7 @@ export function formatClockName(clock: RunFile['clock']): string {
   return clock === 'real' ? 'real time' : 'warp clock';
 }
 
-/** For example 'embedded kernel, warp clock: idle time is skipped'. */
+/** Formats the choice, as in 'embedded kernel, warp clock: idle time is skipped'. */
 export function formatKernelChoice({
   kernel,
   clock,

@@ -6,7 +6,9 @@ import { SYSTEM_PATH } from './find-program.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 import type { GuestDocker } from './sandbox.ts';
 
-/** File descriptors of the kernel process, by number: 3 is the engine's console, the others are directories and files of the host. */
+/**
+ * The file descriptors of the kernel process. 3 is the engine's console, and the others are host directories and files.
+ */
 export const GUEST_FD = {
   console: 3,
   init: 4,
@@ -14,11 +16,11 @@ export const GUEST_FD = {
   modules: 6,
   runDirectory: 7,
   node: 8,
-  /** a file for every frame of the run, or one that cannot be written */
+  /** The file that receives all frames of the run, or an unwritable file if frames are not captured. */
   frames: 9,
   programs: 10,
   disk: 11,
-  /** the first of as many as there are */
+  /** The first layer. Further layers have consecutive numbers. */
   layers: 12,
 } as const;
 
@@ -26,11 +28,11 @@ export const GUEST_FD = {
 export const DEFAULT_LAB_DATE = '2023-11-14T22:13:20Z';
 
 /**
- * V8 gives back the memory of its young generation after every collection when a program allocates little in a second
- * (heap.cc: under 1000 bytes per ms), and in the warp clock every program does: a second passes in 30 ms. Each page
- * comes back by a page fault, which was a fifth of a run's time. `--predictable` leaves the memory alone.
- *
- * The others are what V8 makes code for when a CPU has it: other code is other memory, and another run on another CPU.
+ * V8 releases its young generation after every collection if a program allocates less than 1000 bytes per ms (heap.cc).
+ * With the warp clock every program does, because a second passes in 30 ms. Faulting the pages back in costs a fifth of
+ * the run time, and `--predictable` prevents it.
+ * The other flags disable CPU-specific code generation. Different code uses memory differently, so runs would differ
+ * between CPUs.
  */
 const WARP_NODE_FLAGS = [
   '--predictable',
@@ -40,24 +42,24 @@ const WARP_NODE_FLAGS = [
   '--mcpu=any',
 ];
 
-/** Where Debian's package user-mode-linux has its modules. */
+/** The modules of Debian's user-mode-linux package. */
 const PACKAGED_MODULES = '/usr/lib/uml/modules';
 
 export interface GuestOptions {
   readonly kernel: EmbeddedKernel;
   readonly clock: ClockName;
-  /** warp: the date at which the clock starts, ISO 8601 */
+  /** The start date of the warp clock, in ISO 8601 format. */
   readonly labDate?: string | undefined;
   readonly memoryMb: number;
   readonly docker?: GuestDocker | undefined;
   readonly layers?: readonly string[] | undefined;
-  /** what node runs, as the guest sees it: the module, then its arguments */
+  /** The module that Node runs and its arguments, with paths as the guest sees them. */
   readonly engine: readonly string[];
 }
 
 /**
- * The kernel's argument vector. It is mixed into the kernel's random numbers, so nothing may be in it that differs
- * from run to run or from checkout to checkout.
+ * Returns the kernel's arguments. They are mixed into the kernel's random numbers, so they must not differ between runs
+ * or checkouts.
  */
 export function guestArguments(options: GuestOptions): readonly string[] {
   const { kernel, clock, memoryMb, engine, docker, layers = [] } = options;
@@ -66,7 +68,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
   const time = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
   const fd = (number: number): string => `/proc/self/fd/${number}/.`;
-  // a Docker of the guest's own is the machine's program
+  // A guest with its own Docker uses the host's Docker programs.
   const isOnMachineRoot = layers.length === 0 || docker !== undefined;
   return [
     `mem=${memoryMb}M`,
@@ -75,9 +77,9 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     `rootflags=${isOnMachineRoot ? '/' : fd(GUEST_FD.layers)}`,
     'ro',
     'quiet',
-    // an unpatched kernel insists on a directory: in what is none it can make nothing
+    // An unpatched kernel requires a directory. It cannot create files under /dev/null.
     kernel.source === 'built' ? 'uml_dir=none' : 'uml_dir=/dev/null',
-    // nodes get theirs when they ask for them (patch 0015)
+    // Nodes get fallback tunnel devices on demand (patch 0015).
     'sysctl.net.core.fb_tunnels_only_for_init_net=1',
     'console=tty0',
     'con=null',
@@ -103,7 +105,10 @@ export function guestArguments(options: GuestOptions): readonly string[] {
   ];
 }
 
-/** The whole environment of the kernel process. The seed is hashed: neighbours must not give related streams. */
+/**
+ * Returns the complete environment of the kernel process. The seed is hashed, so that consecutive seeds give unrelated
+ * random streams.
+ */
 export function guestEnvironment(clock: ClockName, seed: number): Record<string, string> {
   const fixed = { PATH: SYSTEM_PATH };
   if (clock === 'real') return fixed;

@@ -2,31 +2,34 @@ import { spawnSync } from 'node:child_process';
 import { SYSTEM_PATH } from './find-program.ts';
 import { detectHostIsolation, type Isolation } from './host-isolation.ts';
 
-/** Something that a kernel may have or not: a type of `ip link add`, or a queueing discipline of `tc`. */
+/** An optional kernel feature: a device type of `ip link add`, or a qdisc of `tc`. */
 export interface KernelFeature {
   readonly type: 'link' | 'qdisc';
   readonly name: string;
 }
 
-/** What the host's kernel lets this user do. Each is tried, in a namespace of its own: versions say nothing. */
+/**
+ * The features that the host kernel offers this user. Each one is tested in a new namespace, because version numbers
+ * are not reliable.
+ */
 export interface HostFeatures {
-  /** how namespaces can be had; null where they can't */
+  /** How this user can create namespaces, or null if that is not permitted. */
   readonly namespaces: Isolation['who'] | null;
   readonly veth: boolean;
   readonly bridge: boolean;
-  /** packet scheduler that delays, loses, reorders */
+  /** The qdisc that delays, drops and reorders packets. */
   readonly netem: boolean;
-  /** nftables at a device's ingress, with forwarding to another: what every wire is made of */
+  /** The nftables ingress hook with forwarding to another device, which every wire needs. */
   readonly nftNetdev: boolean;
-  /** of the parts that were asked for */
+  /** The requested features that the kernel lacks. */
   readonly missing?: readonly KernelFeature[];
-  /** why a try failed, as the tool said it */
+  /** The error output of each failed test. */
   readonly errors: Readonly<Record<string, string>>;
 }
 
 const BASIC_FEATURES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
 
-/** Names of two letters and a digit: shorter ones abbreviate keywords of ip(8). */
+/** Device names have two letters and a digit, because ip(8) reads shorter names as abbreviated keywords. */
 const SCRIPT = `
 attempt() { name=$1; shift; said=$("$@" 2>&1) && echo "$name yes" || echo "$name no $said" | tr '\\n' ' '; echo; }
 ruleset='table netdev t { chain c { type filter hook ingress device "cw0" priority 0; fwd to "cw1"; }; }'
@@ -37,7 +40,7 @@ attempt nftNetdev nft "$ruleset"
 for part; do attempt $part; done
 `;
 
-/** What ip(8) and tc(8) want to be told before they ask the kernel. */
+/** Arguments that ip(8) and tc(8) require before they call the kernel. */
 const REQUIRED_ARGUMENTS: Readonly<Record<string, string>> = {
   vlan: 'id 7',
   vxlan: 'id 7 dstport 4789',
@@ -46,7 +49,7 @@ const REQUIRED_ARGUMENTS: Readonly<Record<string, string>> = {
   tbf: 'rate 1mbit burst 16kb latency 50ms',
 };
 
-/** On top of another device. */
+/** Device types that need a parent device. */
 const STACKED_DEVICES: readonly string[] = [
   'vlan',
   'macvlan',
@@ -56,11 +59,11 @@ const STACKED_DEVICES: readonly string[] = [
   'macsec',
 ];
 
-/** How the kernel refuses what it has not; a device that only lacks arguments is there. */
+/** Matches the errors for an unsupported feature. An error about missing arguments means that the feature exists. */
 const UNSUPPORTED_ERROR =
   /unknown device type|qdisc kind is unknown|operation not supported|qdisc.*not found|no such file/i;
 
-/** Takes about 30 ms. */
+/** Tests the host kernel's features. This takes about 30 ms. */
 export function detectHostFeatures(features: readonly KernelFeature[] = []): HostFeatures {
   const isolation = detectHostIsolation();
   const results =
@@ -88,7 +91,7 @@ function featureKey({ type, name }: KernelFeature): string {
   return `${type}-${name}`;
 }
 
-/** Words for `attempt`: its name, then the command. */
+/** Returns the arguments of the script's `attempt` function: a name, then the command. */
 function toAttemptArguments(feature: KernelFeature, index: number): string {
   const { type, name } = feature;
   const rest = `${name} ${REQUIRED_ARGUMENTS[name] ?? ''}`.trim();

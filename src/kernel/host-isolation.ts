@@ -14,7 +14,10 @@ const NAMESPACES = [
   '--kill-child=KILL',
 ];
 
-/** Ways to get namespaces, best first. Only with a range of sub-ids can daemons change to a user of their own. */
+/**
+ * The methods of creating namespaces, best first. In a user namespace, daemons can only switch to their own user if
+ * there are subordinate UIDs.
+ */
 const ISOLATION_METHODS = [
   { who: 'root', arguments: [] },
   { who: 'user with subordinate UIDs', arguments: ['--user', '--map-root-user', '--map-auto'] },
@@ -23,13 +26,13 @@ const ISOLATION_METHODS = [
 
 export interface Isolation {
   readonly who: (typeof ISOLATION_METHODS)[number]['who'] | 'root in a user namespace';
-  /** argv that is put before a command, to run it in fresh namespaces of every kind that a lab needs */
+  /** A command prefix that runs a command in all the new namespaces that a lab needs. */
   readonly prefix: readonly [string, ...string[]];
 }
 
 /**
- * In namespaces of the machine's processes and users, with a network and mounts of its own: for what shares processes
- * with a Docker of the machine. It is the very process that is started, so that it can die with its starter.
+ * A command prefix for use with the host's Docker. It keeps the host's PID and user namespaces, and creates new network
+ * and mount namespaces. It does not fork, so the command can die with its parent.
  */
 export const HOST_DOCKER_PREFIX: readonly string[] = [
   'unshare',
@@ -43,8 +46,9 @@ export const HOST_DOCKER_PREFIX: readonly string[] = [
 ];
 
 /**
- * Root of a user namespace in which every user is who he is outside: a bounding set that has been reduced is whole in
- * there (user_namespaces(7)). unshare(1) lets newuidmap write the map, which asks for sub-ids that root has none of.
+ * Runs a command as root of a user namespace with an identity mapping. A reduced bounding set is complete again in
+ * there (user_namespaces(7)). The script writes the map itself, because unshare(1) would call newuidmap, which needs
+ * subordinate UIDs that root does not have.
  */
 const IDENTITY_USERNS_SCRIPT = `
 unshare --user sleep 10 & holder=$!
@@ -61,19 +65,19 @@ exec nsenter --user=/proc/self/fd/9 --setuid 0 --setgid 0 -- setpriv --pdeathsig
 let cachedIsolation: { readonly isolation: Isolation | undefined } | undefined;
 let cachedDockerIsolation: { readonly isolation: Isolation | undefined } | undefined;
 
-/** How namespaces can be had here, by trying (once a process). */
+/** Finds a working method of creating namespaces by trying each one. The result is cached. */
 export function detectHostIsolation(): Isolation | undefined {
   cachedIsolation ??= { isolation: tryIsolationMethods() };
   return cachedIsolation.isolation;
 }
 
-/** How a Docker can be had in a sandbox here: containers are started with every capability, and with users of their own. */
+/** Finds a method of creating a sandbox that can run Docker. Containers need all capabilities and multiple users. */
 export function detectDockerIsolation(): Isolation | undefined {
   cachedDockerIsolation ??= { isolation: tryDockerIsolationMethods() };
   return cachedDockerIsolation.isolation;
 }
 
-/** Which capabilities may a process here ever have? Containers of others and hardened runners have not all. */
+/** Returns whether the bounding set has all capabilities. It is reduced in containers and on hardened CI runners. */
 export function hasAllCapabilities(): boolean {
   const bounding = /^CapBnd:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1];
   const last = BigInt(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8').trim());

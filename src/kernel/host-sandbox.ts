@@ -12,19 +12,19 @@ import { distDirectory } from './package-paths.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
 
-/** Of this user it may be another one, and then daemons, which are no root, could not even read the root of their node. */
+/** The user's umask may be stricter, and then unprivileged daemons could not even read their node's root directory. */
 const SETUP_SCRIPT = 'umask 022; hostname lab; ip link set dev lo up';
 
 /**
- * PID 1 of the sandbox: a shell that waits for the engine and reaps whatever else is orphaned. When it ends, the kernel
- * kills every process in there, and with the last of them go namespaces, interfaces and mounts.
+ * PID 1 of the sandbox: a shell that waits for the engine and reaps orphans. When it exits, the kernel kills all
+ * processes in the sandbox, which also removes its namespaces, interfaces and mounts.
  */
 const REAPER_SCRIPT = `${SETUP_SCRIPT}; "$@"; exit $?`;
 
-/** Beside a Docker of the machine there is no PID 1 of ours: the engine is the process that dies with its starter. */
+/** With the host's Docker, the sandbox has no PID 1. The engine itself is the process that dies with its parent. */
 const HOST_DOCKER_SCRIPT = `${SETUP_SCRIPT}; exec "$@"`;
 
-/** Starts the engine in fresh namespaces on the host's kernel; they end when it ends, or when this process does. */
+/** Starts the engine in new namespaces on the host kernel. They are removed when the engine or this process exits. */
 export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
   if (options.clock !== 'real')
     throw new ChaosError('cannot-run-here', 'the host kernel only supports real time', {
@@ -32,15 +32,15 @@ export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
     });
   const { module, runDirectory, args } = options;
   const program = module.startsWith('/') ? module : join(distDirectory(), module);
-  // a burst of events grows the young generation of each thread to 32 MB otherwise
+  // Without this limit, a burst of events grows the young generation of each thread to 32 MB.
   const engine = [process.execPath, '--max-semi-space-size=4', program, runDirectory, ...args];
-  // the death signal is lost with a change of user, so nothing after it may change it outside of the namespaces
+  // Changing the user clears the parent-death signal, so later commands must not change it outside the namespaces.
   const [starter, ...argv] = dieWithParent([...buildSandboxPrefix(options), ...engine]);
   const child = spawn(starter, argv, {
     stdio: ['pipe', 'pipe', 'pipe'],
     detached: true,
     cwd: runDirectory,
-    // no home: what daemons and shells write there would stay
+    // There is no home directory, because files that daemons and shells write there would be left behind.
     env: {
       PATH: SYSTEM_PATH,
       HOME: '/nonexistent',
@@ -62,18 +62,18 @@ export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
   });
 }
 
-/** Capabilities over the whole machine, of which no daemon of a lab has any use. */
+/** Capabilities that affect the whole machine. No lab daemon needs them. */
 const MACHINE_WIDE_CAPABILITIES = [
   ...['audit_control', 'dac_read_search', 'mac_admin', 'mac_override', 'sys_boot', 'sys_module'],
   ...['sys_pacct', 'sys_rawio', 'sys_time', 'syslog', 'wake_alarm'],
 ];
 
-/** No user namespace is between the nodes and the machine. */
+/** Returns whether root in the nodes is the real root, with no user namespace in between. */
 function isRootOfMachine({ containers }: SandboxOptions): boolean {
   return containers === undefined && detectHostIsolation()?.who === 'root';
 }
 
-/** argv that is put before the engine's. */
+/** Returns the command prefix that starts the engine in its sandbox. */
 function buildSandboxPrefix(options: SandboxOptions): readonly string[] {
   const { containers } = options;
   if (containers === 'host') return [...HOST_DOCKER_PREFIX, 'sh', '-c', HOST_DOCKER_SCRIPT, 'sh'];

@@ -11,13 +11,13 @@ import { parseSeriesName, type KernelSeries } from './series.ts';
 /** A Debian package linux-source-X.Y: an archive of the kernel with Debian's (security) patches. */
 export interface KernelSource {
   readonly package: string;
-  /** of the package, e.g. 7.3.4-1~bpo13+1 */
+  /** The package version, such as 7.3.4-1~bpo13+1. */
   readonly version: string;
   /** Returns the path of the .deb. An incomplete download is continued. */
   readonly download: () => Promise<string>;
 }
 
-/** How apt reports a missing file on an HTTP mirror and on a local one. */
+/** Matches apt's errors for a missing file on an HTTP mirror and on a local one. */
 const NOT_FOUND = / 404 |File not found|No such file or directory/;
 
 /** The mirror has answered, but it has no such suite or package. */
@@ -52,8 +52,8 @@ export async function findSource(
 }
 
 /**
- * apt with everything of its own (lists, cache, sources, no status): reads and writes nothing of the machine's apt, and
- * needs no root. It still verifies Debian's signatures.
+ * Runs apt with private lists, cache and sources. It does not touch the system's apt state and needs no root, but still
+ * verifies Debian's signatures.
  */
 class PrivateApt {
   private readonly directory: string;
@@ -113,7 +113,7 @@ class PrivateApt {
       await runBuildCommand(['apt-get', 'update', '-q'], this.command);
     } catch (error) {
       if (!(error instanceof ChaosError) || error.code === 'interrupted') throw error;
-      // apt says the same about any HTTP error, such as 403 from a proxy.
+      // The Release file message also appears for other HTTP errors, such as 403 from a proxy.
       const { message } = error;
       if (message.includes('does not have a Release file') && NOT_FOUND.test(message))
         throw new SeriesNotOffered(`the mirror has no suite ${suite}`);
@@ -130,7 +130,7 @@ class PrivateApt {
   }
 
   private async download(pkg: string, version: string): Promise<string> {
-    // apt-get checks what is there, and fetches it again when it is not whole
+    // If the file exists, apt-get verifies it and fetches it again if it is incomplete.
     await runBuildCommand(['apt-get', 'download', '-q', `${pkg}=${version}`], this.command);
     // An interrupted build may have left the file of an older version.
     const deb = readdirSync(this.directory).find((name) => name.startsWith(`${pkg}_${version}_`));
@@ -140,7 +140,7 @@ class PrivateApt {
   }
 }
 
-/** The machine's way to the outside, which the private configuration would not know. */
+/** Returns the system's apt proxy settings, which the private configuration would otherwise lack. */
 function readHostProxySettings(): readonly string[] {
   const dump = spawnSync('apt-config', ['dump'], { encoding: 'utf8' });
   return dump.stdout
@@ -151,8 +151,8 @@ function readHostProxySettings(): readonly string[] {
 }
 
 /**
- * Nine tenths of the archive are of other processors and of devices that this kernel never has: not unpacked. What make
- * reads everywhere (Kconfig, Makefile) is.
+ * Nine tenths of the archive are for other architectures and unused devices, and are not unpacked. Kconfig files and
+ * Makefiles are kept, because make reads all of them.
  */
 const EXCLUDED_PATHS = [
   'Documentation/*/*',
@@ -167,13 +167,13 @@ const EXCLUDED_PATHS = [
   'rust/*.rs',
   'samples/*.[ch]',
   'sound/*.[ch]',
-  // the kernel itself includes a part of tools/lib
+  // The kernel itself includes part of tools/lib.
   'tools/[a-km-z]*/*',
 ];
 
 /**
  * Unpacks the source archive in the .deb into the directory `tree`.
- * @param files unpack only these files; default: all that a build needs
+ * @param files the files to unpack; by default, all that a build needs
  */
 export async function unpackSource(
   deb: string,
@@ -190,7 +190,7 @@ export async function unpackSource(
   const selection =
     files?.map((file) => `${source.package}/${file}`) ??
     EXCLUDED_PATHS.map((pattern) => `--exclude=${source.package}/${pattern}`);
-  // its blocks are unpacked side by side
+  // Decompress the blocks in parallel.
   const tar = [
     'tar',
     '--force-local',

@@ -6,18 +6,18 @@ import type { KernelName } from '../events/run-file.ts';
 
 const MEGABYTE = 2 ** 20;
 
-/** What a lab takes, as its plan has it. */
+/** The resources that a lab needs, according to its plan. */
 export interface LabSize {
-  /** the embedded kernel's: a file that grows with what is touched of it */
+  /** The memory of the embedded kernel. It is backed by a file that grows as pages are used. */
   readonly guestMemoryMb: number;
-  /** what is touched, with the engine's own */
+  /** The memory that is really used, including the engine's. */
   readonly memoryMb: number;
   readonly processes: number;
-  /** of the engine */
+  /** The number of files that the engine opens. */
   readonly openFiles: number;
 }
 
-/** What a lab of some nodes takes. */
+/** The size of a lab with a few nodes. */
 export const DEFAULT_LAB_SIZE: LabSize = {
   guestMemoryMb: 2048,
   memoryMb: 512,
@@ -25,9 +25,9 @@ export const DEFAULT_LAB_SIZE: LabSize = {
   openFiles: 128,
 };
 
-/** What this process may still have; Infinity: as much as there is. */
+/** The resources that are still available to this process. Infinity means unlimited. */
 export interface ResourceLimits {
-  /** of setrlimit(2): of each process, but for `processes`, which are those of the user */
+  /** The first four are from setrlimit(2). They apply per process, except `processes`, which applies per user. */
   readonly addressSpaceMb: number;
   readonly fileMb: number;
   readonly openFiles: number;
@@ -37,23 +37,25 @@ export interface ResourceLimits {
   readonly machineMemoryMb: number;
 }
 
-/** Something that a run needs and does not get, and how it can be had. */
+/** A resource that a run needs but cannot get, and how to fix that. */
 export interface Shortage {
-  /** a sentence without its end */
+  /** A sentence without a final period. */
   readonly message: string;
   readonly fix: string;
 }
 
-/** The kernel's own; for each process in there it has one, and one for its log. */
+/**
+ * The files that the kernel itself opens. It needs two more per guest process: one for the process and one for its log.
+ */
 const KERNEL_FILES = 100;
-/** Its text, and what it maps of each file that it reads. */
+/** The kernel's code and the files that it maps. */
 const KERNEL_SPACE_MB = 64;
-/** Node reserves room for its heaps. */
+/** Node reserves address space for its heaps. */
 const ENGINE_SPACE_MB = 1792;
-/** The guest's own limit, INR_OPEN_MAX of linux/fs.h. */
+/** The limit inside the guest: INR_OPEN_MAX in linux/fs.h. */
 const GUEST_FILES = 4096;
 
-/** What of the limits is too small for a lab of this size; none: it comes up. */
+/** Returns the limits that are too low for a lab of this size. */
 export function findShortages(
   size: LabSize,
   kernel: KernelName,
@@ -115,13 +117,13 @@ function formatMb(megabytes: number): string {
   return `${String(Math.floor(megabytes))} MB`;
 }
 
-/** What a shell has given away it gets back from root alone. */
+/** Once a shell has lowered a hard limit, only root can raise it again. */
 function raiseLimitHint(flag: string, resource: string, to: number | 'unlimited'): string {
   const bytes = resource === 'as' && to !== 'unlimited' ? to * 1024 : to;
   return `ulimit ${flag} ${String(to)} (if that is not permitted: sudo prlimit --pid $$ --${resource}=${String(bytes)})`;
 }
 
-/** Reads them anew: others work on this machine too. */
+/** Reads the current limits. They are not cached, because other processes use the machine too. */
 export function readResourceLimits(): ResourceLimits {
   const processLimits = readFileSync('/proc/self/limits', 'utf8');
   const memory = readFileSync('/proc/meminfo', 'utf8');
@@ -130,7 +132,7 @@ export function readResourceLimits(): ResourceLimits {
   return {
     addressSpaceMb: parseLimit(processLimits, 'Max address space').soft / MEGABYTE,
     fileMb: parseLimit(processLimits, 'Max file size').soft / MEGABYTE,
-    // Node raises its own to what is allowed
+    // Node raises its soft limit to the hard limit.
     openFiles: parseLimit(processLimits, 'Max open files').hard,
     processes: countAvailableProcesses(parseLimit(processLimits, 'Max processes').soft),
     groupProcesses: remainingCgroupCapacity('pids'),
@@ -139,7 +141,7 @@ export function readResourceLimits(): ResourceLimits {
   };
 }
 
-/** A line of proc(5), limits: its name, then the soft and the hard limit. */
+/** Parses a line of /proc/PID/limits: the name, the soft limit and the hard limit. */
 function parseLimit(text: string, name: string): { readonly soft: number; readonly hard: number } {
   const [, soft, hard] = new RegExp(`^${name}\\s+(\\S+)\\s+(\\S+)`, 'm').exec(text) ?? [];
   const toNumber = (word: string | undefined): number =>
@@ -147,7 +149,7 @@ function parseLimit(text: string, name: string): { readonly soft: number; readon
   return { soft: toNumber(soft), hard: toNumber(hard) };
 }
 
-/** setrlimit(2): threads of this user count, wherever they run; root has no limit. */
+/** RLIMIT_NPROC counts all threads of the user, and does not apply to root (setrlimit(2)). */
 function countAvailableProcesses(limit: number): number {
   const user = process.getuid?.() ?? 0;
   if (user === 0 || limit === Infinity) return Infinity;

@@ -7,8 +7,8 @@ import type { Shortage } from './limits.ts';
 const MEGABYTE = 2 ** 20;
 
 /**
- * Where the guest's memory lies: an unlinked file, mapped with execute permission, that grows with what the guest
- * touches. A tmpfs is best; where none is large enough (a container's /dev/shm has 64 MB), a disk does too.
+ * Returns the directory for the guest's memory, an unlinked file that is mapped executable and grows as the guest uses
+ * it. A tmpfs is best. If none is large enough (a container's /dev/shm has 64 MB), a disk works too.
  */
 export function requireMemoryDirectory(memoryMb: number): string {
   const found = findDirectoryWithSpace(memoryMb);
@@ -17,7 +17,7 @@ export function requireMemoryDirectory(memoryMb: number): string {
   throw new ChaosError('cannot-run-here', shortage?.message ?? '', { hint: shortage?.fix });
 }
 
-/** Why there is none; undefined: there is. */
+/** Returns the problem if no directory can hold the guest's memory. */
 export function findGuestMemoryShortage(memoryMb: number): Shortage | undefined {
   if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
   const details = candidateDirectories().map(

@@ -8,13 +8,13 @@ import {
   SHARED_CACHE,
 } from '../linux/paths/cache-directory.ts';
 
-/** The package: src/kernel and dist/kernel are both two below it. */
+/** Both src/kernel and dist/kernel are two levels below the package root. */
 export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** Files that lie beside this module, in src as in dist (the build copies what is not TypeScript). */
+/** The directory of this module. The build copies its non-TypeScript files to dist. */
 export const kernelFiles: string = dirname(fileURLToPath(import.meta.url));
 
-/** What runs inside a sandbox is always the compiled program: node 20 reads no TypeScript. */
+/** A sandbox always runs the compiled program, because Node 20 cannot run TypeScript. */
 export function distDirectory(): string {
   const dist = join(packageRoot, 'dist');
   if (!existsSync(dist))
@@ -24,7 +24,7 @@ export function distDirectory(): string {
   return dist;
 }
 
-/** The node_modules that holds our dependencies: our own, or the one that we are installed in. */
+/** Returns the node_modules directory with the dependencies of chaos: its own, or the one that it is installed in. */
 export function modulesDirectory(): string {
   for (let directory = packageRoot; ; directory = dirname(directory)) {
     const modules = join(directory, 'node_modules');
@@ -36,12 +36,15 @@ export function modulesDirectory(): string {
   }
 }
 
-/** Where kernels are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/kernel, for root /var/cache/chaos/kernel */
+/**
+ * Returns the directory in which kernels are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/kernel, or
+ * /var/cache/chaos/kernel for root.
+ */
 export function kernelCache(): string {
   return join(cacheDirectory(process.env), 'kernel');
 }
 
-/** Where kernels are looked for, this user's own first. */
+/** Returns the directories that are searched for kernels, starting with this user's cache. */
 export function kernelCaches(): readonly string[] {
   const caches = [cacheDirectory(process.env), userCacheDirectory(process.env), SHARED_CACHE];
   return [...new Set(caches)].map((cache) => join(cache, 'kernel'));

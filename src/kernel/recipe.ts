@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { groupBy } from '../collections/group-by.ts';
 import { kernelFiles } from './package-paths.ts';
 
-/** Configuration and patches of the embedded kernel: see README.md in it. */
+/** The configuration and patches of the embedded kernel. See the README.md in this directory. */
 export const recipeDirectory: string = join(kernelFiles, 'recipe');
 
-/** What a kernel can do: `lab` all that usual labs need, `full` that and what Docker needs. */
+/** `lab` has the features that typical labs need. `full` adds those that Docker needs. */
 export type KernelConfig = 'lab' | 'full';
 
 const CONFIGS: Readonly<Record<KernelConfig, readonly string[]>> = {
@@ -18,18 +18,18 @@ const CONFIGS: Readonly<Record<KernelConfig, readonly string[]>> = {
 
 const VARIANT = /\.(?:for|only)-([\d.]+)\.patch$/;
 
-/** For make's KCONFIG_ALLCONFIG. */
+/** Returns the content for KCONFIG_ALLCONFIG. */
 export function readRecipeConfig(config: KernelConfig): string {
   return CONFIGS[config].map((name) => readFileSync(join(recipeDirectory, name), 'utf8')).join('');
 }
 
 /**
- * For make: -O1 takes a third less of the compiler's time than -O2, and runs take as long. BPF's arena.c has an assertion that
- * only -O2 can prove.
+ * -O1 compiles a third faster than -O2, and runs are just as fast. BPF's arena.c has an assertion that only -O2 can
+ * prove.
  */
 export const COMPILER_FLAGS = ['KCFLAGS=-O1', 'CFLAGS_arena.o=-O2'] as const;
 
-/** What most files include, to be compiled once: it makes a build quicker, and nothing else of it. */
+/** Returns the common headers to precompile. They only affect the build time. */
 export function readRecipeHeaders(): string {
   return readFileSync(join(recipeDirectory, 'headers.h'), 'utf8');
 }
@@ -51,7 +51,7 @@ export function listRecipePatches(series: string): readonly string[] {
   });
 }
 
-/** SHA-256 over what a kernel is made of beside its source: configuration, patches, flags; 16 hex digits. */
+/** Returns the SHA-256 of the configuration, patches and flags, as 16 hex digits. */
 export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
   const hash = createHash('sha256').update(`${COMPILER_FLAGS.join(' ')}\0`);
   const patches = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
@@ -63,7 +63,7 @@ export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Names a build: the recipe and the exact source. 16 hex digits. */
+/** Returns the digest of a recipe and an exact source version, as 16 hex digits. */
 export function buildDigest(recipe: string, sourceVersion: string): string {
   return createHash('sha256').update(`${recipe} ${sourceVersion}`).digest('hex').slice(0, 16);
 }

@@ -4,30 +4,30 @@ import { createServer, type Server } from 'node:net';
 import { descendants, listProcesses } from '../linux/process/processes.ts';
 
 /**
- * The embedded kernel and its guest processes take turns at every system call of the guest; only one of them ever
- * runs. On one CPU that is a context switch, on two it is a wake-up across CPUs: 20 against 50 us per call, measured
- * on a virtual machine with 2 cores (flaky-wan then takes half the time). So each kernel is pinned to a CPU, and has it
- * for itself while there are enough: of two on one CPU each takes twice as long.
+ * The embedded kernel and its guest processes alternate at every system call, and only one of them runs at a time. On
+ * one CPU this costs a context switch (20 µs). On two it costs a cross-CPU wake-up (50 µs), which doubles the time of
+ * flaky-wan, measured on a VM with 2 cores. So each kernel is pinned to a CPU. It gets an exclusive one if possible,
+ * because two kernels on one CPU each take twice as long.
  */
 export interface CpuReservation {
-  /** undefined where there is no choice */
+  /** Undefined if there is only one CPU. */
   readonly cpu: number | undefined;
-  /** how many runs were on it already */
+  /** The number of runs that were already on this CPU. */
   readonly others: number;
-  /** the kernel runs: it moves as soon as it can have a CPU for itself, when it has none yet */
+  /** Call this when the kernel has started. If it shares its CPU, it moves as soon as another one is free. */
   readonly started: (pid: number) => void;
-  /** it has ended */
+  /** Call this when the kernel has exited. */
   readonly release: () => void;
 }
 
 const POLL_INTERVAL_MS = 1000;
 
-/** More runs than that on each CPU are none that anybody wants. */
+/** More runs per CPU would not be useful. */
 const MAX_RUNS_PER_CPU = 64;
 
 /**
- * A CPU that no other run on this machine has; where each is taken, one with the fewest runs.
- * @param purpose who goes by another name takes no notice of runs
+ * Reserves a CPU that no other run on this machine uses, or else one with the fewest runs.
+ * @param purpose the lock namespace; reservations with different purposes ignore each other
  */
 export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuReservation> {
   const cpus = listCpusByIdleTime();
@@ -54,10 +54,10 @@ export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuRes
 }
 
 function noop(): void {
-  // nothing is held
+  // There is nothing to do.
 }
 
-/** Looks for a free CPU for a run that shares one. */
+/** Moves a run that shares its CPU to a free CPU, when one becomes available. */
 class CpuMigrator {
   #lock: CpuLock;
   readonly #cpus: readonly number[];
@@ -109,12 +109,14 @@ async function lockFirstFreeCpu(
   return undefined;
 }
 
-/** unix(7): a name has 108 bytes; older versions of Node fill up with zeros what is shorter, newer ones don't */
+/**
+ * A socket name has 108 bytes (unix(7)). Older versions of Node pad shorter names with zeros, but newer ones do not.
+ */
 const NAME_LENGTH = 108;
 
 /**
- * A name among abstract sockets is bound by one process of any user at a time, in one step, and is free again as soon
- * as that process ends, however it does. Nothing lies on a disk.
+ * Uses an abstract socket as a lock. Binding it is atomic and works across users. It is released however the process
+ * exits, and leaves nothing on disk.
  */
 function bindAbstractSocket(name: string): Promise<Server | undefined> {
   return new Promise((resolve) => {
@@ -125,7 +127,7 @@ function bindAbstractSocket(name: string): Promise<Server | undefined> {
   });
 }
 
-/** The kernel with its guest processes; what they start later follows them. */
+/** Pins the kernel and its guest processes to a CPU. Later processes inherit the affinity. */
 function pinProcessTree(pid: number, cpu: number): void {
   const pids = descendants(pid, listProcesses()).map((child) => String(child.pid));
   const script =
@@ -136,7 +138,7 @@ function pinProcessTree(pid: number, cpu: number): void {
 
 let lastIdleTicks = readIdleTicks();
 
-/** Numbers of the CPUs that this process may run on, those first that have idled most since the last look. */
+/** Returns the CPUs that this process may use, sorted by idle time since the last call, most idle first. */
 function listCpusByIdleTime(): readonly number[] {
   const before = lastIdleTicks;
   lastIdleTicks = readIdleTicks();
@@ -144,13 +146,13 @@ function listCpusByIdleTime(): readonly number[] {
   return readAllowedCpus().sort((a, b) => idle(b) - idle(a));
 }
 
-/** proc_stat(5): `cpu0 user nice system idle ...`, in ticks */
+/** Parses the lines `cpu0 user nice system idle ...`, which are in ticks (proc_stat(5)). */
 function readIdleTicks(): ReadonlyMap<number, number> {
   const lines = readOr('/proc/stat', '').matchAll(/^cpu(\d+) \d+ \d+ \d+ (\d+)/gm);
   return new Map([...lines].map((m) => [Number(m[1]), Number(m[2])]));
 }
 
-/** `Cpus_allowed_list: 0-3,6` */
+/** Parses a line such as `Cpus_allowed_list: 0-3,6`. */
 function readAllowedCpus(): number[] {
   const list = /^Cpus_allowed_list:\s*(\S+)/m.exec(readOr('/proc/self/status', ''))?.[1] ?? '0';
   return list.split(',').flatMap((part) => {

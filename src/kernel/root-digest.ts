@@ -7,14 +7,15 @@ import { kernelFiles } from './package-paths.ts';
 
 const WORLD_READABLE = 0o004;
 
-/** Changes by itself (DHCP, clocks) or is a copy that nothing reads. */
+/** Files that change on their own (DHCP, clocks), and unused backup copies. */
 const IGNORED_PATHS = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
 
 /**
- * Names the root that a guest sees where it is the machine's own, as far as it can change a run: the packages of this machine, all of /etc (a user
- * more in /etc/passwd is a system call more in a daemon, and another digest of the run), what was installed by hand, and
- * how the guest is set up. What only some users may read counts by its size, so that all users get the same answer.
- * 16 hex digits; takes about 50 ms.
+ * Returns a digest of the machine's root filesystem, for guests that use it. It covers everything that can change a
+ * run: the installed packages, /etc, manually installed programs, and the guest setup. Even one more user in
+ * /etc/passwd adds a system call in a daemon, and changes the run's checksum. Files that are not world-readable count
+ * only by their size, so that all users get the same digest.
+ * The result has 16 hex digits, and takes about 50 ms.
  */
 export function rootDigest(): string {
   const hash = createHash('sha256');
@@ -25,7 +26,7 @@ export function rootDigest(): string {
   return hash.update(guestDigest()).digest('hex').slice(0, 16);
 }
 
-/** How a guest is set up. */
+/** Returns a digest of the files that set up a guest. */
 export function guestDigest(): string {
   const hash = createHash('sha256');
   for (const name of ['guest-init.sh', 'guest.fstab'])
@@ -33,7 +34,7 @@ export function guestDigest(): string {
   return hash.digest('hex');
 }
 
-/** Names, kinds, sizes and contents below a directory, in order of name. */
+/** Adds the names, modes, sizes and contents below a directory, sorted by name. */
 function addTree(directory: string, add: (text: string | Buffer) => void): void {
   for (const name of listDirectory(directory)) {
     const path = join(directory, name);

@@ -3,10 +3,10 @@ import type { Readable, Writable } from 'node:stream';
 import { handlesSignal } from '../linux/process/processes.ts';
 import type { Sandbox, SandboxExit, SandboxLine } from './sandbox.ts';
 
-/** How much of what is not a message is kept for the error report, in characters. */
+/** How much diagnostic output is kept for the error report. */
 const MAX_OUTPUT_CHARACTERS = 64 * 1024;
 
-/** Calls `listener` with each full line, without its end (the guest's console ends lines with CR LF). */
+/** Calls `listener` with each complete line, without its line ending. The guest's console uses CR LF. */
 export function onEachLine(stream: Readable, listener: (line: string) => void): void {
   let rest = '';
   stream.setEncoding('utf8');
@@ -18,26 +18,26 @@ export function onEachLine(stream: Readable, listener: (line: string) => void): 
   stream.on('end', () => {
     if (rest !== '') listener(rest);
   });
-  // a reset by a killed process is an end
+  // A reset by a killed process counts as the end of the stream.
   stream.on('error', () => undefined);
 }
 
 export interface SandboxStreams {
-  /** the engine's standard output: messages, and whatever else it prints */
+  /** The engine's standard output, with its messages and any other text. */
   readonly messages: Readable;
-  /** the engine's standard input; its end tells the engine that nobody is left to report to */
+  /** The engine's standard input. When it closes, the engine knows that the runner is gone. */
   readonly input: Writable;
-  /** everything else that the sandbox says */
+  /** All other output of the sandbox. */
   readonly diagnostics: readonly Readable[];
-  /** lines of it that mean nothing to anybody who reads an error report */
+  /** Matches lines to omit from error reports. */
   readonly ignoredLines?: RegExp;
 }
 
-/** A sandbox that runs as a child process, whatever is in it. Kernel kinds differ in streams and in how they end. */
+/** A sandbox that runs as a child process. The two kernels differ only in their streams and in how they exit. */
 export class SandboxProcess implements Sandbox {
   readonly pid: number;
   readonly exited: Promise<SandboxExit>;
-  /** the guest's own word on how the engine ended, where the child's exit code does not say it */
+  /** The engine's exit code as reported by the guest, for cases where the child's exit code does not show it. */
   engineCode: number | null = null;
   stall: SandboxExit['stall'] = null;
 
@@ -48,7 +48,7 @@ export class SandboxProcess implements Sandbox {
   private readonly messageListeners: (() => void)[] = [];
   private readonly diagnosticListeners: ((line: string) => void)[] = [];
   private earlyMessages: string[] | null = [];
-  /** what was sent before the engine spoke: until then nobody reads the guest's console, and a line is lost there */
+  /** Lines that are queued until the engine's first message. Before that, the guest's console would drop them. */
   private unsent: SandboxLine[] | null = [];
   private recentOutput = '';
 
@@ -73,12 +73,12 @@ export class SandboxProcess implements Sandbox {
     for (const line of early ?? []) listener(line);
   }
 
-  /** Called for every message, without keeping the early ones. */
+  /** Calls the listener for every later message. Earlier messages are not replayed. */
   onMessage(listener: () => void): void {
     this.messageListeners.push(listener);
   }
 
-  /** Gives what ends the listening. */
+  /** Returns a function that removes the listener. */
   onDiagnostic(listener: (line: string) => void): () => void {
     this.diagnosticListeners.push(listener);
     return () => {
@@ -95,7 +95,10 @@ export class SandboxProcess implements Sandbox {
     else if (this.input.writable) this.input.write(`${line}\n`);
   }
 
-  /** Asks the kernel who is running (SIGUSR2); false where there is nobody to ask, or not yet: it would end by that. */
+  /**
+   * Sends SIGUSR2 to make the kernel report its running process. Returns false if the kernel has exited, or has no
+   * handler yet and would be killed by the signal.
+   */
   requestStatus(): boolean {
     return handlesSignal(this.pid, 'SIGUSR2') && this.child.kill('SIGUSR2');
   }
@@ -104,7 +107,7 @@ export class SandboxProcess implements Sandbox {
     this.child.kill('SIGKILL');
   }
 
-  /** Lines before the first listener are kept for it. */
+  /** Messages that arrive before the first listener are buffered for it. */
   private handleLine(line: string): void {
     if (!line.startsWith('{')) {
       this.handleDiagnostic(line);
@@ -126,7 +129,7 @@ export class SandboxProcess implements Sandbox {
       this.recentOutput = this.recentOutput.slice(-MAX_OUTPUT_CHARACTERS);
   }
 
-  /** A shell in between reports a signal as 128 + its number (POSIX sh, 2.8.2). */
+  /** An intermediate shell reports a signal as 128 plus its number (POSIX sh, section 2.8.2). */
   private toExit(childCode: number | null, childSignal: string | null): SandboxExit {
     const code = this.engineCode ?? childCode;
     if (code !== null && code > 128 && code < 192)

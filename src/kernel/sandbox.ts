@@ -1,60 +1,63 @@
 import type { RelayLine } from '../events/relay-line.ts';
 import type { ClockName, KernelName } from '../events/run-file.ts';
 
-/** What an engine hears of its starter. */
+/** A line that the runner sends to the engine. */
 export type SandboxLine = 'interrupt' | 'resume' | RelayLine;
 
-/** Where an engine runs: fresh namespaces on the host kernel, or the embedded kernel. It dies with its starter. */
+/**
+ * Describes where an engine runs: in new namespaces on the host kernel, or in the embedded kernel. The sandbox dies
+ * with its parent.
+ */
 export interface SandboxOptions {
   readonly kernel: KernelName;
   readonly clock: ClockName;
   readonly seed: number;
-  /** embedded, warp: the date at which the clock starts, ISO 8601 */
+  /** Warp clock only. The start date, in ISO 8601 format. */
   readonly labDate?: string | undefined;
-  /** absolute; the engine sees it as `/run-dir` in the embedded kernel (and by its own path on the host) */
+  /** An absolute path. The engine sees it as `/run-dir` in the embedded kernel, and unchanged on the host kernel. */
   readonly runDirectory: string;
-  /** module of ours under dist/ that node runs inside, e.g. 'engine/engine-main.js' */
+  /** The module under dist/ that Node runs in the sandbox, such as 'engine/engine-main.js'. */
   readonly module: string;
   readonly args: readonly string[];
   readonly memoryMb: number;
-  /** embedded, warp: lab time that stands still for so long (wall clock) is a stall */
+  /** Warp clock only. If lab time stands still for this much wall-clock time, the run has stalled. */
   readonly stallAfterMs: number;
-  /** embedded, warp: the kernel switches to real time this long after the lab is ready, and signals the engine */
+  /** Warp clock only. The kernel switches to real time this long after the lab is ready, and signals the engine. */
   readonly realTimeAfterNs?: number | undefined;
-  /** embedded, warp: the file that the kernel writes every frame of the wires to */
+  /** Warp clock only. The file to which the kernel writes every frame on the links. */
   readonly frames?: string;
-  /** embedded: digest of the kernel to take; default: the one that it takes to run labs, or Docker */
+  /** Embedded kernel only. The digest of the kernel to use, instead of the default kernel for labs or for Docker. */
   readonly build?: string;
-  /** embedded: a Docker of its own is started in there */
+  /** Embedded kernel only. Starts a private Docker daemon in the guest. */
   readonly docker?: GuestDocker;
   /**
-   * Directories of the layers that nodes are made of, each named by its digest. In the embedded kernel the first one is
-   * also the engine's own root, so that nothing of this machine is seen there; without any, that is the machine's root.
+   * The directories of the nodes' image layers, each named by its digest. In the embedded kernel, the first one is also
+   * the engine's root, so the host's files are not visible. Without layers, the engine uses the host's root.
    */
   readonly layers?: readonly string[];
-  /** embedded: the directory of the Node that runs the engine; default: of the one that runs this */
+  /** Embedded kernel only. The directory of the Node that runs the engine. Defaults to that of the current Node. */
   readonly node?: string;
   /**
-   * host: containers run in a Docker of the sandbox's own, or in the machine's, whose processes the engine must see. In
-   * the latter case what the engine has made ends with it, and the containers don't.
+   * Host kernel only. Containers run in a private Docker daemon ('own'), or in the machine's ('host'), whose processes
+   * the engine must see. With 'host', the engine's own resources end with it, but the containers do not.
    */
   readonly containers?: 'own' | 'host';
 }
 
-/** What the guest's init mounts for it. */
+/** The files that the guest's init script mounts for Docker. */
 export interface GuestDocker {
-  /** directory with the stock containerlab */
+  /** The directory with the unmodified containerlab. */
   readonly programs: string;
-  /** file with an ext4 file system that holds images; only read, so that any number of runs may share it */
+  /** An ext4 image that holds container images. It is read-only, so any number of runs can share it. */
   readonly disk: string;
 }
 
-/** Lab time stood still. */
+/** A period in which lab time did not advance. */
 export interface Stall {
   readonly wallMs: number;
-  /** who was running, and where */
+  /** The process that was running, and its location in the code. */
   readonly culprit: string;
-  /** wires on which frames went round meanwhile, the busiest first: 1 is the first link of the lab */
+  /** The links on which frames circulated during the stall, busiest first. 1 is the first link of the lab. */
   readonly busiest: readonly number[];
 }
 
@@ -66,9 +69,9 @@ export interface SandboxExit {
 
 export interface Sandbox {
   readonly pid: number;
-  /** each line of the engine's standard output that is a JSON object */
+  /** Calls the listener with each line of the engine's standard output that is a JSON object. */
   onLine(listener: (line: string) => void): void;
-  /** what else came out (kernel messages, stack traces): kept for the error report, bounded */
+  /** Returns the end of all other output, such as kernel messages and stack traces, for the error report. */
   output(): string;
   send(line: SandboxLine): void;
   kill(): void;

@@ -3,7 +3,7 @@ import { NEWER_KEYS_HINT } from '../linux/debian/debian-keyring.ts';
 
 export type BuildStage = 'download' | 'patch' | 'compile' | 'boot';
 
-/** Why one series gave no kernel. */
+/** The reason why a series did not produce a kernel. */
 export interface SeriesFailure {
   readonly series: string;
   readonly stage: BuildStage;
@@ -11,7 +11,7 @@ export interface SeriesFailure {
   readonly message: string;
   /** Replaces the general hint for the stage. */
   readonly hint?: string;
-  /** path of the complete log */
+  /** The path of the complete log. */
   readonly log?: string;
 }
 
@@ -43,12 +43,12 @@ export function aptHint(output: string): string | undefined {
   return /NO_PUBKEY|Missing key/.test(output) ? NEWER_KEYS_HINT : undefined;
 }
 
-/** One line: `Linux 7.3 could not be patched: ...` */
+/** Returns one line, such as `Linux 7.3 could not be patched: ...`. */
 export function summarizeSeriesFailure({ series, stage, message }: SeriesFailure): string {
   return `Linux ${series} ${STAGES[stage].failed}: ${message.split('\n')[0] ?? ''}`;
 }
 
-/** The error of a build in which every series has failed. */
+/** Returns the error for a build in which every series has failed. */
 export function noKernelError(failures: readonly SeriesFailure[]): ChaosError {
   const lines = failures.flatMap((failure) => [
     summarizeSeriesFailure(failure),

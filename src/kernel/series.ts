@@ -37,15 +37,15 @@ export function requireSeries(name: string, origin: string): KernelSeries {
   });
 }
 
-/** The series that the user has selected for builds and runs, if any. */
+/** Returns the series that the user has selected for builds and runs, if any. */
 export function selectedSeries(): KernelSeries | undefined {
   const name = process.env[SERIES_VARIABLE] ?? '';
   return name === '' ? undefined : requireSeries(name, SERIES_VARIABLE);
 }
 
 /**
- * The supported series in the order in which a build tries them. The series of an existing kernel comes first, so that building the
- * other configuration does not repeat a failure.
+ * Returns the supported series in the order in which a build tries them. The series of an existing kernel comes first,
+ * so that building the other configuration does not repeat a failure.
  */
 export function seriesToBuild(existingVersions: readonly string[]): readonly KernelSeries[] {
   const existing = existingVersions.map(parseSeriesName);

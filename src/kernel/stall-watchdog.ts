@@ -6,18 +6,19 @@ import type { SandboxProcess } from './sandbox-process.ts';
 const SAMPLES = 5;
 const SAMPLE_INTERVAL_MS = 100;
 const STACK_LINES = 12;
-/** of wires that frames went round on */
+/** The maximum number of wires to report for a forwarding loop. */
 const MAX_BUSIEST_WIRES = 6;
 
 /**
- * In the warp clock a loop without a system call stops lab time for ever, and with it every timer inside. So somebody
- * outside watches: when the engine has said nothing for so long, and the clock inside does not move, the culprit is
- * asked for, and the sandbox ends. A clock that moves is slow, by the lab's work or by the machine's: no stall. Nor is it
- * one as long as the sandbox did not get its time of a busy machine: a large lab has much to do in one moment.
+ * With the warp clock, a loop without system calls stops lab time and all timers in the guest, so the watchdog runs
+ * outside. If the engine is silent for `stallAfterMs` and lab time has not advanced, the watchdog records the running
+ * process and kills the sandbox.
+ * A clock that advances slowly is not a stall. Neither is a sandbox that gets too little CPU time on a busy machine,
+ * because a large lab can have much work at one instant.
  */
 export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): void {
   let messageCount = 0;
-  /** the clock inside, as it was when the silence had lasted for a while */
+  /** The lab time at the midpoint of the silent period. */
   let clockMs: number | undefined;
   let cpuMs = 0;
   let sinceMs = performance.now();
@@ -35,7 +36,7 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
   async function handleSilence(): Promise<void> {
     const before = messageCount;
     const status = await sampleKernelStatus(sandbox, SAMPLES);
-    // it was we who did not listen: this process was stopped, or the machine slept
+    // Messages arrived after all: this process was stopped, or the machine was suspended.
     if (messageCount !== before) return;
     const nowMs = status.clockMs.at(-1);
     if (nowMs !== undefined && clockMs !== undefined && nowMs > clockMs) {
@@ -63,12 +64,12 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
   stallTimer.unref();
 }
 
-/** What had less than this share of a CPU, and wants none, waits for something that does not come. */
+/** A sandbox that used less than this fraction of a CPU and is not runnable is blocked, not starved. */
 const IDLE_CPU_RATIO = 0.01;
 
 /**
- * Has it work to do, and did not get the time for it?
- * @param cpu its time since half of `stallAfterMs` had passed in silence, and whether it waits for more
+ * Returns whether the sandbox has work to do but did not get enough CPU time.
+ * @param cpu the CPU time since half of `stallAfterMs` had passed in silence, and whether the sandbox is runnable
  */
 export function isStarved(
   { usedMs, wantsCpu }: { readonly usedMs: number; readonly wantsCpu: boolean },
@@ -80,8 +81,8 @@ export function isStarved(
 }
 
 /**
- * The kernel answers SIGUSR2 on its standard error with who runs and where, its clock, and what each network device has
- * received (recipe patch 4), whatever it holds.
+ * On SIGUSR2, the kernel prints the running process, its location, the clock and the receive counters of all devices to
+ * standard error. This works regardless of the locks that it holds (recipe patch 4).
  */
 async function sampleKernelStatus(
   sandbox: SandboxProcess,
@@ -97,9 +98,9 @@ async function sampleKernelStatus(
   return status;
 }
 
-/** What a few samples say together. */
+/** Combines several status reports of the kernel. */
 export class KernelStatusSamples {
-  /** lab time at each sample */
+  /** The lab time of each sample. */
   readonly clockMs: number[] = [];
   readonly #processCounts = new Map<string, number>();
   readonly #received = new Map<string, { readonly first: number; last: number }>();
@@ -135,7 +136,10 @@ export class KernelStatusSamples {
     }
   }
 
-  /** The most frequent process first; its kernel stack from the last sample; the wires that frames went round on. */
+  /**
+   * Lists the processes by frequency, with the kernel stack of the last sample and the wires on which frames
+   * circulated.
+   */
   culprit(): Pick<Stall, 'culprit' | 'busiest'> {
     const names = [...this.#processCounts]
       .sort((a, b) => b[1] - a[1])
@@ -149,7 +153,7 @@ export class KernelStatusSamples {
     };
   }
 
-  /** The room's devices are `w1a` and `w1b`, of the first link of the lab. */
+  /** In the link namespace, the devices of the first link are `w1a` and `w1b`. */
   #busiest(): Stall['busiest'] {
     const frames = new Map<number, number>();
     for (const [device, { first, last }] of this.#received) {

@@ -2,6 +2,6 @@ import { startEmbedded } from './embedded.ts';
 import { startOnHost } from './host-sandbox.ts';
 import type { StartSandbox } from './sandbox.ts';
 
-/** Starts the engine where the plan wants it. It dies with this process, however that ends. */
+/** Starts the engine on the selected kernel. The engine dies with this process, however that exits. */
 export const startSandbox: StartSandbox = (options) =>
   options.kernel === 'embedded' ? startEmbedded(options) : startOnHost(options);

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { findProgram } from './find-program.ts';
 
-/** What a kernel build runs, and the Debian package that has it. */
+/** Maps each tool of a kernel build to its Debian package. */
 const TOOLS: Readonly<Record<string, string>> = {
   gcc: 'gcc',
   make: 'make',
@@ -19,7 +19,7 @@ const TOOLS: Readonly<Record<string, string>> = {
   'dpkg-deb': 'dpkg',
 };
 
-/** Packages that a kernel build still needs here. */
+/** Returns the packages that a kernel build needs and that are not installed. */
 export function missingBuildPackages(): readonly string[] {
   const missing = Object.entries(TOOLS).filter(([tool]) => findProgram(tool) === undefined);
   const packages = missing.map(([, name]) => name);
@@ -27,7 +27,7 @@ export function missingBuildPackages(): readonly string[] {
   return [...new Set(packages)];
 }
 
-/** Refuses before anything is downloaded. */
+/** Throws if the build cannot work, before anything is downloaded. */
 export function requireToolchain(): void {
   if (process.arch !== 'x64')
     throw new ChaosError(
@@ -46,9 +46,9 @@ export function requireToolchain(): void {
 }
 
 /**
- * Put before a command: its descendants die with it, and it dies with us, so that a killed build leaves no compiler
- * behind. A pid namespace where the host gives one; otherwise the command alone. PID 1 is a shell, because make in that
- * place would wait for ever for orphans that are not its own.
+ * Returns a command prefix that makes the command die with this process, so that a killed build leaves no compiler
+ * behind. If the host allows a PID namespace, all descendants die too. PID 1 is a shell, because make as PID 1 would
+ * wait forever for adopted orphans.
  */
 export function getDieWithParentPrefix(): readonly string[] {
   const pid = ['--pid', '--fork', '--kill-child=KILL', '--'];

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 export type Argv = readonly [string, ...string[]];
 
 export interface TryOptions {
-  /** Search this PATH instead of the user's. */
+  /** The PATH to search instead of the user's. */
   readonly path?: string;
   readonly cwd?: string;
 }

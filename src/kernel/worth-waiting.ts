@@ -8,20 +8,20 @@ import {
 } from './choose-kernel.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 
-/** What is being built will be like this. */
+/** A placeholder with the features of the kernel that is being built. */
 const FUTURE_KERNEL: EmbeddedKernel = {
   ...{ path: '', digest: '', version: '', source: 'built' },
   ...{ warp: true, wires: true, seccomp: true },
 };
 
-/** What a build takes that cannot say it yet. */
+/** The assumed remaining time of a build that has no estimate yet. */
 const DEFAULT_BUILD_MS = 5 * 60_000;
 
 /**
- * While the embedded kernel is being built: does a run wait for it? Not where it takes the host's kernel either way, nor
- * where that can do it in less time than the build still takes.
- * @param labMs lab time of the run, which is its time on the host's kernel
- * @throws ChaosError of what would be refused with that kernel too
+ * Returns whether a run should wait for the embedded kernel that is being built. It does not wait if it would use the
+ * host kernel anyway, or if it would finish on the host kernel before the build does.
+ * @param labMs the lab time of the run, which equals its duration on the host kernel
+ * @throws ChaosError if the run would also be rejected with the new kernel
  */
 export async function isWorthWaiting(
   requirements: KernelRequirements,

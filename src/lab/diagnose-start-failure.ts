@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync } from '
 
 const FIRST_LINE_BYTES = 256;
 
-/** Why a program that is there in a node did not start, from what it is; undefined: that does not tell. */
+/** Inspects a program file in a node to explain why it did not start. Returns undefined if it finds no reason. */
 export function diagnoseStartFailure(initPid: number | null, program: string): string | undefined {
   if (!program.startsWith('/')) return undefined;
   const root = `/proc/${String(initPid)}/root`;

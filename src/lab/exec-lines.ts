@@ -5,15 +5,15 @@ import { adviseOnMissingProgram } from '../service/missing-program.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
-/** A line that does not end would keep the lab from coming up for ever; a run has 10 minutes of lab time for its set-up. */
+/** A line that never exits would block the lab's startup. A run has 10 minutes of lab time for its setup. */
 const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
 
 /**
- * The `exec` lines of a node, in order. Lines of ip(8) that follow one another share a process (`ip -batch`): most of
- * what labs do here is giving addresses, and a process costs 20-40 ms in the embedded kernel. A line that fails is in
- * the event log and the next ones still run, as in containerlab.
+ * Runs a node's `exec` lines in order. Consecutive ip(8) lines share one process (`ip -batch`), because most lines
+ * assign addresses and a process costs 20-40 ms in the embedded kernel. A failed line is logged as an event, and the
+ * following lines still run, as in containerlab.
  */
 export async function runExecLines(node: ExecNode, context: LabContext): Promise<void> {
   for (const lines of groupExecLines(node.topology.exec)) {
@@ -24,7 +24,7 @@ export async function runExecLines(node: ExecNode, context: LabContext): Promise
   }
 }
 
-/** In logs/<node>/exec.log, and for whoever watches the lab come up: as containerlab prints it. */
+/** Writes a line's output to logs/<node>/exec.log and passes it on for display, as containerlab prints it. */
 function logOutput(
   node: ExecNode,
   { argv, stdout, stderr }: CommandResult,
@@ -36,7 +36,7 @@ function logOutput(
   context.onExecOutput?.(node.name, text);
 }
 
-/** The log of a node's `exec` lines and of the programs that they start. Creates its directory. */
+/** Returns the log path for a node's `exec` lines and the programs that they start. Creates its directory. */
 export function execLogPath(runDirectory: string, node: string): string {
   const directory = join(runDirectory, 'logs', node);
   mkdirSync(directory, { recursive: true });
@@ -63,7 +63,7 @@ async function runGroup(
     return errorMessage(error);
   }
   if (result.code === 0) return undefined;
-  // ip-batch names each failed line by its number, after what went wrong
+  // `ip -batch` prints the number of each failed line after its error message.
   const output = result.stderr.replace(
     /^Command failed -:(\d+)$/gm,
     (_, n) => lines[Number(n) - 1]?.join(' ') ?? '',
@@ -91,17 +91,17 @@ async function runLine(
       },
     });
   } catch (error) {
-    // the program is not there, or no program
+    // The program is missing or not executable.
     const reason = diagnoseStartFailure(node.initPid, line[0] ?? '') ?? errorMessage(error);
     const advice = adviseOnMissingProgram(basename(line[0] ?? ''));
     return advice === undefined ? reason : `${reason}; ${advice}`;
   }
-  // of a line that fails its notice says it
+  // The output of a failed line goes into its notice instead.
   if (result.code === 0) {
     logOutput(node, result, context);
     return undefined;
   }
-  // timers may be a moment early
+  // Timers can fire slightly early.
   if (performance.now() < startMs + EXEC_TIMEOUT_MIN * 60_000 - 1000)
     return formatCommandFailure(result);
   return `${line.join(' ')}: did not exit within ${EXEC_TIMEOUT_MIN} min; start long-running commands in the background: sh -c '... &'`;
@@ -112,7 +112,7 @@ function userOption({ topology }: ExecNode): Pick<NodeExecOptions, 'user'> {
   return user === undefined ? {} : { user };
 }
 
-/** Lines that may share a process stand together; the others alone. */
+/** Groups consecutive lines that can share a process. Every other line forms a group by itself. */
 export function groupExecLines(
   lines: readonly (readonly string[])[],
 ): readonly (readonly (readonly string[])[])[] {
@@ -132,7 +132,7 @@ export function groupExecLines(
   return groups;
 }
 
-/** `ip` without options of its own (a batch takes none), and words that need no quotes. */
+/** Checks for an `ip` command without options, which a batch does not accept, and without words that need quotes. */
 function isBatchable(line: readonly string[]): boolean {
   const [program, object, ...words] = line;
   return (
@@ -142,7 +142,7 @@ function isBatchable(line: readonly string[]): boolean {
   );
 }
 
-/** `ip link add x: exit code 2: RTNETLINK answers: File exists` */
+/** Example: `ip link add x: exit code 2: RTNETLINK answers: File exists`. */
 export function formatCommandFailure(result: CommandResult): string {
   const reason = result.signal ?? `exit code ${result.code}`;
   const output = (result.stderr.trim() || result.stdout.trim()).slice(0, 2000);

@@ -21,7 +21,7 @@ export async function runExecLinesWithServices(
     const partialNode = {
       name: node.name,
       topology: { ...node.topology, exec: exec.slice(nextLine, end) },
-      // a node without services gets its init process with the first command
+      // A node without services gets its init process with the first command.
       get initPid() {
         return node.initPid;
       },

@@ -1,7 +1,7 @@
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
 import { resolveInRoot } from '../linux/fs/resolve-in-root.ts';
 
-/** sem_t of 64-bit glibc: the value in the first word, and FUTEX_SHARED at offset 8. */
+/** The size of `sem_t` in 64-bit glibc. The value is in the first word, and FUTEX_SHARED is at offset 8. */
 const SEMAPHORE_BYTES = 32;
 const FUTEX_SHARED = 128;
 const MEMORY_BYTES = 4096;

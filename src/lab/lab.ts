@@ -10,7 +10,7 @@ import type { Topology, TopologyNode } from './topology.ts';
 export type { CommandResult, NodeExecOptions, NodeSpawnOptions };
 export type { LabEvent, NodeInitExit, NodeLevel };
 
-/** What makes a lab real. */
+/** Starts a lab from a topology. */
 export interface LabDriver {
   readonly name: string;
   readonly about: string;
@@ -19,26 +19,26 @@ export interface LabDriver {
 
 export interface LabContext {
   readonly linkNamespace: LinkNamespace;
-  /** binds are relative to it; logs/<node>/<service>.log are written under it */
+  /** The base directory for bind sources and for logs/<node>/<service>.log. */
   readonly runDirectory: string;
   readonly signal: AbortSignal;
   onEvent(event: LabEvent): void;
-  /** what an `exec` line printed, with the line; it is in a log anyway */
+  /** Receives an `exec` line together with its output. The same text is also written to a log. */
   onExecOutput?(node: string, text: string): void;
   /**
-   * What a lab makes that does not end with its engine: written down with what removes it, before it is made. That is
-   * done when the lab has been stopped, or by others when the engine has died.
+   * Journals the undo action for a resource that would outlive the engine. Call it before creating the resource. The
+   * action runs after the lab stops, or in another process if the engine dies.
    */
   journal?(about: string, undo: UndoAction): Promise<void>;
-  /** for drivers that raise nodes from file trees */
+  /** For drivers that start nodes from image layers. */
   readonly images?: AvailableImages;
-  /** this is the machine's kernel, and root in a node is its root */
+  /** Whether the lab runs on the host kernel, and root in a node is the host's root. */
   readonly isHostRoot?: boolean;
-  /** environment variables that a daemon gets on top, because a fault of the run needs them */
+  /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   environmentOf?(node: string, service: string): Readonly<Record<string, string>>;
 }
 
-/** The trees of a lab's nodes, and where their layers are for the engine. */
+/** The images of a lab's nodes, and the location of their layers as the engine sees it. */
 export interface AvailableImages extends LabImages {
   layerDirectory(layer: string): string;
 }
@@ -54,65 +54,71 @@ export interface StartedNode {
   readonly topology: TopologyNode;
   readonly level: NodeLevel;
   readonly netnsFd: number;
-  /** the init's pid, as seen from the engine; its /proc/<pid>/root is the node's file system. null below level pid */
+  /**
+   * The PID of the node's init, as the engine sees it. /proc/<pid>/root is the node's file system. Null below level
+   * `pid`.
+   */
   readonly initPid: number | null;
-  /** of the root directory of the tmpfs that takes what the node writes to its root; absent where that is no tmpfs of its own */
+  /**
+   * A descriptor for the root of the tmpfs that stores the node's file writes. Absent if the node has no such tmpfs.
+   */
   readonly memoryFd?: number | null;
-  /** its daemons, in the order in which they start; none where the driver leaves that to the node itself */
+  /** The node's daemons in start order. Empty if the driver leaves them to the node. */
   readonly services: readonly NodeService[];
-  /** of Docker; another process finds it again by that */
+  /** Identifies the Docker container, so that another process can find it. */
   readonly container?: ContainerRef;
-  /** its mains switch; null where the driver cannot */
+  /** The power switch, or null if the driver has none. */
   readonly power: NodePower | null;
   /**
-   * Be told when the node has another network namespace, before its interfaces are in it: sockets of the old one are of
-   * no use. Gives what ends that. Absent where a node keeps its namespace whatever becomes of it.
+   * Calls `listener` when the node gets a new network namespace, before its interfaces are moved there. Sockets in the
+   * old namespace are then useless. Returns a function that unsubscribes. Absent if the node always keeps its
+   * namespace.
    */
   onNetnsReplaced?(listener: () => void): () => void;
-  /** run `body` synchronously in the node's network namespace (sockets opened there stay there) */
+  /** Runs `body` synchronously in the node's network namespace. Sockets opened there stay there. */
   inNet<T>(body: () => T): T;
-  /** start a process with all namespaces of the node; argv[0] is looked up in the node's PATH */
+  /** Starts a process in all namespaces of the node. `argv[0]` is looked up in the node's PATH. */
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess;
-  /** run a command to its end */
+  /** Runs a command and waits for it to exit. */
   exec(argv: readonly string[], options?: NodeExecOptions): Promise<CommandResult>;
 }
 
-/** A node without power has no connections; whoever asks finds out at the next request. */
+/** A node without power has no connections. A client notices this at its next request. */
 export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
   return power?.isOn === false;
 }
 
-/** What a daemon has said of what it does without. */
+/** A daemon's warning about configuration that it ignores. */
 export interface ServiceWarning {
   readonly message: string;
-  /** it may be otherwise elsewhere: a run tells nothing of the lab that was meant */
+  /** Whether the daemon may behave differently elsewhere, so that the run says nothing about the intended lab. */
   readonly changesLab: boolean;
 }
 
-/** A daemon of a node, as the image starts it. */
+/** A daemon that a node's image starts. */
 export interface NodeService {
   readonly name: string;
-  /** of its main process, as the engine sees it; null while it does not run */
+  /** The PID of the main process as the engine sees it, or null while the service is not running. */
   readonly pid: number | null;
-  /** its current or last main process; absent if chaos did not start the service */
+  /** The current or last main process. Absent if chaos did not start the service. */
   readonly process?: ProcessInfo | undefined;
-  /** absent if chaos did not start the service */
+  /** Absent if chaos did not start the service. */
   readonly logPath?: string;
-  /** Start it when it does not run; resolves when it is ready. */
+  /** Starts the service if it is not running. Resolves when it is ready. */
   start(): Promise<void>;
-  /** What it has said so far of what it does without, and how it has ended by itself. */
+  /** Returns the configuration warnings so far, and reports an unexpected exit. */
   warnings?(): readonly ServiceWarning[];
-  /** What starts it again, where another process than the engine can do that. */
+  /** Returns an action that restarts the service, if a process other than the engine can do that. */
   restartAction?(): UndoAction;
 }
 
 /**
- * Without power a node has no process, no interface and no memory; its links are kept, and their far ends have no
- * carrier. With power it boots: files, addresses, daemons as at the start of the lab.
+ * A node without power has no processes, interfaces or memory. Its links remain, but their peers have no carrier. When
+ * power returns, the node boots with the same files, addresses and daemons as at the start of the lab.
  */
 export interface NodePower {
   readonly isOn: boolean;
   turnOff(): Promise<void>;
-  /** resolves when its daemons are ready */
+  /** Resolves when the node's daemons are ready. */
   turnOn(): Promise<void>;
 }

@@ -7,24 +7,23 @@ import { createDummy, createVeth, setLinkUp } from '../linux/rtnetlink/link.ts';
 import { addThrowDefaultRoute } from '../linux/rtnetlink/route.ts';
 import type { LooseEnd, ManagementInterface, TopologyNode } from './topology.ts';
 
-/** Above all those of wires, which the room gives. */
+/** Higher than the interface indexes that the link namespace assigns to wires. */
 const FIRST_INDEX = 1_000_000;
 let nextIndex = FIRST_INDEX;
 
-/** Behind every other default route. */
+/** Gives the route a lower priority than every other default route. */
 const LAST_RESORT_METRIC = 0xff000000;
 
 let engineNetnsFd: number | undefined;
 
-/** The engine's own network namespace. */
 function getEngineNetnsFd(): number {
   engineNetnsFd ??= openSync('/proc/thread-self/ns/net', 'r');
   return engineNetnsFd;
 }
 
 /**
- * An interface that is up and leads nowhere: a dummy device, or where the kernel has none a pair whose other end is with
- * the engine. Gives its index.
+ * Creates an interface that is up but has no peer, and returns its index. It is a dummy device or, if the kernel has
+ * none, a veth pair whose other end is in the engine's namespace.
  */
 function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number): number {
   const index = nextIndex++;
@@ -46,9 +45,9 @@ function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number):
 }
 
 /**
- * The management interface that containerlab gives a container. Nobody is behind it, or it would be a way around every
- * fault; but daemons take their names from its address. Scripts that begin with `ip route del default` find one, which
- * gives no socket its source address.
+ * Creates the management interface that containerlab gives each container. It is not connected, because it would bypass
+ * every fault, but daemons derive their IDs from its address. A default route of type `throw` lets scripts start with
+ * `ip route del default`, without giving any socket a source address.
  */
 function makeManagementInterface({ address, mac }: ManagementInterface, netnsFd: number): void {
   const index = makeLooseEnd({ interface: 'eth0', mac, mtu: 1500 }, netnsFd);
@@ -64,7 +63,7 @@ function makeManagementInterface({ address, mac }: ManagementInterface, netnsFd:
   });
 }
 
-/** What a node has beside the ends of its wires, in a network namespace that has none of it yet. */
+/** Creates a node's management interface and other unconnected interfaces. They must not exist yet in the namespace. */
 export function makeLooseEnds({ management, looseEnds = [] }: TopologyNode, netnsFd: number): void {
   if (management !== undefined) makeManagementInterface(management, netnsFd);
   for (const end of looseEnds) makeLooseEnd(end, netnsFd);

@@ -5,12 +5,12 @@ import type { ImageStartPlan } from '../service/service.ts';
 import type { TopologyNode } from './topology.ts';
 import type { LabContext, StartedNode } from './lab.ts';
 
-/** The service that a node's `cmd` is. */
+/** The name of the service that runs a node's `cmd`. */
 export const COMMAND_SERVICE = 'cmd';
 
-/** Where programs are looked for (commands.ts). */
+/** The directories in which programs are looked up. */
 const PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
-/** Of a shell whose script goes on without a program: what the rest of it does is not what it was written for. */
+/** A shell script continues after a missing program, but then no longer works as intended. */
 const shellWarnings: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
   messages: [
@@ -20,8 +20,9 @@ const shellWarnings: WarningPatterns = {
 const SHELLS = new Set(['sh', 'bash', 'ash', 'zsh']);
 
 /**
- * A node whose lab file says `cmd` or `entrypoint` runs that, and not what the image starts. A program of the image that
- * ours stands in for may not be here: then it is what starts the daemons there, and ours are started as ever.
+ * Replaces the image's services with the node's `cmd` or `entrypoint`, if it has one. The program may exist only in the
+ * public image that a built-in image replaces. It is then assumed to start the daemons, so the built-in services start
+ * as usual.
  */
 export function applyNodeCommand(
   node: Pick<StartedNode, 'name' | 'topology' | 'initPid'>,
@@ -46,23 +47,23 @@ export function applyNodeCommand(
   return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
 }
 
-/** A shell waits for somebody who types, which keeps a container alive and does nothing else. */
+/** A bare shell only waits for input, which keeps a container alive. */
 function isInteractiveShell([program = '', ...rest]: readonly string[]): boolean {
   return rest.length === 0 && SHELLS.has(program.replace(/^.*\//, ''));
 }
 
-/** Has a node a service that is its `cmd`, or the program that its image of other people starts? */
+/** Checks whether a node runs its `cmd`, or the command of its foreign image, as a service. */
 export function runsCommand({ settings, foreign }: TopologyNode): boolean {
   const { command = [] } = settings ?? {};
   return foreign !== undefined || (command.length > 0 && !isInteractiveShell(command));
 }
 
-/** Is a program in the root directory of a node? */
+/** Checks whether a program exists in a node's root file system. */
 export function hasProgram(initPid: number | null, program: string): boolean {
   const paths = program.includes('/')
     ? [program]
     : PATH.map((directory) => `${directory}/${program}`);
-  // not followed: what a link leads to is to be looked for in the node
+  // Do not follow symbolic links, because their targets are relative to the node's root.
   return paths.some((path) => {
     const hostPath = `/proc/${String(initPid)}/root${path}`;
     return lstatSync(hostPath, { throwIfNoEntry: false }) !== undefined;

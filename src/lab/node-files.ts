@@ -14,20 +14,20 @@ import { dirname, join } from 'node:path';
 import type { BoundFiles } from '../service/service.ts';
 import type { TopologyNode } from './topology.ts';
 
-/** A file or a directory that a node gets as its own copy: what it writes never reaches the lab's files. */
+/** A file or directory that is copied into a node, so that the node cannot change the lab's files. */
 export interface NodeFile {
-  /** absolute path in the node */
+  /** The absolute path in the node. */
   readonly path: string;
-  /** null: a directory, whatever is in it */
+  /** Null for a directory or a symbolic link. */
   readonly data: Buffer | null;
-  /** a symbolic link to there, wherever that leads in the node */
+  /** The target of a symbolic link. It is resolved in the node. */
   readonly link?: string;
   readonly mode: number;
 }
 
 /**
- * Everything that a node binds, read while we are still outside: a path of the engine's may be covered in there.
- * A directory is taken with all that is in it.
+ * Reads all files that a node binds, including directory contents. Call it outside the node, because the engine's paths
+ * may be hidden inside.
  */
 export function readBoundNodeFiles(node: TopologyNode, runDirectory: string): readonly NodeFile[] {
   return node.binds.flatMap((bind) => readTree(join(runDirectory, bind.source), bind.target));
@@ -50,7 +50,7 @@ export function toBoundFiles(files: readonly NodeFile[]): BoundFiles {
   return (path) => byPath.get(path)?.data?.toString('utf8');
 }
 
-/** Synchronous, inside the node. */
+/** Writes files synchronously. Call it inside the node. */
 export function writeNodeFiles(files: readonly NodeFile[]): void {
   for (const file of files) {
     if (file.link !== undefined) {
@@ -60,12 +60,12 @@ export function writeNodeFiles(files: readonly NodeFile[]): void {
       continue;
     }
     if (file.data === null) {
-      // one that is there keeps what its daemons may do in it
+      // An existing directory keeps its permissions, which daemons rely on.
       if (!existsSync(file.path)) mkdirSync(file.path, { recursive: true, mode: file.mode });
       continue;
     }
     mkdirSync(dirname(file.path), { recursive: true });
-    // a link of the machine's (/etc/resolv.conf) leads to what the node has not
+    // Replace a dangling symbolic link, such as /etc/resolv.conf.
     const isLink = lstatSync(file.path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
     if (isLink && !existsSync(file.path)) rmSync(file.path);
     writeFileSync(file.path, file.data);
@@ -73,7 +73,7 @@ export function writeNodeFiles(files: readonly NodeFile[]): void {
   }
 }
 
-/** A script can be called. */
+/** Converts a map of paths to contents. Scripts become executable. */
 export function toNodeFiles(texts: Readonly<Record<string, string>>): readonly NodeFile[] {
   return Object.entries(texts).map(([path, text]) => ({
     path,

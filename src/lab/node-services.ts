@@ -29,20 +29,20 @@ import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
 const READY_TIMEOUT_S = 30;
 const READY_POLL_MS = 20;
-/** Where nothing tells that a daemon is ready, one that lives for so long has started. */
+/** A daemon without a readiness check counts as started after this time. */
 const MIN_UPTIME_MS = 100;
-/** Exit codes of a shell whose command cannot be run, and is not there. */
+/** A shell's exit codes for a command that is not executable or not found. */
 const START_FAILURE_CODES = [126, 127];
-/** What a daemon says of its configuration is at the beginning of its log. */
+/** Configuration warnings are at the start of a daemon's log. */
 const MAX_LOG_BYTES = 2 ** 20;
 
-/** A node as its driver sees it while it starts what the node's image says. */
+/** The driver's view of a node while it starts the services of the node's image. */
 export interface ServiceNode extends Pick<
   StartedNode,
   'name' | 'topology' | 'initPid' | 'netnsFd' | 'exec'
 > {
   services: readonly NodeService[];
-  /** Start a daemon whose output goes to a file; `onEnd` is called once, when its main process has ended. */
+  /** Starts a daemon that logs to a file. `onEnd` is called once, when its main process exits. */
   startDaemon(
     argv: readonly string[],
     options: DaemonOptions,
@@ -52,23 +52,26 @@ export interface ServiceNode extends Pick<
 
 export interface DaemonOptions {
   readonly env: Readonly<Record<string, string>>;
-  /** appended to */
+  /** The file to which the output is appended. */
   readonly logPath: string;
   readonly user?: string;
   readonly cwd?: string;
 }
 
 export interface DaemonProcess {
-  /** of its main process, as the engine sees it */
+  /** The PID of the main process, as the engine sees it. */
   readonly pid: number | null;
 }
 
 export type DaemonEnd =
   | { readonly code: number | null; readonly signal: string | null }
-  /** it could not be started */
+  /** The daemon could not be started. */
   | { readonly error: string };
 
-/** Bring a node from "files are in place" to "all services ready", in the order that service.ts states. */
+/**
+ * Starts a node's services in the order that `ImageStartPlan` defines, and waits until they are ready. The node's files
+ * must already be written.
+ */
 export async function startServices(
   node: ServiceNode,
   image: ImageStartPlan,
@@ -86,7 +89,7 @@ export async function startServices(
   await runExecLinesWithServices(node, services, context);
 }
 
-/** A program may be in some versions of an image only. */
+/** Some programs exist only in certain versions of an image. */
 function canStart(
   node: ServiceNode,
   { ifPresent, lostWithout, argv: [program = ''] }: ServiceSpec,
@@ -126,9 +129,9 @@ class RunningService implements NodeService {
 
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
-    // what a killed one has left: it would pass for ready at once
+    // A file left by a killed daemon would make the new one look ready at once.
     if (this.spec.readyPath !== null) rmSync(this.#hostPath(this.spec.readyPath), { force: true });
-    // a daemon is started again even when the run is over: that is what undoing means
+    // Undoing a fault must restart the daemon even after the run has ended.
     await this.launch(new AbortController().signal);
     const { reconfigure } = this.spec;
     if (reconfigure !== undefined)
@@ -145,7 +148,7 @@ class RunningService implements NodeService {
     );
   }
 
-  /** It was ready, and found out then that it cannot go on; or it is a command of the lab's that was over soon. */
+  /** Reports a daemon that failed after it was ready, or a node's `cmd` that has exited. */
   #unexpectedExitWarnings(log: string): readonly ServiceWarning[] {
     const { name } = this.spec;
     const end = this.#end;
@@ -156,7 +159,7 @@ class RunningService implements NodeService {
         ? code !== 0 && stopSignal(end) === undefined
         : crashSignal(end) !== undefined;
     if (!hasFailed && (name !== COMMAND_SERVICE || code !== 0)) return [];
-    // commands of the lab may have started another one
+    // The lab's commands may have started a replacement.
     if (processesInNetns(this.#node.netnsFd).some(({ command }) => command === name)) return [];
     const tail = log.split(/\n+/).filter(Boolean).slice(-3).join('; ');
     const reason = signal ?? `exit code ${String(code)}`;
@@ -205,7 +208,7 @@ class RunningService implements NodeService {
     if (this.pid !== null) this.process = readProcess(this.pid);
     if (this.spec.readyPath === null && this.spec.readyPort === undefined) {
       await sleep(MIN_UPTIME_MS);
-      // a command of the lab file may be over soon; a daemon of ours may not
+      // A node's `cmd` may exit right away, but a built-in daemon may not.
       const mayEnd =
         name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
       if (mayEnd) exitReason = undefined;
@@ -243,12 +246,12 @@ class RunningService implements NodeService {
     if (readyPath === null) return true;
     const path = this.#hostPath(readyPath);
     if (readyText === undefined) return existsSync(path);
-    // it may be gone between two looks
+    // The file may disappear between polls.
     const text = tryReadFile(path);
     return text !== undefined && readyText.test(text);
   }
 
-  /** Absolute symbolic links (/var/run -> /run) would lead out of /proc/<pid>/root, so the path must be a real one. */
+  /** `path` must be a real path, because absolute symbolic links (/var/run -> /run) lead out of /proc/<pid>/root. */
   #hostPath(path: string): string {
     return `/proc/${this.#node.initPid}/root${path}`;
   }
@@ -292,7 +295,7 @@ function notReadyError(
   );
 }
 
-/** FRR goes on after a line that it does not know, and so does whoever starts it. */
+/** A failure is only a notice, because FRR and its start scripts also continue after an unknown line. */
 async function runConfigureCommand(
   node: ServiceNode,
   argv: readonly string[],
@@ -313,7 +316,7 @@ async function runConfigureCommand(
   });
 }
 
-/** vtysh asks each daemon, and each of them says it of the same line. */
+/** vtysh sends a line to every daemon, and each of them prints the same error. */
 function dedupeLines(text: string): string {
   return [...new Set(text.split('\n').filter((line) => line.trim() !== ''))].join('\n');
 }

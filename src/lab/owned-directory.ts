@@ -1,7 +1,7 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import type { PrivateDirectory } from '../service/service.ts';
 
-/** Inside the node: what its image lacks of the directories that a service owns, as Debian's are made when it boots. */
+/** Creates the service directories that the image lacks, as Debian does at boot. Call it inside the node. */
 export function makeOwnedDirectories(directories: readonly PrivateDirectory[]): void {
   for (const directory of directories) {
     if (existsSync(directory.path)) continue;
@@ -17,7 +17,7 @@ export function setDirectoryOwner({ path, user, group }: PrivateDirectory): void
   chownSync(path, uid, gid);
 }
 
-/** The numeric id of a user (passwd(5)) or group (group(5)); both files have it in the third field. */
+/** Returns the numeric ID of a user (passwd(5)) or group (group(5)). It is the third field in both files. */
 export function lookUpId(file: string, name: string): string {
   const line = readFileSync(file, 'utf8')
     .split('\n')

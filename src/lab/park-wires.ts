@@ -15,13 +15,13 @@ export function recordLinks(wired: readonly string[]): readonly LinkSettings[] {
   return withNetlink(readLinkSettings).filter(({ name }) => name === 'lo' || wired.includes(name));
 }
 
-/** The original names of the recorded links that are no longer in the current network namespace. */
+/** Returns the original names of the recorded links that are no longer in the current network namespace. */
 export function missingLinks(recorded: readonly LinkSettings[]): readonly string[] {
   const present = new Set(withNetlink(readLinkSettings).map(({ index }) => index));
   return recorded.filter(({ index }) => !present.has(index)).map(({ name }) => name);
 }
 
-/** Gives the links of the current network namespace the settings that were recorded under their names. */
+/** Restores the recorded settings of the links in the current network namespace, matching them by name. */
 export function resetLinks(recorded: readonly LinkSettings[]): void {
   withNetlink((socket) => {
     const requests = readLinkSettings(socket).flatMap((link) => {
@@ -42,14 +42,14 @@ export function emptyNamespace(parking: number, recorded: readonly LinkSettings[
   const wires = recorded.filter(({ name }) => name !== 'lo' && !missing.includes(name));
   withNetlink((socket) => {
     deleteAutojoinAddresses(socket);
-    // by index, because the node may have renamed them
+    // Move them by index, because the node may have renamed them.
     socket.request(wires.map(({ index, name }) => moveLinkAs(index, name, parking)));
     const others = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => name !== 'lo');
     for (const { index, name } of others) {
       try {
         socket.request([deleteLink(index, name)]);
       } catch (error) {
-        // one end of a pair takes the other with it; some devices of the kernel's own stay
+        // Deleting one end of a pair also deletes the other, and some kernel devices cannot be deleted.
         if (!(error instanceof NetlinkError)) throw error;
       }
     }
@@ -60,12 +60,14 @@ export function emptyNamespace(parking: number, recorded: readonly LinkSettings[
   try {
     flushConnections();
   } catch (error) {
-    // a kernel that tracks no connections
+    // The kernel has no connection tracking.
     if (!(error instanceof NetlinkError)) throw error;
   }
 }
 
-/** From the namespace that this thread is in; their peers in the wire room stay their peers. */
+/**
+ * Moves wired interfaces out of the current network namespace. They stay paired with their peers in the link namespace.
+ */
 export function moveWires(toNetnsFd: number, wired: readonly string[]): void {
   withNetlink((socket) => {
     const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => wired.includes(name));

@@ -4,12 +4,14 @@ import { POWER_SOCKET } from '../service/fence-agent.ts';
 import { images } from '../service/registry.ts';
 import type { LabContext, NodePower, StartedLab, StartedNode } from './lab.ts';
 
-/** What a fence agent may ask for, a line each: 'off node-b'. The answer is a line: 'ok', a state, or what is wrong. */
+/**
+ * Handles a fence agent's request, a line such as 'off node-b'. The response is one line: 'ok', a state, or an error.
+ */
 type PowerAction = (power: NodePower, node: string, requester: string) => Promise<string>;
 
 /**
- * The mains switches of a lab's nodes, for daemons that fence others: a socket in the network namespace of each node whose
- * image does that. It is no way around a partition: nothing but the state of a node passes through it.
+ * Lets fencing daemons turn nodes off and on. It opens a socket in the network namespace of each node whose image
+ * supports fencing. The socket carries only power commands and states, so it cannot bypass a partition.
  */
 export function openPowerSwitches(
   lab: StartedLab,
@@ -37,7 +39,7 @@ export function openPowerSwitches(
     },
     status: (power) => Promise.resolve(power.isOn ? 'on' : 'off'),
   };
-  /** Whoever pushed the button does not wait until the daemons are up, and they may wait for him. */
+  /** The requester must not wait for the node's daemons, because they may be waiting for the requester. */
   const bootInBackground = (power: NodePower, node: string): void => {
     power.turnOn().catch((error: unknown) => {
       notify(node, `failed to restart: ${errorMessage(error)}`);
@@ -69,7 +71,7 @@ function serve(
   handleLine: (line: string) => Promise<string>,
 ): { close(): void } {
   const sockets = new Set<Socket>();
-  // who has asked closes his half
+  // The client closes its half after sending the request.
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
     socket.setEncoding('utf8');
@@ -83,11 +85,11 @@ function serve(
         (error: unknown) => socket.end(`${errorMessage(error)}\n`),
       );
     });
-    // whoever asked may be off by now
+    // The requester may have been powered off by now.
     socket.on('error', () => undefined);
     socket.on('close', () => sockets.delete(socket));
   });
-  // of the abstract name space: it belongs to the network namespace, and needs no file in the node
+  // An abstract socket belongs to the network namespace and needs no file in the node.
   node.inNet(() => server.listen(`\0${POWER_SOCKET}`));
   return {
     close() {

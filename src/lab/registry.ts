@@ -3,7 +3,7 @@ import { containerlabDriver } from './containerlab/containerlab-driver.ts';
 import type { LabDriver } from './lab.ts';
 import { netnsDriver } from './netns/netns-driver.ts';
 
-/** Every driver, by the name that `--driver` takes. */
+/** All drivers, by the name that `--driver` accepts. */
 export const drivers: Readonly<Record<string, LabDriver>> = {
   netns: netnsDriver,
   containerlab: containerlabDriver,

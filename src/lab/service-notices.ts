@@ -1,6 +1,6 @@
 import type { LabEvent, StartedLab } from './lab.ts';
 
-/** What the daemons of a lab have said so far of what they do without, as notices. */
+/** Returns the configuration warnings that the lab's daemons have logged so far, as notices. */
 export function collectServiceNotices(lab: StartedLab): readonly LabEvent[] {
   return lab.topology.nodes.flatMap(({ name: node }) =>
     lab.node(node).services.flatMap((service) =>

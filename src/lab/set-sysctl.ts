@@ -5,11 +5,11 @@ import type { TopologyNode } from './topology.ts';
 
 export interface SysctlNode {
   readonly name: string;
-  /** of the lab file itself, and not of an image: without them it is another lab */
+  /** The sysctls set by the lab file and not by the image. If one of them fails, the lab differs from its file. */
   readonly configuredKeys: ReadonlySet<string>;
 }
 
-/** What the lab file says of a node beyond what its image does. */
+/** Finds the sysctls that the lab file sets in addition to those of the image. */
 export function toSysctlNode(
   { name, sysctls }: Pick<TopologyNode, 'name' | 'sysctls'>,
   image: { readonly sysctls: Readonly<Record<string, string>> } | undefined,
@@ -18,7 +18,10 @@ export function toSysctlNode(
   return { name, configuredKeys: new Set(keys) };
 }
 
-/** In the node's network namespace; what is not of that, and what the kernel refuses, is in the log. */
+/**
+ * Sets a sysctl. Call it in the node's network namespace. Sysctls outside `net.*` and kernel errors are logged as
+ * notices.
+ */
 export function setSysctl(
   key: string,
   value: string,
@@ -42,19 +45,19 @@ export function setSysctl(
   try {
     writeFileSync(sysctlPath(key), value);
   } catch (error) {
-    // check/failed-lab.ts knows them apart
+    // The checks use the notice key to tell the lab file's sysctls from the defaults.
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'the kernel has no such sysctl' : errorMessage(error);
     reportSkipped(reason, asked.has(key) ? 'sysctl' : 'sysctls');
   }
 }
 
-/** By the list that they are in: keys that a network namespace of this kernel has so from the start. */
+/** For each list of sysctls, the keys that already have the right value in a new network namespace. */
 const defaultKeysByList = new Map<string, ReadonlySet<string>>();
 
 /**
- * All sysctls of a node, in order, in its new network namespace: what the first one with the same list had already when its
- * turn came is not written again.
+ * Sets all sysctls of a node in its new network namespace, in order. It skips the values that were already correct in
+ * the first node with the same list.
  */
 export function setInitialSysctls(
   sysctls: Readonly<Record<string, string>>,
@@ -73,13 +76,13 @@ export function setInitialSysctls(
   if (knownDefaults === undefined) defaultKeysByList.set(list, defaults);
 }
 
-/** A network namespace has its own; every other one is the machine's, and a path that climbs is no sysctl at all. */
+/** Only `net.*` sysctls belong to a network namespace. All others are host-wide. A path with `..` is rejected. */
 export function isNetworkSysctl(key: string): boolean {
   const [, , , first, ...rest] = sysctlPath(key).split('/');
   return first === 'net' && rest.every((part) => !['', '.', '..'].includes(part));
 }
 
-/** Several numbers of one value are written with spaces and read with tabs. */
+/** A value with several numbers is written with spaces, but read back with tabs. */
 export function hasSysctl(key: string, value: string): boolean {
   try {
     return readFileSync(sysctlPath(key), 'utf8').trim().replaceAll(/\s+/g, ' ') === value;
@@ -88,7 +91,7 @@ export function hasSysctl(key: string, value: string): boolean {
   }
 }
 
-/** Interface names may hold dots ('eth1.10'), which sysctl(8) writes with a slash, so paths are taken as well. */
+/** Also accepts paths with slashes, as sysctl(8) does, because interface names can contain dots ('eth1.10'). */
 function sysctlPath(key: string): string {
   return `/proc/sys/${key.includes('/') ? key : key.replaceAll('.', '/')}`;
 }

@@ -7,7 +7,7 @@ import { COMMAND_SERVICE, applyNodeCommand } from './node-command.ts';
 import { startServices, type ServiceNode } from './node-services.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
-/** How far the nodes of a lab are, for those that wait for others (`stages`). */
+/** Tracks the stage that each node has reached, for nodes that wait for others (`stages`). */
 export class LabStages {
   readonly #reached = new Set<string>();
   #waiting: readonly { readonly key: string; readonly resolve: () => void }[] = [];
@@ -41,7 +41,10 @@ function stageKey({ node, until }: Pick<WaitFor, 'node' | 'until'>): string {
   return `${node} ${until}`;
 }
 
-/** When the lab comes up: what the node waits for, its daemons and `exec` lines, its health. */
+/**
+ * Starts a node when the lab starts. It waits for other nodes, runs the daemons and `exec` lines, and waits for the
+ * health check.
+ */
 export async function startNodeInStages(
   node: ServiceNode,
   start: ImageStartPlan,
@@ -78,7 +81,7 @@ export async function startNodeInStages(
   stages.reached(node.name, 'healthy');
 }
 
-/** The same for a node that comes back alone: it waits for nobody. */
+/** Starts a node's daemons and `exec` lines without waiting for other nodes, as after a reboot. */
 export async function startNodeServices(
   node: ServiceNode,
   start: ImageStartPlan,
@@ -91,7 +94,7 @@ export async function startNodeServices(
   if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);
 }
 
-/** @throws ChaosError 'lab-failed' when it fails as often as makes a container unhealthy */
+/** @throws ChaosError 'lab-failed' after as many failures as make a Docker container unhealthy */
 async function waitUntilHealthy(
   node: ServiceNode,
   { argv, intervalS, timeoutS, retries, startPeriodS }: HealthCheck,
@@ -111,7 +114,7 @@ async function waitUntilHealthy(
   }
 }
 
-/** What is wrong with it. */
+/** Returns the failure, or undefined if the node is healthy. */
 async function checkHealth(
   node: ServiceNode,
   argv: readonly string[],
@@ -125,7 +128,7 @@ async function checkHealth(
   }
 }
 
-/** Files that a node gets because of its keys: resolv.conf(5). */
+/** Returns the resolv.conf(5) for a node's `dns` settings. */
 export function createDnsFiles(dns: DnsSettings | undefined): Readonly<Record<string, string>> {
   if (dns === undefined) return {};
   const { servers, search, options } = dns;

@@ -1,50 +1,53 @@
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
-/** A lab file with all inheritance resolved: what a driver raises. Plain JSON; it travels in run.json. */
+/** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
 export interface Topology {
   readonly name: string;
-  /** the lab file, as the user named it */
+  /** The path of the lab file, as the user gave it. */
   readonly file: string;
   readonly nodes: readonly TopologyNode[];
   readonly links: readonly TopologyLink[];
-  /** what the file asks for and the driver can't honour, by node and key */
+  /** The settings in the file that a driver ignores, by node and key. */
   readonly notHonoured: readonly IgnoredSetting[];
-  /** it runs already, and goes on when a run is over */
+  /** Set for an existing lab, which keeps running after the run. */
   readonly attached?: AttachedLab;
-  /** how people have drawn it: for pictures alone */
+  /** The node positions from an editor. They are used only for diagrams. */
   readonly drawing?: LabDrawing;
 }
 
-/** What editors of lab files keep beside the file. */
+/** The layout that topology editors store next to a lab file. */
 export interface LabDrawing {
-  /** by node, px */
+  /** The position of each node, in pixels. */
   readonly places: Readonly<Record<string, { readonly x: number; readonly y: number }>>;
-  /** why there is none, though there is a file for it */
+  /** The reason why the layout file is unusable. */
   readonly problem?: string;
 }
 
-/** A lab that somebody else has deployed with containerlab: what faults meet there. */
+/** A lab that the user deployed with containerlab. */
 export interface AttachedLab {
-  /** containerlab's name of it */
+  /** The lab's name in containerlab. */
   readonly lab: string;
-  /** of the Docker that it runs in: an absolute path */
+  /** The absolute path of the Docker socket. */
   readonly socket: string;
   readonly nodes: readonly AttachedNode[];
-  /** ends of links where a fault cannot act, or can only lose and copy */
+  /** The link ends on which faults cannot act, or can only drop and duplicate packets. */
   readonly limits: readonly EndLimit[];
 }
 
 export interface AttachedNode {
   readonly name: string;
-  /** id of its container */
+  /** The container ID. */
   readonly container: string;
-  /** programs that run in it, by their names */
+  /** The names of the programs that run in the node. */
   readonly programs: readonly string[];
 }
 
 export interface EndLimit {
   readonly end: string;
-  /** all: no fault can act on what leaves there; queue: none that needs a queueing discipline (delay, rate, ...) */
+  /**
+   * The faults that cannot act on outgoing traffic: `all` of them, or those that need a `queue` (delay, rate and so
+   * on).
+   */
   readonly bars: 'all' | 'queue';
   readonly why: string;
 }
@@ -53,7 +56,7 @@ export interface IgnoredSetting {
   readonly node?: string;
   readonly key: string;
   readonly message: string;
-  /** only this driver does not honour it; absent: none does */
+  /** The only driver that ignores the setting. If absent, all drivers do. */
   readonly driver?: string;
   /** The lab differs from its file in a way that can change the result, so the run is inconclusive. */
   readonly otherLab?: true;
@@ -63,34 +66,34 @@ export interface IgnoredSetting {
 export interface TopologyNode {
   readonly name: string;
   readonly kind: string;
-  /** the image as written, e.g. 'quay.io/frrouting/frr:10.5.1'; '' for kinds without one */
+  /** The image reference, such as 'quay.io/frrouting/frr:10.5.1'. Empty for kinds without an image. */
   readonly image: string;
-  /** The image in the lab file, if `--image` or the scenario has put another image in its place. */
+  /** The image in the lab file, if `--image` or the scenario replaced it. */
   readonly writtenImage?: string;
-  /** the image of ours that it maps to (a key of the service registry), e.g. 'frr'; '' for one that none stands for */
+  /** The built-in image that it maps to, such as 'frr'. Empty for a foreign image. */
   readonly mappedImage: string;
-  /** Debian packages that it has beside those of the image of ours, sorted; absent: none */
+  /** The Debian packages added to the built-in image, sorted. */
   readonly packages?: readonly string[];
-  /** of an image that none of ours stands for */
+  /** Set for a foreign image, which no built-in image replaces. */
   readonly foreign?: ForeignImageSettings;
   readonly binds: readonly TopologyBind[];
-  /** commands run in the node once it is up, shlex-split as containerlab does */
+  /** The commands to run once the node is up, split into arguments as containerlab does. */
   readonly exec: readonly (readonly string[])[];
   readonly env: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   readonly sysctls: Readonly<Record<string, string>>;
-  /** what else the lab file says of how it runs; absent: nothing */
+  /** Other settings from the lab file, if any. */
   readonly settings?: NodeSettings;
-  /** absent: the lab file says that it has none, or the node is a switch */
+  /** Absent for a switch, and if the lab file disables it. */
   readonly management?: ManagementInterface;
-  /** interfaces that no wire leads away from */
+  /** The interfaces that have no peer. */
   readonly looseEnds?: readonly LooseEnd[];
   readonly position: SourcePosition;
 }
 
-/** The node's eth0, as containerlab gives it one. */
+/** The node's eth0, which containerlab adds to each container. */
 export interface ManagementInterface {
-  /** '172.20.20.2/24' */
+  /** The address with its prefix length, such as '172.20.20.2/24'. */
   readonly address: string;
   readonly mac: string;
 }
@@ -98,42 +101,48 @@ export interface ManagementInterface {
 export interface LooseEnd {
   readonly interface: string;
   readonly mac: string;
-  /** bytes */
+  /** In bytes. */
   readonly mtu: number;
 }
 
-/** Keys of a node that most labs do without; what each becomes is in clab/node-keys.ts. */
+/** The less common keys of a node. clab/node-keys.ts describes how each is handled. */
 export interface NodeSettings {
-  /** default: the node's name */
+  /** Default: the node's name. */
   readonly hostname?: string;
-  /** entrypoint and cmd, split as containerlab does: run instead of what the image starts */
+  /** `entrypoint` and `cmd`, split as containerlab does. It runs instead of the image's services. */
   readonly command?: readonly string[];
-  /** whose the command and the exec lines are, as a name or a number, with a group after a colon; default: root */
+  /** The user for the command and the `exec` lines: a name or ID, optionally with `:group`. Default: root. */
   readonly user?: string;
   readonly startupDelayS?: number;
-  /** before its daemons and exec lines: other nodes must be so far */
+  /** The stages that other nodes must reach before this node's daemons and `exec` lines start. */
   readonly waitFor?: readonly WaitFor[];
   readonly healthcheck?: HealthCheck;
   readonly dns?: DnsSettings;
-  /** options of mount(8) by absolute path */
+  /** The mount(8) options by absolute path. */
   readonly tmpfs?: Readonly<Record<string, string>>;
   readonly shmBytes?: number;
-  /** what only a container has, as containerlab takes it: memory, cpu, cap-add, ... */
+  /** The container-only settings in containerlab's format: memory, cpu, cap-add and so on. */
   readonly container?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
 }
 
 export interface WaitFor {
   readonly node: string;
   /**
-   * created, linked: it waits for nobody any more before that stage; configured: its daemons and exec lines are done; healthy:
-   * its test succeeds; exited: its command has ended
+   * The state that the other node must reach:
+   * - created, linked: it has finished its waits before that stage.
+   * - configured: its daemons are ready and its `exec` lines have run.
+   * - healthy: its health check succeeds.
+   * - exited: its command has ended.
    */
   readonly until: 'created' | 'linked' | 'configured' | 'healthy' | 'exited';
-  /** the stage that it keeps this node from, and so those who wait for that; default: its daemons and exec lines */
+  /**
+   * The stage of this node that is delayed, which also delays the nodes that wait for it. Default: the daemons and
+   * `exec` lines.
+   */
   readonly before?: 'created' | 'linked';
 }
 
-/** As Docker counts: so many failures in a row make a node unhealthy, those of its first seconds not counted. */
+/** As in Docker, `retries` consecutive failures make a node unhealthy. Failures in the start period do not count. */
 export interface HealthCheck {
   readonly argv: readonly string[];
   readonly intervalS: number;
@@ -142,14 +151,14 @@ export interface HealthCheck {
   readonly startPeriodS: number;
 }
 
-/** resolv.conf(5) */
+/** See resolv.conf(5). */
 export interface DnsSettings {
   readonly servers: readonly string[];
   readonly search: readonly string[];
   readonly options: readonly string[];
 }
 
-/** What containerlab is told of an image that runs as it is: the keys of the lab file, as they are written there. */
+/** The lab file keys of a node with a foreign image, passed to containerlab unchanged. */
 export interface ForeignImageSettings {
   readonly 'image-pull-policy'?: string;
   readonly entrypoint?: string;
@@ -158,19 +167,19 @@ export interface ForeignImageSettings {
 }
 
 export interface TopologyBind {
-  /** absolute host path when read from the lab file; relative to the run directory once staged into a run */
+  /** An absolute host path when read from the lab file. Relative to the run directory once it is copied there. */
   readonly source: string;
-  /** absolute path in the node */
+  /** The absolute path in the node. */
   readonly target: string;
   readonly readOnly: boolean;
 }
 
 export interface TopologyLink {
-  /** `vars.chaos.name`, else `a~b` where that is unambiguous, else `a:eth1~b:eth1` */
+  /** `vars.chaos.name` if set, `a~b` if that is unambiguous, and otherwise `a:eth1~b:eth1`. */
   readonly id: string;
   readonly a: TopologyEndpoint;
   readonly b: TopologyEndpoint;
-  /** of the node ends */
+  /** The MTU of the node interfaces. */
   readonly mtu: number;
   readonly rateBitPerSec: number;
   readonly queueLimitPackets: number;
@@ -180,18 +189,17 @@ export interface TopologyLink {
 export interface TopologyEndpoint {
   readonly node: string;
   readonly interface: string;
-  /** what the lab file calls it, where no interface can have such a name: an alternative one (ip-link(8)) */
+  /** The alternative name (ip-link(8)), if the name in the lab file is not a valid interface name. */
   readonly altName?: string;
-  /** 'aa:c1:ab:..': hash of node:interface unless given */
+  /** Default: 'aa:c1:ab:' followed by a hash of `node:interface`. */
   readonly mac: string;
 }
 
-/** What of a lab file this driver leaves out. */
 export function settingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {
   return topology.notHonoured.filter((each) => each.driver === undefined || each.driver === driver);
 }
 
-/** What is said alike of several nodes is said once, of the lab, with their names: 'no such file (a, b and 10 more)'. */
+/** Merges equal notices from several nodes into one lab-wide notice: 'no such file (a, b and 10 more)'. */
 export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly IgnoredSetting[] {
   const groups = new Map<string, IgnoredSetting[]>();
   for (const each of notices) {
@@ -212,7 +220,7 @@ export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly 
 
 const MAX_LISTED_NODES = 5;
 
-/** Does this node forward frames between its interfaces? By kind, by image, or because it makes a bridge itself. */
+/** Checks whether a node forwards frames between its interfaces, based on its kind, its image and its `exec` lines. */
 export function isBridge(node: TopologyNode): boolean {
   if (node.kind === 'bridge' || node.kind === 'ovs-bridge') return true;
   if (node.mappedImage === 'bridge' || node.mappedImage === 'openvswitch') return true;
@@ -221,21 +229,21 @@ export function isBridge(node: TopologyNode): boolean {
   );
 }
 
-/** Does `text` mean this end? It may say the name of the interface as the lab file does. */
+/** Checks whether `text` names this endpoint. It may use the interface name from the lab file. */
 export function isEndpoint(text: string, endpoint: TopologyEndpoint): boolean {
   const { node, altName } = endpoint;
   if (text === endpointName(endpoint)) return true;
   return altName !== undefined && text.replaceAll(/[ /]/gu, '-') === `${node}:${altName}`;
 }
 
-/** `node:interface` */
+/** Returns `node:interface`. */
 export function endpointName(endpoint: Pick<TopologyEndpoint, 'node' | 'interface'>): string {
   return `${endpoint.node}:${endpoint.interface}`;
 }
 
 /**
- * The links that a text names: the one of that id; else all that have an end called so (`leaf1:eth1`) or that are between
- * such nodes or ends (`leaf1~spine1`, in any order).
+ * Returns the link whose ID is `text`. If there is none, returns all links with that endpoint (`leaf1:eth1`), or
+ * between those nodes or endpoints in any order (`leaf1~spine1`).
  */
 export function findLinksByName(text: string, { links }: Topology): readonly TopologyLink[] {
   const exact = links.find((link) => link.id === text);
@@ -247,7 +255,7 @@ export function findLinksByName(text: string, { links }: Topology): readonly Top
     : [exact];
 }
 
-/** Its id first. */
+/** Returns all names of a link, starting with its ID. */
 export function linkNames({ id, a, b }: TopologyLink): readonly string[] {
   const [left, right] = [endpointName(a), endpointName(b)];
   const nodes = [`${a.node}~${b.node}`, `${b.node}~${a.node}`];

@@ -3,15 +3,15 @@ import type { HostEnd, WireSpec } from '../wire/link-namespace.ts';
 import type { Topology, TopologyEndpoint, TopologyLink } from './topology.ts';
 
 export interface WireSpecsOptions {
-  /** network namespaces by the name of their node */
+  /** The network namespaces by node name. */
   readonly netnsFds: ReadonlyMap<string, number>;
-  /** they join two nodes already, and do not pass through the room */
+  /** The links already connect two nodes, and do not pass through the link namespace. */
   readonly isDirect?: true;
-  /** where somebody else has made the pair of an end */
+  /** Returns the outer end of a veth pair that the driver has already created. */
   readonly hostEnd?: (link: number, side: 'a' | 'b') => HostEnd;
 }
 
-/** The links of a lab as the wire room makes them. */
+/** Describes a lab's links for the link namespace to create. */
 export function toWireSpecs(topology: Topology, options: WireSpecsOptions): readonly WireSpec[] {
   return topology.links.map((link, index) => ({
     link: link.id,

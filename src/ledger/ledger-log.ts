@@ -3,17 +3,17 @@ import type { RunEvent } from '../events/events.ts';
 export type LedgerRequestEvent = Extract<RunEvent, { type: 'store-request' }>;
 export type LedgerContentEvent = Extract<RunEvent, { type: 'store-content' }>;
 
-/** All that the event log says of one ledger. Times in ns of one clock. */
+/** The events of one ledger. All times are in nanoseconds on the same clock. */
 export interface LedgerLog {
   readonly ledger: string;
   readonly requests: readonly LedgerRequestEvent[];
-  /** of every member that was to be read in the end */
+  /** One event for each member that was to be read at the end. */
   readonly contents: readonly LedgerContentEvent[];
-  /** when the clients stopped; null: the log ends before that, and requests may be missing */
+  /** The time at which the clients stopped. Null if the log ends earlier, in which case requests may be missing. */
   readonly closedNs: number | null;
 }
 
-/** The ledgers of a run, in the order of their first event. */
+/** Returns the ledgers of a run, in the order of their first event. */
 export function extractLedgerLogs(events: readonly RunEvent[]): readonly LedgerLog[] {
   const logs = new Map<
     string,

@@ -16,10 +16,13 @@ import {
 } from './serving-periods.ts';
 import { computeRegisterStats, type RegisterStats } from './registers.ts';
 
-/** Members that begin to acknowledge within so long have begun together. */
+/** Members whose first acknowledgments are closer than this count as starting together. */
 const SIMULTANEOUS_START_NS = 1e9;
 
-/** What the users of a store were told, and what became of it: a function of the event log. Times in ns. */
+/**
+ * The responses that a database's clients received, and the outcome of their records. Computed from the event log.
+ * Times are in nanoseconds.
+ */
 export interface LedgerStats {
   readonly ledger: string;
   readonly fates: readonly RecordOutcome[];
@@ -30,18 +33,18 @@ export interface LedgerStats {
   /** The read-only clients. */
   readonly readers: readonly LedgerReaderStats[];
   readonly members: readonly LedgerMemberStats[];
-  /** from the first acknowledged record that was lost to the last one; null: none was */
+  /** The acknowledged records that were lost, or null if there are none. */
   readonly lost: LostRecords | null;
-  /** acknowledged records that stand after one that their client wrote later */
+  /** The number of acknowledged records that are stored after a later record of the same client. */
   readonly reordered: number;
   readonly registers: RegisterStats | null;
-  /** the clients stopped then, or the log ends */
+  /** The time at which the clients stopped, or the end of the log. */
   readonly untilNs: number;
 }
 
 export interface LedgerClientStats {
   readonly client: string;
-  /** of its records */
+  /** The number of the client's records for each response. */
   readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly lost: number;
   readonly outage: ClientOutage;
@@ -55,7 +58,7 @@ interface LedgerReaderStats extends Pick<LedgerClientStats, 'client' | 'outage'>
 export interface LedgerMemberStats {
   readonly member: string;
   readonly isRead: boolean;
-  /** acknowledged records that it lacks */
+  /** The number of acknowledged records that this member does not have. */
   readonly missing: number;
   readonly problem?: string;
 }
@@ -64,24 +67,24 @@ export interface LostRecords {
   readonly count: number;
   readonly fromNs: number;
   readonly toNs: number;
-  /** of them, those that some member still has */
+  /** How many of the lost records some member still has. */
   readonly elsewhere: number;
-  /** who acknowledged them, and when, in the order of time; empty: nobody knows */
+  /** The members that acknowledged the records, in time order. Empty if they are unknown. */
   readonly takers: readonly AcknowledgedRecords[];
-  /** a member that acknowledged what was lost while another one had begun to acknowledge */
+  /** Set if a member acknowledged lost records after another member had started to acknowledge. */
   readonly divided: SplitBrain | null;
 }
 
 export interface SplitBrain {
   readonly member: string;
   readonly other: string;
-  /** the other one's first acknowledgement */
+  /** The other member's first acknowledgment. */
   readonly fromNs: number;
-  /** the last one that was lost */
+  /** The last acknowledgment of a lost record. */
   readonly toNs: number;
 }
 
-/** @param window what counts for outages: from ready to the end of the run */
+/** @param window the period in which outages count, from ready to the end of the run */
 export function computeLedgerStats(
   log: LedgerLog,
   window: { readonly fromNs: number; readonly toNs: number },
@@ -160,7 +163,7 @@ function summarizeLostRecords(
     .sort((a, b) => a.toldNs - b.toldNs);
   const [first, last] = [lost[0], lost.at(-1)];
   if (first === undefined || last === undefined) return null;
-  // behind a proxy nobody knows who took what: none of those that were asked was read
+  // Behind a proxy, the acknowledging member is unknown: none of the clients' targets is a member that was read.
   const areMembersKnown = contents.some(({ member }) =>
     outcomes.some((outcome) => outcome.member === member),
   );
@@ -174,7 +177,10 @@ function summarizeLostRecords(
   };
 }
 
-/** Who began to acknowledge later than the member that took the last record that was lost, which went on all the time. */
+/**
+ * Finds a member that started to acknowledge while the member of the last lost record was already serving and kept
+ * serving.
+ */
 function findSplitBrain(
   outcomes: readonly RecordOutcome[],
   last: RecordOutcome,
@@ -190,14 +196,17 @@ function findSplitBrain(
   const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
   const later = [...firstAckNs]
     .filter(([member, atNs]) => member !== last.member && atNs < last.toldNs)
-    // where all take records they begin together
+    // In a cluster where all members accept writes, they start together.
     .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
   if (later === undefined) return null;
   return { member: last.member, other: later[0], fromNs: later[1], toNs: last.toldNs };
 }
 
-/** The acknowledged records that are stored after a later record of their client, on the member that has most of them. */
+/**
+ * Returns the acknowledged records that are stored after a later record of their client, on the member that has the
+ * most of them.
+ */
 export function findReorderedRecords(
   contents: readonly MemberContent[],
   outcomes: readonly RecordOutcome[],
@@ -220,7 +229,7 @@ function findReorderedOnMember(
     let highest = 0;
     for (const number of new Set(numbers)) {
       const outcome = acked.get(`${String(number)} ${client}`);
-      // what was not acknowledged may have come later than what its client wrote next
+      // An unacknowledged record may have arrived after the client's next record.
       if (outcome === undefined) continue;
       if (number < highest) reordered.push(outcome);
       highest = Math.max(highest, number);

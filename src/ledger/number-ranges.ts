@@ -1,4 +1,4 @@
-/** Numbers in their order as text: '1-120,122,121' is 1 to 120, then 122, then 121. */
+/** Formats numbers as ranges, keeping their order: '1-120,122,121' is 1 to 120, then 122, then 121. */
 export function formatNumberRanges(numbers: readonly number[]): string {
   const ranges: string[] = [];
   let first: number | undefined;
@@ -17,7 +17,7 @@ export function formatNumberRanges(numbers: readonly number[]): string {
   return ranges.join(',');
 }
 
-/** The numbers of runsText. */
+/** Parses the output of `formatNumberRanges`. */
 export function parseNumberRanges(ranges: string): number[] {
   if (ranges === '') return [];
   return ranges.split(',').flatMap((range) => {

@@ -1,21 +1,24 @@
 import type { LedgerRequestEvent } from './ledger-log.ts';
 
-/** A time in which no write of a client was acknowledged. For a read-only client: no read was answered. */
+/**
+ * A period in which no write of a client was acknowledged. For a read-only client, a period in which no read was
+ * answered.
+ */
 export interface ClientOutage {
   readonly fromNs: number;
   readonly toNs: number;
-  /** it was still going on when the clients stopped */
+  /** True if the outage had not ended when the clients stopped. */
   readonly isOpen: boolean;
 }
 
-/** A client that writes starts with a record, so a client with only reads is read-only. */
+/** A writing client always starts with a record, so a client with only reads is read-only. */
 export function hasOnlyReads(requests: readonly LedgerRequestEvent[]): boolean {
   return requests.every(({ does }) => does === 'read');
 }
 
 /**
- * The longest time between two acknowledged writes of a client; the beginning and the end of the window count as such, so that
- * a client that never comes back has the longest outage of all.
+ * Returns the longest gap between two acknowledged writes of a client. The start and end of the window also bound a
+ * gap, so an outage counts even if the client never recovers.
  */
 export function findLongestOutage(
   requests: readonly LedgerRequestEvent[],

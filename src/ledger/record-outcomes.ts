@@ -4,9 +4,13 @@ import type { LedgerLog, LedgerRequestEvent } from './ledger-log.ts';
 import { parseNumberRanges } from './number-ranges.ts';
 
 /**
- * What became of a record in the end. acked: the client was told that it is kept, and it is there. failed: it was not, and it is
- * not. lost: it was told so, and a member lacks it. recovered: it was not told so, and it is there all the same. duplicated:
- * it is there more than once. unknown: not every member could be read.
+ * The possible outcomes of a record.
+ * - acked: It was acknowledged, and it is stored.
+ * - failed: It was not acknowledged, and it is not stored.
+ * - unknown: Not every member could be read.
+ * - lost: It was acknowledged, but a member does not have it.
+ * - recovered: It was not acknowledged, but it is stored.
+ * - duplicated: It is stored more than once.
  */
 export const RECORD_CLASSES = [
   'acked',
@@ -21,27 +25,27 @@ export type RecordClass = (typeof RECORD_CLASSES)[number];
 export interface RecordOutcome {
   readonly client: string;
   readonly record: number;
-  /** by the best answer of all attempts at it */
+  /** The best response over all attempts. */
   readonly told: DatabaseRequestOutcome;
-  /** who gave that answer */
+  /** The member that gave this response. */
   readonly member: string;
-  /** the first attempt began */
+  /** The start of the first attempt. */
   readonly invokedNs: number;
-  /** when that answer came, or the client gave up */
+  /** The time at which the response arrived or the client gave up. */
   readonly toldNs: number;
   readonly class: RecordClass;
-  /** members that were read and lack it */
+  /** The members that were read and do not have the record. */
   readonly missingOn: readonly string[];
 }
 
-/** What a member held, by client: how often each record is there, and their order. */
+/** The records on one member, by client: how often each record occurs, and their order. */
 export interface MemberContent {
   readonly member: string;
   readonly counts: ReadonlyMap<string, ReadonlyMap<number, number>>;
   readonly order: ReadonlyMap<string, readonly number[]>;
 }
 
-/** Of the members that could be read. */
+/** Returns the contents of the members that could be read. */
 export function parseMemberContents({ contents }: LedgerLog): readonly MemberContent[] {
   return contents.flatMap(({ member, records }) => {
     if (records === null) return [];
@@ -64,7 +68,7 @@ function countOccurrences(numbers: readonly number[]): ReadonlyMap<number, numbe
   return counts;
 }
 
-/** Every record that a client has tried to write, in the order in which they were begun. */
+/** Returns the outcome of every record that a client tried to write, ordered by first attempt. */
 export function classifyRecords(
   log: LedgerLog,
   readContents: readonly MemberContent[] = parseMemberContents(log),

@@ -1,24 +1,24 @@
-/** What a client did to a register and what it was told. Times in ns of one clock. */
+/** A client's read or write of a register. All times are in nanoseconds on the same clock. */
 export interface RegisterOperation {
   readonly client: string;
   readonly register: string;
   readonly act: { readonly type: 'write' | 'read'; readonly value: RegisterValue };
   readonly invokedNs: number;
-  /** Infinity: it was never answered, and may have been applied at any time since, or never */
+  /** Infinity if there was no response. The operation may then have been applied at any later time, or never. */
   readonly completedNs: number;
-  /** The store's version number of the value, if the store reports one. */
+  /** The database's version number of the value, if it reports one. */
   readonly revision?: number;
 }
 
-/** null: nothing was ever written */
+/** Null means that the register has never been written. */
 export type RegisterValue = string | number | null;
 
-/** Was `a` over before `b` was begun? What happened in the same nanosecond was at the same time. */
+/** Returns whether `a` completed before `b` began. Events in the same nanosecond count as concurrent. */
 export function precedes(a: RegisterOperation, b: RegisterOperation): boolean {
   return a.completedNs < b.invokedNs;
 }
 
-/** 'client-a wrote r1 = x, revision 7 (12.100 s .. 12.200 s)' */
+/** Formats an operation, as in 'client-a wrote r1 = x, revision 7 (12.100 s .. 12.200 s)'. */
 export function formatRegisterOperation(operation: RegisterOperation): string {
   const { client, register, act: action, invokedNs, completedNs, revision } = operation;
   const verb = action.type === 'read' ? 'read' : 'wrote';

@@ -3,27 +3,30 @@ import type { RegisterOperation } from './register-operation.ts';
 import { findSmallestProof } from './smallest-proof.ts';
 import { findStaleReads } from './stale-reads.ts';
 
-/** What reads of registers say of a store. */
+/** The consistency of a database, as seen through register reads. */
 export interface RegisterStats {
   readonly reads: number;
-  /** reads that gave a value which was surely overwritten before they began */
+  /** The number of reads that returned a value that was definitely overwritten before the read began. */
   readonly stale: number;
-  /** could all of them have been done on one copy, one after the other? 'not-decided': the log is not whole */
+  /**
+   * Whether a single copy of the data could have served all operations in some order. 'not-decided' if the log is
+   * incomplete.
+   */
   readonly linearizable: 'yes' | 'no' | 'not-decided';
-  /** of 'no': the smallest set of operations that shows it */
+  /** For 'no', the smallest set of operations that proves the violation. */
   readonly proof: readonly RegisterOperation[];
 }
 
-/** null: no register was read. */
+/** Returns null if no register was read. */
 export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   const operations = extractRegisterOperations(log);
   const reads = operations.filter(({ act }) => act.type === 'read');
   if (reads.length === 0) return null;
   const stale = findStaleReads(operations);
   const counts = { reads: reads.length, stale: stale.length };
-  // where requests may be missing from the log, so may the write of a value that was read
+  // In an incomplete log, the write of a value that was read may be missing.
   if (log.closedNs === null) return { ...counts, linearizable: 'not-decided', proof: [] };
-  // Values and times alone may allow an order that the store's revisions rule out.
+  // Values and times alone may allow an order that the database's revisions rule out.
   const [first] = stale;
   const proof = findSmallestProof(operations) ?? (first && [first.newer, first.read]);
   return proof === undefined
@@ -35,7 +38,7 @@ export function extractRegisterOperations({ requests }: LedgerLog): readonly Reg
   return requests.flatMap(toRegisterOperation);
 }
 
-/** What surely did not happen, and reads without an answer, say nothing. */
+/** Skips requests that definitely failed and reads without a response, because they prove nothing. */
 function toRegisterOperation(request: LedgerRequestEvent): RegisterOperation[] {
   const { does, told, client, since, t } = request;
   if (does === 'append' || told === 'failed') return [];

@@ -1,6 +1,6 @@
 import type { RecordOutcome } from './record-outcomes.ts';
 
-/** Records that a member has acknowledged, in a time in which it went on doing so. */
+/** The records that one member acknowledged during one serving period. */
 export interface AcknowledgedRecords {
   readonly member: string;
   readonly count: number;
@@ -8,7 +8,7 @@ export interface AcknowledgedRecords {
   readonly toNs: number;
 }
 
-/** A shorter time without an acknowledgement is how databases are: the member went on. */
+/** Shorter gaps between acknowledgments are normal, and do not end a serving period. */
 const MIN_GAP_NS = 1e9;
 
 interface ServingPeriod {
@@ -17,7 +17,7 @@ interface ServingPeriod {
   toNs: number;
 }
 
-/** Who took these records, and when: one that was down, or left by its clients, for a while has taken none meanwhile. */
+/** Groups the records by member and serving period. A period ends when the member goes down or its clients leave it. */
 export function groupByServingPeriod(
   records: readonly RecordOutcome[],
   outcomes: readonly RecordOutcome[],
@@ -38,7 +38,7 @@ export function groupByServingPeriod(
     .sort((a, b) => a.fromNs - b.fromNs);
 }
 
-/** The times in which each member acknowledged records, of all clients. */
+/** Returns the periods in which each member acknowledged records of any client. */
 export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
   const clients = new Set(outcomes.map(({ client }) => client));
   const periods = [...clients].flatMap((client) =>
@@ -54,7 +54,9 @@ export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly
   return merged;
 }
 
-/** Of one client: until it was told something else, or by another member. */
+/**
+ * Returns the serving periods that one client saw. A period ends with a failure or with a response from another member.
+ */
 function findClientServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
   const periods: ServingPeriod[] = [];
   let isInterrupted = false;

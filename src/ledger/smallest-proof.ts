@@ -2,12 +2,11 @@ import { groupBy } from '../collections/group-by.ts';
 import type { RegisterOperation, RegisterValue } from './register-operation.ts';
 
 /**
- * The smallest set of operations that no order explains; undefined where there is none. Each value must be written once at
- * most, so that it says which write was read.
- *
- * A register holds each value once, from its write on until the next one. So there is a contradiction where something with
- * value A was over before something with value B began, and something with B was over before something with A began; and
- * where there is none, there is an order.
+ * Returns the smallest set of operations that is not linearizable, or undefined if there is none. Each value must be
+ * written at most once, so that a read identifies its write.
+ * A register holds each value for one period, from its write until the next write. Values A and B therefore contradict
+ * each other if an operation on A completed before one on B began, and an operation on B completed before one on A
+ * began. Without such a contradiction, a valid order exists.
  */
 export function findSmallestProof(
   operations: readonly RegisterOperation[],
@@ -20,21 +19,21 @@ export function findSmallestProof(
   return smallest?.toSorted((a, b) => a.invokedNs - b.invokedNs || a.completedNs - b.completedNs);
 }
 
-/** Everything that was done with one value. */
+/** All operations on one value. */
 interface ValueCluster {
   readonly value: RegisterValue;
   readonly write: RegisterOperation | undefined;
   readonly reads: readonly RegisterOperation[];
 }
 
-/** When the first operation with one value was over, and when the last one began. */
+/** The earliest completion and the latest start among operations on one value. */
 interface ClusterBounds {
   readonly firstEndNs: number;
   readonly lastStartNs: number;
 }
 
 interface ClusterEvidence extends ClusterBounds {
-  /** with one value, its write among them */
+  /** Operations on one value, including its write. */
   readonly operations: readonly RegisterOperation[];
 }
 
@@ -63,15 +62,15 @@ function findRegisterProof(
     return found;
   };
   for (const [i, a] of spans.entries()) {
-    // few values are in use at one time: who looked at every pair would take minutes for a long run
+    // Compare only overlapping values, which are few. Comparing all pairs would take minutes for a long run.
     for (let j = i + 1; j < spans.length && spans[j]!.firstEndNs < a.lastStartNs; j += 1) {
       const b = spans[j]!;
-      // writes alone never contradict each other
+      // Writes alone never contradict each other, so a proof needs at least one read.
       const minSize = [a, b].filter(({ cluster }) => cluster.write !== undefined).length + 1;
       if (!isSmaller(minSize) || !contradicts(a, b)) continue;
       const evidenceB = getCachedEvidence(b.cluster);
       for (const itemA of getCachedEvidence(a.cluster)) {
-        // the smallest are first
+        // The evidence is sorted by size, smallest first.
         if (!isSmaller(itemA.operations.length + evidenceB[0]!.operations.length)) break;
         for (const itemB of evidenceB) {
           if (!isSmaller(itemA.operations.length + itemB.operations.length)) break;
@@ -102,7 +101,10 @@ function groupByValue(operations: readonly RegisterOperation[]): readonly ValueC
   return [...clusters].map(([value, { write, reads }]) => ({ value, write, reads }));
 }
 
-/** What of a cluster can be evidence: its write alone, with one read, or with the two reads that say most. */
+/**
+ * Returns the candidate evidence of a cluster: its write alone, with one read, or with the first read to complete and
+ * the last read to begin.
+ */
 function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
   const { write, reads } = cluster;
   const writes = write === undefined ? [] : [write];
@@ -124,12 +126,12 @@ function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
   return [...simple, withReads(first, last)];
 }
 
-/** Of its write and some of its reads. */
+/** Returns the bounds of the cluster's write and the given reads. */
 function computeBounds(
   { value, write }: ValueCluster,
   reads: readonly RegisterOperation[],
 ): ClusterBounds {
-  // what nobody has written was there before everything
+  // The initial null value precedes all operations.
   let firstEndNs = value === null ? -Infinity : (write?.completedNs ?? Infinity);
   let lastStartNs = write?.invokedNs ?? -Infinity;
   for (const { invokedNs, completedNs } of reads) {

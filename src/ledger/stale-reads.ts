@@ -11,9 +11,8 @@ export interface StaleRead {
 
 /**
  * Finds the stale reads, in the order in which they began. Each value must be written at most once.
- *
- * One value is newer than another if its write began after the other value was in the store, or if the store gave it a higher
- * revision. Only revisions can order a write that timed out and that no client read in time.
+ * One value is newer than another if its write began after the other value was stored, or if the database gave it a
+ * higher revision. Only revisions can order a write that timed out and that no client read in time.
  */
 export function findStaleReads(operations: readonly RegisterOperation[]): readonly StaleRead[] {
   return [...groupBy(operations, ({ register }) => register).values()]
@@ -41,7 +40,7 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
 /** The operations on one register that have completed so far. They must be added in the order of completion. */
 class CompletedOperations {
   readonly #writes: ReadonlyMap<RegisterValue, RegisterOperation>;
-  /** When each value was first known to be in the store: its write was acknowledged, or a read returned it. */
+  /** When each value was first known to be stored: its write was acknowledged, or a read returned it. */
   readonly #storedNs = new Map<RegisterValue, number>([[null, -Infinity]]);
   /** The stored value whose write began last, and the operation that showed it. */
   #latest: { readonly writeBeganNs: number; readonly shownBy: RegisterOperation } | undefined;
@@ -75,7 +74,8 @@ class CompletedOperations {
     if (revision === undefined) return undefined;
     const higher = partitionPoint(this.#highest, (entry) => entry.revision <= revision);
     const newer = this.#highest[higher - 1]?.operation;
-    // Revisions start again when a store is restored from a backup. A write that began later is newer, whatever its revision.
+    // Revisions restart when a database is restored from a backup. A write that began later is newer, regardless of its
+    // revision.
     return newer !== undefined && newer.completedNs >= this.#writeBeganNs(act.value)
       ? newer
       : undefined;

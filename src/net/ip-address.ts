@@ -4,13 +4,19 @@ export function getIpFamily(address: string): IpFamily {
   return address.includes(':') ? 'ipv6' : 'ipv4';
 }
 
-/** An address in the one spelling that the kernel's reports have: RFC 5952 for IPv6, 'FD00:0::1' is 'fd00::1'. */
+/**
+ * Returns the canonical form that the kernel's reports use. For IPv6 this follows RFC 5952: 'FD00:0::1' becomes
+ * 'fd00::1'.
+ */
 export function canonicalAddress(address: string): string {
   if (getIpFamily(address) === 'ipv4') return address;
   return new URL(`http://[${address}]`).hostname.slice(1, -1);
 }
 
-/** As it stands in a packet: of '10.0.0.1', 'fe80::1' or '::ffff:10.0.0.1' (RFC 4291 2.2), without a zone. */
+/**
+ * Returns an address in network byte order. Accepts '10.0.0.1', 'fe80::1' or '::ffff:10.0.0.1' (RFC 4291, section 2.2),
+ * without a zone.
+ */
 export function addressBytes(address: string): Buffer {
   if (getIpFamily(address) === 'ipv4') return Buffer.from(address.split('.').map(Number));
   const [head = '', tail = ''] = address.split('::');

@@ -1,6 +1,6 @@
 import { addressBytes, canonicalAddress, getIpFamily } from './ip-address.ts';
 
-/** '10.0.0.0/24' of '10.0.0.7/24', '10.0.0.7/32' of '10.0.0.7': as the kernel's reports spell it. */
+/** Returns the network in canonical form: '10.0.0.0/24' for '10.0.0.7/24', and '10.0.0.7/32' for '10.0.0.7'. */
 export function toNetworkPrefix(
   address: string,
   length: number = getPrefixLength(address),
@@ -16,7 +16,7 @@ export function toNetworkPrefix(
   return `${text}/${length}`;
 }
 
-/** '10.0.0.7' of '10.0.0.7/24' and 'fe80::1' of 'fe80::1%eth1' */
+/** Strips the prefix length or zone: '10.0.0.7/24' becomes '10.0.0.7', and 'fe80::1%eth1' becomes 'fe80::1'. */
 export function toHostAddress(address: string): string {
   return address.replace(/[/%].*/, '');
 }
@@ -37,7 +37,9 @@ export function isHostPrefix(prefix: string): boolean {
   return getPrefixLength(prefix) === getPrefixLength(toHostAddress(prefix));
 }
 
-/** Every prefix that holds all of an address or a prefix, the longest first: the order in which routes match. */
+/**
+ * Returns every prefix that contains the address or prefix, longest first, which is the order in which routes match.
+ */
 export function coveringPrefixes(address: string): readonly string[] {
   const longest = getPrefixLength(address);
   return Array.from({ length: longest + 1 }, (_, i) => toNetworkPrefix(address, longest - i));

@@ -1,9 +1,9 @@
-/** 'aa:c1:ab:00:00:01' as six bytes. */
+/** Converts 'aa:c1:ab:00:00:01' to six bytes. */
 export function macToBytes(mac: string): Buffer {
   return Buffer.from(mac.replaceAll(':', ''), 'hex');
 }
 
-/** Six bytes as 'aa:c1:ab:00:00:01'. */
+/** Formats six bytes as 'aa:c1:ab:00:00:01'. */
 export function formatMac(bytes: Buffer): string {
   return bytes.toString('hex').replaceAll(/(..)(?=.)/g, '$1:');
 }
@@ -13,7 +13,10 @@ const MAC_FORMATS = [
   /^([0-9a-f]{4}\.){2}[0-9a-f]{4}$/i,
 ];
 
-/** 'AA-C1-AB-00-00-01' and 'aac1.ab00.0001' as 'aa:c1:ab:00:00:01'; undefined for what is no MAC address. */
+/**
+ * Converts 'AA-C1-AB-00-00-01' or 'aac1.ab00.0001' to 'aa:c1:ab:00:00:01'. Returns undefined if the text is not a MAC
+ * address.
+ */
 export function normalizeMac(text: string): string | undefined {
   if (!MAC_FORMATS.some((format) => format.test(text))) return undefined;
   return formatMac(Buffer.from(text.replaceAll(/[^0-9a-f]/gi, ''), 'hex'));

@@ -22,7 +22,7 @@ export interface NetworkDevice {
   readonly type: DeviceType;
   readonly bridgePort?: BridgePort;
   readonly bondMember?: BondMember;
-  /** Usable addresses such as '10.0.0.1/24'. Tentative and duplicate IPv6 addresses are left out. */
+  /** Usable addresses such as '10.0.0.1/24'. Tentative and duplicate IPv6 addresses are omitted. */
   readonly addresses: readonly string[];
   /** The VLANs of a bridge port, or of a bridge itself. */
   readonly vlans: readonly BridgeVlan[];
@@ -74,7 +74,7 @@ export interface BridgeVlan {
 /** The sysctls of one interface, or those of `all`. */
 export interface IpSettings {
   readonly forwards: Readonly<Record<IpFamily, boolean>>;
-  /** proxy_arp and proxy_ndp */
+  /** The proxy_arp and proxy_ndp sysctls. */
   readonly proxies: Readonly<Record<IpFamily, boolean>>;
   readonly rpFilter: boolean;
   readonly arpFilter: boolean;
@@ -94,7 +94,7 @@ export interface RoutingRule {
 
 export interface NodeNetworkSettings {
   readonly all: IpSettings;
-  /** fib_multipath_use_neigh */
+  /** The fib_multipath_use_neigh sysctl. */
   readonly avoidsDeadNeighbors: boolean;
   /** Names a filter that may drop or rewrite packets of a family. A `link` filter may also redirect any frame. */
   readonly filters: Readonly<Partial<Record<IpFamily | 'link', string>>>;

@@ -3,12 +3,14 @@ import type { NodeNetwork } from './node-network.ts';
 /** Table numbers from linux/rtnetlink.h. RULES is not a kernel table: it lists the prefixes that routing rules select. */
 export const ROUTE_TABLE = { RULES: 0, DEFAULT: 253, MAIN: 254, LOCAL: 255 } as const;
 
-/** A route of a node's kernel, as the wire room reports it and observers read it. */
+/** A kernel route of a node, as the worker of the link namespace reports it to observers. */
 export interface Route {
-  /** `deny` occurs only in TABLE.RULES, for a rule that discards. `other` is any route that is not understood. */
+  /**
+   * `deny` occurs only in `ROUTE_TABLE.RULES`, for a rule that discards. `other` is any route that is not understood.
+   */
   readonly action:
     'forward' | 'local' | 'broadcast' | 'anycast' | 'discard' | 'deny' | 'throw' | 'other';
-  /** The next hops that the kernel uses. Dead next hops are left out. */
+  /** The next hops that the kernel uses. Dead next hops are omitted. */
   readonly hops: readonly NextHop[];
   /** Names the construct that makes the action `other`. */
   readonly unsupported?: string;
@@ -18,7 +20,7 @@ export interface Route {
 
 export interface NextHop {
   readonly ifindex: number;
-  /** null: the destination is on the link */
+  /** Null if the destination is directly connected. */
   readonly gateway: string | null;
 }
 
@@ -32,6 +34,6 @@ export interface RoutesReport {
   readonly state: 'read' | 'unreadable';
   /** In the order of the kernel's events. */
   readonly changes: readonly RouteChange[];
-  /** Present when it has changed. */
+  /** Only present if it has changed. */
   readonly network?: NodeNetwork;
 }

@@ -1,7 +1,10 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { SetSignal } from './observations.ts';
 
-/** A signal that needs the word of several daemons. That one is silent shows late, when others may have moved the signal. */
+/**
+ * A signal that combines the responses of several daemons. An unresponsive daemon is detected late, when the others may
+ * already have changed the signal, so values can be retracted.
+ */
 export class AggregateSignal {
   readonly #path: string;
   readonly #set: SetSignal;
@@ -12,7 +15,7 @@ export class AggregateSignal {
     this.#set = set;
   }
 
-  /** A step is placed no earlier than the one before it. */
+  /** Sets the value. A change is never dated earlier than the previous one. */
   set(value: SignalValue, atNs: number, sinceNs: number): void {
     const last = this.#steps.at(-1);
     if (last?.value === value) return;
@@ -21,7 +24,9 @@ export class AggregateSignal {
     this.#set(this.#path, value, Math.max(atNs, fromNs), fromNs);
   }
 
-  /** Makes it unknown from `sinceNs` on, except where it was false: one daemon is enough to prove that. */
+  /**
+   * Makes the signal unknown from `sinceNs` on, except while it was false. A single daemon is enough to prove false.
+   */
   retract(atNs: number, sinceNs: number): void {
     const activeIndex = Math.max(
       0,

@@ -1,40 +1,40 @@
 import { instancePath } from './signal-path.ts';
 
 /**
- * What a signal says of a part of the lab, for a picture of the lab at a moment. Plain JSON: reports carry it along with the
- * values of the signal.
+ * Describes how a signal is drawn in the topology diagram. It is plain JSON, and reports include it with the signal's
+ * values.
  */
 export interface DiagramSignal {
-  /** its path */
+  /** The signal's path. */
   readonly signal: string;
   readonly at: DiagramSignalTarget;
-  /** what stands there while it has that value, as text; other values say nothing of it */
+  /** The label and style for each value, keyed by the value as a string. Other values are not drawn. */
   readonly as: Readonly<Record<string, DiagramSignalState>>;
-  /** a name for what only one part of the lab should be at a time: with two of them something is wrong */
+  /** The name of a role that only one element should have at a time. Two elements with this role indicate a problem. */
   readonly sole?: string;
 }
 
 export type DiagramSignalTarget =
   | { readonly type: 'node'; readonly node: string }
-  /** an end of a link */
+  /** A link endpoint. */
   | { readonly type: 'port'; readonly node: string; readonly interface: string }
   | { readonly type: 'link'; readonly link: string }
-  /** routers that speak with each other, as the first one sees it */
+  /** Two neighboring routers, as the first one sees them. */
   | { readonly type: 'neighbours'; readonly from: string; readonly to: string }
-  /** users of something: a node, and the node or the address that serves them; absent: one of several */
+  /** A client node, and the node or address that serves it. `to` is absent if there are several servers. */
   | { readonly type: 'flow'; readonly from: string; readonly to?: string };
 
 export interface DiagramSignalState {
-  /** in one to three words: 'master', 'blocks' */
+  /** A label of one to three words, such as 'master' or 'blocking'. */
   readonly say: string;
   readonly look: DiagramSignalStyle;
 }
 
-/** lead: it serves, or decides; good: as it should be; wait: on its way; off: it takes no part; bad: it fails */
+/** lead: serving or leading. good: healthy. wait: in transition. off: not participating. bad: failing. */
 export const DIAGRAM_STYLES = ['lead', 'good', 'wait', 'off', 'bad'] as const;
 export type DiagramSignalStyle = (typeof DIAGRAM_STYLES)[number];
 
-/** Of `<path>["fw-a"]`, ... for each of these nodes: what its values say of that node. */
+/** Maps the signals `<path>["fw-a"]`, ... to their nodes. */
 export function toNodeDiagramSignals(
   path: string,
   nodes: readonly string[],
@@ -49,7 +49,10 @@ export function toNodeDiagramSignals(
   }));
 }
 
-/** Of `<path>["r-a","r-b"]`, ...: `good` is the state that neighbours should come to, `none` those without any contact. */
+/**
+ * Maps the signals `<path>["r-a","r-b"]`, ... to their router pairs. `good` is the target state, and `none` lists the
+ * states without any contact.
+ */
 export function toNeighborDiagramSignals(
   path: string,
   pairs: readonly (readonly [string, string])[],

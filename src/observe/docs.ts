@@ -6,7 +6,7 @@ import { getSignalName, type SignalPreference } from './signal-preference.ts';
 import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 
-/** What docs/reference/observers.md says: every kind with its parameters and signals. Markdown. */
+/** Generates the Markdown for docs/reference/observers.md, which lists every kind with its parameters and signals. */
 export function observerDocs(topology: Topology): string {
   return [
     '# Observers',
@@ -27,7 +27,7 @@ export function observerDocs(topology: Topology): string {
   ].join('\n');
 }
 
-/** A section for each kind: its example, its parameters, and the signals that the example has in the lab. */
+/** Generates a section for each kind, with its example, its parameters, and the signals of the example in this lab. */
 export function watchSections(
   kinds: Readonly<Record<string, WatchKind<unknown>>>,
   topology: Topology,
@@ -92,7 +92,7 @@ function formatPreference(
   return 'good' in preference ? quoted(preference.good) : `not ${quoted(preference.bad)}`;
 }
 
-/** Of signals that differ only in the node, port or link that they are about, one. */
+/** Returns the signals of a kind's example. If several differ only in their node, port or link, it keeps the first. */
 function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readonly SignalSpec[] {
   const entries = load(kind.example) as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   const [[id, entry] = ['', {}]] = Object.entries(entries);

@@ -1,4 +1,4 @@
-/** Every kind of observer: a line each. */
+/** The list of all observer kinds. */
 export { address } from './address/address.ts';
 export { arp } from './arp/arp.ts';
 export { bfd } from './bfd/bfd.ts';

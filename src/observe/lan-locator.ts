@@ -4,12 +4,12 @@ import { getLanIndexByLink } from './topology-queries.ts';
 import type { LinkObservation } from './observations.ts';
 
 /**
- * Where in a lab something is said: a LAN (links that bridges join) and the VLAN tags there. '0', '0/10', '2/100.10'.
- * What is unique in a network (a VRID, a router id, an address) is unique in one place only.
+ * A LAN (a set of links connected by bridges) and the VLAN tags used in it, such as '0', '0/10' or '2/100.10'. VRIDs,
+ * router IDs and addresses are unique only within one location.
  */
 export type LanLocation = string;
 
-/** An end of a link that carries the frames of an interface, and the place of these frames. */
+/** A link endpoint that carries the frames of an interface, and the location of these frames. */
 export interface UnderlyingPort {
   readonly interface: string;
   readonly location: LanLocation;
@@ -22,10 +22,13 @@ interface InterfaceStackEntry {
   readonly master: string | null;
 }
 
-/** The deepest stack of interfaces that is looked through: a VLAN in a VLAN on a bond, with room to spare. */
+/** The maximum depth of stacked interfaces to search. It covers a VLAN in a VLAN on a bond, with some margin. */
 const MAX_STACK_DEPTH = 6;
 
-/** Places of frames, and of the interfaces of nodes: those in the lab file, and VLANs, macvlans, bonds, bridges on them. */
+/**
+ * Finds the locations of frames and interfaces. It covers the lab file's interfaces and the VLANs, macvlans, bonds and
+ * bridges on top of them.
+ */
 export class LanLocator {
   readonly #lanByLink: ReadonlyMap<string, number>;
   readonly #lanByEndpoint = new Map<string, number>();
@@ -54,7 +57,7 @@ export class LanLocator {
     return formatLocation(this.#lanByLink.get(link) ?? -1, vlans);
   }
 
-  /** None for an interface that leads to no wire of the lab, as far as is known (lo, a dummy, a tunnel). */
+  /** Returns an empty list for an interface that leads to no known lab link, such as lo, a dummy or a tunnel. */
   locateInterface(node: string, name: string): readonly LanLocation[] {
     return [...new Set(this.getUnderlyingPorts(node, name).map(({ location }) => location))];
   }
@@ -69,7 +72,10 @@ export class LanLocator {
     return this.#findPortsBelow(node, name, [], MAX_STACK_DEPTH);
   }
 
-  /** The interfaces of a node that belong to this VRF, bridge or bond. With `null`, the interfaces that belong to none. */
+  /**
+   * Returns the interfaces of a node that belong to this VRF, bridge or bond. For `null`, returns those without a
+   * master.
+   */
   withMaster(node: string, master: string | null): readonly string[] {
     const interfaces = [...(this.#interfaces.get(node) ?? [])];
     return interfaces.filter(([, each]) => each.master === master).map(([name]) => name);
@@ -94,7 +100,7 @@ export class LanLocator {
   }
 }
 
-/** The place without its VLAN tags, which a switch on the way may change. */
+/** Returns the location without its VLAN tags, which a switch on the path may change. */
 export function stripVlanTags(location: LanLocation): string {
   return location.replace(/\/.*/, '');
 }

@@ -1,8 +1,8 @@
 import type { ChainEvent, ChainLog } from './chain.ts';
 
 /**
- * When `state["a","b"]` left or reached the state `up`; those on the way there are no news.
- * @param relation 'BGP session'
+ * Returns an event each time `state["a","b"]` enters or leaves the state `up`. Intermediate states are skipped.
+ * @param relation for example 'BGP session'
  */
 export function neighborChain(log: ChainLog, relation: string, up: string): readonly ChainEvent[] {
   return log.changes('state', ({ keys: [node, neighbor], from, to }) => {

@@ -1,7 +1,8 @@
 import type { SignalValue } from '../scenario/expression/ast.ts';
 
 /**
- * What reducers are fed with. The room's reports of type 'link' and 'address' are of these shapes; times are lab ns.
+ * The inputs of reducers. The link namespace's reports of type 'link' and 'address' have these shapes. Times are lab
+ * time in nanoseconds.
  */
 export interface LinkObservation {
   readonly tNs: number;
@@ -11,14 +12,14 @@ export interface LinkObservation {
   readonly adminUp: boolean;
   readonly carrier: boolean;
   readonly mac: string;
-  /** IFLA_BRPORT_STATE; null: not a bridge port */
+  /** IFLA_BRPORT_STATE, or null if the interface is not a bridge port. */
   readonly portState: number | null;
   readonly ifindex?: number;
-  /** name of the bridge or bond that it is a port of */
+  /** The name of the bridge or bond that the interface belongs to. */
   readonly bridge?: string | null;
-  /** ifindex of the interface that it stands on (a VLAN, a macvlan); 0: none */
+  /** The ifindex of the lower interface of a VLAN or macvlan, or 0 if there is none. */
   readonly lower?: number;
-  /** the tag that its frames get there; null: none */
+  /** The VLAN tag that its frames get on the lower interface, or null if they get none. */
   readonly vlan?: number | null;
 }
 
@@ -30,17 +31,20 @@ export interface AddressObservation {
   readonly tNs: number;
   readonly node: string;
   readonly interface: string;
-  /** '10.0.0.1/24' */
+  /** For example '10.0.0.1/24'. */
   readonly address: string;
   readonly present: boolean;
 }
 
-/** Where a reducer's results go: WatchContext.set is one. `sinceNs`: when it became true, if known only later. */
+/**
+ * Receives a reducer's output, like `WatchContext.set`. `sinceNs` is when the value took effect, if it became known
+ * only later.
+ */
 export type SetSignal = (path: string, value: SignalValue, atNs: number, sinceNs?: number) => void;
 
 /**
- * Reports of different sources (netlink, the capture) come a few milliseconds out of order. A signal that both of them
- * move must not go back in time: a step is placed no earlier than the one before it. Unchanged values are dropped.
+ * Wraps `set` so that a change is never dated earlier than the previous one, and drops unchanged values. Reports from
+ * netlink and from the capture arrive a few milliseconds out of order, and both can change the same signal.
  */
 export function withMonotonicTime(set: SetSignal): SetSignal {
   const last = new Map<string, { readonly value: SignalValue; readonly fromNs: number }>();

@@ -8,9 +8,9 @@ import type { ChainEvent, ChainLog, SignalOrigin } from './chain.ts';
 import type { DiagramSignal } from './diagram-signals.ts';
 import type { StartWatch } from './watch.ts';
 
-/** A signal that an observer or a probe of a given scenario produces; known before anything runs. */
+/** The declaration of a signal that an observer or probe produces. It is known before the run starts. */
 export interface SignalSpec extends SignalValues {
-  /** full path, e.g. 'gw.masters', 'tree.sw-a.root-port', 'tree.state["sw-a","eth3"]' */
+  /** The full path, such as 'gw.masters', 'tree.sw-a.root-port' or 'tree.state["sw-a","eth3"]'. */
   readonly path: string;
   readonly about: string;
   readonly valueType: SignalType;
@@ -18,28 +18,34 @@ export interface SignalSpec extends SignalValues {
   readonly resolutionNs: number;
 }
 
-/** What gives signals: what can be known before anything runs. */
+/** The static definition of an observer or probe kind. */
 export interface WatchKind<P> {
   readonly name: string;
   readonly about: string;
   readonly schema: z.ZodType<P>;
   readonly example: string;
-  /** which values are better, for every signal that it can have */
+  /** Which values are better, for every signal that the kind can produce. */
   readonly better: SignalPreferences;
-  /** every signal of one with this id in this lab */
+  /** Returns all signals of an instance with this ID in this lab. */
   signals(id: string, params: P, topology: Topology): readonly SignalSpec[];
-  /** what they say of parts of the lab, for a picture of it at a moment; absent: nothing that can be drawn */
+  /** Maps signals to elements of the topology diagram. Absent if the kind has nothing to draw. */
   shows?(id: string, params: P, topology: Topology): readonly DiagramSignal[];
-  /** its rule for the chain of events under a failed check; absent: it adds nothing */
+  /** Returns the kind's events for the chain of events under a failed check. */
   chain?(log: ChainLog, params: P): readonly ChainEvent[];
-  /** Locates the origin of the signal `<id>.<name>` if it is only known at the end. undefined: its own changes give the time. */
+  /**
+   * Locates the origin of the signal `<id>.<name>` if its value is known only at the end. Returns undefined if the
+   * signal's changes give the time.
+   */
   origin?(id: string, name: string, events: readonly RunEvent[]): SignalOrigin | undefined;
-  /** what is wrong with the parameters in this lab (no such node, no bridge in it, ...): a text is about all of them */
+  /**
+   * Validates the parameters against the lab, for example that the nodes exist. A plain string applies to the
+   * parameters as a whole.
+   */
   refuse?(params: P, topology: Topology): ParamRejectionInput | undefined;
 }
 
-/** What watches a protocol without sending. */
+/** A kind that monitors a protocol without sending traffic. */
 export interface ObserverKind<P> extends WatchKind<P> {
-  /** the half that acts (`x-run.ts`): loaded by the engine, and by nobody else */
+  /** Loads the runtime part. Only the engine calls this. */
   load(): Promise<StartWatch<P>>;
 }

@@ -5,7 +5,10 @@ import { findConnectedPairs, findLayer2Segments } from './topology-queries.ts';
 import { stripVlanTags, LanLocator, type LanLocation } from './lan-locator.ts';
 import type { AddressObservation, LinkObservation } from './observations.ts';
 
-/** Sessions may cross other routers, so any two routers that a scenario names are a pair. Otherwise those that a network joins. */
+/**
+ * Returns the router pairs that get signals. Sessions can be multihop, so any two routers that the scenario lists form
+ * a pair. Without a list, only routers that share a network do.
+ */
 export function getSessionPairs(
   nodes: readonly string[],
   areNamed: boolean,
@@ -19,24 +22,24 @@ export function getSessionPairs(
 
 export const DEFAULT_VRF_NAME = 'default';
 
-/** How a daemon identifies a neighbour. */
+/** The fields by which a daemon identifies a neighbor. */
 export interface NeighborRef {
-  /** An IP or MAC address. An unnumbered neighbour has none while it is down. */
+  /** An IP or MAC address. An unnumbered neighbor has none while it is down. */
   readonly address?: string | undefined;
-  /** The local interface that leads to the neighbour. */
+  /** The local interface that leads to the neighbor. */
   readonly interface?: string | undefined;
   readonly vrf?: string | undefined;
-  /** The host name that the neighbour announced. */
+  /** The host name that the neighbor announced. */
   readonly hostname?: string | undefined;
 }
 
-/** Finds the node that a daemon means by an address or an interface. */
+/** Resolves the address or interface that a daemon reports to a lab node. */
 export class PeerResolver {
   readonly #locator: LanLocator;
   readonly #routers: ReadonlySet<string>;
   readonly #segmentByEndpoint = new Map<string, readonly TopologyEndpoint[]>();
   readonly #remoteEnds = new Map<string, TopologyEndpoint>();
-  /** the nodes that share a segment with each node */
+  /** The nodes that share a segment with each node. */
   readonly #adjacentNodes = new Map<string, Set<string>>();
   /** The interfaces that have or had an address, by address and node. A session can outlive its address. */
   readonly #owners = new Map<string, Map<string, Set<string>>>();
@@ -62,7 +65,7 @@ export class PeerResolver {
     if (!link.gone) this.#locator.onLink(link);
   }
 
-  /** An IP address, with or without its prefix length, or a MAC address. */
+  /** Records an IP address, with or without its prefix length, or a MAC address. */
   onAddress({ node, interface: name, address, present }: Omit<AddressObservation, 'tNs'>): void {
     if (!present) return;
     const host = toHostAddress(address);
@@ -71,8 +74,8 @@ export class PeerResolver {
   }
 
   /**
-   * The nodes that `from` may mean. Networks and VRFs can use the same addresses, so there are several candidates if nothing
-   * tells them apart. There are none if the neighbour is not a node of the lab.
+   * Returns the nodes that may be this neighbor of `from`. Networks and VRFs can reuse addresses, so there are several
+   * if nothing distinguishes them. The list is empty if the neighbor is not a lab node.
    */
   findCandidates(from: string, neighbor: NeighborRef): readonly string[] {
     const { address, interface: name = '', hostname } = neighbor;
@@ -116,7 +119,7 @@ export class PeerResolver {
     return [...interfaces].flatMap((name) => this.#locator.locateInterface(node, name));
   }
 
-  /** The other nodes on the segments of an interface, which may be a VLAN or a bond. */
+  /** Returns the other nodes on the segments of an interface, which may be a VLAN or a bond. */
   #findNodesBehind(from: string, name: string): readonly string[] {
     const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((wire) => {
       const local = endpointName({ node: from, interface: wire.interface });

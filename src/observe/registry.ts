@@ -1,7 +1,7 @@
 import * as kinds from './kinds.ts';
 import type { ObserverKind } from './observer.ts';
 
-/** Every kind of observer, by the name that a scenario uses. */
+/** All observer kinds, by the name that scenarios use. */
 export const observerKinds: Readonly<Record<string, ObserverKind<unknown>>> = Object.fromEntries(
   Object.values(kinds).map((kind) => [kind.name, kind]),
 );

@@ -6,25 +6,28 @@ import { SessionTally } from './session-tally.ts';
 import { instancePath } from './signal-path.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';
 
-/** One end of a session or adjacency, as any daemon tells it. */
+/** One end of a session or adjacency, in a form that is independent of the daemon. */
 export interface RoutingSession {
-  /** unique in its router, and the same in every state */
+  /** A name that is unique within the router and does not depend on the state. */
   readonly name: string;
-  /** Where a daemon replaces sessions by others under a new name: what they have in common. */
+  /** The identity that sessions share if a daemon replaces one with another under a new name. */
   readonly target?: string;
-  /** Sessions with one target on different interfaces do not replace each other. Empty: it is not bound to an interface. */
+  /**
+   * Sessions with the same target on different interfaces do not replace each other. Empty if the session is not bound
+   * to an interface.
+   */
   readonly interface?: string | undefined;
-  /** The daemon created it for a neighbour that connected, and may delete it when it ends. */
+  /** True if the daemon created the session for an incoming connection, and may delete it when it ends. */
   readonly isDynamic?: boolean;
   readonly state: string;
-  /** the daemon's own count of how often it went down, which covers what nobody saw */
+  /** The daemon's count of how often the session went down. It includes drops that chaos did not see. */
   readonly drops?: number | undefined;
   readonly uptimeNs?: number | undefined;
 }
 
 /** How a session went down. */
 export interface SessionDrop<Row> {
-  /** as it was just afterwards; undefined: it left the table */
+  /** The row just after the drop. Undefined if it was removed from the table. */
   readonly row: Row | undefined;
   readonly isDaemonDown: boolean;
 }
@@ -32,17 +35,23 @@ export interface SessionDrop<Row> {
 export interface SessionProtocol<Row extends RoutingSession> {
   readonly nodes: readonly string[];
   readonly pairs: readonly (readonly [string, string])[];
-  /** in order, from 'none' to up */
+  /** The states in order, from 'none' to the up state. */
   readonly states: readonly Row['state'][];
-  /** names of the two signals of the whole lab */
+  /** The names of the two lab-wide signals. */
   readonly signals: { readonly count: string; readonly all: string };
-  /** true: tables list what is configured. false: they list what is heard, so a session that was up and is gone is missed. */
+  /**
+   * True if the tables list configured sessions. False if they list discovered neighbors, in which case a session that
+   * was up and has disappeared counts as missing.
+   */
   readonly isConfigured: boolean;
-  /** The nodes that may be at the other end: none for a neighbour outside the lab, several if it is ambiguous. */
+  /**
+   * Returns the nodes that may be at the other end: none for a neighbor outside the lab, and several if it is
+   * ambiguous.
+   */
   findPeers(node: string, row: Row): readonly string[];
-  /** What both ends have alike, and other sessions between the two routers do not. */
+  /** Returns an ID that is the same at both ends, and differs for other sessions between the two routers. */
   sharedId(node: string, row: Row, peer: string | undefined): string;
-  /** further signals of each pair, by name; `last` is null where the last drop is not known */
+  /** Additional signals for each pair, by name. `last` is null if the last drop is unknown. */
   readonly details?: Readonly<
     Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
   >;
@@ -51,7 +60,7 @@ export interface SessionProtocol<Row extends RoutingSession> {
 interface RouterSessionState<Row> {
   isKnown: boolean;
   hasGap: boolean;
-  /** the last that were known, with those that are missed */
+  /** The last known rows, plus rows for the missing sessions. */
   rows: readonly Row[];
   byPeer: ReadonlyMap<string | undefined, readonly Row[]>;
   /** Nodes that may or may not be the peer of a session. */
@@ -60,7 +69,7 @@ interface RouterSessionState<Row> {
   readonly lastPeers: Map<string, string>;
   /** Sessions that were up and that the daemon may delete, as they were last listed. */
   readonly everUp: Map<string, Row>;
-  /** by peer; null: not known */
+  /** The flaps, by peer. Null means unknown. */
   readonly flaps: Map<
     string | undefined,
     { readonly count: number | null; readonly last: SessionDrop<Row> | null }
@@ -87,7 +96,7 @@ function addDrops<Row>(
   flaps.set(peer, { count: count === null ? null : count + drops, last });
 }
 
-/** Tables of sessions in; `state` and `flaps` of each pair and the signals of the whole lab out. */
+/** Turns session tables into the `state` and `flaps` signals of each pair, and into the lab-wide totals. */
 export class SessionReducer<Row extends RoutingSession> {
   readonly #id: string;
   readonly #protocol: SessionProtocol<Row>;
@@ -128,7 +137,7 @@ export class SessionReducer<Row extends RoutingSession> {
     }
   }
 
-  /** @param sinceNs since when the table has been so, or unknown */
+  /** @param sinceNs the time since which the table has had this content, or has been unknown */
   onAnswer(
     node: string,
     response: DaemonResponse<readonly Row[]>,
@@ -154,7 +163,7 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#tally.publish(tNs, sinceNs);
   }
 
-  /** Sessions of this router may come and go unseen until its next table. */
+  /** Records that the router's sessions may change unobserved until its next table. */
   onGap(node: string): void {
     const router = this.#routers.get(node);
     if (router !== undefined) router.hasGap = true;
@@ -166,7 +175,10 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#tally.publish(tNs, tNs);
   }
 
-  /** The lab is ready. Sessions often flap while it comes up, which says nothing about a scenario. */
+  /**
+   * Resets the flap counts when the lab is ready. Sessions often flap during startup, which is not part of the
+   * scenario.
+   */
   resetFlaps(tNs: number): void {
     for (const [node, router] of this.#routers) {
       router.flaps.clear();
@@ -174,7 +186,7 @@ export class SessionReducer<Row extends RoutingSession> {
     }
   }
 
-  /** What keeps the lab from being complete, for people. */
+  /** Returns readable reasons why not all sessions are up. */
   describeMissing(): readonly string[] {
     return [...this.#routers].flatMap(([node, { isKnown, byPeer }]) => {
       if (!isKnown) return [`${node} does not respond`];
@@ -200,7 +212,7 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#assignPeers(node, router);
   }
 
-  /** The sessions that the router should have and does not list. */
+  /** Returns the sessions that the router should have but does not list. */
   #findMissing(
     { rows, everUp }: RouterSessionState<Row>,
     reported: ReadonlyMap<string, Row>,
@@ -215,7 +227,7 @@ export class SessionReducer<Row extends RoutingSession> {
     const deleted = [...everUp.values()].filter(
       (before) => byTarget.get(getTarget(before))?.some((row) => replaces(row, before)) !== true,
     );
-    // a daemon that is dead or still starting lists nothing, but its sessions are still configured
+    // A daemon that is dead or still starting lists nothing, but its sessions are still configured.
     const configured = reported.size === 0 ? rows.filter((row) => !isTransient(row)) : [];
     return [...configured, ...deleted];
   }
@@ -231,7 +243,7 @@ export class SessionReducer<Row extends RoutingSession> {
         router.lastPeers.set(row.name, first);
         return first;
       }
-      // a session that is down says less about its peer than it did while it was up
+      // A session that is down has less information about its peer than it had while it was up.
       const last = router.lastPeers.get(row.name) ?? '';
       if (!this.#isUp(row) && candidates.includes(last)) return last;
       for (const candidate of candidates) ambiguous.add(candidate);
@@ -242,7 +254,7 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#reportUnknown(`peers of ${node}`, reason);
   }
 
-  /** Only the daemon's own counters tell how many flaps a gap hides. */
+  /** Ends a gap. Only the daemon's counters show how many flaps happened during it. */
   #closeGap(
     node: string,
     router: RouterSessionState<Row>,
@@ -282,7 +294,7 @@ export class SessionReducer<Row extends RoutingSession> {
     if (router === undefined) return;
     const up = [...router.byPeer].flatMap(([peer, rows]) => {
       const other = peer === undefined ? undefined : this.#routers.get(peer);
-      // one end keeps a session that the other has lost until its timer is over
+      // One end keeps a session that the other end has lost, until its timer expires.
       const peerIds =
         other?.isKnown === true && !other.ambiguous.has(node)
           ? this.#upIds(peer!, node, other.byPeer.get(node))
@@ -292,13 +304,13 @@ export class SessionReducer<Row extends RoutingSession> {
         .map((id) => [...[node, peer].sort(), id].join(' '));
     });
     const isComplete = up.length === router.rows.length;
-    // nothing shows whether the other end has an ambiguous session too
+    // There is no way to know whether the other end also has an ambiguous session.
     const isCountable =
       router.ambiguous.size === 0 || !router.byPeer.get(undefined)?.some((row) => this.#isUp(row));
     this.#tally.set(node, router.isKnown && isCountable ? { up, isComplete } : null);
   }
 
-  /** Sessions that nothing tells apart are numbered. */
+  /** Returns the IDs of the sessions that are up. Indistinguishable sessions are numbered. */
   #upIds(node: string, peer: string | undefined, rows: readonly Row[] = []): readonly string[] {
     const rowsById = groupBy(
       rows.filter((row) => this.#isUp(row)),

@@ -2,13 +2,13 @@ import { ROUTING_RESOLUTION_NS } from './time-resolution.ts';
 import type { SignalSpec } from './observer.ts';
 import { instancePath } from './signal-path.ts';
 
-/** Of a signal without a unit that follows the log of a routing daemon. */
+/** The common fields of a signal that has no unit and is derived from a routing daemon's log. */
 export const ROUTING_LOG_SIGNAL: Pick<SignalSpec, 'resolutionNs' | 'unit'> = {
   resolutionNs: ROUTING_RESOLUTION_NS,
   unit: '',
 };
 
-/** The signals that a SessionReducer sets for every pair of routers. */
+/** Returns the signals that a `SessionReducer` sets for every pair of routers. */
 export function sessionPairSignals(
   id: string,
   [from, to]: readonly [string, string],

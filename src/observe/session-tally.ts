@@ -1,18 +1,18 @@
 import { AggregateSignal } from './aggregate-signal.ts';
 import type { SetSignal } from './observations.ts';
 
-/** What one router adds to the signals of the whole lab. */
+/** One router's contribution to the lab-wide signals. */
 export interface RouterContribution {
-  /** its sessions that are up, by a name that both ends share */
+  /** The sessions that are up, each under a name that both ends share. */
   readonly up: readonly string[];
-  /** it misses none, whatever routers that are not known would say */
+  /** Whether the router is missing no sessions, regardless of the routers that are unknown. */
   readonly isComplete: boolean;
 }
 
-/** Sums the shares of all routers, at a cost that does not grow with their number. */
+/** Sums the contributions of all routers. The cost of an update does not depend on the number of routers. */
 export class SessionTally {
   readonly #contributions = new Map<string, RouterContribution | null>();
-  /** how many ends have each session */
+  /** The number of ends that report each session. */
   readonly #ends = new Map<string, number>();
   readonly #unknown: Set<string>;
   readonly #incomplete = new Set<string>();
@@ -29,7 +29,7 @@ export class SessionTally {
     this.#unknown = new Set(nodes);
   }
 
-  /** null: the router is not known */
+  /** Sets a router's contribution. Null means that the router is unknown. */
   set(node: string, contribution: RouterContribution | null): void {
     for (const session of this.#contributions.get(node)?.up ?? []) this.#add(session, -1);
     for (const session of contribution?.up ?? []) this.#add(session, 1);
@@ -40,7 +40,7 @@ export class SessionTally {
     else this.#incomplete.delete(node);
   }
 
-  /** A router turns out to have been unknown since `sinceNs`. */
+  /** Records that a router has been unknown since `sinceNs`. */
   retract(tNs: number, sinceNs: number): void {
     this.#count.retract(tNs, sinceNs);
     this.#all.retract(tNs, sinceNs);

@@ -1,10 +1,10 @@
 /**
  * Which values of a signal are better. `chaos gate` derives the direction of a measure from it.
- *
  * - 'lower', 'higher': for numbers that are never negative, and for booleans, where true is higher than false.
- * - 'one': exactly one is right, such as the number of masters.
- * - `{ good }`: these states are good and all others are bad. `{ bad }`: these are bad, and the others depend on the scenario.
- * - 'depends': only the scenario can say, such as which router holds an address.
+ * - 'one': the correct value is exactly 1, as for the number of masters.
+ * - `{ good }`: these states are good and all others are bad. `{ bad }`: these are bad, and the others depend on the
+ * scenario.
+ * - 'depends': it depends on the scenario, as for the router that holds an address.
  */
 export type SignalPreference =
   | 'lower'
@@ -14,10 +14,10 @@ export type SignalPreference =
   | { readonly good: readonly string[] }
   | { readonly bad: readonly string[] };
 
-/** The directions of a kind's signals, by `signalName`. */
+/** The preferences for a kind's signals, keyed by `getSignalName`. */
 export type SignalPreferences = Readonly<Record<string, SignalPreference>>;
 
-/** 'gw.holds["fw-a"]' -> 'holds', 'tree.sw-a.root-port' -> 'root-port' */
+/** Returns the name part of a path: 'holds' for 'gw.holds["fw-a"]', and 'root-port' for 'tree.sw-a.root-port'. */
 export function getSignalName(path: string): string {
   return /([^.[]*)(?:\[.*)?$/su.exec(path)?.[1] ?? path;
 }

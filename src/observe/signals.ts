@@ -3,7 +3,7 @@ import { findProbeKind } from '../probe/registry.ts';
 import type { SignalSpec } from './observer.ts';
 import { observerKind } from './registry.ts';
 
-/** What of a plan says which signals there are; a Plan is one of these. */
+/** The parts of a plan that determine its signals. A `Plan` has this shape. */
 export interface SignalProducers {
   readonly topology: Topology;
   readonly observers: readonly SignalProducer[];
@@ -19,11 +19,11 @@ export interface GuardedStep {
 export interface SignalProducer {
   readonly id: string;
   readonly kind: string;
-  /** checked by the kind's schema */
+  /** Already validated by the kind's schema. */
   readonly params: unknown;
 }
 
-/** Every signal of a scenario, observers first, in the scenario's order; known before anything runs. */
+/** Returns all signals of a scenario in the scenario's order, observers first. They are known before the run starts. */
 export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
   const { topology, observers, probes, steps = [] } = producers;
   return [
@@ -37,7 +37,7 @@ export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
   ];
 }
 
-/** `guard.<name>` is one signal, however often its step is repeated. */
+/** Returns one `guard.<name>` signal per guard, even if its step is repeated. */
 export function guardSignals(steps: readonly GuardedStep[]): readonly SignalSpec[] {
   const names = new Map(
     steps.flatMap(({ id, guard }) => (guard ? [[guard.name, id] as const] : [])),
@@ -47,7 +47,7 @@ export function guardSignals(steps: readonly GuardedStep[]): readonly SignalSpec
     about: `the guard of step ${id} has tripped`,
     valueType: 'boolean',
     unit: '',
-    // it trips at a moment of the room's own timer
+    // A guard trips on the link namespace's timer.
     resolutionNs: 1_000_000,
   }));
 }

@@ -13,7 +13,7 @@ import type { YamlPath } from '../scenario/yaml.ts';
 import type { WireDirection } from '../desired-state/desired-effect.ts';
 import { groupBySharedKeys, buildUnionFind } from './union-find.ts';
 
-/** Questions that observers and probes ask about a lab before anything runs. */
+/** Topology queries that observers and probes use before a run starts. */
 
 export { isBridge };
 
@@ -25,7 +25,7 @@ export function getNodeEndpoints(topology: Topology, node: string): readonly Top
   return topology.links.flatMap((link) => [link.a, link.b]).filter((end) => end.node === node);
 }
 
-/** Tells of a frame at which endpoint it enters its wire, and at which it leaves. */
+/** Returns the endpoints at which a frame enters and leaves its link. */
 export type LinkEndsLookup = (
   frame: WireDirection,
 ) => { readonly from: TopologyEndpoint; readonly to: TopologyEndpoint } | undefined;
@@ -40,8 +40,8 @@ export function createLinkEndsLookup({ links }: Topology): LinkEndsLookup {
 }
 
 /**
- * What is wrong with the node that the parameter at `path` names, or with one of a list; undefined when they all will do.
- * `whyNot`: why one that exists is not possible there
+ * Validates the node name, or list of node names, in the parameter at `path`. Returns undefined if all are valid.
+ * @param validateNode returns the reason why an existing node is not allowed here
  */
 export function validateNodeNames(
   names: string | readonly string[] | undefined,
@@ -58,7 +58,7 @@ export function validateNodeNames(
   });
 }
 
-/** The same of links: `linksNamed` gives one for each that is not refused. */
+/** Validates link names in the same way as node names. For each valid name, `findLinksByName` returns exactly one link. */
 export function validateLinkNames(
   names: string | readonly string[] | undefined,
   topology: Topology,
@@ -95,8 +95,8 @@ function formatLinkWithEnds({ id, a, b }: TopologyLink): string {
 }
 
 /**
- * The layer-2 segments of a lab, without its bridges: endpoints of two nodes are in one segment when a frame can go
- * from one to the other through bridges alone. In the order of the lab file.
+ * Returns the layer 2 segments of a lab, in lab file order and without the bridges. Two endpoints are in the same
+ * segment if only links and bridges are between them.
  */
 export function findLayer2Segments(topology: Topology): readonly (readonly TopologyEndpoint[])[] {
   const bridges = new Set(getBridgeNames(topology));
@@ -108,12 +108,12 @@ export function findLayer2Segments(topology: Topology): readonly (readonly Topol
   );
 }
 
-/** Each of these nodes with each other one that a segment joins it to. */
+/** Returns all ordered pairs of these nodes that share a segment. */
 export function findConnectedPairs(
   nodes: readonly string[],
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  // of each node its own segments: a fabric has thousands
+  // Index the segments by node, because a fabric has thousands of them.
   const segmentsByNode = new Map<string, ReadonlySet<string>[]>();
   for (const ends of findLayer2Segments(topology)) {
     const members = new Set(ends.map((end) => end.node));
@@ -127,7 +127,10 @@ export function findConnectedPairs(
   );
 }
 
-/** The LAN of each link, by its id: links that bridges join are in one. Numbered in the order of the lab file. */
+/**
+ * Returns the LAN number of each link, by link ID. Links that are connected by bridges form one LAN. LANs are numbered
+ * in lab file order.
+ */
 export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, number> {
   const getLan = createLanLookup(topology);
   const numbers = new Map<string, number>();
@@ -141,7 +144,7 @@ export function getLanIndexByLink(topology: Topology): ReadonlyMap<string, numbe
   );
 }
 
-/** Tells the LAN of an endpoint, by a name that its other endpoints share. */
+/** Returns a function that maps an endpoint to a name that all endpoints of its LAN share. */
 function createLanLookup(topology: Topology): (end: TopologyEndpoint) => string {
   const bridges = new Set(getBridgeNames(topology));
   const getKey = (end: TopologyEndpoint): string =>

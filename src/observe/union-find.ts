@@ -1,10 +1,9 @@
 import { groupBy } from '../collections/group-by.ts';
 
 /**
- * Puts together what shares a mark, through others too.
- *
- * @param sets marks that belong together
- * @returns tells of a mark which one stands for all that belong to it
+ * Merges sets of keys that overlap, directly or transitively.
+ * @param sets lists of keys that belong together
+ * @returns a function that maps a key to the representative of its merged set
  */
 export function buildUnionFind<Key>(sets: Iterable<readonly Key[]>): (key: Key) => Key {
   const parents = new Map<Key, Key>();
@@ -23,7 +22,7 @@ export function buildUnionFind<Key>(sets: Iterable<readonly Key[]>): (key: Key) 
   return findRoot;
 }
 
-/** Items that share a mark, through others too, in one group; in their order. Those without marks are left out. */
+/** Groups items that share a key, directly or transitively, and keeps their order. Items without keys are skipped. */
 export function groupBySharedKeys<Item, Key>(
   items: readonly Item[],
   getKeys: (item: Item) => readonly Key[],

@@ -1,13 +1,16 @@
 import type { WatchContext } from './watch.ts';
 
-/** Thrown by a parser for a construct that it does not understand. The message names the construct and follows the node's name. */
+/**
+ * Thrown by a parser for a construct that it does not support. The message names the construct, as a phrase that
+ * follows the node's name.
+ */
 export class UnsupportedStateError extends Error {}
 
 export function createUnknownFormatError(command: string): UnsupportedStateError {
   return new UnsupportedStateError(`answers \`${command}\` in an unknown format`);
 }
 
-/** Runs a parser, and returns its `Unsupported` instead of throwing it. */
+/** Runs a parser, and returns its `UnsupportedStateError` instead of throwing it. */
 export function catchUnsupported<T>(parse: () => T): T | UnsupportedStateError {
   try {
     return parse();

@@ -5,40 +5,52 @@ import type { SetSignal } from './observations.ts';
 import type { UndoStep } from '../undo/journal.ts';
 import type { ControlFrame } from './decode/frame.ts';
 
-/** What an observer or a probe gets from the engine. Times are lab ns (see wire/room.ts). */
+/** The services that the engine provides to an observer or probe. Times are lab time in nanoseconds (see `LinkNamespace`). */
 export interface WatchContext {
   readonly id: string;
   readonly lab: StartedLab;
   readonly linkNamespace: LinkNamespace;
   readonly signal: AbortSignal;
-  /** set a signal; an unchanged value is not written. `sinceNs`: when it became true, if known only later */
+  /**
+   * Sets a signal. An unchanged value is not written. `sinceNs` is when the value took effect, if it became known only
+   * later.
+   */
   readonly set: SetSignal;
   emit(atNs: number, event: RunEventBody): void;
-  /** What it does to the lab that would outlive the run: written down with what undoes it, before it is done. */
+  /** Journals the undo action for a change to the lab that would outlive the run. Call it before making the change. */
   journal(step: UndoStep): Promise<void>;
-  /** call `body` at absolute lab times, every `periodNs`, first at `firstNs` (default: after one period); ends with the run */
+  /**
+   * Calls `body` every `periodNs` at absolute lab times, until the run ends. The first call is at `firstNs`, or after
+   * one period by default.
+   */
   every(periodNs: number, body: () => void | Promise<void>, firstNs?: number): void;
-  /** Call `body` when the lab is ready; the timeline begins when it has resolved. */
+  /** Calls `body` when the lab is ready. The timeline starts after it has resolved. */
   beforeTimeline(body: () => void | Promise<void>): void;
-  /** Be told when nodes and their daemons start and end. */
+  /** Subscribes to the start and stop events of nodes and their daemons. */
   onLabEvent(listener: (event: LabEvent) => void): void;
-  /** Its source turns out to be less exact than declared: none of its signals is finer than this, in all of the run. */
+  /**
+   * Reports that the data source is less precise than declared. The limit applies to all of the caller's signals for
+   * the whole run.
+   */
   limitResolution(resolutionNs: number): void;
 }
 
-/** An observer or probe at work. Each report of the room reaches every one of them. */
+/** A running observer or probe. Every watch receives every report from the link namespace. */
 export interface Watch {
   onReport?(report: LinkNamespaceReport): void;
-  /** a control frame of the capture, decoded once for all */
+  /** Called for each captured control frame. A frame is decoded once for all watches. */
   onFrame?(frame: ControlFrame): void;
-  /** what keeps a signal from being what one would want, as far as it is known: sentences for people */
+  /** Returns readable sentences that explain why a signal does not have its healthy value, as far as that is known. */
   explain?(path: string): readonly string[];
-  /** Resolves when it knows all that it ever will of the time before `toNs`: answers may be on their way. */
+  /** Resolves when the watch has all its data for the time before `toNs`. Responses may still be in flight. */
   known?(toNs: number): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** As of a method, so that a kind with parameters of its own is one of all kinds: the plan has checked them by its schema. */
+/**
+ * Declared as a method to make `params` bivariant, so that every kind fits into the registry. The plan has validated
+ * them with the kind's schema.
+ */
 export type StartWatch<P> = {
   start(params: P, context: WatchContext): Watch | Promise<Watch>;
 }['start'];

@@ -6,10 +6,13 @@ import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedAnswer, PlannedMeasure } from './plan.ts';
 import type { SignalPlanContext } from './plan-context.ts';
 
-/** `{dual-master["deaf"]}` in a sentence */
+/** Matches a placeholder such as `{dual-master["deaf"]}`. */
 const PLACEHOLDER = /\{([^{}]*)\}/gu;
 
-/** `answer:`, sentences with figures of the measures in them, checked like any expression. */
+/**
+ * Plans the `answer:` section: sentences with placeholders for measure values. They are type-checked like any
+ * expression.
+ */
 export function planAnswers(
   context: SignalPlanContext,
   measures: readonly PlannedMeasure[],
@@ -50,12 +53,15 @@ function parseTemplate(
   });
 }
 
-/** How expressions name a measure: that of `each step` is 'outage["cut"]' there, and 'outage[cut]' in tables. */
+/**
+ * Returns a measure's name in expressions. A measure for `each step` is 'outage["cut"]' in expressions, and
+ * 'outage[cut]' in tables.
+ */
 export function toMeasurePath(name: string): string {
   return name.replace(/\["?([^\]"]*)"?\]$/u, '["$1"]');
 }
 
-/** Measures as signals: each has one value, when the run is over. */
+/** Presents measures as signals that have one value at the end of the run. */
 function toMeasureSignals(
   context: SignalPlanContext,
   measures: readonly PlannedMeasure[],
@@ -68,7 +74,7 @@ function toMeasureSignals(
   );
 }
 
-/** The type of a measure and the values that it can have. */
+/** Returns the type of a measure and its possible values. */
 function getMeasureType(
   context: SignalPlanContext,
   form: PlannedMeasure['form'],

@@ -7,14 +7,16 @@ import { parseDurationAt } from './plan-context.ts';
 import type { PlanContext, SignalPlanContext } from './plan-context.ts';
 
 const S = 1_000_000_000;
-/** Where the file says nothing: time for daemons to come up and to agree. */
+/** The default time for daemons to start and converge. */
 const READY_WITHIN_NS = 120 * S;
 const READY_HOLD_NS = 5 * S;
 const RECOVERY_TIMEOUT_NS = 120 * S;
-/** With nothing to wait for, as long as it takes to see what the last fault left behind. */
+/**
+ * The recovery time if there is no condition to wait for. It is long enough to show the aftereffects of the last fault.
+ */
 const DEFAULT_RECOVERY_NS = 10 * S;
 
-/** The condition at `path`: it parses, its names exist, its units fit; undefined: a problem. */
+/** Parses the condition at `path`, and checks its names and units. Returns undefined after reporting a problem. */
 export function parseConditionAt(
   { problems, signals, params }: SignalPlanContext,
   path: YamlPath,
@@ -26,7 +28,7 @@ export function parseConditionAt(
   }));
 }
 
-/** For so long after an edge these may still say how it was before. */
+/** Returns how long these conditions may still show their old value after a boundary. */
 export function getConditionStalenessNs(
   conditions: readonly PlannedCondition[],
   { signals }: Pick<SignalPlanContext, 'signals'>,
@@ -39,7 +41,7 @@ export function getConditionStalenessNs(
   );
 }
 
-/** `ready: {within, hold, that}`; without it the lab is ready when it is up. */
+/** Plans `ready: {within, hold, that}`. Without this section, the lab is ready once it has started. */
 export function planReady(context: SignalPlanContext): PlannedReady {
   const { ready } = context.scenario.data;
   if (ready === undefined) return { withinNs: READY_WITHIN_NS, holdNs: 0, that: [] };
@@ -55,7 +57,7 @@ export function planReady(context: SignalPlanContext): PlannedReady {
   };
 }
 
-/** What must hold at the end; by default what `ready` asks for. */
+/** Plans the conditions that must be true at the end. They default to those of `ready`. */
 export function planSettled(
   context: SignalPlanContext,
   ready: PlannedReady,
@@ -65,7 +67,7 @@ export function planSettled(
   return parseConditionsAt(context, ['settled'], settled, ready.that) ?? [];
 }
 
-/** `recovery: 60s`, or `{until: ready, at-most: 90s}` */
+/** Plans `recovery: 60s` or `recovery: {until: ready, at-most: 90s}`. */
 export function planRecovery(context: SignalPlanContext, ready: PlannedReady): PlannedRecovery {
   const { recovery } = context.scenario.data;
   if (recovery === undefined) {
@@ -97,7 +99,7 @@ export function planRecovery(context: SignalPlanContext, ready: PlannedReady): P
   return createUntilRecovery(context, { conditions, ...wait });
 }
 
-/** `hold` and `at-most` of the map at `path`; undefined: a problem */
+/** Parses `hold` and `at-most` of the map at `path`. Returns undefined after reporting a problem. */
 export function parseWait(
   context: PlanContext,
   path: YamlPath,
@@ -119,7 +121,7 @@ export function parseWait(
   return undefined;
 }
 
-/** What still says how it was before the last fault ended is no recovery. */
+/** Extends `hold`, so that a stale value from before the end of the last fault does not count as recovery. */
 function createUntilRecovery(
   context: SignalPlanContext,
   { conditions, holdNs, atMostNs }: Omit<Extract<PlannedRecovery, { type: 'until' }>, 'type'>,
@@ -128,7 +130,10 @@ function createUntilRecovery(
   return { type: 'until', conditions, holdNs: Math.max(holdNs, minHoldNs), atMostNs };
 }
 
-/** Conditions as written; the word `ready` stands for those that are given. undefined: a problem */
+/**
+ * Parses a list of conditions, in which the word `ready` expands to the given conditions. Returns undefined after
+ * reporting a problem.
+ */
 export function parseConditionsAt(
   context: SignalPlanContext,
   path: YamlPath,

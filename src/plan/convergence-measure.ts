@@ -7,10 +7,10 @@ import type { PlannedMeasure } from './plan.ts';
 import type { SignalPlanContext } from './plan-context.ts';
 import type { WindowResolver } from './window-resolver.ts';
 
-/** The signal by which something shows that it has converged: the way of a flow, the black holes of tables. */
+/** Matches the signals that show convergence: the path of a flow, or the black holes of the routing tables. */
 const CONVERGENCE_SIGNAL = /^([^.[]+)\.(?:way|black-holes)$/;
 
-/** `{convergence: flow, of: cut.start}`; undefined when something is wrong with it */
+/** Plans `{convergence: flow, of: cut.start}`. Returns undefined after reporting a problem. */
 export function planConvergenceMeasure(
   context: SignalPlanContext,
   windows: WindowResolver,

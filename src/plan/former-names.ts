@@ -5,7 +5,7 @@ import type { PlannedCheck } from './plan.ts';
 /** A planned check, with the `expect` entry and the step that it was made for. */
 export interface CheckWithOrigin {
   readonly check: PlannedCheck;
-  /** the index in `expect` */
+  /** The index in `expect`. */
   readonly entry: number;
   readonly step: string | null;
 }

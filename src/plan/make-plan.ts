@@ -24,20 +24,20 @@ import { planSignalSources } from './signal-sources.ts';
 import { getLastStepEndNs, WindowResolver } from './window-resolver.ts';
 
 export interface PlanOptions {
-  /** an integer from 0 to 2^53 - 1 */
+  /** An integer from 0 to 2^53 - 1. */
   readonly seed: number;
-  /** `--set name=value` */
+  /** The values from `--set name=value`. */
   readonly set?: ParamOverrides;
-  /** files that a scenario names beside its lab; default: there are none */
+  /** Reads the files other than the lab that a scenario refers to. By default, no file exists. */
   readonly files?: ScenarioFileReader;
-  /** the plug-ins; default: all */
+  /** Defaults to all plug-ins. */
   readonly kinds?: PluginKinds;
 }
 
 /**
- * A scenario on a lab, with everything resolved. Read the lab with `labEnvironment(scenario, set)` before.
- * @throws ChaosError 'invalid' with every problem; 'not-yet' for what is understood but not executable;
- * 'usage' for the options
+ * Resolves a scenario against a lab. Read the lab with `labEnvironment(scenario, set)` first.
+ * @throws ChaosError 'invalid' with all problems, 'not-yet' for valid but unsupported features, or 'usage' for invalid
+ * options
  */
 export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions): Plan {
   const { seed, set = {}, kinds = allKinds, files = noFiles } = options;
@@ -67,7 +67,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     signals: withGuardSignals(baseContext, sourceSignals),
   };
   const steps = planSteps(context);
-  // what follows would only repeat that a step or a signal is missing
+  // Further errors would only repeat that a step or a signal is missing.
   problems.throwIfAny();
   const ready = planReady(context);
   const recovery = planRecovery(context, ready);
@@ -123,7 +123,7 @@ const noFiles: ScenarioFileReader = (name) => {
   throw new ChaosError('not-found', `the file ${name} does not exist`);
 };
 
-/** A guard is a signal too. */
+/** Each guard also publishes a signal. */
 function withGuardSignals(
   context: PlanContext,
   sourceSignals: SignalPlanContext['signals'],

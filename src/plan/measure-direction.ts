@@ -8,10 +8,13 @@ import type { Plan, PlannedMeasure } from './plan.ts';
 type SignalSources = Pick<Plan, 'observers' | 'probes'>;
 type BinaryExpressionNode = Extract<Expression, { type: 'binary' }>;
 
-/** 1: a higher value, or true, is better. -1: a lower value, or false, is better. 0: not known. */
+/** 1 if a higher value (or true) is better, -1 if a lower value (or false) is better, and 0 if unknown. */
 type BetterSign = number;
 
-/** The direction that the scenario states, or else the one that follows from the measure's signals. undefined: not known. */
+/**
+ * Returns whether higher or lower is better, as stated in the scenario or inferred from the measure's signals. Returns
+ * undefined if unknown.
+ */
 export function inferMeasureDirection(
   { better, form, expression }: Pick<PlannedMeasure, 'better' | 'form' | 'expression'>,
   sources: SignalSources,
@@ -46,7 +49,7 @@ function getSign(expression: Expression, sources: SignalSources): BetterSign {
   }
 }
 
-/** The direction that an observer, a probe or a guard declares for this signal. */
+/** Returns the direction that an observer, a probe or a guard declares for this signal. */
 export function getSignalDirection(
   path: string,
   { observers, probes }: SignalSources,
@@ -65,7 +68,7 @@ export function getSignalDirection(
 function binarySign(expression: BinaryExpressionNode, sources: SignalSources): BetterSign {
   const { operator, left, right } = expression;
   const [a, b] = [getSign(left, sources), getSign(right, sources)];
-  /** For a result that rises with the left side, and rises (1) or falls (-1) with the right side. */
+  /** Returns the sign of a result that rises with the left side, and rises (1) or falls (-1) with the right side. */
   const monotonic = (slope: BetterSign): BetterSign => {
     if (right.type === 'quantity') return a;
     if (left.type === 'quantity') return slope * b;
@@ -99,7 +102,7 @@ function binarySign(expression: BinaryExpressionNode, sources: SignalSources): B
   }
 }
 
-/** An inequality on a signal that should be exactly one is good if one satisfies it. */
+/** For a signal that should be exactly 1, an inequality is good if the value 1 satisfies it. */
 function exactlyOneSign(
   { operator, left, right }: BinaryExpressionNode,
   sources: SignalSources,
@@ -115,7 +118,7 @@ function exactlyOneSign(
   return holds ? 1 : -1;
 }
 
-/** Whether it is good that `subject` equals a literal, or one of a list of literals. */
+/** Returns whether it is good that `subject` equals a literal, or one of a list of literals. */
 function equalitySign(
   subject: Expression,
   literal: Expression,

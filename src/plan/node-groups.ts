@@ -4,7 +4,7 @@ import type { ProblemCollector } from '../scenario/problem-collector.ts';
 import { rejectUnknownName } from '../scenario/rejection.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 
-/** Groups of nodes: those that the scenario declares, and the selectors that it uses. */
+/** The node groups that a scenario declares, and the selectors that it uses. */
 export class NodeGroups {
   readonly #topology: Topology;
   readonly #declared = new Map<string, readonly string[]>();
@@ -28,7 +28,9 @@ export class NodeGroups {
     }
   }
 
-  /** The nodes that a node's name, a group's name or a selector means; undefined (and a problem) where nothing fits. */
+  /**
+   * Resolves a node name, group name or selector to nodes. Reports a problem and returns undefined if nothing matches.
+   */
   find(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
     const declared = this.#declared.get(text);
     if (declared !== undefined) return declared;
@@ -39,7 +41,7 @@ export class NodeGroups {
     return undefined;
   }
 
-  /** The same of several, in the lab's order; there is a problem for each that does not fit. */
+  /** Resolves several names to nodes in lab order. Reports a problem for each name that does not match. */
   findAll(
     texts: string | readonly string[],
     problems: ProblemCollector,
@@ -50,12 +52,12 @@ export class NodeGroups {
     return nodes.length < found.length ? undefined : new Set(this.#inLabOrder(nodes.flat()));
   }
 
-  /** For the plan: group or selector -> nodes. */
+  /** Returns the nodes of each group and selector, for the plan. */
   all(): Readonly<Record<string, readonly string[]>> {
     return Object.fromEntries([...this.#declared, ...this.#used]);
   }
 
-  /** `site=b`, `role=leaf|role=spine`, over node labels */
+  /** Resolves a node label selector such as `site=b` or `role=leaf|role=spine`. */
   #select(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
     const found: string[] = [];
     for (const term of text.split('|')) {

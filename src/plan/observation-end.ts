@@ -1,8 +1,9 @@
 import type { Plan, WindowBoundary } from './plan.ts';
 
 /**
- * Since ready: when the last window and the last deadline of a check or a measure is over, as far as `edgeNs` knows
- * where the edges are. A run that has recovered earlier is watched until then, so that its checks can be judged.
+ * Returns the end of the last window or deadline of a check or measure, since ready. Boundaries that
+ * `resolveBoundaryNs` cannot resolve are ignored. A run that recovers earlier continues until then, so that its checks
+ * can be evaluated.
  */
 export function getObservationEndNs(
   { measures, checks }: Pick<Plan, 'measures' | 'checks'>,

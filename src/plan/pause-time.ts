@@ -2,7 +2,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import type { PlannedStep } from './plan.ts';
 import { parseTimeReference } from './time-reference.ts';
 
-/** The planned time of `--pause-at`, in ns since ready. Undefined for an invalid text. */
+/** Returns the planned time of `--pause-at` in ns since ready, or undefined if the text is invalid. */
 export function findPauseTimeNs(steps: readonly PlannedStep[], text: string): number | undefined {
   const time = parseTimeReference(
     text,
@@ -13,7 +13,7 @@ export function findPauseTimeNs(steps: readonly PlannedStep[], text: string): nu
   return (step?.[time.edge === 'end' ? 'endNs' : 'startNs'] ?? 0) + time.offsetNs;
 }
 
-/** Like `pauseTimeNs`, for a text that has been validated. */
+/** Like `findPauseTimeNs`, but throws a usage error if the text is invalid. */
 export function getPauseTimeNs(steps: readonly PlannedStep[], text: string): number {
   const atNs = findPauseTimeNs(steps, text);
   if (atNs === undefined) throw new ChaosError('usage', `--pause-at: unknown step or time ${text}`);

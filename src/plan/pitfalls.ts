@@ -4,7 +4,7 @@ import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './p
 import { formatQuantity } from '../scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
 
-/** What is written, means what it says, and is probably not what was meant. */
+/** A construct that is valid, but probably not intended. */
 export interface ScenarioPitfall {
   readonly position: SourcePosition;
   readonly message: string;
@@ -12,8 +12,8 @@ export interface ScenarioPitfall {
 }
 
 /**
- * What `ready` asks for holds when a fault begins. A check, an end or a trigger that waits for the same from that moment
- * on asks about the time before.
+ * Finds checks, end conditions and triggers that wait for a `ready` condition at the start of a fault. That condition
+ * is already true then, so they only test the time before the fault.
  */
 export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioPitfall[] {
   const readyTerms = new Set(ready.that.flatMap(({ expression }) => splitConjunction(expression)));
@@ -31,7 +31,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     followsStep(steps, id, offsetNs)
       ? 'before this fault has any effect, so it is probably true already'
       : "but 'ready' already makes it true at that time";
-  /** a trigger counts from ready where the plan knows the edge that it is armed by */
+  /** If the arming boundary has a fixed time, the plan stores it as an offset from ready. */
   const findArmingStep = ({ armed }: PlannedTrigger): string | undefined => {
     if (isStart(armed)) return armed.of;
     if (armed.of !== 'ready') return undefined;
@@ -73,7 +73,10 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
   return pitfalls;
 }
 
-/** Whether another step may start before `offsetNs` from the start of this step. File order decides for triggered steps. */
+/**
+ * Returns whether another step may start before `offsetNs` from the start of this step. File order decides for
+ * triggered steps.
+ */
 function followsStep(steps: Plan['steps'], id: string, offsetNs: number): boolean {
   const index = steps.findIndex((step) => step.id === id);
   const thisStep = steps[index];
@@ -93,7 +96,7 @@ function formatConditions(conditions: readonly PlannedCondition[]): string {
   return conditions.map(({ text }) => text).join(', ');
 }
 
-/** What an expression asks for, joined by 'and', each as a text without its places. */
+/** Splits an expression at `and`, and serializes each term without its source positions. */
 function splitConjunction(expression: Expression): readonly string[] {
   if (expression.type === 'binary' && expression.operator === 'and') {
     return [...splitConjunction(expression.left), ...splitConjunction(expression.right)];

@@ -13,7 +13,7 @@ import { isIncluded, parseDurationAt } from './plan-context.ts';
 import type { SignalPlanContext } from './plan-context.ts';
 import type { NamedWindow, WindowResolver } from './window-resolver.ts';
 
-/** `measure:`, one figure a window. */
+/** Plans the `measure:` section, with one measure per window. */
 export function planMeasures(
   context: SignalPlanContext,
   windows: WindowResolver,
@@ -57,7 +57,7 @@ function resolveMeasureWindows(
     : [{ step: null, window: { text: measure.at, from: boundary, to: boundary } }];
 }
 
-/** time and longest measure a condition, count either, a value anything, the others figures. */
+/** `time` and `longest` need a condition, `count` and `value` accept any type, and the other forms need a number. */
 function parseMeasureExpression(
   context: SignalPlanContext,
   path: YamlPath,
@@ -80,7 +80,7 @@ function parseMeasureExpression(
   return typed.expression;
 }
 
-/** `expect:`, one check a window. */
+/** Plans the `expect:` section, with one check per window. */
 export function planChecks(
   context: SignalPlanContext,
   windows: WindowResolver,
@@ -104,7 +104,7 @@ export function planChecks(
   return withFormerNames(context, uniquelyNamed);
 }
 
-/** As long as what is back must be seen to be well, where the file says nothing. */
+/** The default `hold` of a `back` check. */
 const BACK_HOLD_NS = 1_000_000_000;
 
 type ExpectForm = (typeof expectForms)[number];

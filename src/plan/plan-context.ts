@@ -11,12 +11,12 @@ import type { NodeGroups } from './node-groups.ts';
 import type { PluginKinds } from './kinds.ts';
 
 /**
- * The file that a scenario names, by the name that it has there: where that is, as people name it, and what it says.
+ * Reads a file by the name that the scenario uses for it. Returns its display path and its content.
  * @throws ChaosError 'not-found'
  */
 export type ScenarioFileReader = (name: string) => { readonly path: string; readonly text: string };
 
-/** What every part of making a plan reads. */
+/** The shared input of all planning steps. */
 export interface PlanContext {
   readonly scenario: Scenario;
   readonly seed: number;
@@ -28,12 +28,14 @@ export interface PlanContext {
   readonly files: ScenarioFileReader;
 }
 
-/** The same, once it is known what is watched. */
+/** The plan context after the signals of observers and probes have been resolved. */
 export interface SignalPlanContext extends PlanContext {
   readonly signals: ReadonlyMap<string, KnownSignal>;
 }
 
-/** The duration that is written at `path`, or `fallbackNs` where nothing is written; undefined: a problem. */
+/**
+ * Parses the duration at `path`, or returns `fallbackNs` if there is none. Returns undefined after reporting a problem.
+ */
 export function parseDurationAt(
   { problems, params }: PlanContext,
   path: YamlPath,
@@ -52,7 +54,7 @@ export function parseDurationAt(
   return ns;
 }
 
-/** Does `only:` leave this in? Where it says nothing, yes. */
+/** Evaluates an `only:` condition. An entry without one is included. */
 export function isIncluded(
   { problems, params }: PlanContext,
   path: YamlPath,

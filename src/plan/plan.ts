@@ -5,12 +5,15 @@ import type { Quantity } from '../scenario/quantity.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
-/** A scenario with everything resolved: seed in, concrete steps out. Plain JSON; run.json carries it. Times in ns. */
+/**
+ * A fully resolved scenario, in which the seed has been turned into concrete steps. It is plain JSON and is stored in
+ * run.json. Times are in ns.
+ */
 export interface Plan {
   readonly schema: 'chaos.plan/1';
   readonly name: string;
   readonly about: string;
-  /** the scenario file as the user named it */
+  /** The path of the scenario file, as given by the user. */
   readonly file: string;
   readonly seed: number;
   readonly tags: readonly string[];
@@ -18,32 +21,32 @@ export interface Plan {
   readonly topology: Topology;
   /** The scenario's `date`: `now`, or an ISO 8601 time in UTC. */
   readonly date?: string;
-  /** group name -> node names (declared groups and the selectors in use) */
+  /** The node names of each declared group and of each selector in use. */
   readonly groups: Readonly<Record<string, readonly string[]>>;
   readonly observers: readonly PlannedObserver[];
   readonly probes: readonly PlannedProbe[];
   readonly ready: PlannedReady;
-  /** in order of startNs; those that only the run can time come after the others */
+  /** Sorted by `startNs`. Steps that are timed at run time come last. */
   readonly steps: readonly PlannedStep[];
   readonly recovery: PlannedRecovery;
   readonly settled: readonly PlannedCondition[];
   readonly measures: readonly PlannedMeasure[];
   readonly checks: readonly PlannedCheck[];
-  /** absent if the scenario has no `may-exit` */
+  /** Absent if the scenario has no `may-exit`. */
   readonly allowedExits?: readonly AllowedExit[];
-  /** the answer to `about`; absent in files of older versions */
+  /** The answers to the question in `about`. Absent in files of older versions. */
   readonly answers?: readonly PlannedAnswer[];
   readonly needs: {
     readonly netem: boolean;
-    /** of all nodes together, where the scenario says it */
+    /** The total memory of all nodes, if the scenario specifies it. */
     readonly memoryBytes?: number;
   };
   readonly wallLimitNs: number | null;
-  /** longest possible lab time after ready */
+  /** The maximum lab time after ready. */
   readonly longestNs: number;
   /**
-   * Since ready: when the last window and the last deadline of a check or a measure is over, as far as that is known
-   * before the start. A run that has recovered earlier is watched until then, so that its checks can be judged.
+   * The end of the last window or deadline of a check or measure that is known in advance, since ready. A run that
+   * recovers earlier continues until then, so that its checks can be evaluated.
    */
   readonly watchUntilNs?: number;
 }
@@ -56,7 +59,7 @@ export interface PlannedCondition {
 export interface PlannedObserver {
   readonly id: string;
   readonly kind: string;
-  /** checked by the kind's schema, canonical units */
+  /** Validated by the kind's schema, in canonical units. */
   readonly params: unknown;
 }
 
@@ -67,7 +70,10 @@ export interface PlannedProbe {
   readonly ok: PlannedProbeOk;
 }
 
-/** `<id>.ok` is true while the loss over the trailing window is below the limit. windowNs 0: every single packet. */
+/**
+ * `<id>.ok` is true while the loss over the trailing window is below the limit. If `windowNs` is 0, each packet decides
+ * by itself.
+ */
 export interface PlannedProbeOk {
   readonly lossBelow: number;
   readonly windowNs: number;
@@ -82,57 +88,59 @@ export interface PlannedReady {
 export interface PlannedStep {
   readonly id: string;
   readonly position: SourcePosition;
-  /** a step that only the run can time: from when on its times count; absent: from ready */
+  /** The reference point of a step that is timed at run time. If absent, times count from ready. */
   readonly starts?: PlannedStart;
-  /** it ends then, at endNs at the latest; absent: at endNs */
+  /** An event that ends the step, at `endNs` at the latest. If absent, the step ends at `endNs`. */
   readonly ends?: PlannedEnd;
-  /** where `starts` or `ends` is given: its edges come no later than this, since ready */
+  /** The latest possible start and end since ready. Present if `starts` or `ends` is set. */
   readonly latest?: { readonly startNs: number; readonly endNs: number };
-  /** the window of the step, since ready, or since `starts` */
+  /** The step's window, relative to `starts` if that is set, and otherwise to ready. */
   readonly startNs: number;
   readonly endNs: number;
-  /** intervals in which the faults are in force, inside the window (one, or the `on` times of a flap) */
+  /** The periods in which the faults are active: the whole window, or the `on` periods of a flap. */
   readonly active: readonly { readonly fromNs: number; readonly toNs: number }[];
   readonly faults: readonly PlannedFault[];
-  /** an operator's action instead of faults: it ends with its command */
+  /** An action that runs instead of faults. The step ends when the command exits. */
   readonly act?: PlannedAction;
-  /** what ends the step, or the whole timeline, before its time */
+  /** A condition that ends the step, or the whole timeline, early. */
   readonly guard?: PlannedGuard;
   readonly describe: string;
-  /** of several faults what each of them does, in their order */
+  /** The description of each fault, in order, if the step has several. */
   readonly describeEach?: readonly string[];
 }
 
 export interface PlannedAction {
   readonly node: string;
   readonly argv: readonly string[];
-  /** the exit code of success */
+  /** The expected exit code. */
   readonly rc: number;
-  /** it is killed after this, and has failed */
+  /** The timeout, after which the command is killed and counts as failed. */
   readonly withinNs: number;
 }
 
-/** Tripped when the conditions have held for holdNs while the step is in force. `guard.<name>` is its signal. */
+/**
+ * A guard trips when its conditions have been true for `holdNs` while the step is active. Its signal is `guard.<name>`.
+ */
 export interface PlannedGuard {
   readonly name: string;
   readonly conditions: readonly PlannedCondition[];
   readonly holdNs: number;
-  /** heal: the step ends; stop: nothing of the timeline goes on, and nothing more is injected */
+  /** 'heal' ends the step. 'stop' ends all steps and injects no further faults. */
   readonly then: 'heal' | 'stop';
 }
 
 export type PlannedStart =
   ({ readonly type: 'when' } & PlannedTrigger) | ({ readonly type: 'edge' } & WindowBoundary);
 
-/** A step that signals trigger: it starts when the conditions have held for holdNs. */
+/** The trigger of a step. The step starts when the conditions have been true for `holdNs`. */
 export interface PlannedTrigger {
   readonly conditions: readonly PlannedCondition[];
   readonly holdNs: number;
-  /** what held before `armed` has to hold on for this at least; absent in files of older versions */
+  /** The minimum hold time of a condition that was already true before `armed`. Absent in files of older versions. */
   readonly leftoverNs?: number;
-  /** it is looked at from then on: an edge of a step, or of 'ready' */
+  /** The time from which the conditions are checked: a step boundary, or 'ready'. */
   readonly armed: WindowBoundary;
-  /** from `armed` on: when it has not fired by then, the step is not injected */
+  /** The timeout, counted from `armed`. If the trigger has not fired by then, the step is skipped. */
   readonly atMostNs: number;
 }
 
@@ -141,13 +149,15 @@ export type PlannedEnd =
       readonly type: 'condition';
       readonly conditions: readonly PlannedCondition[];
       readonly holdNs: number;
-      /** what held before the step has to hold on for this at least; absent in files of older versions */
+      /**
+       * The minimum hold time of a condition that was already true before the step. Absent in files of older versions.
+       */
       readonly leftoverNs?: number;
     }
   | ({ readonly type: 'edge' } & WindowBoundary)
-  /** with the command of `act` */
+  /** The step ends when the command of `act` exits. */
   | { readonly type: 'act' }
-  /** its guard may end it before */
+  /** The step's guard may end it early. */
   | { readonly type: 'guard' };
 
 export type PlannedRecovery =
@@ -159,7 +169,7 @@ export type PlannedRecovery =
       readonly atMostNs: number;
     };
 
-/** A window in words of the language; what it is in time is a function of the events (run end, recovery). */
+/** A symbolic window. Its actual times depend on the events of the run, such as the recovery and the end. */
 export interface PlannedWindow {
   readonly text: string;
   readonly from: WindowBoundary;
@@ -167,7 +177,7 @@ export interface PlannedWindow {
 }
 
 export interface WindowBoundary {
-  /** 'run', 'recovery', 'baseline' or a step id; 'ready' is t = 0 */
+  /** 'run', 'recovery', 'baseline', a step ID, or 'ready' for t = 0. */
   readonly of: string;
   readonly edge: 'start' | 'end';
   readonly offsetNs: number;
@@ -190,9 +200,9 @@ export interface PlannedMeasure {
   readonly form: MeasureForm;
   readonly text: string;
   readonly expression: Expression;
-  /** one window; `each step` becomes one measure a step, named `<name>[<step>]` */
+  /** `each step` expands to one measure per step, named `<name>[<step>]`, so there is always a single window. */
   readonly window: PlannedWindow;
-  /** absent: the scenario does not say */
+  /** Absent if the scenario does not specify it. */
   readonly better?: BetterDirection;
   readonly position: SourcePosition;
 }
@@ -213,7 +223,10 @@ interface PlannedCheckBase {
   readonly position: SourcePosition;
 }
 
-/** A sentence with figures of measures in it; `when` reads measures as signals. null: always */
+/**
+ * A sentence with placeholders for measure values. `when` reads measures as signals, and null means that the sentence
+ * always applies.
+ */
 export interface PlannedAnswer {
   readonly when: Expression | null;
   readonly parts: readonly (string | { readonly measure: string })[];

@@ -7,11 +7,11 @@ import { okSchema } from './signal-sources.ts';
 
 type JsonSchemaObject = Record<string, unknown>;
 
-/** JSON Schema (draft 2020-12) of a scenario file, for editors: what it completes and what it underlines. */
+/** Builds the JSON Schema (draft 2020-12) of a scenario file, for completion and validation in editors. */
 export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObject {
   const schema = toJsonSchema(scenarioSchema);
   const properties = asJson(schema['properties']);
-  // every kind of fault has them: said once
+  // All fault kinds share the target keys, so they are defined once.
   const targets = asJson(toJsonSchema(targetInputSchema)['properties']);
   const target = Object.fromEntries(
     Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]),

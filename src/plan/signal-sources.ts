@@ -20,7 +20,7 @@ export interface PlannedSignalSources {
   readonly signals: ReadonlyMap<string, KnownSignal>;
 }
 
-/** Observers and probes with checked parameters, and every signal that they will give. */
+/** Validates the parameters of observers and probes, and collects all signals that they publish. */
 export function planSignalSources(context: PlanContext): PlannedSignalSources {
   const { scenario, kinds } = context;
   const specs: SignalSpec[] = [];
@@ -48,7 +48,7 @@ export function planSignalSources(context: PlanContext): PlannedSignalSources {
   return { observers, probes, signals: new Map(signals.map((signal) => [signal.path, signal])) };
 }
 
-/** What a probe's `ok` says of a moment is about the window before it: for so long it may still say how it was. */
+/** Returns the lag of each probe's `ok` signal. It describes the preceding window, so it can be stale for that long. */
 export function getProbeLags(
   probes: readonly Pick<PlannedProbe, 'id' | 'ok'>[],
 ): ReadonlyMap<string, number> {
@@ -92,7 +92,7 @@ function planSource(
   return { kind: name, params: result.data };
 }
 
-/** When a probe is well, as written beside its own parameters. */
+/** The schema of a probe's `ok` key, which appears next to the parameters of its kind. */
 export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string | undefined }> = z
   .strictObject({
     loss: z.string().describe('a limit such as "< 5%"'),
@@ -102,7 +102,7 @@ export const okSchema: z.ZodType<{ readonly loss: string; readonly over?: string
   })
   .describe('the probe is ok while its loss is below a limit');
 
-/** `ok: {loss: "< 5%", over: 1s}`; without it every single packet says whether the probe is ok. */
+/** Plans `ok: {loss: "< 5%", over: 1s}`. Without it, each packet decides whether the probe is ok. */
 function planProbeOk(
   context: PlanContext,
   path: YamlPath,

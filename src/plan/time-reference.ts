@@ -4,7 +4,7 @@ import { parseQuantity } from '../scenario/units.ts';
 
 /** A time on the command line. */
 export interface TimeReference {
-  /** The time counts from an edge of this step. Undefined: from ready. */
+  /** The step from whose start or end the time counts. If undefined, it counts from ready. */
   readonly step: string | undefined;
   readonly edge: 'start' | 'end';
   readonly offsetNs: number;
@@ -27,7 +27,7 @@ export function parseTimeReference(
   return from === undefined || offsetNs === undefined ? undefined : { ...from, offsetNs };
 }
 
-/** The hint for a text that `parseTimeReference` rejects. Undefined if nothing similar is valid. */
+/** Returns the hint for a text that `parseTimeReference` rejects, or undefined if nothing similar is valid. */
 export function getTimeReferenceHint(text: string, steps: readonly string[]): string | undefined {
   if (/^\d+(?:\.\d+)?$/u.test(text)) return `a time needs a unit, such as ${text}s`;
   const near = suggestName(text, steps);

@@ -7,17 +7,17 @@ import type { PlannedStep, PlannedWindow, WindowBoundary } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
 import { findStepSpan } from './steps/timed-step.ts';
 
-/** A window, with the step that it is for where `each step` made several. */
+/** A window, with its step if it was expanded from `each step`. */
 export interface NamedWindow {
   readonly window: PlannedWindow;
   readonly step: string | null;
 }
 
-/** Turns windows and moments of measures and checks into edges of steps. */
+/** Resolves the windows and times of measures and checks to step boundaries. */
 export class WindowResolver {
   readonly #context: PlanContext;
   readonly #steps: readonly PlannedStep[];
-  /** those with faults: what an operator does has no part in fault windows */
+  /** The steps with faults. Actions are not part of fault windows. */
   readonly #faultSteps: readonly PlannedStep[];
   readonly #spanNames: ReadonlySet<string>;
 
@@ -26,12 +26,12 @@ export class WindowResolver {
     this.#steps = steps;
     this.#faultSteps = steps.filter(({ act }) => act === undefined);
     const ids = steps.flatMap(({ id }) => [id, id.split('[')[0] ?? id]);
-    // `fault` says which one only where there is one
+    // The name `fault` is unambiguous only if there is exactly one fault step.
     const fault = this.#faultSteps.length === 1 ? ['fault'] : [];
     this.#spanNames = new Set([...ids, 'run', 'baseline', 'recovery', ...fault]);
   }
 
-  /** `run`, `bursts + 10s`, `a .. b`, `each step`; empty when something is wrong with it */
+  /** Parses `run`, `bursts + 10s`, `a .. b` or `each step`. Returns an empty list after reporting a problem. */
   during(path: YamlPath, text: string): readonly NamedWindow[] {
     const { problems } = this.#context;
     const found = problems.attempt(path, () => this.#parse(text)) ?? [];
@@ -42,7 +42,7 @@ export class WindowResolver {
     });
   }
 
-  /** `bursts.end + 5s`, `20s` */
+  /** Parses a point in time such as `bursts.end + 5s` or `20s`. */
   parseTimePoint(path: YamlPath, text: string): WindowBoundary | undefined {
     return this.#context.problems.attempt(path, () => {
       const value = evaluateTime(parseExpression(text), this.#scope());
@@ -57,7 +57,7 @@ export class WindowResolver {
     });
   }
 
-  /** `cut.start`, `cut.end`: the very moment at which a step acts */
+  /** Parses an exact step boundary, such as `cut.start` or `cut.end`. */
   parseStepBoundary(path: YamlPath, text: string): WindowBoundary | undefined {
     const edge = this.parseTimePoint(path, text);
     if (edge === undefined) return undefined;
@@ -107,7 +107,7 @@ export class WindowResolver {
     return { params: this.#context.params, spanNames: this.#spanNames };
   }
 
-  /** A bare span gives the edge on the side where it stands: `a .. b` is from a.start to b.end. */
+  /** A bare name means the boundary on its side of the range: `a .. b` lasts from `a.start` to `b.end`. */
   #toBoundary(value: TimeValue, side: 'start' | 'end'): WindowBoundary {
     if (value.type === 'duration') return { of: 'ready', edge: 'start', offsetNs: value.ns };
     const edge = value.type === 'edge' ? value.edge : side;
@@ -132,7 +132,7 @@ export class WindowResolver {
     return first;
   }
 
-  /** As far as it is known before the run: what ends with recovery or the run has some length. */
+  /** Returns the length if it is known in advance. Otherwise the window is assumed to be non-empty. */
   #getLengthNs({ from, to }: PlannedWindow): number {
     const [fromNs, toNs] = [this.knownNs(from), this.knownNs(to)];
     if (fromNs !== undefined && toNs !== undefined) return toNs - fromNs;
@@ -144,7 +144,10 @@ export class WindowResolver {
     return sign * (step.endNs - step.startNs) + to.offsetNs - from.offsetNs;
   }
 
-  /** When an edge is, ns since ready; undefined for what only the run can say (a trigger, the end of recovery) */
+  /**
+   * Returns the time of a boundary in ns since ready. Returns undefined if it depends on the run, such as on a trigger
+   * or the end of recovery.
+   */
   knownNs(edge: WindowBoundary): number | undefined {
     if (edge.of === 'recovery' && edge.edge === 'start') {
       return this.#steps.some(isLive) ? undefined : getLastStepEndNs(this.#steps) + edge.offsetNs;
@@ -155,7 +158,7 @@ export class WindowResolver {
     return this.latestNs(edge);
   }
 
-  /** No later than this; undefined for the end of what only the run knows */
+  /** Returns the latest possible time of a boundary, or undefined if the steps do not determine it. */
   latestNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
     if (of === 'ready' || (of === 'run' && edge === 'start')) return offsetNs;
     if (of === 'recovery' && edge === 'start') return getLastStepEndNs(this.#steps) + offsetNs;
@@ -168,7 +171,10 @@ function isLive({ latest }: PlannedStep): boolean {
   return latest !== undefined;
 }
 
-/** When the last step is over, ns since ready; at the latest, where only the run can time it. */
+/**
+ * Returns the end of the last step in ns since ready. For steps that are timed at run time, uses the latest possible
+ * end.
+ */
 export function getLastStepEndNs(steps: readonly PlannedStep[]): number {
   return steps.reduce((last, step) => Math.max(last, (step.latest ?? step).endNs), 0);
 }

@@ -2,7 +2,7 @@ import type { Topology } from '../lab/topology.ts';
 import { watchSections } from '../observe/docs.ts';
 import { probeKinds } from './registry.ts';
 
-/** What docs/reference/probes.md says: every kind with its parameters and signals. Markdown. */
+/** Returns the Markdown of docs/reference/probes.md, which lists every probe kind with its parameters and signals. */
 export function probeDocs(topology: Topology): string {
   return [
     '# Probes',

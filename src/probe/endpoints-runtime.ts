@@ -13,13 +13,13 @@ import { getNodeEndpoints } from '../observe/topology-queries.ts';
 import { withNodeNetlink } from '../undo/network.ts';
 import { getRequestedFamily, isAddress, type ProbeEndpoints } from './endpoints.ts';
 
-/** '10.0.0.1/24' */
+/** An address with its prefix length, such as '10.0.0.1/24'. */
 type CidrAddress = string;
 
 /**
- * The address that a probe sends to. A node has it on its interfaces: the first one in a network that the sender is
- * in too, else the first one; interfaces in the order of the lab file's links, then as the kernel has them. Of two
- * families IPv4, unless one of both ends has none.
+ * Returns the address that a probe sends to. For a target node, this is its first address in a network shared with the
+ * sender, or else its first address. Interfaces are ordered by the links in the lab file, then by the kernel's order.
+ * IPv4 is preferred, unless one endpoint has no IPv4 address.
  */
 export function resolveTargetAddress(lab: StartedLab, endpoints: ProbeEndpoints): SocketAddress {
   const explicit = endpoints.address ?? (isAddress(endpoints.to) ? endpoints.to : undefined);
@@ -81,7 +81,7 @@ function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean
   return addresses.some((address) => getIpFamily(address) === family);
 }
 
-/** Asked of the kernel by netlink, inside: no process, and interfaces that are not up (yet) count as well. */
+/** Lists a node's addresses over netlink. This needs no process, and includes interfaces that are not up yet. */
 function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[] {
   const { links, addresses } = withNodeNetlink(lab.node(name), (socket) => ({
     links: socket.dump(dumpLinks(), decodeLink),
@@ -93,7 +93,7 @@ function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[
     const linkIndex = rank.get(index) ?? -1;
     return linkIndex < 0 ? Infinity : linkIndex;
   };
-  // containerlab's management interface is a way around every fault, and ours leads nowhere
+  // The management interface of containerlab bypasses every fault, and the one that chaos creates is not connected.
   const eth0 = linkInterfaces.includes('eth0')
     ? undefined
     : links.find((link) => link.name === 'eth0');
@@ -112,7 +112,7 @@ function isUsable({ address }: { readonly address: CidrAddress }): boolean {
   return !/^(127\.|::1\/|fe80:)/.test(address);
 }
 
-/** FNV-1a, 32 bits: the same name gives the same number, in every run. */
+/** Returns the 32-bit FNV-1a hash, which is the same in every run. */
 export function fnv1a(text: string): number {
   let value = 0x811c9dc5;
   for (const byte of Buffer.from(text)) value = Math.imul(value ^ byte, 0x01000193) >>> 0;

@@ -5,22 +5,25 @@ import { validateNodeNames } from '../observe/topology-queries.ts';
 import type { DiagramSignal } from '../observe/diagram-signals.ts';
 import type { ParamRejection } from '../scenario/rejection.ts';
 
-/** Between what a probe measures. */
+/** The source and destination of a probe. */
 export interface ProbeEndpoints {
-  /** the node that sends */
+  /** The node that sends. */
   readonly from: string;
-  /** the node that answers or receives, or an address */
+  /** The destination node or address. */
   readonly to: string;
-  /** the address of `to` to send to, where it has several */
+  /** Selects the destination address if `to` has several. */
   readonly address?: string | undefined;
   readonly family?: IpFamily | undefined;
-  /** the address of `from` to send from; default: the one that its route gives */
+  /** The source address on `from`. By default, the route selects it. */
   readonly source?: string | undefined;
 }
 
 const ZONE = /%[^%\s]{1,15}$/;
 
-/** Of either family; of IPv6 also 'fe80::1%eth1', where eth1 is an interface of the node that sends. */
+/**
+ * Accepts IPv4 and IPv6 addresses. An IPv6 address may have a zone, as in 'fe80::1%eth1', where eth1 is an interface of
+ * the sender.
+ */
 export function isAddress(text: string): boolean {
   return (
     z.ipv4().safeParse(text).success ||
@@ -32,7 +35,7 @@ export const probeAddressSchema: z.ZodType<string> = z
   .string()
   .refine(isAddress, 'expected an IP address such as 10.0.0.1, 2001:db8::1 or fe80::1%eth1');
 
-/** The keys of these, as written in YAML. */
+/** The schema fields of `ProbeEndpoints`. */
 export const endpointsShape = {
   from: z.string().describe('source node'),
   to: z.string().describe('destination node or IP address'),
@@ -86,12 +89,12 @@ export function validateEndpoints(
   );
 }
 
-/** fe80::/10: the same on every link, so that it says nothing without one (RFC 4007). */
+/** A link-local address (fe80::/10) can exist on every link, so it is ambiguous without a zone (RFC 4007). */
 function needsZone(text: string): boolean {
   return /^fe[89ab][0-9a-f]:/i.test(text) && !text.includes('%');
 }
 
-/** The family that a probe's parameters leave it, undefined: either. */
+/** Returns the address family that the parameters require, or undefined if both are allowed. */
 export function getRequestedFamily({
   to,
   address: explicitAddress,
@@ -102,7 +105,7 @@ export function getRequestedFamily({
   return configured === undefined ? family : getIpFamily(configured);
 }
 
-/** In a picture of the lab: are its users served? */
+/** Describes how the topology diagram shows the probe's `ok` signal. */
 export function getFlowDisplay(id: string, { from, to }: ProbeEndpoints): readonly DiagramSignal[] {
   return [
     {

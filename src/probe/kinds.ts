@@ -1,4 +1,4 @@
-/** Every kind of probe: a line each. */
+/** Registers the probe kinds, one per line. */
 export { command } from './command/command.ts';
 export { dns } from './dns/dns.ts';
 export { http } from './http/http.ts';

@@ -6,15 +6,15 @@ export interface PortRange {
   readonly count: number;
 }
 
-/** that another probe, or somebody in the node, may have already */
+/** Another probe or a program in the node may already use a port. */
 const MAX_ATTEMPTS = 100;
 
-/** Ports to try in turn, from the one that `hash` falls on. */
+/** Returns the ports to try, starting at the port that `hash` selects. */
 export function listCandidatePorts(hash: number, { first, count }: PortRange): readonly number[] {
   return Array.from({ length: MAX_ATTEMPTS }, (_, i) => first + ((hash + i) % count));
 }
 
-/** What `bind` gives for the first of these ports that is free in `node`. */
+/** Calls `bind` with each port until one is free in `node`, and returns its result. */
 export function bindFreePort<T>(
   node: string,
   ports: readonly number[],

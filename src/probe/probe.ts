@@ -1,13 +1,16 @@
 import type { WatchKind } from '../observe/observer.ts';
 import type { Watch, WatchContext } from '../observe/watch.ts';
 
-/** When `<id>.ok` is true: the loss over the trailing window is below the limit. windowNs 0: every single packet. */
+/**
+ * Defines `<id>.ok`: it is true while the loss in the trailing window is below the limit. If `windowNs` is 0, each
+ * packet is evaluated individually.
+ */
 export interface ProbeOk {
   readonly lossBelow: number;
   readonly windowNs: number;
 }
 
-/** As of a method: see StartWatch. */
+/** Declared as a method type, for the same reason as `StartWatch`. */
 export type StartProbe<P> = {
   start(params: P, ok: ProbeOk, context: WatchContext): Watch | Promise<Watch>;
 }['start'];
@@ -19,10 +22,10 @@ export interface ReachSignal {
   readonly signal: string;
 }
 
-/** Traffic that we send to measure. */
+/** A kind of probe, which sends traffic to measure a service. */
 export interface ProbeKind<P> extends WatchKind<P> {
-  /** what a report draws as a matrix; absent: none */
+  /** Returns the signals that a report draws as a matrix, if any. */
   reaches?(id: string, params: P): readonly ReachSignal[];
-  /** the half that acts (`x-run.ts`): loaded by the engine, and by nobody else */
+  /** Loads the runtime part. Only the engine calls this. */
   load(): Promise<StartProbe<P>>;
 }

@@ -1,7 +1,7 @@
 import * as kinds from './kinds.ts';
 import type { ProbeKind } from './probe.ts';
 
-/** Every kind of probe, by the name that a scenario uses. */
+/** All probe kinds, keyed by the name that scenarios use. */
 export const probeKinds: Readonly<Record<string, ProbeKind<unknown>>> = Object.fromEntries(
   Object.values(kinds).map((kind) => [kind.name, kind]),
 );

@@ -10,27 +10,29 @@ import type { MachineCapacity } from '../runner/scheduler.ts';
 import type { ArchiveChunk } from './tar-stream.ts';
 import type { SerializedError } from './serialized-error.ts';
 
-/** A channel is opened with a request; then the lab host answers, and home may say more. */
+/**
+ * The client opens a channel with a `request`. The server then sends `answer` messages, and the client may send `more`.
+ */
 interface RemoteCall<Request, Response, FollowUp = never> {
   readonly request: Request;
   readonly answer: Response;
   readonly more: FollowUp;
 }
 
-/** All that home asks of a lab host. Both are the same build, so none of it has a version. */
+/** All calls from the client to a lab host. Both sides run the same build, so the protocol has no version. */
 export interface RemoteCalls {
   readonly facts: RemoteCall<null, LabHostFacts>;
   readonly runningLab: RemoteCall<
     { readonly name: string; readonly environment: Readonly<Record<string, string>> },
     LoadedLab
   >;
-  /** answers with the directory that the archive is in from then on, until the connection ends */
+  /** Uploads an archive. Returns the directory that holds its files until the connection ends. */
   readonly files: RemoteCall<null, string, ArchiveChunk>;
-  /** take the kernel of such a directory; answers why it is of no use there, or null */
+  /** Installs the kernel from an uploaded directory. Returns null, or the reason why the kernel is unusable. */
   readonly kernel: RemoteCall<string, string | null>;
-  /** take the images of an archive in such a directory */
+  /** Imports the images from an uploaded archive. */
   readonly images: RemoteCall<string, null, ControlCommand>;
-  /** where it would run; throws where it cannot */
+  /** Returns where the run would execute, or throws if it cannot run. */
   readonly place: RemoteCall<RunRequest, RunPlacement>;
   readonly parts: RemoteCall<
     RunRequest,
@@ -42,11 +44,11 @@ export interface RemoteCalls {
     RunUpdate,
     ControlCommand
   >;
-  /** the logs of a run directory; home says when it has them */
+  /** Downloads the logs of a run directory. The client confirms when it has them. */
   readonly fetch: RemoteCall<string, ArchiveChunk, 'arrived'>;
-  /** answers with its id, after all runs have come */
+  /** Starts a detached job after all its runs have arrived, and returns the job ID. */
   readonly detach: RemoteCall<JobSpec, string, JobRunSpec>;
-  /** of an id, or the only one: the job, then its runs */
+  /** Returns a job and then its runs. A null ID selects the only job. */
   readonly attach: RemoteCall<string | null, JobSpec | JobRunSpec>;
   readonly follow: RemoteCall<
     { readonly id: string; readonly run: number; readonly attempt: number },
@@ -54,26 +56,26 @@ export interface RemoteCalls {
     ControlCommand
   >;
   readonly stop: RemoteCall<string, null>;
-  /** answers whether it has ended, and all that came of it has been fetched */
+  /** Removes a job if it has ended and all its results have been fetched. Returns whether it did. */
   readonly forget: RemoteCall<string, boolean>;
-  /** with a lab that is up, or the only one */
+  /** Connects to a running lab. A null name selects the only lab. */
   readonly talk: RemoteCall<string | null, LabReply, LabRequest>;
-  /** what the program of errands does, which is the command line's */
+  /** Runs a remote command. The CLI defines the request. */
   readonly errand: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
 }
 
 export interface LabHostFacts {
   readonly machine: MachineCapacity;
-  /** those that this user can take on either kernel */
+  /** The images that this user can use, for each kernel. */
   readonly trees: Readonly<Record<KernelName, readonly ImageManifest[]>>;
-  /** digests */
+  /** The digests of the installed kernels. */
   readonly kernels: readonly string[];
 }
 
-/** Where the lab host keeps runs; null: no longer than their connection or job. */
+/** The directory in which the lab host keeps runs. With null, runs are removed when their connection or job ends. */
 export type RemoteReportsDirectory = string | null;
 
-/** 'start': home has a directory for the run. 'resume': after `--pause-at`. */
+/** 'start' means that the client has created the run directory. 'resume' continues after `--pause-at`. */
 export type ControlCommand = InterruptSignal | 'start' | 'resume';
 
 interface LineUpdate {
@@ -84,10 +86,10 @@ interface LineUpdate {
 export interface RemoteRunEnd {
   readonly type: 'end';
   readonly directory: string;
-  /** of its events */
+  /** The checksum of the event log. */
   readonly digest: string;
   readonly isBug: boolean;
-  /** also if it cannot be fetched */
+  /** True if the run stays on the lab host even if the download fails. */
   readonly stays: boolean;
 }
 
@@ -97,7 +99,7 @@ export type RunUpdate = (
   | { readonly type: 'engine'; readonly message: EngineMessage }
   | RemoteRunEnd
 ) & {
-  /** of a detached run: how long ago it was */
+  /** For a detached run, the age of this update. */
   readonly ageMs?: number;
 };
 
@@ -106,20 +108,20 @@ export type RemoteCommandUpdate =
   | { readonly type: 'exit'; readonly code: number }
   | { readonly type: 'error'; readonly error: SerializedError };
 
-/** The runs of one command with `--detach`. */
+/** The runs of one `--detach` command. */
 export interface JobSpec {
   readonly id: string;
   readonly reports: RemoteReportsDirectory;
-  /** places of its runs, as they start */
+  /** The indexes of the runs, in start order. */
   readonly order: readonly number[];
   readonly atOnce: number;
   readonly retries: number;
-  /** for whoever attaches */
+  /** Opaque data for the client that attaches. */
   readonly note: unknown;
 }
 
 export interface JobRunSpec {
   readonly asked: RunRequest;
-  /** for whoever attaches */
+  /** Opaque data for the client that attaches. */
   readonly note: unknown;
 }

@@ -4,7 +4,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { splitStreamLines } from './lines.ts';
 import { deserializeError, serializeError, type SerializedError } from './serialized-error.ts';
 
-/** So much of a channel may be on its way, in characters of JSON, before its sender is asked to wait. */
+/** How much unread data a channel may have before `drained` waits, in JSON characters. */
 const FLOW_CONTROL_WINDOW = 2 * 2 ** 20;
 
 type ChannelFrame =
@@ -13,7 +13,10 @@ type ChannelFrame =
   | { readonly type: 'taken'; readonly size: number }
   | { readonly type: 'close'; readonly error: SerializedError | null };
 
-/** One of many conversations over a connection: JSON values both ways, in order, until either side closes it. */
+/**
+ * One of many channels on a connection. It carries JSON values in both directions, in order, until either side closes
+ * it.
+ */
 export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposable {
   readonly #write: (frame: ChannelFrame) => number;
   readonly #changes = new EventEmitter();
@@ -23,7 +26,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
   #consumedSize = 0;
   #end: { readonly error: Error | undefined } | undefined;
 
-  /** @param write gives the size of what it wrote */
+  /** @param write writes a frame and returns its size */
   constructor(write: (frame: ChannelFrame) => number) {
     this.#write = write;
   }
@@ -32,12 +35,12 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     return this.#end === undefined;
   }
 
-  /** Nothing, where it is closed: whoever listens is told why. */
+  /** Does nothing if the channel is closed. The reader learns the reason. */
   send(message: Sent): void {
     if (this.isOpen) this.#inFlightSize += this.#write({ type: 'message', message });
   }
 
-  /** For who has much to send: until the other side has caught up. Gives whether it is still open. */
+  /** Waits until the other side has caught up, for backpressure. Returns whether the channel is still open. */
   async drained(): Promise<boolean> {
     while (this.isOpen && this.#inFlightSize > FLOW_CONTROL_WINDOW)
       await once(this.#changes, 'change');
@@ -56,7 +59,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     }
   }
 
-  /** The next message, which has to come. */
+  /** Returns the next message, or throws if the channel closes first. */
   async next(): Promise<Received> {
     for await (const message of this) return message;
     throw new ChaosError('interrupted', 'the remote side closed the channel');
@@ -72,21 +75,21 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     this.close();
   }
 
-  /** For `Channels`. */
+  /** Called by `ChannelMultiplexer`. */
   handleFrame(frame: Extract<ChannelFrame, { type: 'message' | 'taken' }>, size: number): void {
     if (frame.type === 'taken') this.#inFlightSize -= frame.size;
     else this.#inbox.push({ message: frame.message as Received, size });
     this.#changes.emit('change');
   }
 
-  /** For `Channels`. What has arrived is still heard. */
+  /** Called by `ChannelMultiplexer`. Messages that have already arrived can still be read. */
   handleEnd(error: Error | undefined): void {
     this.#end ??= { error };
     this.#changes.emit('change');
   }
 
   #consume(size: number): void {
-    // shift() copies a long array each time
+    // Avoid `shift()`, which copies a long array on every call.
     if (++this.#readIndex * 2 >= this.#inbox.length) {
       this.#inbox = this.#inbox.slice(this.#readIndex);
       this.#readIndex = 0;
@@ -99,13 +102,13 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
 }
 
 interface ChannelListener {
-  /** the other side has opened one */
+  /** Called when the other side opens a channel. */
   readonly onOpen?: (name: string, request: unknown, channel: Channel<unknown, unknown>) => void;
-  /** what an error of the other side is here */
+  /** Converts an error from the other side. */
   readonly toError?: (error: SerializedError) => Error;
 }
 
-/** All channels of a connection, a line of JSON for each frame. One side opens them. */
+/** Multiplexes channels over one connection, with one JSON line per frame. Only one side opens channels. */
 export class ChannelMultiplexer {
   readonly #output: Writable;
   readonly #open = new Map<number, Channel<unknown, unknown>>();
@@ -114,7 +117,7 @@ export class ChannelMultiplexer {
 
   constructor(output: Writable) {
     this.#output = output;
-    // the input ends as well
+    // The input ends too, which reveals the failure.
     output.on('error', () => undefined);
   }
 
@@ -125,7 +128,7 @@ export class ChannelMultiplexer {
     return this.#add(id) as Channel<Sent, Received>;
   }
 
-  /** Until the input ends. */
+  /** Dispatches incoming frames until the input ends. */
   async listen(input: AsyncIterable<Buffer>, listener: ChannelListener): Promise<void> {
     const { onOpen: opened, toError = deserializeError } = listener;
     for await (const line of splitStreamLines(input)) {
@@ -139,7 +142,7 @@ export class ChannelMultiplexer {
     }
   }
 
-  /** The connection is gone: so are its channels, those to come too. */
+  /** Fails all current and future channels, because the connection is lost. */
   fail(error: Error): void {
     this.#failure ??= error;
     for (const channel of this.#open.values()) channel.handleEnd(this.#failure);

@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 
-/** No JSON text has this byte, so it may stand anywhere, also within a message. */
+/** JSON never contains this byte, so it can be inserted anywhere, even inside a message. */
 const BEAT = '\0';
 const BEATS_PER_TIMEOUT = 10;
 
@@ -10,9 +10,10 @@ export interface StreamPair {
 }
 
 /**
- * Carry messages between a connection and the process that does the work, with a heartbeat on the connection. This has a process
- * of its own at either end: one that judges a long log, or whose terminal is stopped, is not gone.
- * @returns why nothing comes from the connection any more
+ * Relays messages between a connection and a worker process, and exchanges heartbeats on the connection. The relay is a
+ * separate process on each side, so that a worker that is busy with a long log, or stopped by its terminal, does not
+ * look dead.
+ * @returns the reason why the connection ended
  */
 export function relayWithHeartbeat(
   connection: StreamPair,
@@ -20,14 +21,14 @@ export function relayWithHeartbeat(
   timeoutMs: number,
 ): Promise<'closed' | 'silent'> {
   return new Promise((resolve) => {
-    // counted, not read from a clock: while this machine stood still it has missed none
+    // Count beats instead of reading a clock, so that no beats are missed while this machine is suspended.
     let missed = 0;
     const timer = setInterval(() => {
       if (connection.output.writable) connection.output.write(BEAT);
       if (++missed > BEATS_PER_TIMEOUT) resolve('silent');
     }, timeoutMs / BEATS_PER_TIMEOUT);
     timer.unref();
-    // neither way is ever paused, or beats would wait in it; channels limit what is on its way
+    // Neither direction is ever paused, because that would delay heartbeats. The channels limit the data in flight.
     connection.input.on('data', (chunk: Buffer) => {
       missed = 0;
       const messages = chunk.toString('latin1').replaceAll(BEAT, '');
@@ -38,7 +39,7 @@ export function relayWithHeartbeat(
     });
     for (const end of ['end', 'close', 'error']) connection.input.on(end, () => resolve('closed'));
     for (const stream of [connection.output, worker.input, worker.output]) {
-      // whoever is gone is found out by the end of what they say
+      // A process that has gone is detected by the end of its output.
       stream.on('error', () => undefined);
     }
   });

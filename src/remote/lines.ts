@@ -1,4 +1,4 @@
-/** Whole lines. Not readline: some versions of it end one at U+2028 too, which JSON does not escape. */
+/** Yields complete lines. Some versions of readline also split at U+2028, which JSON does not escape. */
 export async function* splitStreamLines(
   chunks: AsyncIterable<Buffer>,
 ): AsyncGenerator<string, void> {

@@ -9,13 +9,13 @@ import { listDirectory } from '../linux/fs/list-directory.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
 import { openUndoRegistry, OWNER_ONLY_MODE } from '../runner/run-directory.ts';
 
-/** A directory with this file is kept, whether or not anybody holds it: it is that of a detached job. */
+/** A directory with this file belongs to a detached job, and is kept even if no process locks it. */
 export const JOB_FILE = 'job.json';
 
-/** 'remote': files on their way to or from a lab host. 'archives': exported runs that are being replayed. */
+/** 'remote' is for transfers to or from a lab host. 'archives' is for exported runs that are being replayed. */
 type ScratchPurpose = 'remote' | 'archives';
 
-/** Not /tmp, which may be memory, and is emptied while a job waits to be fetched. */
+/** Avoids /tmp, which may be in memory and may be emptied before a job is fetched. */
 function scratchRoot(purpose: ScratchPurpose): string {
   return join(stateDirectory(process.env), purpose);
 }
@@ -29,7 +29,7 @@ export function listScratchDirectories(purpose: ScratchPurpose = 'remote'): read
   return locks.map((name) => join(scratchRoot(purpose), name.slice(0, -'.lock'.length)));
 }
 
-/** A directory for what travels, made when it is first needed. What a killed process leaves goes with the next one. */
+/** A temporary directory that is created on first use. If its process is killed, the next process removes it. */
 export class ScratchDirectory implements Disposable {
   readonly #purpose: ScratchPurpose;
   #held: { readonly directory: string; readonly lock: number } | undefined;
@@ -42,7 +42,7 @@ export class ScratchDirectory implements Disposable {
     return this.#acquire().directory;
   }
 
-  /** whoever has it open holds the directory */
+  /** Returns the lock's file descriptor. The directory is kept while any process has it open. */
   lock(): number {
     return this.#acquire().lock;
   }
@@ -69,7 +69,7 @@ export class ScratchDirectory implements Disposable {
   }
 }
 
-/** Remove those that nobody holds. */
+/** Removes the scratch directories that no process has locked. */
 export function sweepScratch(purpose: ScratchPurpose = 'remote'): void {
   for (const directory of listScratchDirectories(purpose)) {
     const lock = acquireLockFile(scratchLockPath(directory));
@@ -82,7 +82,7 @@ export function sweepScratch(purpose: ScratchPurpose = 'remote'): void {
   }
 }
 
-/** Is a run there whose journal is all that knows what is still to be undone? */
+/** Returns whether the directory holds a run whose journal is the only record of pending undo actions. */
 export function hasUndoJournal(directory: string): boolean {
   return openUndoRegistry(process.env)
     .list()

@@ -1,7 +1,7 @@
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 
-/** An error on its way to another process. */
+/** An error in a form that can be sent to another process. */
 export type SerializedError = Pick<ChaosError, 'code' | 'message' | 'hint' | 'problems'> & {
   readonly stack: string | undefined;
 };

@@ -18,21 +18,21 @@ import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
 import type { Channel } from './channel.ts';
 
-/** A file, a directory without what is in it, or a symbolic link. */
+/** A file, a directory (without its contents) or a symbolic link. */
 export interface ArchiveMember {
   readonly path: string;
-  /** in the archive */
+  /** The path inside the archive. */
   readonly name: string;
   readonly status: Stats;
 }
 
-/** Of an archive, in base64; null: it is whole. */
+/** A base64 chunk of an archive. Null marks the end. */
 export type ArchiveChunk = string | null;
 
-/** Hundreds of megabytes of images wait for it; logs shrink tenfold all the same. */
+/** The fastest level, because images can be hundreds of megabytes. Logs still shrink tenfold. */
 const GZIP_OPTIONS = { level: 1, chunkSize: 128 * 1024 } as const;
 
-/** What is at a path, and all below it. Links are not followed. */
+/** Lists a path and everything below it, without following links. */
 export function* listMembers(
   path: string,
   name: string,
@@ -47,11 +47,11 @@ export function* listMembers(
   }
 }
 
-/** A compressed tar archive, made as it is read. */
+/** Streams the members as a compressed tar archive. */
 export function packMembers(members: Iterable<ArchiveMember>): AsyncIterable<Buffer> {
   const archive = pack();
   const compressed = createGzip(GZIP_OPTIONS);
-  // whoever reads it is told what went wrong
+  // The reader of the stream receives the error.
   pipeline(archive, compressed).catch(() => undefined);
   addAll(archive, members).catch((error: unknown) => compressed.destroy(error as Error));
   return compressed;
@@ -67,7 +67,7 @@ async function addAll(archive: Pack, members: Iterable<ArchiveMember>): Promise<
     else {
       await new Promise<void>((resolve, reject) => {
         const { size } = status;
-        // a log that grows meanwhile is taken as far as it was
+        // If a log grows in the meantime, read only up to its earlier size.
         const file = createReadStream(path, { end: size - 1 });
         const entry = archive.entry({ ...header, size }, () => {
           file.destroy();
@@ -96,15 +96,15 @@ export async function sendArchive(
 }
 
 export interface UnpackOptions {
-  /** anything else makes the archive invalid */
+  /** An entry that fails this test makes the archive invalid. */
   readonly isExpected?: (name: string, isLink: boolean) => boolean;
-  /** the bits of modes that are kept */
+  /** The mode bits to keep. */
   readonly modeMask?: number;
 }
 
 /**
- * Unpack what `sendArchive` sends. Nothing is replaced, and members go only into directories that the archive itself has made:
- * whatever it says, nothing is written elsewhere, nor through a link.
+ * Unpacks an archive sent by `sendArchive`. It never replaces a file, and only writes into directories that the archive
+ * itself created. A malicious archive therefore cannot write elsewhere or through a link.
  */
 export async function receiveArchive(
   channel: Pick<Channel<never, ArchiveChunk>, 'next'>,
@@ -142,7 +142,7 @@ export async function receiveArchive(
   try {
     await pipeline(Readable.from(decodeChunks(channel)), createGunzip(), archive);
   } catch (cause) {
-    // nothing is written any more when the caller clears up
+    // Finish writing before the caller cleans up.
     await unpacking;
     if (cause instanceof ChaosError) throw cause;
     throw (
@@ -156,7 +156,7 @@ export async function receiveArchive(
       )
     );
   }
-  // the innermost first: nobody may write into some of them
+  // Start with the innermost directories, because some modes deny access.
   for (const [name, mode] of [...directories].reverse()) chmodSync(join(directory, name), mode);
 }
 

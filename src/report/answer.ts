@@ -11,9 +11,9 @@ type AnswerMeasure = RunResult['measures'][number];
 type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;
 
 /**
- * The first sentence of `answer` whose condition holds and whose figures are all known; undefined: there is none. A run
- * that is no proof of anything answers nothing, and where nobody knows whether a condition holds, nobody knows whether what
- * comes after it is true.
+ * Returns the first `answer` sentence whose condition is true and whose values are all known, or undefined if there is
+ * none. Only a run that passed or failed has an answer. The search stops at a condition that is unknown, because a
+ * later sentence could then be wrong.
  */
 export function selectAnswer(
   { answers = [] }: Pick<Plan, 'answers'>,
@@ -30,7 +30,10 @@ export function selectAnswer(
   return undefined;
 }
 
-/** A measure that was not known all the time may be more than it says; null: then it would be another answer. */
+/**
+ * Evaluates the condition at both bounds of the measures, because a measure with unknown periods may be higher than its
+ * value. Returns null if the two results differ.
+ */
 function evaluateAnswerCondition(
   { when }: PlannedAnswer,
   measures: MeasuresByPath,
@@ -51,7 +54,7 @@ function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): strin
   return texts.join('').replaceAll(/\s+/gu, ' ').trim();
 }
 
-/** Counts have no unit here: the sentence says what is counted. */
+/** Formats a value for the answer. Counts get no unit, because the sentence names the counted thing. */
 function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
   const prefix = isLowerBound(measure) ? 'at least ' : '';
@@ -69,12 +72,12 @@ function isDimension(unit: string): boolean {
   );
 }
 
-/** What is not known of a window is left out of these. */
+/** Returns true if the measure sums up a window with unknown periods, so that the true value may be higher. */
 function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
   return unknownNs > 0 && (form === 'time' || form === 'longest' || form === 'count');
 }
 
-/** As expressions have it: durations in ns, ratios below 1. */
+/** Converts a measure to the units of expressions: durations in ns, and ratios as fractions of 1. */
 function toExpressionValue(
   measure: AnswerMeasure | undefined,
   bound: 'least' | 'most',

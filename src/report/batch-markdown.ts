@@ -9,20 +9,20 @@ import {
 import type { Report } from './report.ts';
 import { OUTCOME_ICONS, MAX_SUMMARY_BYTES } from './summary-markdown.ts';
 
-/** Something that was asked for, and what came of it. */
+/** A requested run and its result. */
 export interface BatchSummaryEntry {
-  /** `flaky-wan[loss=30%] seed 3`, or the file of what is no scenario */
+  /** For example `flaky-wan[loss=30%] seed 3`, or the name of a file that is not a valid scenario. */
   readonly label: string;
-  /** of a run: its report, and where that is */
+  /** The report and its path, if the run took place. */
   readonly report?: Report | undefined;
   readonly path?: string | undefined;
-  /** why there is no run, as the terminal was told */
+  /** The error message that was printed if the run did not take place. */
   readonly message?: string | undefined;
 }
 
 type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 
-/** What to look at first, and how a headline counts it. */
+/** The outcomes in order of priority, with their labels in the headline. */
 const OUTCOMES: readonly (readonly [BatchEntryOutcome, string])[] = [
   ['fail', 'failed'],
   ['not-clean', 'with failed cleanup'],
@@ -32,9 +32,9 @@ const OUTCOMES: readonly (readonly [BatchEntryOutcome, string])[] = [
 ];
 
 /**
- * One summary of all that a command was asked for: what did not pass first, each with its reason and the path of its report, then
- * what could not run, as it was said, then the rest.
- * @param mostBytes GitHub drops a summary that is larger than 1 MiB, whole
+ * Renders one summary for all runs of a command. It lists the runs that did not pass, with their reasons and report
+ * paths, then the errors of those that could not run, then the rest.
+ * @param maxBytes GitHub discards the whole summary if it is larger than 1 MiB
  */
 export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],

@@ -27,25 +27,25 @@ import {
 } from './report.ts';
 import { describeSignals } from './signal-summary.ts';
 
-/** Everything that a report is made from; all of it is in the run directory. */
+/** The input of a report. All of it comes from the run directory. */
 export interface ReportSource {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];
   readonly host: readonly HostEvent[];
   readonly result: RunResult;
-  /** SHA-256 of events.ndjson */
+  /** The SHA-256 of events.ndjson. */
   readonly digest: string;
-  /** the step functions and the frame of the run, made once for all */
+  /** The signal histories and the times of the run, computed once and shared. */
   readonly context: CheckContext;
   readonly frames: readonly FrameTransit[];
   readonly ledgers: readonly LedgerStats[];
-  /** what daemons have said, for the page: read from their logs when it is made. Absent: there are none at hand */
+  /** Reads the daemon log lines when the HTML report is rendered. Absent if no logs are available. */
   readonly daemonLines?: (report: Report) => readonly PageLine[];
-  /** it is looked at while it goes on: nothing is decided */
+  /** Set if the run is in progress and has no result yet. */
   readonly isInProgress?: true;
 }
 
-/** The content of report.json, of which every other format is a rendering. */
+/** Builds the content of report.json. All other formats are rendered from it. */
 export function buildReport(source: ReportSource): Report {
   const { run, events, result, digest, context } = source;
   const { verdict, dose, host, clean } = result;
@@ -91,7 +91,6 @@ export function buildReport(source: ReportSource): Report {
   };
 }
 
-/** The answer comes first, and what the checks made of it after it. */
 function prependAnswer(answer: string | undefined, reason: string): string {
   if (answer === undefined) return reason;
   return `${answer.replace(/[.]$/u, '')}. ${capitalizeMessage(reason)}`;
@@ -131,13 +130,13 @@ function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult
   };
 }
 
-/** Only runs of the same variant are compared. A run with a pause is a variant of its own. */
+/** Returns the variant of a run. Only runs of the same variant are compared, and a paused run is a separate variant. */
 export function getRunVariant({ command, pauseAt }: RunFile): string[] {
   const parameters = getOptionValues(command, '--set');
   return typeof pauseAt === 'string' ? [...parameters, `--pause-at ${pauseAt}`] : parameters;
 }
 
-/** What a command gives to an option: those of `--set` tell the cells of a sweep apart. */
+/** Returns all values of an option in a command. The values of `--set` distinguish the runs of a sweep. */
 export function getOptionValues(command: readonly string[], option: string): string[] {
   return command.flatMap((argument, i) => {
     if (argument.startsWith(`${option}=`)) return [argument.slice(option.length + 1)];
@@ -252,7 +251,7 @@ function manualChangeNotes({ run, host, result }: ReportSource): string[] {
   return [toSentence(text)];
 }
 
-/** What nobody knows, where the verdict does not say it already. */
+/** Returns a note about unknown data, unless the result already mentions it. */
 function unknownNotes({ unknown, reason }: RunResult): string[] {
   if (unknown === '' || reason.includes(unknown)) return [];
   return [toSentence(unknown)];
@@ -276,7 +275,7 @@ function collectNotes(
   for (const event of events) {
     if (event.type === 'notice') {
       const where = [event.node, event.key].filter((part) => part !== undefined).join(' ');
-      // a note is one line
+      // A note must be a single line.
       const message = event.message.trim().split(/\r?\n/u).join('; ');
       notes.push(where === '' ? message : `${where}: ${message}`);
     }

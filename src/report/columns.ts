@@ -1,4 +1,7 @@
-/** Rows as lines with aligned columns, two spaces between; the last alignment is that of all further columns. */
+/**
+ * Formats rows as lines with aligned columns, two spaces apart. The last entry of `align` applies to all remaining
+ * columns.
+ */
 export function alignColumns(
   rows: readonly (readonly string[])[],
   align: readonly ('left' | 'right')[],
@@ -20,7 +23,7 @@ export function alignColumns(
   });
 }
 
-/** in code points, as a terminal counts all that we print */
+/** Counts code points, which matches the terminal width of all characters that chaos prints. */
 function displayWidth(cell: string): number {
   return Array.from(cell).length;
 }

@@ -10,10 +10,13 @@ import type { RunEvent } from '../events/events.ts';
 import { toMs } from './format-values.ts';
 import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from './report.ts';
 
-/** A flap has thousands of edges, and after few of them anything has the time to converge. */
+/** A flap causes thousands of events, and few of them leave enough time to converge. */
 const MAX_EVENTS = 100;
 
-/** undefined: the run has watched neither routes nor the way of a flow, or nothing happened in it */
+/**
+ * Builds the convergence section. Returns undefined if the run observed neither routes nor the path of a flow, or had
+ * no events.
+ */
 export function buildConvergenceReport(
   plan: Plan,
   events: readonly RunEvent[],
@@ -79,7 +82,7 @@ function toReportTables(
   };
 }
 
-/** Each value that was in force at ready or later, once, with who had it. */
+/** Returns each distinct timer value that applied at ready or later, with the nodes that used it. */
 function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
   const timerEvents = events.filter((event) => event.type === 'routing-timers');
   const active = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]

@@ -2,25 +2,25 @@ import type { LogTime } from '../events/log-times.ts';
 import type { PageLine } from './html/page-data.ts';
 import type { Report } from './report.ts';
 
-/** Of all logs together: what is nearer to what happened comes first. */
+/** The limit for all logs together. Chunks near a fault or a violation have priority. */
 const MAX_BYTES = 4 * 2 ** 20;
 const MAX_LINE_LENGTH = 400;
-/** of a check that is violated all the time */
+/** The limit per check, for checks that are violated again and again. */
 const MAX_VIOLATIONS = 300;
 
-/** So much of a log was written at one moment. */
+/** The bytes that were appended to a log at one time. */
 export interface DaemonLogChunk {
-  /** 'fw-a/keepalived.log' */
+  /** For example 'fw-a/keepalived.log'. */
   readonly log: string;
-  /** ms since ready */
+  /** Milliseconds since ready. */
   readonly tMs: number;
   readonly fromByte: number;
   readonly toByte: number;
 }
 
 /**
- * The pieces that logs grew by.
- * @param startedNs of the event `run-started`, since ready
+ * Converts recorded log sizes to the chunks that were appended.
+ * @param startedNs the time of the `run-started` event, relative to ready
  */
 export function toLogChunks(
   times: Iterable<LogTime>,
@@ -37,7 +37,7 @@ export function toLogChunks(
     const { log, atNs } = time;
     const fromByte = bytes.get(log) ?? 0;
     bytes.set(log, time.bytes);
-    // one that was emptied is written from its beginning
+    // A truncated log is written from the start again.
     const from = time.bytes < fromByte ? 0 : fromByte;
     const tMs = Math.round((atNs - originNs) / 1e3) / 1e3;
     chunks.push({ log, tMs, fromByte: from, toByte: time.bytes });
@@ -45,7 +45,10 @@ export function toLogChunks(
   return chunks;
 }
 
-/** Where there is too much, what is nearest to a fault's edge or to a violation. */
+/**
+ * Returns the chunks that fit into the size limit, preferring those nearest to the start or end of a fault or
+ * violation.
+ */
 export function selectLogChunks(
   chunks: readonly DaemonLogChunk[],
   { faults, checks }: Pick<Report, 'faults' | 'checks'>,
@@ -81,20 +84,20 @@ export function selectLogChunks(
   return chosen.map(({ piece: chunk }) => chunk);
 }
 
-/** What daemons put before a line: its moment by their own clock, which is of whole seconds mostly. */
+/** Matches the timestamp that a daemon puts before a line. It usually has a resolution of only one second. */
 const TIMESTAMP_PREFIX =
   /^(?:\[?(?:[A-Z][a-z]{2} )?[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?(?: \d{4})?\]?:? |\[?\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[A-Z]{3,4}| ?[+-]\d\d:?\d\d)?\]?:? )/u;
 
 /**
- * The lines of these pieces, as the page has them. One that is written in parts belongs to the moment at which it ends.
- * @param read gives bytes of a log, each as a character (latin1)
+ * Converts chunks to log lines for the HTML report. A line that spans several chunks gets the time of the last one.
+ * @param read returns the bytes of a chunk as a latin1 string
  */
 export function toDaemonPageLines(
   chunks: readonly DaemonLogChunk[],
   read: (chunk: DaemonLogChunk) => string,
   mask: (line: string) => string,
 ): readonly PageLine[] {
-  /** by log: where reading has come to, and what there has no line feed yet */
+  /** For each log, the read offset and the text that has no line feed yet. */
   const partialLines = new Map<
     string,
     { readonly at: number; readonly tMs: number; readonly text: string }

@@ -1,9 +1,9 @@
-/** Text between tags of HTML and XML. */
+/** Escapes text for use between HTML or XML tags. */
 export function escapeMarkup(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-/** The same within double quotes too. */
+/** Escapes text so that it is also safe in a double-quoted attribute. */
 export function escapeMarkupAndQuotes(text: string): string {
   return escapeMarkup(text).replaceAll('"', '&quot;');
 }

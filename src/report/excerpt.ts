@@ -9,41 +9,42 @@ import { formatFrameOutcome, formatFrame, type FrameTransit } from './frame-tran
 import { formatHistoryValue } from './signal-summary.ts';
 
 const CONTEXT_NS = 2e9;
-/** What a person reads; the page and events.ndjson have the rest. */
+/** Keeps the excerpt readable. The HTML report and events.ndjson have the other lines. */
 const MAX_LINES = 40;
-/** faults that are named before it */
+/** The number of faults that are listed above the excerpt. */
 const MAX_FAULTS = 5;
-/** a signal that changes more often than this in the excerpt (one value a packet) says nothing line by line */
+/** A signal that changes more often in the excerpt, for example with every packet, is only noise. */
 const MAX_CHANGES = 6;
 
-/** the same frame again within this is one line */
+/** Identical frames within this time are merged into one line. */
 const REPEAT_WINDOW_NS = 50e6;
 
 interface ExcerptLine {
   readonly t: number;
-  /** what goes first when there is too much: 0 never */
+  /** Lines with a higher rank are dropped first when the excerpt is too long. */
   readonly rank: 0 | 1 | 2 | 3;
-  /** the signal whose change it is */
+  /** The signal that changed. */
   readonly signal?: string;
   readonly text: string;
 }
 
 export interface ExcerptSource {
   readonly violation: Span;
-  /** the signals that the check reads: always shown */
+  /** The signals that the check reads. They are always shown. */
   readonly signals: readonly string[];
   readonly events: readonly RunEvent[];
   readonly frames: readonly FrameTransit[];
   readonly histories: SignalHistories;
   readonly plan: Plan;
-  /** when steps were in force */
+  /** The periods in which the steps were active. */
   readonly times: RunTimes;
 }
 
 /**
- * What happened around a violation, as text: the faults that led to it, which may be long in force; then edges of faults, changes of
- * signals, and the control frames with their fate. Where there is too much, frames of links that no fault touches go first, then other signals than the check's,
- * then those far from the start of the violation.
+ * Describes the events around a violation as text. It first lists the preceding faults, which may have started long
+ * before. Fault starts and ends, signal changes, and control frames with their outcomes follow.
+ * If there are too many lines, it first drops frames on links without faults, then signals that the check does not
+ * read, then the lines farthest from the start of the violation.
  */
 export function buildExcerpt(source: ExcerptSource): string[] {
   const { violation } = source;
@@ -68,7 +69,10 @@ export function buildExcerpt(source: ExcerptSource): string[] {
   return [...describePrecedingFaults(source), ...out];
 }
 
-/** 'cut: black-hole to-r2, active since 5 s (3.6 s earlier)'; where none was in force, the last one that was */
+/**
+ * Describes the faults that were active when the violation began, or else the last one that was cleared. Example: 'cut:
+ * black-hole to-r2, active since 5 s (3.6 s earlier)'.
+ */
 function describePrecedingFaults({
   violation: { fromNs: at },
   plan,
@@ -95,7 +99,7 @@ function describePrecedingFaults({
     : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(more, 'more fault')}`];
 }
 
-/** The description of a fault without what it does in detail: 'cut: black-hole to-r2' */
+/** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
 export function formatStepSummary({
   id,
   describe: describeEvent,
@@ -195,7 +199,7 @@ function frameLines(
   }));
 }
 
-/** What the check reads; else states, and conditions that are not one value a packet. */
+/** Keeps the signals that the check reads, and other states, counts and booleans that change rarely. */
 function isRelevant(
   line: ExcerptLine,
   all: readonly ExcerptLine[],

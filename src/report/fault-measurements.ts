@@ -2,7 +2,10 @@ import { formatVerificationValue } from '../check/format-verification.ts';
 import { isTimedQuantity } from '../check/verify-measurement.ts';
 import type { ReportDose, ReportFault } from './report.ts';
 
-/** The doses that say something: what is not counted is left out where the same direction has what is. */
+/**
+ * Returns the measurements to show for a fault. An uncounted measurement is omitted if the same direction has a counted
+ * one.
+ */
 export function relevantMeasurements({ doses }: ReportFault): readonly ReportDose[] {
   return doses.filter(
     (dose) =>
@@ -12,7 +15,10 @@ export function relevantMeasurements({ doses }: ReportFault): readonly ReportDos
   );
 }
 
-/** '20.01 ms'; of what is read from a sample also how sure that is: '20.01 ms (19.95 to 20.07 ms)' */
+/**
+ * Formats a measured effect: '20.01 ms'. A sampled value includes its confidence interval: '20.01 ms (19.95 to 20.07
+ * ms)'.
+ */
 export function formatMeasuredEffect({ quantity, measured, interval }: ReportDose): string {
   const text = formatVerificationValue(quantity, measured);
   if (!isTimedQuantity(quantity) || measured === null || interval === null) return text;
@@ -20,7 +26,7 @@ export function formatMeasuredEffect({ quantity, measured, interval }: ReportDos
   return low === high ? text : `${text} (${low ?? ''} to ${high ?? ''})`;
 }
 
-/** Of how many frames the figure is made. */
+/** Returns the number of frames on which the measurement is based. */
 export function sampleFrameCount({ quantity, seen, hit }: ReportDose): number {
   return isTimedQuantity(quantity) && hit > 0 ? hit : seen;
 }

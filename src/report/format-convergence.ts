@@ -10,7 +10,7 @@ import type {
   ReportTables,
 } from './report.ts';
 
-/** Convergence as text, the same in every format. */
+/** Convergence labels and text that all report formats share. */
 
 export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', string>> = {
   detected: 'detected',
@@ -21,7 +21,7 @@ export const STAGE_LABELS: Readonly<Record<ReportPhase['stage'] | 'packet', stri
   packet: 'traffic restored',
 };
 
-/** 'cut starts at 5 s' */
+/** Formats an event, for example 'cut starts at 5 s'. */
 export function formatConvergenceEvent({ causes, span }: ReportConvergenceEvent): string {
   const verbs = { failing: 'starts', healing: 'is cleared', action: 'runs' };
   return `${formatList(causes.map(({ step, kind }) => `${step} ${verbs[kind]}`))} at ${formatMs(span.fromMs)}`;
@@ -61,7 +61,7 @@ export function formatFullConvergence(
   }[outcome];
 }
 
-/** The milestones up to the end of a convergence, each with how long it took since the one before. */
+/** Returns the milestones up to the end of convergence, each with the time since the previous milestone. */
 export function phaseDurations(
   phases: readonly ReportPhase[],
   endMs: number,
@@ -73,7 +73,7 @@ export function phaseDurations(
   return restMs > 0 ? [...lengths, { stage: 'packet', lengthMs: restMs }] : lengths;
 }
 
-/** 'detected 3.5 s, flooded +1 ms, ...' */
+/** Formats phases, for example 'detected 3.5 s, flooded +1 ms, ...'. */
 export function formatPhases(phases: readonly ReportPhase[], endMs: number | null): string {
   if (phases.length === 0) return '';
   return phaseDurations(phases, endMs ?? 0)
@@ -83,7 +83,7 @@ export function formatPhases(phases: readonly ReportPhase[], endMs: number | nul
     .join(', ');
 }
 
-/** Says how to get the times that are missing because an observation was too short. */
+/** Returns advice on how to get the times that are missing because an observation was too short. */
 function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
   const cutShort = events.filter(({ flows, tables }) =>
     [...flows, ...tables].some(({ outcome }) => outcome === 'too-early'),
@@ -103,7 +103,7 @@ function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly st
   ];
 }
 
-/** Remedies, the timers of each protocol, and the number of omitted events. */
+/** Returns the notes under the table: remedies, the timers of each protocol, and the number of omitted events. */
 export function convergenceNotes({
   events,
   timers,
@@ -136,7 +136,7 @@ export const CONVERGENCE_HEADER: readonly string[] = [
   ...['first route', 'full convergence', 'phases'],
 ];
 
-/** A row for each event and flow or observer of routes. */
+/** Returns one row for each combination of an event and a flow or route observer. */
 export function convergenceRows({ convergence }: Report): readonly (readonly string[])[] {
   return (convergence?.events ?? []).flatMap((event) => {
     const row = (

@@ -4,15 +4,15 @@ import { formatRegisterOperation, type RegisterOperation } from '../ledger/regis
 import type { AcknowledgedRecords } from '../ledger/serving-periods.ts';
 import type { Report } from './report.ts';
 
-/** Shorter times without a write are how databases are, not an outage. */
+/** Shorter pauses between writes are normal for a database and do not count as outages. */
 const MIN_OUTAGE_NS = 1e9;
 
-/** Those of all ledgers of a run. */
+/** Returns the summary sentences of all ledgers in a run. */
 export function allLedgerSentences({ ledgers = [] }: Report): string[] {
   return ledgers.flatMap(({ sentences }) => sentences);
 }
 
-/** What the users of a store lost, in sentences for people who do not run it. */
+/** Describes the data loss, outages and stale reads of a database in sentences for non-experts. */
 export function describeLedger(tally: LedgerStats): string[] {
   return [...describeLoss(tally), ...describeOutages(tally), ...describeRegisters(tally)];
 }
@@ -45,10 +45,10 @@ function describeLoss(tally: LedgerStats): string[] {
   return sentences;
 }
 
-/** More of them are summed up by member. */
+/** With more periods, they are summed up by member. */
 const MAX_ACCEPTED_PERIODS = 5;
 
-/** ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)' */
+/** Returns, for example, ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)'. */
 function formatAcceptingMembers({ takers, divided }: LostRecords): string {
   const shown = takers.length > MAX_ACCEPTED_PERIODS ? sumByMember(takers) : takers;
   const [first, ...others] = shown;
@@ -92,7 +92,7 @@ function formatSeconds(ns: number): string {
   return `${formatDecimal(ns / 1e9, 1)} s`;
 }
 
-/** 'orders' where that is what the probe is called, else 'db records' */
+/** Returns the probe's name if it is a plural such as 'orders', and otherwise a phrase such as 'db records'. */
 function recordNoun({ ledger }: LedgerStats): string {
   return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
 }
@@ -132,7 +132,7 @@ function formatProof(proof: readonly RegisterOperation[]): string {
   return proof.map(formatRegisterOperation).join('; ');
 }
 
-/** 1617 is '1,617'. */
+/** Formats 1617 as '1,617'. */
 export function formatThousands(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }

@@ -1,9 +1,9 @@
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
-/** Figures of a report as text, the same in every format. */
+/** Value formatting that all report formats share. */
 
-/** ns to ms, exact to the ns */
+/** Converts nanoseconds to milliseconds, with nanosecond precision. */
 export function toMs(ns: number): number {
   return Math.round(ns) / 1e6;
 }
@@ -12,7 +12,7 @@ export function formatMs(ms: number): string {
   return formatNs(ms * 1e6);
 }
 
-/** '+4.2 s in total', '-1 episode' */
+/** Formats a margin, for example '+4.2 s in total' or '-1 episode'. */
 export function formatMargin(margin: ReportCheck['margin']): string {
   if (margin === null) return '';
   const sign = margin.value > 0 ? '+' : '';
@@ -29,20 +29,20 @@ export function formatMargin(margin: ReportCheck['margin']): string {
   return `${sign}${formatMs(margin.value)}${suffix}`;
 }
 
-/** '61.2 s to 69.3 s' */
+/** Formats a span, for example '61.2 s to 69.3 s'. */
 export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
   const at = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
   return at(fromMs) === at(toMs) ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
 }
 
-/** The first few violations, and how many more. */
+/** Lists the first few violations and counts the rest. */
 export function formatViolationTimes(violations: readonly ReportSpan[], maxShown = 3): string {
   const shown = violations.slice(0, maxShown).map(formatSpanMs);
   const more = violations.length - shown.length;
   return shown.join(', ') + (more > 0 ? `, and ${String(more)} more` : '');
 }
 
-/** 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)' */
+/** Formats a budget, for example 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)'. */
 export function formatBudget(budget: ReportCheck['budget']): string {
   return budget
     .map(
@@ -53,7 +53,7 @@ export function formatBudget(budget: ReportCheck['budget']): string {
 }
 
 /**
- * An observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
+ * Formats an observed value with its limit: '35 s (limit 5 s)', '6 episodes (limit 5)'.
  * @param missing shown when the awaited state was not observed, for example 'pending' while the run is in progress
  */
 export function formatValueWithLimit(
@@ -65,7 +65,7 @@ export function formatValueWithLimit(
   return `${observed === null ? missing : formatMs(observed)} (limit ${formatMs(allowed)})`;
 }
 
-/** '31.25 s', '6', 'true', '-' */
+/** Formats a measure, for example '31.25 s', '6', 'true' or '-'. */
 export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'unit'>): string {
   if (value === null) return '-';
   if (typeof value !== 'number') return String(value);
@@ -74,7 +74,7 @@ export function formatMeasure({ value, unit }: Pick<ReportMeasure, 'value' | 'un
   return unit === '' ? text : `${text} ${unit}`;
 }
 
-/** '± 10 ms', or nothing where it is exact or not known */
+/** Formats a resolution as '± 10 ms'. Returns '' if the value is exact or the resolution is unknown. */
 export function formatResolution({ resolution, unit }: ReportMeasure): string {
   if (resolution === null || resolution === 0) return '';
   return unit === 's'
@@ -82,12 +82,12 @@ export function formatResolution({ resolution, unit }: ReportMeasure): string {
     : `± ${formatDecimal(resolution, 3)} ${unit}`;
 }
 
-/** 'host kernel, real time', 'embedded kernel, warp clock' */
+/** Returns, for example, 'host kernel, real time' or 'embedded kernel, warp clock'. */
 export function formatKernelAndClock({ kernel, clock }: ReportRun): string {
   return `${kernel} kernel, ${clock === 'real' ? 'real time' : 'warp clock'}`;
 }
 
-/** '10 min of lab time in 9.1 s (66x)' */
+/** Returns, for example, '10 min of lab time in 9.1 s (66x)'. */
 export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
   const lab = `${formatMs(durationMs)} of lab time`;
   if (wallMs === null || wallMs <= 0) return lab;
@@ -96,7 +96,7 @@ export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
   return `${lab} in ${formatMs(wallMs)}${pace}`;
 }
 
-/** A command that a shell reads back as the same words. */
+/** Joins the arguments of a command, quoted for a shell. */
 export function formatShellCommand(command: readonly string[]): string {
   return command
     .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`))

@@ -3,7 +3,7 @@ import { formatNs } from '../check/format.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
 
-/** A control frame on one wire: when it entered, and when it left; null: it did not. */
+/** A control frame on one link, with the times at which it entered and left. */
 export interface FrameTransit {
   readonly t: number;
   readonly protocol: string;
@@ -13,17 +13,20 @@ export interface FrameTransit {
   readonly leftNs: number | 'never' | 'not-known';
 }
 
-/** Nothing on a wire is kept for longer: what entered this shortly before the end, or before the capture lost records, may have left. */
+/**
+ * No frame stays on a link for longer. A frame that entered within this time before the end of the run or a capture gap
+ * may have been delivered.
+ */
 const MAX_TRANSIT_NS = 10e9;
-/** The same for a wire on which no fault makes frames wait. */
+/** The same limit for a link on which no fault delays frames. */
 const MAX_UNDELAYED_TRANSIT_NS = 0.1e9;
 
-/** Doses of faults that drop frames, or let them through at once. */
+/** The verified quantities of faults that either drop a frame or pass it on immediately. */
 export const NON_DELAYING_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss'];
 
 /**
- * Puts together what the capture saw of a frame at both ends of a wire. Frames that say the same cannot be told apart:
- * one that leaves is taken for the last one that entered.
+ * Matches the captures of each frame at both ends of a link. Identical frames cannot be distinguished, so a frame that
+ * leaves is matched with the last one that entered.
  */
 export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameTransit[] {
   const transits: PendingFrameTransit[] = [];
@@ -73,14 +76,14 @@ export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameT
   }));
 }
 
-/** What the doses of a run say of its wires: when one was cut, and whether frames had to wait in it. */
+/** Uses the fault verification events to tell when a link was cut and whether it delayed frames. */
 class LinkFaultHistory {
-  /** by step: when its faults were in force, from when on and up to when */
+  /** The periods in which faults were active, by step. */
   readonly #activeSpans = new Map<string, [fromNs: number, toNs: number][]>();
-  /** by way: the steps that cut it */
+  /** The steps that cut a link, by link direction. */
   readonly #cuts = new Map<string, string[]>();
   readonly #delayed = new Set<string>();
-  /** a run that ended early has no doses of what was in force then */
+  /** A run that ended early has no verification of the faults that were still active. */
   #isRunComplete = false;
 
   add(event: RunEvent): void {
@@ -114,7 +117,7 @@ class LinkFaultHistory {
   }
 }
 
-/** When it is not known what has left: everywhere, or on one direction of a wire. */
+/** A period in which deliveries are unknown, on all links or in the link direction `at`. */
 interface BlindSpot {
   readonly at?: string;
   readonly fromNs: number;
@@ -130,7 +133,7 @@ interface PendingFrameTransit {
   leftNs: number | null;
 }
 
-/** 'lost', 'delivered' with how long it took where that is more than a cable takes, or 'delivery unknown' */
+/** Returns 'lost', 'delivery unknown' or 'delivered'. Includes the delay if it is at least 1 ms. */
 export function formatFrameOutcome({ t, leftNs }: FrameTransit): string {
   if (leftNs === 'never') return 'lost';
   if (leftNs === 'not-known') return 'delivery unknown';
@@ -138,7 +141,7 @@ export function formatFrameOutcome({ t, leftNs }: FrameTransit): string {
   return tookNs < 1e6 ? 'delivered' : `delivered after ${formatNs(tookNs)}`;
 }
 
-/** 'sw-a:eth3 -> sw-b:eth3  VRRPv2 vrid 51 prio 150 from 10.0.0.2' */
+/** Formats a frame, for example 'sw-a:eth3 -> sw-b:eth3 VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */
 export function formatFrame(
   { link, direction, summary }: FrameTransit,
   topology: Topology,

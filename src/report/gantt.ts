@@ -1,21 +1,21 @@
 import type { Report, ReportSpan } from './report.ts';
 
-/** A row of a chart, which may have several bars. */
+/** A chart row, which may have several bars. */
 interface GanttRow {
   readonly name: string;
   readonly spans: readonly ReportSpan[];
   readonly style: 'active' | 'crit' | 'done';
 }
 
-/** More of them are in the report: Mermaid draws at most 50,000 characters. */
+/** Mermaid accepts at most 50,000 characters. The HTML report shows the rest. */
 const LIMITS = { rows: 24, bars: 20, letters: 40 } as const;
 
-/** Bars that are narrower are not seen. */
+/** Narrower bars would be invisible. */
 const MIN_BAR_FRACTION = 1 / 400;
 
 /**
- * When steps were in force and when checks did not hold, as a Gantt chart of Mermaid, which GitHub and GitLab draw; '' for a run
- * without steps. A row is a section, whose name stands beside its bars: a bar has no text of its own.
+ * Renders the active steps and the check violations as a Mermaid Gantt chart, which GitHub and GitLab display. Returns
+ * '' for a run without steps. Each row is a section, so its name appears next to its bars, and the bars have no text.
  */
 export function renderGanttChart({ run, faults, checks }: Report): string {
   const steps = new Map<string, ReportSpan[]>();
@@ -51,7 +51,7 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
   ].join('\n');
 }
 
-/** Spans that meet are one: a step may have several faults, on several links. */
+/** Merges overlapping spans. A step may have several faults on several links. */
 function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
   const out: ReportSpan[] = [];
   for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
@@ -77,7 +77,10 @@ function rowLines({ name, spans, style: look }: GanttRow, durationMs: number): r
   ];
 }
 
-/** Mermaid has no quotes here: what would end a name, or begin an entity, a comment or markup, is a letter that looks like it. */
+/**
+ * Mermaid has no quoting here. Characters that would end a name, or start an entity, a comment or markup, are replaced
+ * with similar ones.
+ */
 const LOOKALIKES: Readonly<Record<string, string>> = {
   ...{ ':': '∶', ';': ',', '#': '♯', '<': '‹', '>': '›', '"': '”', '`': '‘', '{': '(', '}': ')' },
   ...{ '\\': '∖', '%%': '%' },
@@ -93,7 +96,7 @@ function escapeLabel(name: string): string {
     : `${letters.slice(0, LIMITS.letters - 1).join('')}…`;
 }
 
-/** Of a day without a change of clocks: Mermaid reads and shows local time. */
+/** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */
 function formatTimestamp(ms: number): string {
   const since = new Date(Date.UTC(2001, 0, 1) + ms).toISOString();
   return since.slice(0, 23).replace('T', ' ');

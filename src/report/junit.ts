@@ -6,18 +6,18 @@ import { formatShellCommand, formatMargin, formatViolationTimes } from './format
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
-/** A run as JUnit tells it: what came of it, or why there is nothing. */
+/** A run in a JUnit document: its report, or the reason why there is none. */
 export type JunitEntry =
   | {
       readonly report: Report;
-      /** several runs differ by nothing but their seeds */
+      /** Adds the seed to the case names, for runs that differ only in their seeds. */
       readonly namesSeed?: boolean;
       readonly place: JunitRunLocation;
-      /** why it is here though it did not run now */
+      /** The reason why the run is included although it was not executed this time. */
       readonly kept?: string | undefined;
     }
   | {
-      /** the scenario, or the name of its file where that could not be read */
+      /** The scenario name, or the file name if the file could not be read. */
       readonly scenario: string;
       readonly variant: readonly string[];
       readonly seed: number | null;
@@ -28,12 +28,12 @@ export type JunitEntry =
       readonly details: string;
     };
 
-/** Where the reader of the document finds a run. */
+/** The paths at which the reader of the document finds a run. */
 interface JunitRunLocation {
   readonly directory: string;
-  /** report.html, or what there is instead */
+  /** The path of report.html, or of its substitute. */
   readonly report: string;
-  /** the same where CI keeps it: below the directory of the job */
+  /** The same file as a CI artifact, relative to the job's directory. */
   readonly artifact?: string | undefined;
 }
 
@@ -42,7 +42,7 @@ interface JunitSuite {
   readonly seconds: number;
   readonly attributes: Readonly<Record<string, string>>;
   readonly properties: Readonly<Record<string, string>>;
-  /** of the scenario */
+  /** The scenario file. */
   readonly file: string;
   readonly cases: readonly JunitCase[];
 }
@@ -54,28 +54,29 @@ interface JunitCase {
   readonly body: string;
 }
 
-/** What each case of a run says beside what is its own: readers show one at a time. */
+/** The text that every case of a run repeats, because CI systems show one case at a time. */
 interface JunitCaseContext {
-  /** what the scenario asked, answered: the first line of all */
+  /** The answer to the scenario's question. It is the first line. */
   readonly answer: readonly string[];
-  /** where the run and its report are */
+  /** The paths of the run and its report. */
   readonly where: readonly string[];
-  /** GitLab makes a link of it beside a case that has not passed */
+  /** An attachment, which GitLab shows as a link next to a case that did not pass. */
   readonly link: string;
 }
 
 /**
- * One run, for its own directory, from where its report is named. Its seed is a property and no part of a name: names are the same
- * from night to night.
+ * Renders the junit.xml of a run directory, with paths relative to it. The seed is a property instead of part of a
+ * name, so that names stay the same between batches.
  */
 export function renderRunJunit(report: Report): string {
   return renderJunit([{ report, place: { directory: report.run.id, report: 'report.html' } }]);
 }
 
 /**
- * JUnit XML as CI systems read it: fail is a failure; inconclusive, not clean and not run are errors; known is skipped.
- * The reason is in `message` and in the text, since some show one and some the other. Times are those of the wall clock,
- * all of it in the case `run`: readers add up the cases.
+ * Renders JUnit XML for CI systems. A failed check is a failure, and an expected failure is skipped. Inconclusive
+ * results, failed cleanups and runs that did not start are errors.
+ * The reason is in both `message` and the text, because CI systems differ in which they show. The whole wall-clock time
+ * is assigned to the case `run`, because CI systems add up the cases.
  */
 export function renderJunit(entries: readonly JunitEntry[]): string {
   const suites = sanitizeStrings(entries).map((entry) =>
@@ -152,14 +153,14 @@ function seedSuffix(seed: number): string {
   return `, seed ${String(seed)}`;
 }
 
-/** `scenario`, `scenario[loss=30%]` */
+/** Returns `scenario` or `scenario[loss=30%]`. */
 function className(scenario: string, variant: readonly string[]): string {
   return variant.length === 0 ? scenario : `${scenario}[${variant.join(',')}]`;
 }
 
 /**
- * Readers know a case again by its class and name, GitLab with everything but letters and digits turned into '-': for it
- * `loss < 5%` and `loss > 5%` are one, and only one of them is shown. The second of such names gets a number.
+ * Numbers duplicate case names. CI systems identify a case by its class and name, and GitLab replaces everything except
+ * letters and digits with '-'. It would treat `loss < 5%` and `loss > 5%` as the same case and show only one.
  */
 class UniqueCaseNames {
   readonly #taken = new Set<string>();
@@ -205,16 +206,16 @@ function suiteLines(suite: JunitSuite, unique: UniqueCaseNames): readonly string
   ];
 }
 
-/** GitLab links a case to it, GitHub's annotations stand on it: a path below the directory of the job. */
+/** Returns true for a path inside the job's directory. GitLab links a case to such a file, and GitHub annotates it. */
 function isProjectPath(file: string): boolean {
   return !/^(?:$|-$|\/|\.\.)/u.test(file);
 }
 
-/** The run itself: what spoils all checks at once, and a machine that was not left as found. */
+/** Returns the case for the run itself. It reports problems that invalidate all checks, and a failed cleanup. */
 function toRunCase(report: Report, seconds: number, context: JunitCaseContext): JunitCase {
   const { outcome, reason, checks, details } = report.verdict;
   const hasInconclusiveCheck = report.checks.some((check) => check.outcome === 'inconclusive');
-  // one check that could not be judged says so itself
+  // A single inconclusive check is reported by its own case.
   const isExplainedByCheck =
     checks === 'inconclusive' &&
     hasInconclusiveCheck &&
@@ -296,7 +297,7 @@ function systemOut(lines: readonly string[]): string {
   return `      <system-out>${escapeText(lines.join('\n'))}</system-out>`;
 }
 
-/** XML 1.0 has no way to write most control characters, nor half a surrogate pair. */
+/** Escapes text, and removes the control characters and lone surrogates that XML 1.0 cannot represent. */
 function escapeText(text: string): string {
   const valid = text
     .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\ufffe\uffff]/g, '')

@@ -6,7 +6,7 @@ import type { RunEvent } from '../events/events.ts';
 import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
-/** Outages are counted from ready on. */
+/** Tallies each ledger of a run. Outages are counted from ready. */
 export function tallyLedgers(
   events: readonly RunEvent[],
   { endNs }: RunTimes,

@@ -1,21 +1,24 @@
 import { formatCount } from '../check/format.ts';
 import { escapeMarkup } from './escape-markup.ts';
 
-/** A part of a document. Where there is no room for all of it, lines go from its middle: a table stays one, a fence is closed. */
+/**
+ * A part of a document. If it is too long, lines are removed from its middle, so that tables and code fences stay
+ * valid.
+ */
 export interface MarkdownBlock {
   readonly text: string;
-  /** lines at its begin and at its end that stay */
+  /** The number of lines that are always kept at the start (`head`) and at the end (`end`). */
   readonly head?: number;
   readonly end?: number;
 }
 
-/** Longer than anybody reads in a cell or a bullet; what has more says it in the page. */
+/** The limit for a table cell or list item. The HTML report has the full text. */
 const MAX_CHARACTERS = 1000;
 
 /**
- * Blocks as one document of at most so many bytes. What comes first matters most, and yet no block takes more than half of what is
- * left.
- * @param rest where all of it is: 'see report.html'
+ * Joins blocks into a document of limited size. Earlier blocks have priority, but no block takes more than half of the
+ * remaining space.
+ * @param rest tells the reader where to find the omitted text, such as 'see report.html'
  */
 export function joinBlocks(
   blocks: readonly MarkdownBlock[],
@@ -36,7 +39,7 @@ export function joinBlocks(
   return `${texts.join('\n\n')}\n`;
 }
 
-/** For the next part to say anything. */
+/** With less space than this, the remaining blocks are omitted. */
 const MIN_BLOCK_BYTES = 4096;
 
 function truncateBlock(
@@ -60,7 +63,7 @@ function truncateBlock(
   return [...kept, ...(kept.length === 0 ? [] : ['']), note].join('\n');
 }
 
-/** '' when there are no rows; columns in which nothing stands are left out. */
+/** Renders a table without its empty columns. Returns '' if there are no rows. */
 export function renderMarkdownTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
@@ -80,7 +83,7 @@ export function bulletList(lines: readonly string[]): string {
   return lines.map((line) => `- ${escapeParagraph(line)}`).join('\n');
 }
 
-/** Lines as they are; more backticks than any of them has keep them so. */
+/** Wraps lines in a code fence that is longer than any run of backticks in them. */
 export function codeBlock(lines: readonly string[], language = 'text'): string {
   const longest = Math.max(3, ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(lengthOf));
   const fence = '`'.repeat(longest + 1);
@@ -91,7 +94,7 @@ function lengthOf({ length }: string): number {
   return length;
 }
 
-/** The same as a paragraph of its own: no heading, list or rule either. */
+/** Escapes text so that it cannot start a heading, a list or a horizontal rule either. */
 export function escapeParagraph(text: string): string {
   return escapeMarkdown(text)
     .replace(/^(?=[#+=-])/u, '\\')
@@ -99,8 +102,8 @@ export function escapeParagraph(text: string): string {
 }
 
 /**
- * Text that no Markdown reader takes for markup, on one line. What mentions a user or an issue where the document is put into a
- * comment is parted by a comment: a backslash does not keep GitHub from it.
+ * Escapes Markdown syntax and puts the text on one line. An HTML comment breaks up mentions of users and issues,
+ * because GitHub links them even after a backslash.
  */
 export function escapeMarkdown(text: string): string {
   const short = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;

@@ -1,8 +1,8 @@
 import type { ReportMeasure } from './report.ts';
 
-/** Measures taken of each step, side by side, and the others. */
+/** The per-step measures as a grid, and the remaining measures. */
 export interface MeasureGrid {
-  /** in order of first appearance */
+  /** In order of first appearance. */
   readonly steps: readonly string[];
   readonly rows: readonly MeasureRow[];
   readonly others: readonly ReportMeasure[];
@@ -12,11 +12,11 @@ export interface MeasureRow {
   readonly name: string;
   readonly form: string;
   readonly text: string;
-  /** in order of `steps`; undefined: not taken of that step */
+  /** In the order of `steps`. A cell is undefined if the step has no such measure. */
   readonly cells: readonly (ReportMeasure | undefined)[];
 }
 
-/** `dual-master[bursts]`, `dual-master[deaf]`: one row `dual-master` with a column for each step. */
+/** Groups measures such as `dual-master[bursts]` and `dual-master[deaf]` into one row with a column for each step. */
 export function buildMeasureGrid(measures: readonly ReportMeasure[]): MeasureGrid {
   const split = measures.map((measure) => {
     const [, base, step] = /^([^[]+)\[(.+)\]$/.exec(measure.name) ?? [];

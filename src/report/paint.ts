@@ -42,7 +42,7 @@ export function toPrintableLine(text: string): string {
   return joined.replaceAll('\t', ' ').replace(/[\u0000-\u001f\u007f-\u009f]/g, '\ufffd');
 }
 
-/** A line of the block that ends a run's output. The values line up under each other. */
+/** Formats a line of the block that ends a run's output, so that the values are aligned. */
 export function formatLabeledLine(label: string, value: string): string {
   return `${label.padEnd('reproduce'.length)}  ${value}`;
 }

@@ -1,7 +1,7 @@
 import { toPrintableLine, type Paint } from './paint.ts';
 import type { Report } from './report.ts';
 
-/** What is wrong with the faults, the machine, and what was left on it; what the verdict says already is not said again. */
+/** Lists the problems with faults, the host and the cleanup, except those that the result already mentions. */
 export function formatProblemLines({ verdict, dose, host, clean }: Report, paint: Paint): string[] {
   const isConclusive = verdict.outcome === 'pass' || verdict.outcome === 'fail';
   const reported = isConclusive ? '' : verdict.judgement;

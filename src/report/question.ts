@@ -1,4 +1,4 @@
-/** The sentences of `about` that ask something, without what leads up to them; all of it where none does. */
+/** Returns the questions in `about`, without the other sentences. Returns the whole text if it has no question. */
 export function extractQuestion(about: string): string {
   const text = about.replaceAll(/\s+/gu, ' ').trim();
   const questions = text.split(/(?<=[.?!:])\s+(?=\p{Lu})/u).filter((each) => each.endsWith('?'));

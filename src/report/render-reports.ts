@@ -18,46 +18,46 @@ import type { Report } from './report.ts';
 import { renderSummaryMarkdown } from './summary-markdown.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 
-/** What a run directory holds, as text. */
+/** The contents of a run directory, as text. */
 export interface RunText {
   readonly run: RunFile;
-  /** events.ndjson */
+  /** The content of events.ndjson. */
   readonly events: string;
-  /** host.ndjson; '' when there is none */
+  /** The content of host.ndjson, or '' if it does not exist. */
   readonly host: string;
-  /** what the build made of the page (dist/report/html/page.js, page.css); without it there is no report.html */
+  /** The built page (dist/report/html/page.js and page.css). Without it, report.html is not rendered. */
   readonly page?: PageAssets;
 }
 
 export interface RenderedReports {
-  /** file name in the run directory -> content */
+  /** The content of each file in the run directory, by name. */
   readonly files: Readonly<Record<string, string>>;
   readonly report: Report;
   readonly result: RunResult;
 }
 
-/** A run with its verdict, of which no document is made yet. */
+/** A run with its result, before any document is rendered. */
 export interface EvaluatedRun {
   readonly source: ReportSource;
   readonly report: Report;
   readonly result: RunResult;
 }
 
-/** The same with the events read: their text may be longer than a string can be. */
+/** A run with parsed events. The event log may be too long for a string. */
 export interface RunLogs extends Pick<RunText, 'run'> {
   readonly events: readonly RunEvent[];
-  /** SHA-256 of events.ndjson */
+  /** The SHA-256 of events.ndjson. */
   readonly digest: string;
-  /** host.ndjson; undefined: there is none */
+  /** The content of host.ndjson, or undefined if it does not exist. */
   readonly host: string | undefined;
-  /** why a compressed events.ndjson could not be read to its end */
+  /** The reason why a compressed events.ndjson could not be read to its end. */
   readonly damage?: string | undefined;
-  /** the run writes to them still */
+  /** True if the run is still writing the logs. */
   readonly isInProgress?: boolean;
   readonly daemonLines?: ReportSource['daemonLines'];
 }
 
-/** Every report of a run. Pure: the same three files give the same reports, now and in a year. */
+/** Renders all reports of a run. It is pure: the same three files always give the same reports. */
 export function renderReports({ run, events, host, page }: RunText): RenderedReports {
   const evaluated = evaluateLogs({
     run,
@@ -95,7 +95,7 @@ export function evaluateLogs(logs: RunLogs): EvaluatedRun {
   return { source, report: buildReport(source), result };
 }
 
-/** File name in the run directory -> what makes its content: who only asks for a verdict pays for none of them. */
+/** Returns a render function for each file name, so that a caller that only needs the result renders nothing. */
 export function reportRenderers(
   { source, report }: EvaluatedRun,
   page: PageAssets | undefined,

@@ -321,7 +321,9 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
     .nullable(),
 });
 
-/** report.json: what a run shows, for programs. Every figure says its unit, resolution and n. */
+/**
+ * The schema of report.json, the machine-readable report. Every measure has a unit, a resolution and a sample count.
+ */
 export const reportSchema: z.ZodType<Report> = z
   .strictObject({
     schema: z.literal(REPORT_SCHEMA),
@@ -374,7 +376,7 @@ export const reportSchema: z.ZodType<Report> = z
   })
   .meta({ title: 'chaos report.json', description: `Schema version ${REPORT_SCHEMA}` });
 
-/** The JSON Schema (draft 2020-12) that `chaos schema report` prints. */
+/** Returns the JSON Schema (draft 2020-12) that `chaos schema report` prints. */
 export function reportJsonSchema(): Record<string, unknown> {
   return z.toJSONSchema(reportSchema, { io: 'output' });
 }

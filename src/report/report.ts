@@ -1,24 +1,27 @@
 import type { MeasureStatus } from '../check/result.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
-/** The name of this version of report.json; a change that a reader could trip over makes it /2. */
+/** The version of report.json. Increment it for any change that could break a consumer. */
 export const REPORT_SCHEMA = 'chaos.report/1';
 
-/** The content of report.json, of which every other format is a rendering. Times of the lab in ms since ready. */
+/** The content of report.json, from which all other formats are rendered. Lab times are in ms since ready. */
 export interface Report {
   schema: typeof REPORT_SCHEMA;
   run: ReportRun;
   verdict: {
     outcome: 'pass' | 'fail' | 'inconclusive' | 'not-clean';
-    /** one sentence: the answer, if there is one, and the judgement */
+    /** The result as text: `answer`, if there is one, followed by `judgement`. */
     reason: string;
-    /** what the scenario's question comes to, with its figures; absent where it says none, or nothing is known */
+    /**
+     * The answer to the scenario's question, with measured values. Absent if the scenario has none or the values are
+     * unknown.
+     */
     answer?: string | undefined;
-    /** what was made of the checks */
+    /** The reason for the outcome. */
     judgement: string;
-    /** more of it, line by line: the end of a daemon's log, a hint */
+    /** Further details, one line per item, such as the end of a daemon's log or a hint. */
     details: string[];
-    /** what the checks alone say */
+    /** The result of the checks alone. */
     checks: 'pass' | 'fail' | 'inconclusive';
   };
   dose: { outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown'; problems: string[] };
@@ -34,13 +37,13 @@ export interface Report {
   measures: ReportMeasure[];
   faults: ReportFault[];
   signals: ReportSignal[];
-  /** of the probes of this kind; absent where there are none */
+  /** The results of the ledger probes. Absent if there are none. */
   ledgers?: ReportLedger[] | undefined;
-  /** absent where neither routes nor the way of a flow were watched */
+  /** Absent if the run observed neither routes nor the path of a flow. */
   convergence?: ReportConvergence | undefined;
-  /** what a reader of any figure must know */
+  /** Caveats that apply to the whole run. */
   notes: string[];
-  /** SHA-256 of events.ndjson */
+  /** The run checksum: the SHA-256 of events.ndjson. */
   digest: string;
 }
 
@@ -53,32 +56,32 @@ export interface ReportRun {
   id: string;
   scenario: string;
   about: string;
-  /** the scenario file, as it was named */
+  /** The path of the scenario file, as given on the command line. */
   file: string;
-  /** parameters set on the command line, name=value */
+  /** The parameters that were set on the command line, as name=value. */
   variant: string[];
   seed: number;
   kernel: 'host' | 'embedded';
   clock: 'real' | 'warp';
   driver: string;
-  /** why this kernel and clock */
+  /** The reason for choosing this kernel and clock. */
   why: string;
-  /** ISO 8601, wall clock */
+  /** The wall-clock start time, in ISO 8601. */
   startedAt: string;
-  /** when the command began that this run is one of, likewise; absent in reports of older versions */
+  /** The start time of the command that included this run, in ISO 8601. Absent in older reports. */
   invokedAt?: string | undefined;
-  /** lab clock, from ready to the end */
+  /** The lab time from ready to the end. */
   durationMs: number;
-  /** wall clock, of the whole command */
+  /** The wall-clock duration, including setup and cleanup. */
   wallMs: number | null;
   endReason: string;
   noFaults: boolean;
-  /** runs it again */
+  /** The command that reproduces the run. */
   command: string[];
   lab: { name: string; file: string; nodes: number; links: number };
-  /** same scenario, seed and build: same digest (in the warp clock) */
+  /** Identifies the build. With the warp clock, the same scenario, seed and build give the same checksum. */
   build: Record<string, string>;
-  /** digests of what people wrote for it; absent in reports of older versions */
+  /** The checksums of the input files. Absent in older reports. */
   sources?: { scenario: string; lab: string; files?: string | undefined; plan: string } | undefined;
   versions: Record<string, string>;
   git: { head: string; dirty: boolean } | null;
@@ -89,10 +92,10 @@ export type BudgetPart = 'longest' | 'total' | 'episodes' | 'within';
 export interface ReportBudgetUse {
   of: BudgetPart;
   unit: 'ms' | 'episodes';
-  /** null: it never came to be */
+  /** null if the expected state was never reached. */
   observed: number | null;
   allowed: number;
-  /** how exactly `observed` is known, in `unit` */
+  /** The resolution of `observed`, in `unit`. */
   resolution: number;
 }
 
@@ -104,7 +107,7 @@ export interface ReportCheck {
   outcome: 'pass' | 'fail' | 'inconclusive' | 'known';
   expected: string;
   observed: string;
-  /** the narrowest distance to a limit; negative is beyond it */
+  /** The smallest distance to a limit. Negative if the limit was exceeded. */
   margin: { of: BudgetPart; unit: 'ms' | 'episodes'; value: number } | null;
   notes: string[];
   known: string | null;
@@ -112,26 +115,26 @@ export interface ReportCheck {
   violations: ReportSpan[];
   unknownMs: number;
   budget: ReportBudgetUse[];
-  /** the signals that it reads */
+  /** The signals that the check reads. */
   signals: string[];
-  /** of the first check that failed: signals, edges and frames around its first violation */
+  /** The signals, steps and frames around the first violation. Empty except for the first failed check. */
   excerpt: string[];
-  /** of a check that failed, known or not; absent in reports of older versions */
+  /** Present for failures and expected failures. Absent in older reports. */
   chain?: ReportChain | undefined;
 }
 
-/** What happened before and during a violation, in order of time. */
+/** The events before and during a violation, in chronological order. */
 export interface ReportChain {
   events: ReportChainEvent[];
-  /** events of that time for which there was no room */
+  /** The number of further events in this period that are not listed. */
   omitted: number;
 }
 
 export interface ReportChainEvent {
   atMs: number;
-  /** what the timeline did, what was seen in the lab, what the check made of it */
+  /** The source of the event: the timeline, an observation in the lab, or the check. */
   type: 'step' | 'seen' | 'check';
-  /** the observer or probe that saw it */
+  /** The observer or probe that reported the event. */
   by?: string | undefined;
   text: string;
 }
@@ -140,16 +143,16 @@ export interface ReportMeasure {
   name: string;
   form: string;
   text: string;
-  /** null: not known, and the notes say why */
+  /** null if the value is unknown. `notes` gives the reason. */
   value: number | boolean | string | null;
   unit: string;
-  /** whether the value is exact, and why there is none; absent in reports of older versions */
+  /** Tells whether the value is exact, or why there is none. Absent in older reports. */
   status?: MeasureStatus | undefined;
-  /** for the latency of a probe: the share of packets or requests that were answered */
+  /** For the latency of a probe, the fraction of packets or requests that were answered. */
   answered?: number | undefined;
-  /** which way it gets better; absent: neither the scenario nor the signals declare it */
+  /** The direction of improvement. Absent if neither the scenario nor the signals declare it. */
   better?: 'lower' | 'higher' | 'neither' | undefined;
-  /** in `unit`; null where the signal does not say */
+  /** The resolution in `unit`, or null if the signal declares none. */
   resolution: number | null;
   n: number;
   window: string;
@@ -158,12 +161,12 @@ export interface ReportMeasure {
 }
 
 export interface ReportFault {
-  /** the step; with #n where a step has several faults */
+  /** The step ID, followed by #n if the step has several faults. */
   id: string;
   step: string;
   kind: string;
   target: string;
-  /** null: never injected */
+  /** null if the fault was never injected. */
   startMs: number | null;
   endMs: number | null;
   asked: string;
@@ -176,33 +179,34 @@ export interface ReportDose {
   direction: Direction;
   way: string;
   quantity: string;
-  /** ratio 0..1, ns, or bit/s */
+  /** The configured value: a ratio from 0 to 1, ns or bit/s. */
   asked: number | null;
   measured: number | null;
-  /** where the true value lies, 99.9 % sure */
+  /** The 99.9 % confidence interval of the measured value. */
   interval: readonly [low: number, high: number] | null;
-  /** packets that met the fault, and packets that it hit */
+  /** The number of packets that reached the fault (`seen`) and that it affected (`hit`). */
   seen: number;
   hit: number;
   judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
-/** What clients of a store were told, and what it held in the end. */
+/** The responses that database clients received, compared with the data stored at the end. */
 export interface ReportLedger {
   name: string;
-  /** what was lost, for people */
+  /** A readable summary of data loss, outages and stale reads. */
   sentences: string[];
   clients: ReportLedgerClient[];
   members: {
     name: string;
-    /** acknowledged records that it lacks; null: it was not read */ missing: number | null;
+    /** The number of acknowledged records that the member lacks, or null if it was not read. */ missing:
+      number | null;
     problem: string;
   }[];
   records: Record<
     'acked' | 'failed' | 'unknown' | 'lost' | 'recovered' | 'duplicated' | 'reordered',
     number
   >;
-  /** from the first acknowledged record that was lost to the last one */
+  /** The period from the first to the last lost acknowledged record. */
   lost: ReportSpan | null;
   registers: {
     reads: number;
@@ -218,30 +222,30 @@ export interface ReportLedgerClient {
   failed: number;
   unknown: number;
   lost: number;
-  /** the longest time without an acknowledged write; open: it had not ended */
+  /** The longest period without an acknowledged write. `open` is true if it lasted until the end of the run. */
   outage: ReportSpan & { open: boolean };
 }
 
-/** Times of flows and tables are since their event. */
+/** Convergence results. The times of flows and tables are relative to their event. */
 export interface ReportConvergence {
   events: ReportConvergenceEvent[];
-  /** events that are not among them */
+  /** The number of omitted events. */
   leftOut: number;
   timers: { protocol: string; name: string; valueMs: number; nodes: string[] }[];
 }
 
 export interface ReportConvergenceEvent {
   causes: { step: string; kind: 'failing' | 'healing' | 'action' }[];
-  /** until the next one */
+  /** The period until the next event. */
   span: ReportSpan;
-  /** Its span ends with the run. Absent in older reports. */
+  /** True if the span ends with the run. Absent in older reports. */
   isLast?: boolean | undefined;
   flows: ReportFlow[];
   tables: ReportTables[];
 }
 
 interface ConvergenceFields {
-  /** of the probe or the observer */
+  /** The name of the probe or observer. */
   name: string;
   outcome:
     'converged' | 'restored' | 'unaffected' | 'no-reroute' | 'too-early' | 'unsettled' | 'unknown';
@@ -251,7 +255,7 @@ interface ConvergenceFields {
 }
 
 export interface ReportFlow extends ConvergenceFields {
-  /** null: not known */
+  /** null if the loss is unknown. */
   loss: { count: number; totalMs: number; longestMs: number } | null;
   ways: { before: string; after: string } | null;
   phases: ReportPhase[];
@@ -260,7 +264,7 @@ export interface ReportFlow extends ConvergenceFields {
 export interface ReportTables extends ConvergenceFields {
   unreachableMs: number | null;
   loopsMs: number | null;
-  /** the slowest first */
+  /** Sorted with the slowest node first. */
   nodes: {
     node: string;
     changes: number;

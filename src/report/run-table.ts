@@ -6,7 +6,7 @@ import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 
-/** Several runs of a scenario: what each says of every measure, and what they say together. */
+/** The measures of several runs of a scenario, per run and aggregated. */
 export interface RunTable {
   readonly schema: 'chaos.table/1';
   readonly scenario: string;
@@ -16,23 +16,23 @@ export interface RunTable {
 }
 
 export interface RunTableRow {
-  /** 'seed 3', 'seed 3, loss=30%' */
+  /** For example 'seed 3' or 'seed 3, loss=30%'. */
   readonly label: string;
   readonly id: string;
   readonly seed: number;
   readonly variant: readonly string[];
-  /** of the programs that its nodes ran */
+  /** The versions of the programs in the nodes. */
   readonly versions: Report['run']['versions'];
   readonly outcome: Report['verdict']['outcome'];
   readonly reason: string;
   readonly digest: string;
-  /** its report.html, relative to the table; null: there is none */
+  /** The path of the run's report.html relative to the table, or null if there is none. */
   readonly report: string | null;
-  /** in order of `measures`; null: not known in this run, or of a run that is not the one that was asked for */
+  /** In the order of `measures`. A value is null if it is unknown or the run did not go as configured. */
   readonly values: readonly ReportMeasure['value'][];
 }
 
-/** Over the runs in which a measure was a known number. One seed is an anecdote; this says how much they differ. */
+/** The variation of a measure across the runs in which it had a numeric value. */
 export interface RunTableSpread {
   readonly measure: string;
   readonly unit: string;
@@ -41,11 +41,14 @@ export interface RunTableSpread {
   readonly median: number;
   readonly max: number;
   readonly mean: number;
-  /** sample standard deviation; null for one run */
+  /** The sample standard deviation, or null for a single run. */
   readonly deviation: number | null;
 }
 
-/** `links`: of each run, its report.html relative to where the table will be */
+/**
+ * Builds the table for several runs.
+ * @param links the path of each run's report.html, relative to the table
+ */
 export function buildRunTable(reports: readonly Report[], links: readonly string[] = []): RunTable {
   const first = reports[0];
   const unitsByName = new Map<string, string>();
@@ -82,7 +85,10 @@ function toRow(report: Report, link: string | null, measures: RunTable['measures
   };
 }
 
-/** What ended early, or was spoiled by the host or a fault that did nothing, would be the least or the most of all runs. */
+/**
+ * Returns false if the run ended early, the host was too slow, or a fault did not have its configured effect. The
+ * values of such a run would distort the minimum or maximum.
+ */
 export function ranAsConfigured({
   run,
   host,
@@ -121,7 +127,6 @@ const WORST_FIRST: readonly RunTableRow['outcome'][] = [
   'pass',
 ];
 
-/** Those first that somebody has to look at. */
 function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
   return WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
 }
@@ -133,7 +138,7 @@ const COUNTED_OUTCOMES: Readonly<Record<RunTableRow['outcome'], string>> = {
   pass: 'passed',
 };
 
-/** 'flaky-wan: 20 runs, 2 failed, 18 passed' */
+/** Returns, for example, 'flaky-wan: 20 runs, 2 failed, 18 passed'. */
 function formatHeadline({ scenario, rows }: RunTable): string {
   const outcomes = formatOutcomeCounts(rows);
   return `${scenario}: ${formatCount(rows.length, 'run')}${outcomes === '' ? '' : `, ${outcomes}`}`;
@@ -148,8 +153,8 @@ function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
 }
 
 /**
- * What a sweep compares, a column for each set of its parameters: outcomes, versions of programs that are not the same in
- * all of them, the median of each measure. Without rows where nothing was swept but the seed.
+ * Compares the variants of a sweep, with one column each. The rows are the outcomes, the program versions that differ,
+ * and the median of each measure. Returns no rows if only the seed was varied.
  */
 function variantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
   const groups = new Map<string, RunTableRow[]>();
@@ -183,7 +188,7 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
 
 const SPREAD_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
 
-/** A measure over all runs; of one that is no number what it was, and how often. */
+/** Returns the statistics of a measure over all runs. For a non-numeric measure, counts each value. */
 function spreadCells(table: RunTable, index: number): readonly string[] {
   const { name = '', unit = '' } = table.measures[index] ?? {};
   const spread = table.spread.find(({ measure }) => measure === name);
@@ -214,12 +219,12 @@ function formatCell(value: ReportMeasure['value'], unit: string): string {
   return `${formatDecimal(value, 3)}${unit === '' ? '' : ` ${unit}`}`;
 }
 
-/** Left out one after the other where a terminal has no room for them. */
+/** These columns are dropped in this order if the terminal is too narrow. */
 const OPTIONAL_COLUMNS = ['std dev', 'mean', 'n'];
 
 /**
- * For a terminal: a row for each measure, those that were the same in all runs in one paragraph, and no line longer than
- * `width` as far as names allow.
+ * Renders the table for a terminal, with one row per measure. Measures that were identical in all runs share one
+ * paragraph. Lines fit into `width` unless the names are too long.
  */
 export function renderRunTableText(rawTable: RunTable, width = 80): string {
   const table = sanitizeStrings(rawTable);
@@ -250,14 +255,14 @@ export function renderRunTableText(rawTable: RunTable, width = 80): string {
   return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
 }
 
-/** As far as anybody sees it. */
+/** Compares the formatted values, so that invisible differences do not count. */
 function isIdenticalInAllRuns({ rows, measures }: RunTable, index: number): boolean {
   const { unit = '' } = measures[index] ?? {};
   const values = new Set(rows.map((row) => formatCell(row.values[index] ?? null, unit)));
   return rows.length > 1 && values.size === 1 && !values.has('-');
 }
 
-/** A paragraph of lines that are not longer than `width`, as far as words allow. */
+/** Wraps text at `width`, without breaking words. */
 function wrapWords(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
@@ -309,7 +314,7 @@ export function renderRunTableMarkdown(rawTable: RunTable): string {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** The table as a page: no script at all. `style` is that of report.html. */
+/** Renders the table as a page without scripts. `style` is the style sheet of report.html. */
 export function renderRunTableHtml(rawTable: RunTable, style: string): string {
   const table = sanitizeStrings(rawTable);
   const rows = sortWorstFirst(table.rows);

@@ -1,11 +1,11 @@
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 
-/** The same value with every text in it as printers may show it. */
+/** Returns the value with all its strings made safe for printing. */
 export function sanitizeStrings<T>(value: T): T {
   return isSanitized(value) ? value : (sanitize(value) as T);
 }
 
-/** Nearly always so, and then nothing is copied: the figures of signals are long. */
+/** This is almost always true, and avoids copying the long arrays of signal values. */
 function isSanitized(value: unknown): boolean {
   if (typeof value === 'string') return replaceControlCharacters(value) === value;
   if (typeof value !== 'object' || value === null) return true;

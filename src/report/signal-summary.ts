@@ -5,7 +5,7 @@ import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import type { SignalValue } from '../scenario/expression/ast.ts';
 import type { ReportSignal } from './report.ts';
 
-/** Each signal with what it did between ready and the end, in the unit that people read. */
+/** Summarizes each signal between ready and the end of the run, in its display unit. */
 export function describeSignals(histories: SignalHistories, endNs: number): ReportSignal[] {
   return [...histories.values()].map((history) => {
     const { declared, name } = history;
@@ -21,7 +21,7 @@ export function describeSignals(histories: SignalHistories, endNs: number): Repo
   });
 }
 
-/** The factor and unit in which a signal is shown. */
+/** Returns the display unit of a signal, and the factor that converts to it. */
 export function getSignalDisplayUnit({ declared }: SignalHistory): {
   factor: number;
   unit: string;
@@ -71,14 +71,14 @@ function formatSummary(
     : `${span}${formatCount(changes, 'change')}, ${end}`;
 }
 
-/** A value of a signal, already in its shown unit. */
+/** Formats a value that is already in its display unit. */
 export function formatScaledValue(value: SignalValue): string {
   if (value === null) return 'unknown';
   if (typeof value === 'number') return formatDecimal(value, Math.abs(value) >= 100 ? 1 : 3);
   return String(value);
 }
 
-/** A value as the log has it, in the unit that people read: '40.8 ms', 'fw-a', '2'. */
+/** Formats a raw value from the event log in its display unit: '40.8 ms', 'fw-a', '2'. */
 export function formatHistoryValue(value: SignalValue, history: SignalHistory | undefined): string {
   return formatSignalValue(value, history?.declared?.valueType);
 }

@@ -8,7 +8,7 @@ const BOUNDARY_LABELS: Readonly<Record<StepBoundaryEvent['edge'], string>> = {
   row: 'row',
 };
 
-/** 'is active', 'row 3' */
+/** Returns, for example, 'is active' or 'row 3'. */
 export function formatBoundaryLabel({ edge, row }: StepBoundaryEvent): string {
   return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${String(row)}`;
 }

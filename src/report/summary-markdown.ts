@@ -42,10 +42,12 @@ export const OUTCOME_ICONS = {
   known: '☑️',
 } as const;
 
-/** GitHub drops a summary of a step that is larger than 1 MiB, whole; what else the step writes there counts as well. */
+/**
+ * GitHub discards a step summary that is larger than 1 MiB. The limit leaves space for other output of the same step.
+ */
 export const MAX_SUMMARY_BYTES = 900 * 1024;
 
-/** summary.md, for the page of a CI job. */
+/** Renders summary.md, for the page of a CI job. */
 export function renderSummaryMarkdown(report: Report): string {
   return joinBlocks(summaryBlocks(report), {
     mostBytes: MAX_SUMMARY_BYTES,
@@ -104,7 +106,7 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
   ];
 }
 
-/** What has to be looked at comes first, and is what stays where there is no room for all. */
+/** Checks that need attention come first, so that they survive truncation. */
 function severityRank({ outcome }: ReportCheck): number {
   return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
 }

@@ -37,7 +37,10 @@ import type { TerminalOptions } from './terminal-summary.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
-/** All that a terminal can say of a run: each check with its margin, measures, doses; the path of the report last. */
+/**
+ * Renders the full terminal report: each check with its margin, the measures, the fault verification, and finally the
+ * report path.
+ */
 export function renderTerminalDetails(rawReport: Report, options: TerminalOptions): string {
   const report = sanitizeStrings(rawReport);
   const paint = createPaint(options.color);
@@ -68,8 +71,8 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
 }
 
 /**
- * What somebody needs who sees a test fail: the verdict, the checks that did not hold, and where there is more. Without colours;
- * what a framework says itself comes in a line after it.
+ * Renders the message for a failed test: the result, the checks that did not pass, and the report path. It has no
+ * colors. A test framework's own output starts on the next line.
  */
 export function renderFailureSummary(rawReport: Report, reportPath: string): string {
   const report = sanitizeStrings(rawReport);
@@ -81,7 +84,7 @@ export function renderFailureSummary(rawReport: Report, reportPath: string): str
     section('Measures', measureLines(report), unpainted),
     formatProblemLines(report, unpainted),
     [
-      // a text of a program can't be named
+      // A scenario that was passed as text has no file to put in a command.
       ...(file === '-' ? [] : [formatLabeledLine('reproduce', formatShellCommand(command))]),
       formatLabeledLine('report', reportPath),
     ],
@@ -99,7 +102,7 @@ function headLines(report: Report, paint: Paint): string[] {
   ];
 }
 
-/** Where one thing kept every check from being judged, once is enough. */
+/** Formats all checks. If none could be evaluated, all for the same reason, prints that reason once. */
 function allCheckLines(checks: readonly ReportCheck[], paint: Paint): string[] {
   const reasons = new Set(checks.map((check) => check.notes[0] ?? ''));
   const [reason = ''] = reasons;
@@ -155,14 +158,14 @@ function measureLines(report: Report): string[] {
   return lines.map((line) => `  ${toPrintableLine(line)}`);
 }
 
-/** '5.74 s ± 2.6 ms (n = 7)' */
+/** Returns, for example, '5.74 s ± 2.6 ms (n = 7)'. */
 function formatMeasureCell(measure: ReportMeasure | undefined): string {
   if (measure === undefined) return '';
   const value = `${formatMeasure(measure)} ${formatResolution(measure)}`.trimEnd();
   return `${value} (n = ${String(measure.n)})`;
 }
 
-/** Phases are too long for a column: they stand below their row. */
+/** Formats the convergence table. Phases are too long for a column, so they go below their row. */
 function convergenceLines(report: Report): string[] {
   if (report.convergence === undefined) return [];
   const rows = convergenceRows(report);

@@ -32,8 +32,8 @@ export interface TerminalOptions {
 }
 
 /**
- * The end of a run on one screen: the answer, what did not hold as a whole, the rest in a line, and where there is more.
- * terminal-details.ts has all of it.
+ * Renders the result of a run on one screen: the answer, the checks that did not pass in full, one line for the others,
+ * and pointers to more. terminal-details.ts renders the full report.
  */
 export function renderTerminalSummary(rawReport: Report, options: TerminalOptions): string {
   const report = sanitizeStrings(rawReport);
@@ -70,7 +70,7 @@ function wasPaused({ variant }: Report['run']): boolean {
   return variant.some((part) => part.startsWith('--pause-at '));
 }
 
-/** Whether `chaos debug` can start the lab again and has a moment to stop at by default. */
+/** Returns true if `chaos debug` can start the lab again and has a default time to stop at. */
 function canDebug({ run, checks }: Report): boolean {
   if (run.driver === 'attach' || wasPaused(run)) return false;
   const isViolated = checks.some(
@@ -79,7 +79,7 @@ function canDebug({ run, checks }: Report): boolean {
   return isViolated || run.endReason === 'never-ready';
 }
 
-/** What a run was about, for whoever did not see it begin. */
+/** Renders the lines that introduce a run, for readers who did not see it start. */
 export function renderTerminalHeader(report: Report): string {
   const { scenario, about, seed, variant, lab } = sanitizeStrings(report.run);
   const details = [formatCount(lab.nodes, 'node'), `seed ${String(seed)}`, ...variant];
@@ -92,7 +92,7 @@ export function renderTerminalHeader(report: Report): string {
 
 function headLines(report: Report, paint: Paint): string[] {
   const { outcome, details } = report.verdict;
-  // what clients of a store were told, and what it held, are facts whatever the run proves
+  // The ledger results are facts even if the run is inconclusive.
   const facts = outcome === 'pass' || outcome === 'fail' ? [] : allLedgerSentences(report);
   const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
   return [
@@ -101,7 +101,7 @@ function headLines(report: Report, paint: Paint): string[] {
   ];
 }
 
-/** The answer; without one what the checks come to, where that is not below in full. */
+/** Returns the answer. Without one, returns a summary that does not repeat the check details below it. */
 export function formatRunHeadline(report: Report): string {
   const { outcome, answer, judgement } = report.verdict;
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
@@ -113,12 +113,18 @@ export function formatRunHeadline(report: Report): string {
   return `${String(failed)} of ${formatCount(report.checks.length, 'check')} failed`;
 }
 
-/** What passes says of its known failures in a line each; a fault that nobody felt stays in it. */
+/**
+ * Returns the reason for a pass without the expected failures, which get separate lines. A note about a fault without
+ * effect is kept.
+ */
 function formatPassReason({ verdict, checks }: Report): string {
   return verdict.judgement.replace(formatExpectedFailures(checks), '');
 }
 
-/** What held, in a line; nothing where the first line says it, or where a check that held proves nothing. */
+/**
+ * Counts the passed checks in one line. Returns nothing if the headline already does, or if a pass proves nothing in
+ * this run.
+ */
 function passedCheckLines(report: Report): string[] {
   const { verdict, checks } = report;
   const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
@@ -153,7 +159,7 @@ function expectedFailureLines(checks: readonly ReportCheck[], paint: Paint): str
   });
 }
 
-/** '35 s (limit 5 s)' */
+/** Returns, for example, '35 s (limit 5 s)'. */
 function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
   if (exceeded === undefined) return '';
   const isTimeWithoutLimit =
@@ -168,7 +174,10 @@ function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
   return `${label}${formatValueWithLimit(exceeded)}`;
 }
 
-/** What failed is a block of its own, and so is what alone could not be judged; of several of those why is enough. */
+/**
+ * Returns a block for each failed check, and for a single inconclusive check. Several inconclusive checks are grouped
+ * by reason.
+ */
 function problemCheckBlocks(checks: readonly ReportCheck[], paint: Paint): string[][] {
   const inconclusive = checks.filter(({ outcome }) => outcome === 'inconclusive');
   const failed = checks.filter(({ outcome }) => outcome === 'fail');
@@ -210,7 +219,7 @@ function indentedChainLines(chain: ReportCheck['chain']): readonly string[] {
   return formatChainLines(chain).map((line) => `   ${toPrintableLine(line)}`);
 }
 
-/** That a clock skips idle time is true of every run in it, and the report says what follows from it. */
+/** Omits the warp clock note. It applies to every such run, and the report explains it. */
 function importantNotes({ notes }: Report): string[] {
   return notes.filter((note) => !note.startsWith('Warp clock:')).map(toPrintableLine);
 }

@@ -1,6 +1,6 @@
 import type { ReportDose } from './report.ts';
 
-/** What people read of how the dose of a fault was judged. */
+/** The labels for the results of fault verification. */
 const VERIFICATION_RESULTS = {
   'as-asked': 'matches',
   off: 'does not match',
@@ -9,7 +9,7 @@ const VERIFICATION_RESULTS = {
   'not-reached': 'limit not reached',
 } as const;
 
-/** Labels for the quantities whose stored name does not say what is counted. */
+/** Labels for the quantities whose stored name is not descriptive. */
 const EFFECT_LABELS: Readonly<Record<string, string>> = {
   cut: 'loss',
   carrier: 'carrier removed',

@@ -10,14 +10,14 @@ export const MANIFEST_MEMBER = `${ARCHIVE_ROOT}/manifest.json`;
 
 const SIGNATURE_BYTES = 2048;
 
-/** A regular file, as opposed to a run directory. */
+/** Returns true for a regular file, as opposed to a run directory. */
 export function isFile(path: string): boolean {
   return readOrDefault(false, () => statSync(path).isFile());
 }
 
 /**
- * Recognises an exported run by the name of its first member. Browsers sometimes decompress a download, so a plain tar file counts
- * too. Returns undefined for any other file.
+ * Recognizes an exported run by the name of its first member. Browsers sometimes decompress a download, so a plain tar
+ * file counts too. Returns undefined for any other file.
  */
 export function detectArchiveEncoding(path: string): 'gzip' | 'tar' | undefined {
   if (!isFile(path)) return undefined;

@@ -3,35 +3,38 @@ import type { EngineMessage } from '../events/engine-message.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Interrupts } from './interrupts.ts';
 
-/** What whoever starts a run, or holds a lab, adds to it. */
+/** The context that a caller supplies when it starts a run or a lab. */
 export interface Caller {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly interrupts: Interrupts;
-  /** a line about what takes its time before the run: images that are made */
+  /** Prints a progress line about slow work before the run, such as an image build. */
   readonly log: (line: string) => void;
 }
 
-/** Of a run on a lab host: what only the machine knows that has read its files. */
+/** For a run on a lab host: the information that only the client has, because it read the files. */
 export interface ClientContext {
   readonly git: RunFile['git'];
-  /** digests of its kernels, which are taken where the lab host has them */
+  /** The digests of the client's kernels. The lab host prefers these kernels if it has them. */
   readonly kernels: readonly string[];
-  /** of the lock beside the lab file */
+  /** The packages in the lab's lock file. */
   readonly packages: LabLock['packages'];
-  /** Bound links that stay links, by names in the run directory. Apart from the files: on the lab host they may lead somewhere. */
+  /**
+   * Bound symbolic links that stay links, by their path in the run directory. They are sent separately from the files,
+   * because they may resolve to something on the lab host.
+   */
   readonly links: readonly { readonly name: string; readonly target: string }[];
 }
 
 /**
- * Gives who is told how a run goes, once everything is ready.
- * @param nowMs when it was, for what is told later than it happens; default: `performance.now`
+ * Creates the progress listener of a run, once the run is prepared.
+ * @param nowMs the clock for messages that are delivered after they happened. Default: `performance.now`.
  */
 export type ProgressFactory = (run: RunFile, nowMs?: () => number) => Promise<RunProgress>;
 
-/** Who is told how a run goes on. */
+/** Receives the progress of a run. */
 export interface RunProgress extends Disposable {
   message(message: EngineMessage): void;
-  /** a line of ours in between */
+  /** Prints a message from the runner. */
   print(text: string): void;
   /** The lab is held until `resume` is called. Returns a function that withdraws the offer. */
   readonly offerResume: (resume: () => void) => () => void;

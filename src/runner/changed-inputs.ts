@@ -16,12 +16,12 @@ const MAX_DIFF_LINES = 2_000;
 interface InputFile {
   readonly name: string;
   readonly digest: string;
-  /** undefined: binary, or too large for a diff */
+  /** Undefined if the file is binary or too large for a diff. */
   readonly text: string | undefined;
 }
 
 /**
- * Names the parameters and files that differ between two run directories. Secrets are masked as they are in reports.
+ * Lists the parameters and files that differ between two run directories. Secrets are masked, as in reports.
  * @throws if a directory cannot be read, for example because it belongs to another user
  */
 export function findChangedInputs(
@@ -47,7 +47,7 @@ export function findChangedInputs(
   const names = new Set([afterRun, beforeRun].flatMap(({ plan }) => Object.keys(plan.params)));
   const parameters = [...names].flatMap((name) => {
     const [previous, current] = [formatParameter(beforeRun, name), formatParameter(afterRun, name)];
-    // The name is masked with the value, because it tells whether the value is a password.
+    // The masker needs the name to recognize the value as a password.
     const maskValue = (value: string): string =>
       value === '' ? '' : mask(`${name}=${value}`).replace(/^[^=]*=/u, '');
     return previous === current
@@ -62,7 +62,9 @@ function formatParameter({ plan }: RunFile, name: string): string {
   return typeof value === 'object' ? formatQuantity(value) : String(value);
 }
 
-/** The scenario, the lab and every bound file. A bound file is identified by its node and its path in the node. */
+/**
+ * Reads the scenario, the lab and every bound file. A bound file is identified by its node and its path in the node.
+ */
 function readInputFiles(run: RunFile, directory: string): ReadonlyMap<string, InputFile> {
   const { plan, scenarioText, labText, boundPaths } = run;
   const files = new Map([

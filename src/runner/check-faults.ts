@@ -28,8 +28,8 @@ function listNodeFaults(plan: Plan): readonly NodeFaultInStep[] {
 }
 
 /**
- * Faults that name daemons name such as their nodes run, known by what their images start.
- * @throws ChaosError 'invalid' with every place
+ * Checks that each daemon that a fault names is started by the image of the target node.
+ * @throws ChaosError 'invalid' with all problems and their positions
  */
 export function checkFaultServices(plan: Plan): void {
   const problems = listNodeFaults(plan).flatMap(({ step, kind, params, nodes }): Problem[] =>
@@ -56,12 +56,15 @@ export function checkFaultServices(plan: Plan): void {
   throw new ChaosError('invalid', `${count} in ${plan.file}`, { problems });
 }
 
-/** What a node's image starts, given the files that the lab binds into it; of a lab that runs already what it runs. */
+/**
+ * Returns the services that a node's image starts, given its bound files. For an existing lab, returns the running
+ * programs.
+ */
 export function listNodeServices(name: string, topology: Topology): readonly string[] {
   const running = topology.attached?.nodes.find((item) => item.name === name);
   if (running !== undefined) return running.programs;
   const node = topology.nodes.find((item) => item.name === name);
-  // what the lab file says, or an image of other people
+  // The command comes from the lab file or from a third-party image.
   const hasCommand = node !== undefined && runsCommand(node);
   if (hasCommand && node.foreign !== undefined) return [COMMAND_SERVICE];
   const image = node && getNodeImageDefinition(node);
@@ -69,11 +72,11 @@ export function listNodeServices(name: string, topology: Topology): readonly str
   const links = topology.links.filter(({ a, b }) => a.node === name || b.node === name);
   const start = image.start(node, links, createBoundFileReader(node));
   const started = start.services.filter((service) => !service.ifPresent).map((item) => item.name);
-  // ours are started where the command is not in the image that stands in for another
+  // The built-in services start if the replacement image does not have the command.
   return hasCommand ? [COMMAND_SERVICE, ...started] : started;
 }
 
-/** Why faults of the plan cannot be had on this kernel with this clock. */
+/** Returns the reasons why faults of the plan are not supported with this kernel and clock. */
 export function findUnsupportedFaults(plan: Plan, runPlace: FaultRunTarget): readonly string[] {
   return listNodeFaults(plan).flatMap(({ step, kind, params }) => {
     const reason = kind.refuseWhere?.(params, runPlace);
@@ -82,8 +85,8 @@ export function findUnsupportedFaults(plan: Plan, runPlace: FaultRunTarget): rea
 }
 
 /**
- * What the faults use of this machine, and whether they can be had on this kernel with this clock.
- * @throws ChaosError 'cannot-run-here' with every reason
+ * Checks that the host has the files that the faults need, and that the kernel and clock support the faults.
+ * @throws ChaosError 'cannot-run-here' with all reasons
  */
 export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
   const faults = listNodeFaults(plan);
@@ -103,13 +106,13 @@ export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
   });
 }
 
-/** Does a run look for it among the files of the machine? */
+/** Returns true if the run takes this file from the host instead of an image. */
 function isNeededOnHost(file: RequiredFile, runPlace: FaultRunTarget | undefined): boolean {
   if (runPlace === undefined) return false;
   return runPlace.kernel === 'host' && (file.inNode !== true || runPlace.driver === 'attach');
 }
 
-/** Every file that a kind of fault may use on this machine: for `chaos doctor`. */
+/** Lists every host file that a fault kind may use, for `chaos doctor`. */
 export function listFaultRequirements(): readonly FaultProgram[] {
   return Object.values(faultKinds).flatMap((kind) => {
     if (kind.acts !== 'node') return [];

@@ -7,16 +7,16 @@ import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { readRunFile } from './run-directory.ts';
 import { findStoredRunChange } from './stored-run-changes.ts';
 
-/** Two logs are the same bytes, or this is where they part. */
+/** The first line at which two event logs differ. */
 export interface LogDifference {
-  /** counted from 1 */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** undefined: that log ends before */
+  /** Undefined if that log ends before the line. */
   readonly then: string | undefined;
   readonly replayed: string | undefined;
 }
 
-/** The first line of events.ndjson that differs between two run directories; undefined: none does. */
+/** Compares events.ndjson of two run directories. Returns undefined if the logs are identical. */
 export async function findFirstDifference(
   stored: string,
   replayed: string,
@@ -56,12 +56,15 @@ async function* readEventLines(directory: string): AsyncGenerator<string, undefi
 
 function streamText(path: string): AsyncIterable<string> {
   const file = createReadStream(path);
-  // an error of any of them is thrown to who reads the last one
+  // An error in any stream of the pipeline is thrown to the reader of the last one.
   const text = isCompressed(path) ? pipeline(file, createGunzip(), () => undefined) : file;
   return text.setEncoding('utf8');
 }
 
-/** How a run that was made again differs from the first one, and what of the build is another, a line each; none: the same bytes. */
+/**
+ * Describes how a replay differs from the original run, including changes in the build. Returns no lines if the logs
+ * are identical.
+ */
 export async function describeReplayDifferences(
   original: string,
   replayed: string,
@@ -87,7 +90,7 @@ export async function describeReplayDifferences(
 
 type BuildInfo = Pick<RunFile, 'build' | 'versions' | 'images'>;
 
-/** What of "the same build" is another, a line each. */
+/** Returns one line for each build component that differs. */
 export function describeBuildDifferences(
   stored: BuildInfo,
   replayed: BuildInfo,

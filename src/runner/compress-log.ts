@@ -4,12 +4,12 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { OWNER_ONLY_MODE, isRunDirectoryLocked } from './run-directory.ts';
 
-/** What is smaller takes less than the report beside it, and is read without a thought. */
+/** A smaller log takes less space than its report, and is more convenient as plain text. */
 const MIN_BYTES_TO_COMPRESS = 256 * 1024;
 
 /**
- * Make events.ndjson of a run that is judged events.ndjson.gz, which every reader takes: a log becomes 15 to 20 times smaller. One
- * whole log is there at any moment; whoever reads the old file keeps it until it is closed.
+ * Compresses events.ndjson of an evaluated run to events.ndjson.gz, which is 15 to 20 times smaller. All readers accept
+ * both forms. One complete log exists at every moment, and a reader that has the old file open can finish reading it.
  */
 export async function compressEvents(runDirectory: string): Promise<void> {
   const plain = join(runDirectory, 'events.ndjson');
@@ -20,13 +20,13 @@ export async function compressEvents(runDirectory: string): Promise<void> {
     await pipeline(
       createReadStream(plain),
       createGzip(),
-      // on the disk before the only other copy goes
+      // Flush to disk before the only other copy is removed.
       createWriteStream(temporary, { mode: OWNER_ONLY_MODE.file, flush: true }),
     );
     renameSync(temporary, `${plain}.gz`);
     rmSync(plain);
   } catch {
-    // a full disk, a file system that is read-only by now: as it is the log is as good
+    // The disk may be full or read-only. The uncompressed log works just as well.
     rmSync(temporary, { force: true });
   }
 }

@@ -16,12 +16,12 @@ import type { Report } from '../report/report.ts';
 import { createSecretMasker, findPasswords, collectRunSecrets } from '../report/mask-secrets.ts';
 
 const MAX_TIMES_FILE_BYTES = 256 * 2 ** 20;
-/** larger files that a lab binds are no configuration */
+/** A larger bound file is not a configuration file. */
 const MAX_CONFIGURATION_BYTES = 2 ** 20;
 
 /**
- * What daemons said in a run, each line at its lab time, without the secrets that the run is known to have. Nothing for
- * a run of a version that did not write down when.
+ * Reads a run's daemon log lines with their lab times, and masks the known secrets. Returns no lines for a run from a
+ * version that did not record the times.
  */
 export function readDaemonLines(
   directory: string,
@@ -40,20 +40,20 @@ export function readDaemonLines(
 
 function* readTimes(path: string): Generator<LogTime> {
   for (const line of readTextFile(path, { maxBytes: MAX_TIMES_FILE_BYTES }).split('\n')) {
-    // the last one of a run that was killed may be half a line
+    // The last line of a killed run may be incomplete.
     if (!line.endsWith('}')) continue;
     yield JSON.parse(line) as LogTime;
   }
 }
 
-/** When the event `run-started` was, by the engine's clock; undefined: the run does not say it. */
+/** Returns the time of the `run-started` event on the engine's clock, or undefined if the run did not record it. */
 export function readStartedNs(directory: string): number | undefined {
   const times = join(directory, LOG_TIMES_FILE);
   const [first] = exists(times) ? readTimes(times) : [];
   return first !== undefined && 'startedNs' in first ? first.startedNs : undefined;
 }
 
-/** In copies of the files that the lab binds. */
+/** Finds the passwords in the run's copies of the bound files. */
 function findBoundPasswords(directory: string): readonly string[] {
   const root = join(directory, 'lab');
   if (!exists(root)) return [];
@@ -73,7 +73,7 @@ class DaemonLogReader implements Disposable {
     this.#root = root;
   }
 
-  /** A log that is not there any more says nothing. */
+  /** Returns '' if the log file no longer exists. */
   read({ log, fromByte, toByte }: DaemonLogChunk): string {
     const file = this.#open(log);
     if (file === undefined) return '';

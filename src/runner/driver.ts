@@ -3,15 +3,18 @@ import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
-/** What is asked for of the place where a lab becomes real. */
+/** The requested driver, kernel, clock and Docker daemon of a lab. */
 export interface PlacementRequest extends DockerRequest {
-  /** a key of the driver registry */
+  /** A key of the driver registry. */
   readonly driver: string;
 }
 
 type DriverRequest = Pick<PlacementRequest, 'driver'> & Partial<PlacementRequest>;
 
-/** `--driver` and what goes with it. @throws ChaosError 'usage' */
+/**
+ * Validates `--driver` and its related options.
+ * @throws ChaosError 'usage'
+ */
 export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): Promise<void> {
   const { drivers } = await import('../lab/registry.ts');
   if (!Object.hasOwn(drivers, driver)) {
@@ -28,7 +31,7 @@ export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): P
   }
 }
 
-/** The driver of a lab that runs already: who deployed it has chosen, and nobody can choose another. */
+/** Returns the driver for a lab. An existing lab always uses `attach`, and conflicting options are rejected. */
 export function resolveDriver(
   { attached }: Topology,
   { driver, kernel = 'auto', clock = 'auto', docker = 'auto' }: DriverRequest,

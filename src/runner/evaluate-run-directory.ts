@@ -12,13 +12,13 @@ import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 import { findEventsFile, readEventsFile, type EventsFile } from './read-log-file.ts';
 
 export interface EvaluateDirectoryOptions {
-  /** of the run that this process has made: what host.ndjson is, or would be on a disk with space left */
+  /** The content of host.ndjson for a run of this process, including lines that did not fit on the disk. */
   readonly host?: string;
-  /** whoever asks has the directory, and writes no more */
+  /** True if the caller holds the directory's lock and has finished writing. */
   readonly isOver?: boolean;
 }
 
-/** The verdict on a run directory, from its three files alone; writes nothing. */
+/** Evaluates a run directory from run.json, events.ndjson and host.ndjson. Writes nothing. */
 export function evaluateRunDirectory(
   runDirectory: string,
   options: EvaluateDirectoryOptions = {},
@@ -44,7 +44,8 @@ export function evaluateRunDirectory(
 const NO_EVENTS = { records: [], cut: false, digest: computeLogChecksum('') };
 
 /**
- * What the build made of the page in a folder of src; run from the sources there is none, and no report.html.
+ * Reads the built script and style of the page in a source folder. Returns undefined when running from source, and then
+ * no report.html is written.
  */
 export function readPageAssets(folder = 'report/html'): PageAssets | undefined {
   const assetPath = (name: string): string =>
@@ -58,7 +59,7 @@ function readText(path: string): string {
 }
 
 /**
- * Make the documents of a run and write them, so that a reader never sees half of one.
+ * Renders and writes the reports of a run. Each file is replaced atomically.
  * @returns their paths
  */
 export function writeReports(directory: string, evaluated: EvaluatedRun): readonly string[] {
@@ -71,7 +72,7 @@ export function writeReports(directory: string, evaluated: EvaluatedRun): readon
       return path;
     } catch (error) {
       rmSync(`${path}.new`, { force: true });
-      // of a file that is open the kernel does not say the name
+      // An error from an open file descriptor does not include the path.
       throw error instanceof Error ? Object.assign(error, { path }) : error;
     }
   });

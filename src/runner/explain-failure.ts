@@ -7,19 +7,19 @@ import { readRunFile } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 import type { TrialRuns } from './trial-runs.ts';
 
-/** What `chaos why --json` prints. */
+/** The output of `chaos why --json`. */
 export interface FailureExplanation extends CauseFinding {
   readonly schema: 'chaos.why/1';
   readonly check: string;
-  /** the answer first, then how far it goes */
+  /** The answer, followed by its caveats. */
   readonly sentences: readonly string[];
-  /** the run as it was, once more */
+  /** The result of repeating the run unchanged. */
   readonly repeat: TrialSample & { readonly sameBytes: boolean };
 }
 
 /**
- * Confirms that a failure repeats, and looks for the steps that it depends on.
- * @param onSample after each run, with the name of its trial
+ * Confirms that a failure repeats, and finds the steps that it depends on.
+ * @param onSample called after each run, with the name of its trial
  */
 export async function explainFailure(
   failure: StoredFailure,

@@ -10,7 +10,7 @@ import type { ClientContext } from './caller.ts';
 import { hashRunSources } from './run-sources.ts';
 import { OWNER_ONLY_MODE, prepareRunDirectory, writeRunFile } from './run-directory.ts';
 
-/** Was this run made of the same plan, with the same files? Where those lie, and what was said of them, is of no account. */
+/** Returns true if a run used the same plan and the same bound files. File locations and warnings are ignored. */
 export function matchesPlan(directory: string, run: RunFile, plan: Plan): boolean {
   const { topology, copies } = planCopies(withoutSpecialFiles(plan.topology));
   return (
@@ -26,21 +26,22 @@ function toComparablePlan(plan: Plan): unknown {
   );
 }
 
-/** A run as it is written down, and where. */
+/** A run whose directory has been written. */
 export interface PreparedRun {
-  /** absolute */
+  /** An absolute path. */
   readonly directory: string;
   readonly run: RunFile;
 }
 
-/** Make a run directory that holds all that the run needs: run.json, and a copy of every file that the lab binds. */
+/** Creates a run directory with everything that the run needs: run.json and a copy of every bound file. */
 export function fillRunDirectory(
   path: string,
   runFields: Omit<RunFile, 'schema'>,
   links: ClientContext['links'] = [],
 ): PreparedRun {
   const directory = prepareRunDirectory(path);
-  // a bound file may have been private by the directory that it is in, or by its group; daemons print what they were told
+  // These are private. A bound file may have been protected by its parent directory or its group, and daemons log their
+  // configuration.
   for (const name of ['lab', 'logs']) {
     mkdirSync(join(directory, name), { mode: OWNER_ONLY_MODE.directory });
   }
@@ -64,7 +65,7 @@ export function fillRunDirectory(
     plan,
     boundPaths,
   };
-  // who waits for --pause-at may change the lab by hand
+  // The user may change the lab manually during a pause.
   const hasKnownSources = runFields.pauseAt === null;
   const run = hasKnownSources
     ? { ...planned, sources: hashRunSources(planned, join(directory, 'lab')) }
@@ -73,7 +74,7 @@ export function fillRunDirectory(
   return { directory, run };
 }
 
-/** Also to the copy of a directory that nobody may write to. */
+/** Creates a symbolic link, even in the copy of a read-only directory. */
 function addLink(path: string, target: string): void {
   const { mode } = statSync(dirname(path));
   chmodSync(dirname(path), OWNER_ONLY_MODE.directory);

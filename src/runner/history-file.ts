@@ -16,49 +16,51 @@ import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { tryLock } from '../linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../linux/fs/full-disk.ts';
 
-/** Beside the runs of a directory: a line for each, so that nobody opens thousands of reports to say what they said. */
+/** The index of a directory of runs. It has one line per run, which avoids opening thousands of reports. */
 export const HISTORY_FILE = 'history.ndjson';
 
-/** Of the lines; those of another version are left as they are, and read by nobody here. */
+/** Lines with another version are preserved but not read. */
 const FORMAT_VERSION = 1;
 
 export interface HistoryRunLine {
   readonly run: RunEntry;
-  /** what its report was like when it was read; another one is read again */
+  /** Identifies the state of the report file when it was read. If the stamp changes, the report is read again. */
   readonly stamp: string;
-  /** the run was removed to make room, and its figures are to stay */
+  /** True if the run directory was removed to save space, but its values stay in the trends. */
   readonly isKept?: boolean;
 }
 
 export interface HistoryLines {
-  /** the last line of each run, by `keyOf` */
+  /** The last line of each run, by `historyKey`. */
   readonly runs: ReadonlyMap<string, HistoryRunLine>;
   readonly notRun: readonly NotRun[];
-  /** lines of other versions, as they are */
+  /** The unparsed lines of other format versions. */
   readonly others: readonly string[];
-  /** what lines of runs may refer to */
+  /** The IDs of the shared records that run lines can refer to. */
   readonly kinds: ReadonlySet<string>;
-  /** lines in the file, with those that later ones replace */
+  /** The number of lines in the file, including superseded ones. */
   readonly count: number;
-  /** lines that are damaged or have another version */
+  /** The lines that are damaged or have another version. */
   readonly unreadable: readonly UnreadableLine[];
 }
 
 export interface UnreadableLine {
   readonly line: number;
-  /** `invokedAt` of the next run that is not older than those before the line; absent: there is none */
+  /** The `invokedAt` of the next run that is not older than the runs before this line, if there is one. */
   readonly next?: string;
 }
 
-/** What runs have in common with many others: it has a line of its own, or the file would be five times as long. */
+/**
+ * The fields that many runs share, called a `kind` in the file. Storing them once makes the file five times smaller.
+ */
 type SharedRunFields = Pick<
   RunEntry,
   'scenario' | 'file' | 'about' | 'variant' | 'clock' | 'madeOf'
 > & {
   readonly checks: readonly string[];
-  /** the earlier names of each check, by index; absent if no check was renamed */
+  /** The former names of each check, by index. Absent if no check was renamed. */
   readonly formerly?: readonly (readonly string[])[];
-  /** older versions wrote no direction and no definition */
+  /** Older versions wrote no direction and no definition. */
   readonly measures: readonly (readonly [
     name: string,
     unit: string,
@@ -67,18 +69,18 @@ type SharedRunFields = Pick<
   ])[];
 };
 
-/** The rest of it; outcomes and values in the order of its kind. */
+/** The remaining fields of a run. Outcomes and values are in the order of the shared checks and measures. */
 type PerRunFields = Omit<RunEntry, keyof SharedRunFields> & {
   readonly outcomes: readonly RunEntry['checks'][number]['outcome'][];
   readonly values: readonly EntryMeasure['value'][];
-  /** the other fields of the measures, by index; absent if no measure has any */
+  /** The other fields of the measures, by index. Absent if no measure has any. */
   readonly details?: readonly Pick<EntryMeasure, 'status' | 'answered'>[];
 };
 
 interface StoredHistoryLine {
   readonly version?: unknown;
   readonly notRun?: NotRun;
-  /** with `id`: a kind; without: the id of the one that `run` is of */
+  /** On a line with `id`, the shared fields. On a run line, the ID of its shared fields. */
   readonly kind?: SharedRunFields | string;
   readonly id?: string;
   readonly run?: PerRunFields;
@@ -90,7 +92,7 @@ export function historyKey({ directory, startedAt }: RunEntry): string {
   return `${directory}\0${startedAt}`;
 }
 
-/** A file that is absent is an empty one; a line that was cut off is listed as unreadable. */
+/** Reads the history file. A missing file counts as empty, and a truncated line is listed as unreadable. */
 export function readHistoryLines(directory: string): HistoryLines {
   const stored = readOrDefault('', () => readFileSync(join(directory, HISTORY_FILE), 'utf8'));
   const text = stored.replace(/^\ufeff/u, '');
@@ -192,7 +194,7 @@ function parseLine(line: string): StoredHistoryLine | undefined {
   }
 }
 
-/** Somebody may have edited it: what a page cannot live without. */
+/** Checks the fields that the dashboard requires, because the file may have been edited. */
 function hasRequiredFields({
   id,
   directory,
@@ -204,7 +206,7 @@ function hasRequiredFields({
   return texts.every((text) => typeof text === 'string');
 }
 
-/** @param known kinds that are in the file, or are written with these lines: they are added to it */
+/** @param knownKinds the IDs of the shared records that are already written. A new ID is added to this set. */
 export function serializeRun(
   { run, ...line }: HistoryRunLine,
   knownKinds: Set<string>,
@@ -249,7 +251,7 @@ function serializeLine(line: StoredHistoryLine): string {
   return `${JSON.stringify({ version: FORMAT_VERSION, ...line })}\n`;
 }
 
-/** One write: what another command adds at the same time is before it or after it. */
+/** Appends lines in a single write, so they cannot interleave with those of another command. */
 export function appendHistoryLines(directory: string, lines: readonly string[]): void {
   if (lines.length === 0) return;
   const path = join(directory, HISTORY_FILE);
@@ -272,7 +274,7 @@ export function replaceHistoryLines(directory: string, lines: readonly string[])
   replaceFile(join(directory, HISTORY_FILE), lines.join(''));
 }
 
-/** Readers see the old file or the new one, whatever happens meanwhile. */
+/** Replaces a file atomically. Readers see either the old or the new content. */
 export function replaceFile(path: string, text: string): void {
   const temporary = `${path}.${String(process.pid)}.new`;
   try {
@@ -287,8 +289,8 @@ export function replaceFile(path: string, text: string): void {
 const LOCK_TIMEOUT_MS = 10_000;
 
 /**
- * One command at a time reads what is in a directory and says so: the later one knows of the runs of the earlier. A file
- * system without locks, and somebody who never lets go, are no reason to say nothing.
+ * Locks a directory's history, so that a later command sees the runs of an earlier one. Continues without the lock if
+ * the file system has no locks, or after a timeout.
  */
 export function lockHistory(directory: string): Disposable {
   const fd = openSync(directory, 'r');

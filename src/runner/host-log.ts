@@ -17,22 +17,25 @@ import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
 type WithoutWall<E> = E extends unknown ? Omit<E, 'wall'> : never;
 export type NewHostEvent = WithoutWall<HostEvent>;
 
-/** Enough for the last words of a run whose disk is full. Random: some file systems keep no zeros. */
+/**
+ * Enough space for the final records of a run on a full disk. The data is random, because some file systems do not
+ * store zeros.
+ */
 const RESERVE_BYTES = 64 * 1024;
 
 /**
- * host.ndjson: what the outer process saw, by the wall clock. One line an append, so that a kill loses nothing. It keeps
- * some space for itself: that the disk was full must not be lost because the disk is full.
+ * Writes host.ndjson, the runner's log in wall-clock time. Each line is appended immediately, so a kill loses nothing.
+ * It reserves some disk space, so that it can still record that the disk is full.
  */
 export class HostLog {
   readonly #path: string;
   readonly #reservePath: string;
   readonly #now: () => number;
   readonly #startMs: number;
-  /** what has not found its way to the file */
+  /** The lines that could not be written yet. */
   #pending = '';
 
-  /** @param now ms since the Unix epoch */
+  /** @param now returns the milliseconds since the Unix epoch */
   constructor(runDirectory: string, now: () => number) {
     this.#path = join(runDirectory, 'host.ndjson');
     this.#reservePath = join(runDirectory, RESERVE_FILE);
@@ -54,8 +57,8 @@ export class HostLog {
   }
 
   /**
-   * The last record of a run, which tells whether the others are all there.
-   * @param events SHA-256 of events.ndjson
+   * Writes the last record of a run. Its checksums show whether the logs are complete.
+   * @param events the SHA-256 of events.ndjson
    */
   end(events: string | null): void {
     const wallMs = Math.round(performance.now() - this.#startMs);
@@ -64,12 +67,15 @@ export class HostLog {
     this.add({ type: 'ended', wallMs, events, host });
   }
 
-  /** What the file says, and would say with space left. Others write to it, too: who undoes what a dead engine did. */
+  /**
+   * Returns the file's content plus the lines that did not fit. The file is read because the process that cleans up
+   * after a dead engine also writes to it.
+   */
   text(): string {
     return (existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : '') + this.#pending;
   }
 
-  /** Whole lines or nothing; gives false when there is no space. */
+  /** Writes whole lines or nothing. Returns false if there is no space. */
   #write(): boolean {
     const file = openSync(this.#path, 'a', OWNER_ONLY_MODE.file);
     const { size } = fstatSync(file);

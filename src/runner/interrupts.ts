@@ -7,23 +7,23 @@ export interface InterruptListener {
   second(signal: InterruptSignal): void;
 }
 
-/** Somebody wants a run to end: the first time it is asked to, the second time it is killed. */
+/** Delivers stop requests to a run. The first request stops it gracefully, and the second kills it. */
 export class Interrupts {
   #received: InterruptSignal | undefined;
   readonly #listeners = new Set<InterruptListener>();
   readonly #first = new AbortController();
 
-  /** the first one that came */
+  /** The first signal that was received. */
   get received(): InterruptSignal | undefined {
     return this.#received;
   }
 
-  /** aborted by the first one, with an error that says so */
+  /** Aborts on the first interrupt, with an 'interrupted' error. */
   get signal(): AbortSignal {
     return this.#first.signal;
   }
 
-  /** Tells at once what came before. Gives back what ends the listening. */
+  /** Adds a listener, and notifies it immediately of an earlier interrupt. Returns a function that removes it. */
   listen(listener: InterruptListener): () => void {
     this.#listeners.add(listener);
     if (this.#received !== undefined) listener.first(this.#received);

@@ -9,10 +9,10 @@ import { readNormalizedText } from './bound/bound-files.ts';
 import { findUnsupportedFaults } from './check-faults.ts';
 import { estimateLabSize } from './lab-size.ts';
 
-/** A script is shorter. */
+/** A larger file is not treated as a script. */
 const MAX_SCRIPT_BYTES = 1 << 18;
 
-/** What a run needs of the kernel: its faults, and the commands of its lab. */
+/** Returns the kernel features that a run's faults and its lab's commands need. */
 export function findKernelNeeds(
   plan: Plan,
   { driver, noFaults }: { readonly driver: string; readonly noFaults: boolean },
@@ -28,7 +28,10 @@ export function findKernelNeeds(
   };
 }
 
-/** The embedded kernel that a lab takes: Docker needs more of it, and so do commands that load BPF or make file systems. */
+/**
+ * Chooses the embedded kernel configuration. Docker needs the full one, and so do commands that load BPF or create file
+ * systems.
+ */
 export function chooseKernelConfig(topology: Topology, docker?: RunFile['docker']): KernelConfig {
   const needsMore = topology.nodes.some((node) => listNodeCommands(node).some(isBpfOrDisk));
   return docker?.place === 'guest' || needsMore ? 'full' : 'lab';
@@ -43,13 +46,16 @@ function isBpfOrDisk(words: readonly string[]): boolean {
   );
 }
 
-/** Devices and queueing disciplines that commands of the lab make in its nodes, each once. */
+/** Returns the distinct device types and qdiscs that the lab's commands create in its nodes. */
 export function findLabKernelParts(topology: Topology): readonly KernelFeature[] {
   const parts = topology.nodes.flatMap((node) => listNodeCommands(node).flatMap(parseKernelParts));
   return [...new Map(parts.map((part) => [`${part.type} ${part.name}`, part])).values()];
 }
 
-/** Words of every command: of exec lines, of what they hand to a shell, and of scripts that the lab binds. */
+/**
+ * Returns the words of every command in a node's exec lines, in their shell arguments, and in the bound scripts that
+ * they run.
+ */
 function listNodeCommands(node: TopologyNode): readonly (readonly string[])[] {
   const texts = node.exec.flatMap((argv) => [
     argv.join(' '),
@@ -74,9 +80,9 @@ function parseKernelParts(words: readonly string[]): readonly KernelFeature[] {
   return name !== undefined && /^\w+$/.test(name) ? [{ type, name }] : [];
 }
 
-/** What is made of `ip link add ... type NAME`, or `tc qdisc add dev eth1 parent 1:1 handle 10: NAME ...`. */
+/** Returns NAME from `ip link add ... type NAME` or `tc qdisc add dev eth1 parent 1:1 handle 10: NAME ...`. */
 function parseCreatedKind(object: string, rest: readonly string[]): string | undefined {
-  // ip(8) and tc(8) take any beginning of a word
+  // Both ip(8) and tc(8) accept any prefix of a keyword.
   const abbreviates = (keyword: string): boolean => object !== '' && keyword.startsWith(object);
   if (abbreviates('link'))
     return rest.includes('type') ? rest[rest.indexOf('type') + 1] : undefined;

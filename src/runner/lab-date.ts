@@ -35,7 +35,10 @@ export function resolveLabDate(
   return { plan: withNotices(plan, certificateNotices(plan, formatIsoSeconds(nowMs))) };
 }
 
-/** The certificate notices that a run on the warp clock would get. `chaos validate` shows them before a clock is chosen. */
+/**
+ * Returns the certificate notices that a run on the warp clock would get. `chaos validate` shows them before a clock is
+ * chosen.
+ */
 export function warpCertificateNotices(plan: Plan, nowMs: number): readonly IgnoredSetting[] {
   return certificateNotices(plan, requestedDate(plan, nowMs));
 }

@@ -7,23 +7,23 @@ import type { NodeFootprint } from '../service/service.ts';
 const MEGABYTE = 2 ** 20;
 
 /**
- * Guests have memory in steps of this: its size is on the kernel's command line, which is mixed into the guest's random
- * numbers, so that labs of every usual size are to have the same.
+ * Guest memory is a multiple of this. Its size is on the kernel command line, which seeds the guest's random numbers,
+ * so all labs of a typical size should get the same value.
  */
 const GUEST_STEP_MB = 2048;
 
-/** Of the engine, its threads, the kernel that it runs on, and the programs that look at the machine. */
+/** Covers the engine, its threads, its kernel, and the programs that inspect the machine. */
 const ENGINE_USAGE: NodeFootprint = { memoryMb: 200, processes: 24 };
 const ENGINE_FILES = 64;
 
-/** A network namespace alone. */
+/** A node that is only a network namespace. */
 const BARE_NODE: NodeFootprint = { memoryMb: 0.5, processes: 0 };
 const BARE_FILES = 1;
-/** Its namespaces and its root directory. */
+/** The file descriptors for a node's namespaces and root directory. */
 const NODE_FILES = 6;
 const SMALL_DAEMON: NodeFootprint = { memoryMb: 8, processes: 3 };
 
-/** What a run takes of whatever machine it is on: a function of its plan alone, so that the guest is the same everywhere. */
+/** Estimates the resources of a run. The result depends only on the plan, so the guest is the same on every machine. */
 export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
   const nodes = topology.nodes.map(estimateNodeUsage);
   const sum = (select: (node: NodeFootprint) => number): number =>
@@ -39,7 +39,7 @@ export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'ne
   };
 }
 
-/** What is enough for each of them; without any, for a usual one. */
+/** Returns a size that is enough for each of the labs, or a typical size for an empty list. */
 export function maxLabSize(sizes: readonly LabSize[]): LabSize {
   const [first = DEFAULT_LAB_SIZE, ...others] = sizes;
   return others.reduce(

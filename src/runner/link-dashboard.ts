@@ -13,7 +13,7 @@ export function withDashboardLink(html: string, directory: string): string {
   while (path.length <= MAX_DEPTH && dirname(current) !== current) {
     current = dirname(current);
     path.unshift(basename(current));
-    // Without the history file, index.html is some other page.
+    // Without the history file, index.html is not a dashboard.
     if (existsSync(join(current, HISTORY_FILE)) && existsSync(join(current, 'index.html'))) {
       return withDashboardPath(html, path);
     }

@@ -6,14 +6,14 @@ import { checkDockerAvailability } from './docker/docker-availability.ts';
 import { resolveDriver, type PlacementRequest } from './driver.ts';
 import { findKernelNeeds } from './kernel-needs.ts';
 
-/** Where a run happens, and by what its lab becomes real: a part of run.json. */
+/** The kernel, clock, driver and Docker daemon of a run. It is stored in run.json. */
 export interface RunPlacement extends KernelChoice {
   readonly driver: string;
-  /** null: no container of ours */
+  /** Null if chaos starts no containers. */
   readonly docker: DockerChoice | null;
 }
 
-/** @throws ChaosError 'cannot-run-here' when nothing here can do what lab and faults need */
+/** @throws ChaosError 'cannot-run-here' if nothing on this machine meets the needs of the lab and its faults */
 export async function choosePlacement(
   plan: Plan,
   request: PlacementRequest,
@@ -34,7 +34,7 @@ export async function choosePlacement(
   }
   const images = listContainerImages(plan.topology);
   const docker = chooseDocker(request, await checkDockerAvailability(needs, images, environment));
-  // the kernel that containers run on follows from where their Docker is
+  // The location of the Docker daemon determines the kernel of its containers.
   const kernel = docker.place === 'guest' ? 'embedded' : 'host';
   const chosen = await chooseKernel(needs, { kernel, clock: 'real' });
   return { ...chosen, why: 'Docker runs on this kernel', driver, docker };

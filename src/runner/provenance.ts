@@ -17,16 +17,16 @@ import { chooseKernelConfig } from './kernel-needs.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What "the same build" is made of, and what else somebody will ask for in a year. */
+/** Identifies the build that made a run, with the versions needed to reproduce it later. */
 export type Provenance = Pick<RunFile, 'build' | 'buildId' | 'versions' | 'git'>;
 
-/** What a run is put together from, beside this program. */
+/** The components of a run other than chaos itself. */
 interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
   readonly topology: Topology;
-  /** undefined: its driver has images of its own */
+  /** Undefined if the driver has its own images. */
   readonly images: LabImages | undefined;
   readonly home?: ClientContext | undefined;
-  /** A replay uses the kernel of the stored run if it is still there. */
+  /** A replay uses the kernel of the stored run if it is still installed. */
   readonly repeats?: RunFile | undefined;
 }
 
@@ -39,7 +39,7 @@ export async function readProvenance(
     client ? client.git : readGitState(process.cwd()),
     kernel === 'embedded' ? findKernel(chooseKernelConfig(topology, docker), preferred) : undefined,
   ]);
-  // the machine's Docker may have images of another version of ours
+  // The host's Docker daemon may have images from another chaos version.
   const usesOwnImages = docker && docker.place !== 'host';
   const containers = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
   return {
@@ -66,15 +66,15 @@ export function chaosVersion(): string {
   return (JSON.parse(text) as { version: string }).version;
 }
 
-/** The digest of the sources and the npm lock file, which scripts/build.mjs computes. */
+/** Returns the digest of the sources and the npm lock file, which scripts/build.mjs computes. */
 export function buildId(): string {
   return readFileSync(join(distDirectory(), 'build-id'), 'utf8');
 }
 
-/** The engine, and what it loads when a scenario needs it. */
+/** Matches the engine and the modules that it loads on demand. */
 const SANDBOX_MODULES = /^(?:engine-main|worker|quorum-run|replication-run|store-\w+)\.js$/u;
 
-/** SHA-256 over the programs that run inside a sandbox, 16 hex digits. */
+/** Returns the first 16 hex digits of the SHA-256 of the programs that run inside a sandbox. */
 export function engineDigest(): string {
   const hash = createHash('sha256');
   const directory = join(distDirectory(), 'engine');
@@ -83,7 +83,7 @@ export function engineDigest(): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** Of everything that engine and nodes see as files, and of how their guest is set up. */
+/** Hashes all layers that the engine and the nodes see, and the guest's configuration. */
 function imagesDigest(images: LabImages, environment: Environment): string {
   const paths = [
     ...layerDirectories(images, environment),
@@ -92,14 +92,16 @@ function imagesDigest(images: LabImages, environment: Environment): string {
   return createLayersHasher()(paths.map((path) => basename(path)));
 }
 
-/** Returns the function that computes `build.root` from a run's layers, with the layer of the engine's Node last. */
+/**
+ * Returns the function that computes `build.root` from a run's layers. The layer of the engine's Node.js comes last.
+ */
 export function createLayersHasher(): (layers: readonly string[]) => string {
   const guest = guestDigest();
   return (layers) =>
     createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
 }
 
-/** Of the daemons that nodes run. */
+/** Returns the package versions of the daemons that the nodes run. */
 function packageVersions({ trees }: LabImages): Record<string, string> {
   const all = Object.values(trees).flatMap(({ packages }) => Object.entries(packages));
   return Object.fromEntries(all.sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -114,7 +116,7 @@ export async function readGitState(directory: string): Promise<RunFile['git']> {
   return { head: head.trim(), dirty: status.trim() !== '' };
 }
 
-/** What a program prints; undefined when it is not there or fails. */
+/** Returns a program's output, or undefined if it is missing or fails. */
 function tryRun(program: string, argv: readonly string[]): Promise<string | undefined> {
   return new Promise((resolve) => {
     execFile(program, argv, { timeout: 5000 }, (error, stdout) => {

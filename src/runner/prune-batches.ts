@@ -17,16 +17,17 @@ import {
 import { retainInHistory } from './write-dashboard.ts';
 
 export interface PruneResult {
-  /** run directories, relative to the one that they were in */
+  /** The removed run directories, relative to the root. */
   readonly removed: readonly string[];
-  /** runs of old nights that are still there, and why */
+  /** The runs of old batches that were kept, with the reason. */
   readonly retained: readonly { readonly directory: string; readonly why: string }[];
 }
 
 /**
- * Removes the runs of all but the newest batches. It keeps the last failure of each scenario, and every latest result that is not a
- * pass, because `--last-failed` and the dashboard need those directories. Removed runs stay in the trends.
- * @param tablesOf names of the files that a loop has beside the runs of a scenario
+ * Removes the runs of all but the newest batches. It keeps the last failure of each scenario, and every latest result
+ * that is not a pass, because `--last-failed` and the dashboard need those directories. Removed runs stay in the
+ * trends.
+ * @param getTableFiles returns the names of a scenario's table files in a batch directory
  */
 export function pruneBatches(
   root: string,
@@ -35,7 +36,7 @@ export function pruneBatches(
   getTableFiles: (scenario: string) => readonly string[],
 ): PruneResult {
   const data = toLiveHistory(findHistory(root));
-  // of runs that were removed before only figures are there, and a newer run may have their place
+  // Runs that were removed earlier exist only in the history, and a newer run may use their directory.
   const runs = data.runs.filter(({ directory, isGone }) => {
     return isGone !== true && directory !== '' && isRunDirectory(join(root, directory));
   });
@@ -98,7 +99,7 @@ function findReasonToKeep(
   return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
 }
 
-/** Of a loop whose runs are all gone the tables go as well, and then its directory. */
+/** Removes the tables and the directory of each batch that has no runs left. */
 function removeTables(
   root: string,
   removed: readonly RunEntry[],

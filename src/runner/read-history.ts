@@ -13,14 +13,14 @@ import { isRunDirectory } from './bound/bound-entries.ts';
 import { readHistoryLines, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
 
-/** Reports hold figures, not logs. */
+/** Reports contain values, not logs. */
 const MAX_REPORT_BYTES = 256 * 2 ** 20;
-/** reports/<loop>/previous/<run>, and one more for who sorts them */
+/** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
 const MAX_DEPTH = 5;
 
 /**
- * Every run in a directory, or that directory itself; the oldest first. With it the figures of runs that were replaced by
- * later ones, or removed by `--keep`, as the history file has them.
+ * Reads all runs in a directory, oldest first. The directory may itself be a run. Includes the history entries of runs
+ * that were replaced or removed by `--keep`.
  * @throws ChaosError 'not-found'
  */
 export function readHistory(directory: string): readonly RunEntry[] {
@@ -29,17 +29,17 @@ export function readHistory(directory: string): readonly RunEntry[] {
 
 export interface FoundHistory {
   readonly data: HistoryData;
-  /** what the history file should say of runs: each has a line */
+  /** The lines that the history file should contain, one per run. */
   readonly lines: readonly HistoryRunLine[];
-  /** what it says */
+  /** The current content of the history file. */
   readonly written: HistoryLines;
-  /** run directories, relative, that have neither a readable report nor a readable run.json */
+  /** The relative paths of run directories that have neither a readable report nor a readable run.json. */
   readonly unreadable: readonly string[];
 }
 
 /**
- * @param seen lines of runs with a report that were found before: those that are as they were are not opened again
- * @param written the history file, for who has read it already
+ * @param cachedLines the lines from an earlier call. Unchanged reports are not opened again.
+ * @param written the content of the history file, if the caller has already read it
  */
 export function findHistory(
   directory: string,
@@ -70,8 +70,8 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
 }
 
 /**
- * CI jobs that begin on an empty machine keep the file from night to night, and not the runs: then it says nothing of what
- * somebody has deleted.
+ * CI jobs that start on an empty machine may keep the history file but not the runs. In that case, a missing run
+ * directory does not mean that the user deleted it.
  */
 function isCarriedOver(directory: string, { runs }: HistoryLines): boolean {
   return [...runs.values()].every(({ run, isKept }) => {
@@ -80,8 +80,8 @@ function isCarriedOver(directory: string, { runs }: HistoryLines): boolean {
 }
 
 /**
- * Runs that are not there any more. Whoever deletes a directory wants to see no more of it; whoever lets a later run take its
- * place, or removes old ones by `--keep`, still wants to know how figures went.
+ * Returns the lines of runs that no longer exist but stay in the trends: those replaced by a later run or removed by
+ * `--keep`. A run whose directory the user deleted is dropped.
  */
 function findRetainedLines(
   directory: string,
@@ -89,7 +89,7 @@ function findRetainedLines(
   found: readonly HistoryRunLine[],
 ): readonly HistoryRunLine[] {
   const isCarried = isCarriedOver(directory, written);
-  // of a run that was moved there may be several lines
+  // A run that was moved may have several lines.
   const seenIds = new Set(found.map(({ run }) => runIdentity(run)));
   return [...written.runs.values()]
     .reverse()
@@ -114,7 +114,7 @@ function runIdentity({ id, startedAt }: RunEntry): string {
   return `${id}\0${startedAt}`;
 }
 
-/** A loop puts the runs that it replaces aside, and removes them in the end. */
+/** A batch moves the runs that it replaces to previous/, and removes them when it ends. */
 function originalDirectory(directory: string): string {
   const parent = dirname(directory);
   return basename(parent) === 'previous' ? join(dirname(parent), basename(directory)) : directory;
@@ -155,7 +155,7 @@ function readUnevaluatedRun(
     const run = toUnfinishedEntry(readRunFile(directory), relativePath, reason);
     return { run, stamp: isInProgress ? '' : stamp };
   } catch {
-    // neither a report nor a plan: nobody can say what it was
+    // Without a report or a plan, the run cannot be identified.
     return undefined;
   }
 }
@@ -166,7 +166,7 @@ function readReport(path: string, relativePath: string): RunEntry {
   if (schema !== REPORT_SCHEMA) {
     throw new Error(`it was written by another version of chaos (schema ${String(schema)})`);
   }
-  // run from the sources there is no page
+  // There is no HTML page when chaos runs from source.
   const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';
   return toRunEntry(withDirections(report, dirname(path)), relativePath, page);
 }
@@ -178,7 +178,7 @@ function withDirections(report: Report, directory: string): Report {
   try {
     ({ plan } = readRunFile(directory));
   } catch {
-    // Only the owner of a run may read run.json. For other users the directions stay unknown.
+    // Only the owner of a run can read run.json. For other users, the directions stay unknown.
     return report;
   }
   const directions = new Map(
@@ -191,7 +191,9 @@ function withDirections(report: Report, directory: string): Report {
   return { ...report, measures };
 }
 
-/** Part of every stamp. Raise it when entries get new fields, so that the reports of existing runs are read again. */
+/**
+ * Part of every stamp. Increase it when entries get new fields, so that the reports of existing runs are read again.
+ */
 const ENTRY_REVISION = 3;
 
 function fileStamp(path: string): string | undefined {
@@ -199,7 +201,7 @@ function fileStamp(path: string): string | undefined {
   return stats && [basename(path), stats.mtimeMs, stats.size, ENTRY_REVISION].join(' ');
 }
 
-/** Run directories, and the tables that loops have written beside theirs. */
+/** Finds the run directories and the batch tables below a directory. */
 function scanDirectory(
   root: string,
   known: ReadonlyMap<string, HistoryRunLine>,
@@ -229,7 +231,7 @@ function isIgnoredDirectory(name: string): boolean {
 function readEntries(root: string, relativePath: string): readonly Dirent[] {
   const path = join(root, relativePath);
   const read = (): Dirent[] => readdirSync(path, { withFileTypes: true });
-  // what is closed to us below it is somebody else's
+  // An unreadable subdirectory belongs to another user, and is skipped.
   if (relativePath !== '') return readOrDefault([], read);
   try {
     return read();

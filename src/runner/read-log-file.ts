@@ -11,28 +11,31 @@ import type { RunEvent } from '../events/events.ts';
 const CHUNK_BYTES = 8 * 1024 * 1024;
 
 export interface EventsFile extends ParsedLog<RunEvent> {
-  /** SHA-256 of the text, compressed or not */
+  /** The SHA-256 of the uncompressed text. */
   readonly digest: string;
-  /** why a compressed log could not be read to its end: a sentence */
+  /** A sentence that explains why a compressed log could not be read to its end. */
   readonly damage?: string;
 }
 
 /**
- * The file that has the events of a run: events.ndjson, or events.ndjson.gz, whoever has compressed it. Where both are there one of
- * them is in the making: what is whole at any moment of that, or says that it isn't, is the plain one. undefined: there is none.
+ * Returns the path of events.ndjson or events.ndjson.gz, or undefined if there is neither. If both exist, one is still
+ * being written. The plain file is preferred, because it is either complete or detectably incomplete.
  */
 export function findEventsFile(runDirectory: string): string | undefined {
   const plain = join(runDirectory, 'events.ndjson');
   return [plain, `${plain}.gz`].find((path) => exists(path));
 }
 
-/** Events of any number, with the digest of their text. @param path events.ndjson, compressed or not */
+/**
+ * Reads an event log of any size, and computes its checksum.
+ * @param path events.ndjson, compressed or not
+ */
 export function readEventsFile(path: string): EventsFile {
   try {
     return isCompressed(path) ? readCompressed(path) : readPlain(path);
   } catch (cause) {
     const compressedPath = `${path}.gz`;
-    // it may be compressed at this very moment
+    // The log may have been compressed just now.
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT' && exists(compressedPath)) {
       return readEventsFile(compressedPath);
     }
@@ -58,7 +61,7 @@ function readCompressed(path: string): EventsFile {
       try {
         if (parseError === undefined) log.add(chunk);
       } catch (error) {
-        // damage gives wrong text before it is found out
+        // A damaged file yields wrong text before gzip detects the damage.
         parseError = error as Error;
       }
     }

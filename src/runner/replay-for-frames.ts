@@ -10,10 +10,10 @@ import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-di
 import { executeRun } from './run.ts';
 
 /**
- * Give a run the frames that it has not kept: it is made again, and where that gives the same events they are its own. Nothing
- * else stays of the second run, so it is in no night and no trend.
- * @returns how the second run differs, a line each; none: the frames are in the directory
- * @throws ChaosError 'usage' for a run that cannot be made again, or that somebody writes to; 'cannot-run-here'
+ * Captures the frames of a run that did not store them, by replaying it. The frames are kept only if the replay has the
+ * same events. The rest of the replay is removed, so it appears in no batch or trend.
+ * @returns the differences, one per line. If there are none, the frames are in the directory.
+ * @throws ChaosError 'usage' if the run cannot be replayed or is in use, or 'cannot-run-here'
  */
 export async function replayForFrames(
   directory: string,
@@ -32,7 +32,7 @@ export async function replayForFrames(
   const request = { ...readReplay(directory), keepsFrames: true };
   using _lock = lockRunDirectory(directory);
   const replayDirectory = join(directory, FRAMES_REPLAY_DIRECTORY);
-  // of one that was killed
+  // A killed replay may have left this directory.
   rmSync(replayDirectory, { recursive: true, force: true });
   try {
     const { result } = await executeRun(request, caller, replayDirectory, follow);
@@ -40,7 +40,7 @@ export async function replayForFrames(
     if (differences.length === 0)
       renameSync(join(replayDirectory, FRAMES_FILE), join(directory, FRAMES_FILE));
     else if (result.endReason === 'lab-failed' || result.host.outcome === 'spoiled') {
-      // a full disk, say: that says nothing of whether the run repeats
+      // A failure such as a full disk does not show whether the run is repeatable.
       caller.interrupts.signal.throwIfAborted();
       throw new ChaosError(
         'cannot-run-here',

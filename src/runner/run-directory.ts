@@ -29,31 +29,31 @@ import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A plan holds its lab and its traces, resolved: many times what their files say. */
+/** A plan contains its resolved lab and traces, which are many times larger than their files. */
 const MAX_RUN_BYTES = 512 * 2 ** 20;
 
-/** Space that a run keeps for its last words. */
+/** Reserves disk space for the final records of a run. */
 export const RESERVE_FILE = '.spare';
 
-/** Where a run is made again for its frames, as long as that takes. */
+/** The temporary directory of a replay that captures frames. */
 export const FRAMES_REPLAY_DIRECTORY = '.replay';
 
-/** Where `chaos why` keeps its runs. */
+/** The directory for the runs of `chaos why`. */
 export const TRIALS_DIRECTORY = '.why';
 
-/** Of a run that is done, while the loop that it belongs to is not. */
+/** Marks a finished run whose batch has not finished. */
 export const UNFINISHED_BATCH_MARKER = 'unfinished-loop';
 
 /**
- * The environment of nodes and the files that a lab binds are in all that a run writes but its reports: it is for its
- * owner alone, whatever the umask. Reports are for whom the umask lets.
+ * All files of a run except its reports can contain node environments and bound files, so only the owner may read them,
+ * regardless of the umask. Reports follow the umask.
  */
 export const OWNER_ONLY_MODE = { file: 0o600, directory: 0o700 } as const;
 
-/** Others may look into a run directory for its reports, and put nothing there. */
+/** Other users can read the reports in a run directory, but cannot write to it. */
 const RUN_DIRECTORY_MODE = 0o755;
 
-/** What a run was given and has recorded; host.ndjson, which seals it, last. */
+/** The inputs and recordings of a run. host.ndjson comes last, because it holds the checksums. */
 export const RECORD_FILES: readonly string[] = [
   'docker.json',
   'lab',
@@ -76,7 +76,7 @@ export const RUN_REPORT_FILES: readonly string[] = [
   'summary.md',
 ];
 
-/** What a run writes into its directory; nothing else in there is ever removed. */
+/** The files that a run writes into its directory. No other file in it is ever removed. */
 const RUN_FILES = [
   'run.json',
   'engine.json',
@@ -93,14 +93,14 @@ const RUN_FILES = [
   UNFINISHED_BATCH_MARKER,
 ];
 
-/** `20261121-123705`, local time as people see it on their clock */
+/** Formats a date in local time: `20261121-123705`. */
 export function formatDirectoryTimestamp(date: Date): string {
   const pad = (n: number): string => n.toString().padStart(2, '0');
   const day = `${date.getFullYear().toString()}${pad(date.getMonth() + 1)}${pad(date.getDate())}`;
   return `${day}-${pad(date.getHours())}${pad(date.getMinutes())}${pad(date.getSeconds())}`;
 }
 
-/** Make a directory under reports/ that was not there: of two runs in one second each gets its own. */
+/** Creates a new directory. A suffix makes the name unique, for example for two runs in the same second. */
 export function createUniqueDirectory(parent: string, name: string): string {
   makeDirectory(parent);
   for (let n = 1; ; n++) {
@@ -130,7 +130,6 @@ function makeRunDirectory(path: string): void {
   makeDirectory(path, RUN_DIRECTORY_MODE);
 }
 
-/** Nothing was run, so nothing was written there. */
 export function removeIfEmpty(path: string): void {
   try {
     rmdirSync(path);
@@ -140,15 +139,15 @@ export function removeIfEmpty(path: string): void {
   }
 }
 
-/** Runs that act outside a sandbox, as long as they do. */
+/** Returns the registry of runs that currently have changes outside a sandbox. */
 export function openUndoRegistry(environment: Environment): ActiveRunRegistry {
   return new ActiveRunRegistry(userRuntimePath(environment, 'chaos-runs'));
 }
 
 /**
- * Make the directory of a run, and keep others out of it. An earlier run's is not taken while its journal is all that knows what is
- * to be undone.
- * @param out undefined: a new one under reports/, with the id as its name
+ * Creates and locks a run directory. The directory of an earlier run is rejected while its journal is needed to undo
+ * changes.
+ * @param out the directory. If undefined, a new one named after the ID is created under reports/.
  * @throws ChaosError 'usage'
  */
 export function acquireRunDirectory(
@@ -177,7 +176,7 @@ export function acquireRunDirectory(
 }
 
 /**
- * Keep other runs out of a directory until this is disposed of, or this process ends: one that came later would empty it.
+ * Locks a directory until the result is disposed or this process ends. Without the lock, a later run would empty it.
  * @throws ChaosError 'usage'
  */
 export function lockRunDirectory(path: string): Disposable {
@@ -188,11 +187,11 @@ export function lockRunDirectory(path: string): Disposable {
       hint: 'wait for it to finish, or choose another directory with --out',
     });
   }
-  // a file system without locks: as if there were nobody else
+  // On a file system without locks, assume that no other run uses the directory.
   return { [Symbol.dispose]: () => closeSync(fd) };
 }
 
-/** Does a run write to this directory now? */
+/** Returns true if a run is currently writing to this directory. */
 export function isRunDirectoryLocked(path: string): boolean {
   const fd = openSync(path, 'r');
   try {
@@ -203,8 +202,8 @@ export function isRunDirectoryLocked(path: string): boolean {
 }
 
 /**
- * Make the directory of a run. One that holds an earlier run is emptied of that run's files; one that holds anything
- * else is refused.
+ * Creates a run directory, or removes the files of an earlier run from it. A non-empty directory without a run is
+ * rejected.
  */
 export function prepareRunDirectory(path: string): string {
   const absolute = resolve(path);
@@ -226,16 +225,16 @@ export function writeRunFile(runDirectory: string, run: RunFile): void {
   };
   for (const [name, text] of Object.entries(files)) {
     const path = join(runDirectory, name);
-    // whoever made a file that is there could read what is written to it
+    // The creator of an existing file could read the new content.
     rmSync(path, { force: true });
     writeFileWithPathInError(path, text, { flag: 'wx', mode: OWNER_ONLY_MODE.file });
   }
 }
 
 /**
- * Remove the run that is in a directory, and the directory where nothing of anybody else is in it. What tells that it is a run
- * goes last: a removal that is cut short is done again.
- * @throws ChaosError 'usage' where somebody writes to it
+ * Removes a run's files, and its directory if nothing else is in it. The files that identify a run are removed last, so
+ * an interrupted removal can be repeated.
+ * @throws ChaosError 'usage' if another process is writing to the directory
  */
 export function removeRun(path: string): void {
   using _lock = lockRunDirectory(path);
@@ -246,12 +245,12 @@ export function removeRun(path: string): void {
   removeIfEmpty(path);
 }
 
-/** Have the run that is to come here keep every frame. */
+/** Tells the next run in this directory to store every frame. */
 export function requestFrameCapture(runDirectory: string): void {
   writeFileWithPathInError(join(runDirectory, FRAMES_FILE), '', { mode: OWNER_ONLY_MODE.file });
 }
 
-/** The run.json of a run directory that a user named. */
+/** Reads run.json from a run directory that the user named. */
 export function readRunFile(runDirectory: string): RunFile {
   const path = join(runDirectory, 'run.json');
   checkRunReadable(runDirectory, path);
@@ -303,7 +302,7 @@ function rejectArchive(path: string): void {
   );
 }
 
-/** @throws ChaosError 'not-found' that says whose run it is */
+/** @throws ChaosError 'not-found' that names the owner of the run */
 function checkRunReadable(runDirectory: string, path: string): void {
   try {
     closeSync(openSync(path, constants.O_NONBLOCK));
@@ -326,13 +325,13 @@ function parseJson(path: string): unknown {
   }
 }
 
-/** The report that people read: run from the sources there is no page. */
+/** Returns the path of report.html, or of report.json if there is no page because chaos runs from source. */
 export function findReportPath(runDirectory: string): string {
   const page = join(runDirectory, 'report.html');
   return exists(page) ? page : join(runDirectory, 'report.json');
 }
 
-/** As short as a path can be said from here. */
+/** Returns the path relative to `cwd`, unless that goes up more than one level. */
 export function shortenPath(path: string, cwd: string): string {
   const short = relative(cwd, path);
   return short === '' ? '.' : short.startsWith('../..') ? path : short;

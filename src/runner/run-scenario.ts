@@ -51,7 +51,7 @@ const optionsSchema = z.strictObject({
   clock: z.enum(['warp', 'real', 'auto']).default('auto'),
   driver: z.string().default('netns'),
   docker: z.enum(['own', 'host', 'auto']).default('auto'),
-  // a test environment may have a class of its own
+  // A test environment may have a different `AbortSignal` class.
   signal: z
     .custom<AbortSignal>(
       (input) => typeof (input as AbortSignal | null)?.aborted === 'boolean',
@@ -142,7 +142,7 @@ async function runOnce(
   const caller: Caller = { environment: process.env, interrupts, log };
   try {
     using _slot = await scheduler.acquire(plannedRun.inputs.plan, interrupts);
-    // it loads native code, of which whoever only plans or judges has no use
+    // This module loads native code, which callers that only plan or evaluate do not need.
     const runner = await import('./run.ts');
     const request = createRunRequest(plannedRun, place, { noFaults, pauseAt: null });
     const finished = await runner.executeRun(request, caller, out, (prepared) => {

@@ -14,13 +14,13 @@ import { serializeEngineFile } from '../events/engine-file.ts';
 import type { RunFile, RunSources } from '../events/run-file.ts';
 
 /**
- * What people wrote for a run, so that whoever sees a figure change can say what else did.
- * @param lab the copies of what the lab binds
+ * Hashes the inputs of a run, so that a change in a value can be traced to a changed input.
+ * @param lab the directory with the copies of the bound files
  */
 export function hashRunSources(run: RunFile, lab: string): RunSources {
   const files = createHash('sha256');
   const executables = createHash('sha256');
-  // a copy may be closed to its owner, as what it was made of is
+  // A copy keeps the mode of its source, so even its owner may be unable to read it.
   const isReadable = readOrDefault(false, () => {
     addDirectory({ files, executables }, lab, '');
     return true;

@@ -23,44 +23,44 @@ import {
 } from './run-directory.ts';
 import { readMachineCapacity, type MachineCapacity } from './scheduler.ts';
 
-/** What is to be run: a plan, or an earlier run once more. */
+/** A request to run a plan, or to repeat an earlier run. */
 export interface RunRequest extends Pick<
   RunFile,
   'plan' | 'scenarioText' | 'labText' | 'noFaults' | 'pauseAt' | 'holdAtNs'
 > {
-  /** `flaky-wan-3`: with the time before it, it is the run's id */
+  /** For example, `flaky-wan-3`. The run's ID is the start time followed by this name. */
   readonly name: string;
   readonly place: PlacementRequest;
-  /** what runs it again, but for where and how */
+  /** The command that repeats the run, without the kernel, clock and driver options. */
   readonly command: readonly string[];
-  /** absent: it is this machine */
+  /** Set only for a run on a lab host. */
   readonly home?: ClientContext | undefined;
-  /** an earlier run, whose images are taken where they are still here */
+  /** An earlier run. Its images are used if they are still installed. */
   readonly repeats?: RunFile;
-  /** one of `chaos why`: a lab host does not keep it among its runs */
+  /** True for a run of `chaos why`. A lab host does not keep such runs. */
   readonly isTrial?: boolean;
-  /** keep every frame */
+  /** Whether to store every frame. */
   readonly keepsFrames?: boolean;
-  /** hold the lab if the run fails or never becomes ready */
+  /** Whether to hold the lab if the run fails or never becomes ready. */
   readonly keepsLab?: boolean;
-  /** when the command began that makes this run and maybe others, ISO 8601; default: with it */
+  /** The start time of the command that requested the run, in ISO 8601. Default: the start of the run. */
   readonly invokedAt?: string;
 }
 
-/** What run.json says, but for when it was. */
+/** The content of run.json without its ID and times. */
 export type RunSetup = Omit<RunFile, 'schema' | 'records' | 'id' | 'startedAt' | 'invokedAt'>;
 
 export interface FinishedRun {
   readonly directory: string;
   readonly report: Report;
   readonly result: RunResult;
-  /** the engine failed by a fault of ours: where the details are */
+  /** The path of the details file if the engine had an internal error. */
   readonly bug: string | null;
-  /** why the reports could not be written (the disk is full): the verdict stands all the same */
+  /** The error that prevented writing the reports, such as a full disk. The result is still valid. */
   readonly writeError?: unknown;
 }
 
-/** Who makes the runs of a command: this machine, a lab host, or a job that was detached there. */
+/** Executes the runs of a command: on this machine, on a lab host, or in a detached job there. */
 export interface Runner {
   machine(): MachineCapacity;
   run(
@@ -69,11 +69,11 @@ export interface Runner {
     out: string | undefined,
     follow: ProgressFactory,
   ): Promise<FinishedRun>;
-  /** absent: no earlier run can stand for one of its runs */
+  /** If absent, results of earlier runs are never reused. */
   resolveSetup?(request: RunRequest, caller: Caller): Promise<RunSetup>;
-  /** aborted with the reason, once it cannot be reached any more */
+  /** Aborts with the reason when the runner becomes unreachable. */
   readonly lost?: AbortSignal;
-  /** its runs go on even then */
+  /** True if the runs continue after the connection is lost. */
   readonly isDetached?: boolean;
 }
 
@@ -84,9 +84,9 @@ export const localRunner: Runner = {
 };
 
 /**
- * A run, from what is asked for to its reports, step by step. What a step has begun ends with this function, the last one
- * first. What happens to the engine is in the result, not thrown.
- * @param out its directory, which a run that is refused leaves as it is; default: a new one under reports/
+ * Executes a run, from the request to its reports. Resources are released in reverse order when this function ends.
+ * Engine failures are part of the result and are not thrown.
+ * @param out the run directory, which a rejected run leaves unchanged. Default: a new one under reports/.
  */
 export async function executeRun(
   request: RunRequest,
@@ -126,7 +126,7 @@ export async function executeRun(
   return { ...finishWithReports(prepared.directory, evaluated), bug: end.bug };
 }
 
-/** The first steps, which are those of `chaos lab up`, too: where it runs, on which file trees, and by which build. */
+/** Chooses where a run executes, prepares its images, and records its build. `chaos lab up` also uses these steps. */
 export async function resolveRunSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
   const { plan, scenarioText, labText, noFaults, pauseAt } = request;
   const { environment } = caller;
@@ -150,7 +150,7 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   };
 }
 
-/** With everything that was chosen spelled out. */
+/** Returns the command that repeats the run, with all automatic choices made explicit. */
 function reproduceCommand(
   { command, place, noFaults }: RunRequest,
   { kernel, clock, docker }: RunPlacement,
@@ -164,12 +164,12 @@ function reproduceCommand(
   ];
 }
 
-/** Is it without a verdict only because of the machine? */
+/** Returns true if a run is inconclusive only because of a problem on the host. */
 export function isInvalidatedByHost({ result: { outcome, host } }: FinishedRun): boolean {
   return outcome === 'inconclusive' && host.outcome === 'spoiled';
 }
 
-/** The last step: its reports are written, where there is room. */
+/** Writes the reports. A write error is returned instead of thrown. */
 export function finishWithReports(
   directory: string,
   evaluated: EvaluatedRun,

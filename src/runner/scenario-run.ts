@@ -27,7 +27,7 @@ export interface ScenarioRun extends Pick<Report, 'verdict' | 'checks' | 'measur
   readonly reportPath: string;
 }
 
-/** @param cwd paths in the summary are relative to it */
+/** @param cwd the base of the paths in the summary */
 export function toScenarioRun(
   { report, result, directory }: Pick<FinishedRun, 'report' | 'result' | 'directory'>,
   cwd: string,
@@ -74,7 +74,7 @@ function unknownNameError(
   return new ChaosError('not-found', `the scenario has no ${noun} '${name}'; ${hint}`, { hint });
 }
 
-/** What is not known is no figure: compared with a limit, null is below it. */
+/** Throws for an unknown value, because null would compare as less than a limit. */
 function toNumericValue({ name, value, notes }: ReportMeasure, isPartlyUnknown: boolean): number {
   if (value === null || isPartlyUnknown) {
     throw new ChaosError(

@@ -4,12 +4,12 @@ import type { Plan } from '../plan/plan.ts';
 import type { Interrupts } from './interrupts.ts';
 import { estimateLabSize } from './lab-size.ts';
 
-/** A run beside others leaves them room: what its nodes write is in memory too. */
+/** Extra memory per parallel run, because the files that its nodes write are also in memory. */
 export const HEADROOM_MB = 256;
 
 interface SlotRequest {
   readonly neededMb: number;
-  /** a lab that runs already is one for all */
+  /** True for a run on an existing lab, which must run alone. */
   readonly isShared: boolean;
 }
 
@@ -18,7 +18,10 @@ export interface MachineCapacity {
   readonly freeMb: number;
 }
 
-/** Runs that a process asks for at once: as many at a time as there are cores and memory for, the others in their order. */
+/**
+ * Schedules the concurrent runs of one process. It starts as many as the cores and memory allow, and queues the others
+ * in order.
+ */
 export class Scheduler {
   readonly #machine: () => MachineCapacity;
   readonly #running = new Set<SlotRequest>();
@@ -29,8 +32,8 @@ export class Scheduler {
   }
 
   /**
-   * Wait for a turn, which lasts until it is disposed of.
-   * @throws ChaosError 'interrupted' as soon as that comes
+   * Waits for a slot, which is held until the result is disposed.
+   * @throws ChaosError 'interrupted' as soon as an interrupt arrives
    */
   async acquire(
     { needs, topology }: Pick<Plan, 'needs' | 'topology'>,
@@ -68,7 +71,7 @@ export class Scheduler {
     }
   }
 
-  /** What runs has not touched all of its memory yet. */
+  /** Counts the full memory of the active runs, because they may not have used all of it yet. */
   #fits(request: SlotRequest): boolean {
     const running = [...this.#running];
     if (running.length === 0) return true;

@@ -10,7 +10,7 @@ import type { RunFile } from '../events/run-file.ts';
 import { findEventsFile, isCompressed } from './read-log-file.ts';
 import { hashRunSources } from './run-sources.ts';
 
-/** The first part of a run directory that differs from the digest that the run recorded for it. */
+/** Describes the first part of a run directory that differs from its recorded checksum. */
 export async function findStoredRunChange(
   directory: string,
   run: RunFile,
@@ -27,19 +27,19 @@ export async function findStoredRunChange(
   return undefined;
 }
 
-/** The events of host.ndjson. A missing file has none. */
+/** Reads host.ndjson. A missing file has no events. */
 export function readStoredHostEvents(directory: string): readonly HostEvent[] {
   const text = readOrDefault('', () => readFileSync(join(directory, 'host.ndjson'), 'utf8'));
   return readHostEvents(text).records;
 }
 
-/** False for a run that ended without recording a digest. */
+/** Returns false for a run that ended without recording a checksum. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
   const recorded = readStoredHostEvents(directory).find((event) => event.type === 'ended')?.events;
   return typeof recorded === 'string' && (await eventsDigest(directory)) !== recorded;
 }
 
-/** Undefined for a missing log, and for a compressed log that is damaged. */
+/** Returns undefined for a missing log, and for a compressed log that is damaged. */
 async function eventsDigest(directory: string): Promise<string | undefined> {
   const path = findEventsFile(directory);
   if (path === undefined) return undefined;

@@ -15,10 +15,13 @@ import {
 } from './run-directory.ts';
 import type { FinishedRun, Runner } from './run.ts';
 
-/** A trial has left something on the machine, which would spoil those after it. */
+/** A trial left something on the machine, which would affect later trials. */
 export class NotCleanError extends Error {}
 
-/** The runs of `chaos why`. They are numbered, and lie inside the run that they are about: no history or gate looks there. */
+/**
+ * The runs of `chaos why`. They are numbered and stored inside the original run directory, where no history or gate
+ * finds them.
+ */
 export class TrialRuns implements Disposable {
   readonly directory: string;
   readonly #failure: StoredFailure;
@@ -27,7 +30,10 @@ export class TrialRuns implements Disposable {
   readonly #lock: Disposable;
   #count = 0;
 
-  /** Removes those of the last time. @throws ChaosError 'usage' */
+  /**
+   * Removes the trials of an earlier `chaos why`.
+   * @throws ChaosError 'usage'
+   */
   constructor(failure: StoredFailure, runner: Runner, caller: Caller) {
     this.#failure = failure;
     this.#runner = runner;
@@ -60,7 +66,10 @@ export class TrialRuns implements Disposable {
     return this.#run(this.#failure.rerun.plan);
   }
 
-  /** The faults of a pinned plan keep their own seed, so a draw changes only what kernel and daemons leave to chance. */
+  /**
+   * The faults of a pinned plan keep their own seed, so `draw` only changes the randomness of the kernel and the
+   * daemons.
+   */
   runWithout(names: readonly string[], draw: number): Promise<FinishedRun> {
     const { pinned } = this.#failure;
     const seed = Number(BigInt.asUintN(53, BigInt(pinned.seed) + BigInt(draw)));
@@ -75,7 +84,7 @@ export class TrialRuns implements Disposable {
     const finished = await this.#runner.run(request, this.#caller, out, () =>
       Promise.resolve(silentProgress),
     );
-    // who collects every junit.xml below reports/ would take it for a result
+    // A CI job that collects every junit.xml below reports/ would treat this one as a result.
     rmSync(join(out, 'junit.xml'), { force: true });
     this.#caller.interrupts.signal.throwIfAborted();
     const { result, bug } = finished;

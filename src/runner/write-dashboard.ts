@@ -22,10 +22,10 @@ import { writeMetrics } from './write-metrics.ts';
 export const DASHBOARD_FILE = 'index.html';
 
 /**
- * The page of all runs in a directory, as they are now.
- * @param notRun what the command that asks for it could not run: no directory says so
- * @returns its path; undefined: run from the sources there is no page
- * @throws ChaosError 'usage' where somebody else's page is in its place
+ * Writes the dashboard of a directory of runs.
+ * @param notRun the runs that the current command could not start. They have no directory.
+ * @returns its path, or undefined if there is no page because chaos runs from source
+ * @throws ChaosError 'usage' if an index.html exists that chaos did not create
  */
 export function writeDashboard(
   directory: string,
@@ -45,8 +45,8 @@ export function writeDashboard(
 }
 
 /**
- * Before runs are removed to make room: their figures stay in the trends, without a link.
- * @param runs directories as entries of `readHistory(directory)` have them
+ * Marks runs that are about to be removed, so that their values stay in the trends without a link.
+ * @param runs the directories, in the form that `readHistory(directory)` returns
  */
 export function retainInHistory(directory: string, runs: readonly string[]): void {
   using _lock = lockHistory(directory);
@@ -59,7 +59,7 @@ export function retainInHistory(directory: string, runs: readonly string[]): voi
   );
 }
 
-/** New runs are added; the file is written anew where much of it is out of date. */
+/** Appends the new runs. Rewrites the file if runs were deleted or most of its lines are outdated. */
 function updateHistoryFile(
   directory: string,
   { lines, written }: FoundHistory,
@@ -95,7 +95,7 @@ function isWritten(line: HistoryRunLine, before: HistoryRunLine | undefined): bo
   return before.isKept === line.isKept && before.run.isGone === line.run.isGone;
 }
 
-/** Where the user has said `--out .`, there may be a site. */
+/** With `--out .`, index.html may belong to the user's website. */
 function checkNotForeignFile(path: string): void {
   const start = readOrDefault(undefined, () => readFileStart(path));
   if (start === undefined || start === '' || start.includes('content="chaos"')) return;

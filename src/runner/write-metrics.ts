@@ -6,11 +6,14 @@ import { exists } from '../linux/fs/read-or-default.ts';
 import { readTextFile } from '../linux/fs/text-file.ts';
 import { replaceFile } from './history-file.ts';
 
-/** Prometheus' textfile collector reads no other names. */
+/** The Prometheus textfile collector reads only files that end in .prom. */
 const METRICS_FILE = 'metrics.prom';
 const CHAOS_FILE_PREFIXES = ['# TYPE chaos_', '# EOF'];
 
-/** Writes the latest results next to the dashboard. @throws ChaosError 'usage' where somebody else's file is in its place */
+/**
+ * Writes the latest results next to the dashboard.
+ * @throws ChaosError 'usage' if a metrics file exists that chaos did not create
+ */
 export function writeMetrics(directory: string, history: LiveHistory): void {
   const path = join(directory, METRICS_FILE);
   if (exists(path) && !CHAOS_FILE_PREFIXES.some((start) => readTextFile(path).startsWith(start))) {

@@ -14,24 +14,24 @@ import { readStartedNs } from './daemon-logs.ts';
 const CHUNK_BYTES = 2 ** 20;
 
 export interface PcapRequest {
-  /** ids of links; empty: all */
+  /** The link IDs. An empty list selects all links. */
   readonly links: readonly string[];
-  /** ns since ready; undefined: since then, or all of a run that never was */
+  /** Nanoseconds since ready. If undefined, starts at ready, or at the beginning of a run that never became ready. */
   readonly fromNs: number | undefined;
   readonly toNs: number;
 }
 
 export interface PcapSummary {
   readonly frames: number;
-  /** of them those that a fault has touched, by what their comments begin with: 'dropped by bursts' */
+  /** The number of frames that faults affected, by the start of their comment, such as 'dropped by bursts'. */
   readonly affected: ReadonlyMap<string, number>;
-  /** frames that the capture had no room for */
+  /** The number of frames that did not fit in the capture. */
   readonly lost: number;
-  /** the capture went on to the end of the run */
+  /** True if the capture lasted until the end of the run. */
   readonly isComplete: boolean;
 }
 
-/** A run that has kept its frames, with its events. */
+/** A run with stored frames, and its events. */
 export interface CapturedRun {
   readonly directory: string;
   readonly run: RunFile;
@@ -39,9 +39,9 @@ export interface CapturedRun {
 }
 
 /**
- * Write the frames of a run as pcapng. They are read twice: what became of a frame is known later than the frame itself, and
- * there may be more of them than memory.
- * @param path `-` is standard output
+ * Writes a run's frames as pcapng. It reads them twice, because a frame's outcome is only known later and the frames
+ * may not fit in memory.
+ * @param path the output file, or `-` for standard output
  */
 export function writePcapng(
   capturedRun: CapturedRun,
@@ -103,7 +103,7 @@ export function writePcapng(
       const [effect] = (comment ?? '').split(':');
       if (effect !== undefined && effect !== '')
         touched.set(effect, (touched.get(effect) ?? 0) + 1);
-      // what goes from a to b is sent by a, and received by b
+      // A frame from a to b is sent by a and received by b.
       const isAtB = (record.direction === 'a>b') === record.leaves;
       const direction = record.leaves ? 'received' : 'sent';
       file.add(
@@ -122,7 +122,10 @@ function isLinkSelected({ links }: PcapRequest, id: string): boolean {
   return links.length === 0 || links.includes(id);
 }
 
-/** The frames were stamped by the engine's clock; both begin with a moment that events.ndjson has as well. */
+/**
+ * Returns the time of ready on the engine's clock, which frame timestamps use. The `run-started` event connects the two
+ * time bases.
+ */
 function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   const started = events.find(({ type }) => type === 'run-started');
   const startedNs = readStartedNs(directory);
@@ -132,7 +135,7 @@ function findOriginNs(directory: string, events: readonly RunEvent[]): number {
   return startedNs - started.t;
 }
 
-/** Whose IPv4 addresses are whose, by what nodes say of themselves in ARP. One that moves is nobody's. */
+/** Learns the node of each IPv4 address from ARP senders. An address that moves between nodes gets no name. */
 class AddressNames {
   readonly #nodesByMac = new Map<string, string>();
   readonly #shared = new Set<string>();
@@ -184,7 +187,7 @@ class BufferedFileWriter {
     for (let offset = 0; offset < chunk.length;) offset += this.#write(chunk, offset);
   }
 
-  /** A pipe whose reader is slow has no room now and then; one who has left (`tshark -c 10`) wants no more. */
+  /** A pipe with a slow reader is sometimes full. If the reader has exited (`tshark -c 10`), the data is discarded. */
   #write(chunk: Buffer, offset: number): number {
     try {
       return writeSync(this.#file, chunk, offset);

@@ -77,7 +77,7 @@ function firstDocument(text: string): string {
 /** A lab file can be a template that is not YAML yet. Its reader reports any syntax errors. */
 function readIfYaml(text: string, file: string): YamlDocument | undefined {
   try {
-    // Compose has two YAML tags of its own. Spaces in their place keep all positions.
+    // Compose defines two custom YAML tags. Replacing them with spaces keeps all positions.
     return readYaml(
       text.replaceAll(/!(?:reset|override)\b/gu, (tag) => ' '.repeat(tag.length)),
       file,

@@ -54,7 +54,7 @@ const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-/** Faults of their own in other tools. Here they are parameters of `impair`. The values are examples. */
+/** Other tools have these as separate faults. Here they are parameters of `impair`. The values are examples. */
 const IMPAIRMENTS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     delay: '100ms',
@@ -82,7 +82,9 @@ interface KeySuggestion {
   readonly hint?: string;
 }
 
-/** A suggestion for an unknown key: another tool's word is translated, and anything else is treated as a typo. */
+/**
+ * Suggests a replacement for an unknown key. Another tool's term is translated, and anything else is treated as a typo.
+ */
 export function suggestKey(key: string, known: readonly string[]): KeySuggestion {
   const synonym = findSynonym(key, known);
   if (synonym !== undefined) return { near: synonym };

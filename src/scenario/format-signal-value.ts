@@ -1,6 +1,6 @@
 import type { SignalValue } from './expression/ast.ts';
 
-/** In what people read the values of signals that are kept in another unit (ns, ratios, bit/s). */
+/** The display units of signals that are stored in another unit (ns, ratios, bit/s). */
 export const DISPLAY_UNITS: Readonly<
   Record<string, { readonly factor: number; readonly unit: string } | undefined>
 > = {
@@ -9,7 +9,7 @@ export const DISPLAY_UNITS: Readonly<
   'bit-rate': { factor: 1e-3, unit: 'kbit/s' },
 };
 
-/** The value of a signal: '60.001 ms', '5 %', '2', 'fw-a'. `valueType` is what its declaration says. */
+/** Formats a signal value: '60.001 ms', '5 %', '2', 'fw-a'. `valueType` comes from the signal's declaration. */
 export function formatSignalValue(value: SignalValue, valueType: string | undefined): string {
   if (value === null) return 'unknown';
   if (typeof value !== 'number') return String(value);

@@ -1,4 +1,4 @@
-/** A map of YAML or JSON, as its parser gives it. */
+/** Returns whether a parsed YAML or JSON value is a map. */
 export function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

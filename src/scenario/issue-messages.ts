@@ -24,12 +24,15 @@ const FORMAT_NAMES: Readonly<Record<string, string>> = {
   cidrv6: 'an IPv6 prefix such as 2001:db8::/48',
 };
 
-/** The name of a zod type in the terms of a YAML file. */
+/** Returns the name of a zod type in YAML terms. */
 export function toYamlTypeName(expected: string): string {
   return TYPE_NAMES[expected] ?? expected;
 }
 
-/** What the branches of a union accept. Undefined unless each branch only rejected the type or the address format. */
+/**
+ * Describes the values that the branches of a union accept. Returns undefined unless each branch only rejected the type
+ * or the address format.
+ */
 export function describeAlternatives(
   branches: readonly (readonly z.core.$ZodIssue[])[],
 ): string | undefined {

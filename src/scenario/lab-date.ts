@@ -6,7 +6,7 @@ export const NOW = 'now';
 const DATE_PATTERN = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d)(:\d\d)?(Z|[+-]\d\d:\d\d))?$/;
 const [FIRST_YEAR, LAST_YEAR] = [1971, 2199];
 
-/** The scenario key `date`. Gives `now`, or an ISO 8601 time in UTC. */
+/** The schema of the scenario key `date`. It yields `now`, or an ISO 8601 time in UTC. */
 export const labDateSchema: z.ZodType<string> = z
   .string()
   .describe('the date at which the warp clock starts: now, 2030-01-31 or 2030-01-31T12:00:00Z')
@@ -30,6 +30,6 @@ function parseDate(text: string): string | undefined {
   const ms = Date.parse(`${day}T${time}${seconds}${zone}`);
   const year = Number(day.slice(0, 4));
   if (Number.isNaN(ms) || year < FIRST_YEAR || year > LAST_YEAR) return undefined;
-  // Date.parse turns 30 February into a day in March
+  // Date.parse turns February 30 into a day in March.
   return formatIsoSeconds(Date.parse(day)).startsWith(day) ? formatIsoSeconds(ms) : undefined;
 }

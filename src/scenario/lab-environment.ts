@@ -6,9 +6,10 @@ import { ProblemCollector } from './problem-collector.ts';
 import type { Scenario } from './read-scenario.ts';
 
 /**
- * The variables that the scenario gives to the lab file (`lab: {env: {ADVERT: $advert in s}}`), for containerlab's own
- * `${ADVERT:=1}`: plain numbers in the unit that is named, or texts. Read the lab file with it, then make the plan.
- * @throws ChaosError 'invalid', or 'usage' for a wrong `set`
+ * Returns the variables that the scenario passes to the lab file (`lab: {env: {ADVERT: $advert in s}}`), for
+ * containerlab's `${ADVERT:=1}` syntax. Values are strings, or plain numbers in the named unit. Read the lab file with
+ * them before making the plan.
+ * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
 export function labEnvironment(
   scenario: Scenario,
@@ -30,9 +31,9 @@ export function labEnvironment(
 }
 
 /**
- * What a scenario wants images of its lab to be (`lab: {images: {frr-ssh: frr:$version}}`), parameters put in: a version can be
- * swept like any other value.
- * @throws ChaosError 'invalid', or 'usage' for a wrong `set`
+ * Returns the scenario's image overrides (`lab: {images: {frr-ssh: frr:$version}}`) with parameters substituted, so
+ * that a version can be swept like any other value.
+ * @throws ChaosError 'invalid', or 'usage' for an invalid `set`
  */
 export function resolveLabImages(
   scenario: Scenario,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Lines of Markdown: every parameter of a kind, from its schema, with those of maps below it. */
+/** Formats all parameters of a kind's schema, including nested ones, as the lines of a Markdown table. */
 export function formatParameterTable(schema: z.ZodType): readonly string[] {
   const rows = listParameters(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
   if (rows.length === 0) return ['No parameters.'];
@@ -37,7 +37,7 @@ interface ParameterJsonSchema {
   readonly pattern?: string;
 }
 
-/** Rows for every parameter, with those of maps below it: `loss.burst.mean`. */
+/** Returns a row for each parameter, including nested ones such as `loss.burst.mean`. */
 function listParameters(schema: unknown, prefix = ''): readonly ParameterRow[] {
   const { properties = {} } = schema as ParameterJsonSchema;
   return Object.entries(properties).flatMap(([key, property]) => {
@@ -65,11 +65,11 @@ const EXAMPLES: readonly (readonly [dimension: string, example: string])[] = [
   ['size', '1400B'],
 ];
 
-/** The schema of a quantity has a pattern of its units; which quantity it is, is which example it takes. */
+/** A quantity's schema has only a pattern of its units, so its dimension is found by testing examples. */
 function describeQuantity({ type, pattern }: ParameterJsonSchema): string | undefined {
   if (type !== 'string' || pattern === undefined) return undefined;
   const accepts = (text: string): boolean => new RegExp(pattern).test(text);
-  // an address has digits and letters too, but needs no unit
+  // An address also has digits and letters, but it needs no unit.
   const found = accepts('1400') ? undefined : EXAMPLES.find(([, example]) => accepts(example));
   return found === undefined ? undefined : `${found[0]}, \`${found[1]}\``;
 }

@@ -17,14 +17,14 @@ import type { YamlDocument, YamlPath } from './yaml.ts';
 
 export type Params = ReadonlyMap<string, ParamValue>;
 
-/** `--set name=value`, or what that came to: it is found out once a run. */
+/** The values from `--set name=value`, or parameters that are already resolved. They are resolved once per run. */
 export type ParamOverrides = Readonly<Record<string, string>> | Params;
 
 const isResolved = (set: ParamOverrides): set is Params => set instanceof Map;
 
 /**
- * The parameters of a scenario, defaults replaced by `set`.
- * @throws ChaosError 'invalid' for a declaration, 'usage' for what was set
+ * Returns the parameters of a scenario, with the defaults overridden by `set`.
+ * @throws ChaosError 'invalid' for a bad declaration, or 'usage' for a bad override
  */
 export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
   if (isResolved(set)) return set;
@@ -45,7 +45,7 @@ export function resolveParams(scenario: Scenario, set: ParamOverrides): Params {
 }
 
 /**
- * What `text` is as a value of this parameter: of the default's dimension, within its bounds.
+ * Parses a parameter value. It must have the default's dimension and be within the bounds.
  * @throws ChaosError 'usage'
  */
 export function readParam(name: string, data: ParamData, text: string): ParamValue {
@@ -55,29 +55,28 @@ export function readParam(name: string, data: ParamData, text: string): ParamVal
   return value;
 }
 
-/** YAML makes 10.1 of 10.10, which is another version. */
+/** Restores the source text of a decimal, because YAML reads 10.10 as 10.1, which is a different version. */
 export function getSourceText(document: YamlDocument, path: YamlPath, parsed: string): string {
   const text = document.textOf(path);
   return text !== undefined && /^\d+\.\d+$/.test(text) ? text : parsed;
 }
 
-/** A parameter as a person writes it. */
 export function formatParamValue(value: ParamValue): string {
   return typeof value === 'object' ? value.text : String(value);
 }
 
-/** A dollar sign before a name, and not one that is written `$$`, which stands for itself. */
+/** Matches `$name`, but not the escaped form `$$name`. */
 const PARAM_REFERENCE = /(?<!\$)\$[A-Za-z_]/;
 
-/** `${loss}`, as lab files and shells write it. */
+/** Matches `${loss}`, the syntax of lab files and shells. */
 const BRACED_REFERENCE = /(?<!\$)\$\{([A-Za-z_][\w-]*)\}/g;
 
-/** `$$HOME`, `$${HOME}`, `$$(id)`, `$$1`; `$$` alone is the number of the shell's process. */
+/** Matches the escape in `$$HOME`, `$${HOME}`, `$$(id)` and `$$1`. A lone `$$` is the shell's process ID. */
 const ESCAPED_DOLLAR = /\$\$(?=[\w{(?#@])/g;
 
 /**
- * Put parameters into the value at `path`: every text with a `$` before a name is an expression of parameters, and `$$` is
- * a dollar sign (a shell's variable, say).
+ * Substitutes parameters in the value at `path`. Every string that contains `$name` is evaluated as an expression. `$$`
+ * is a literal dollar sign, for example for a shell variable.
  */
 export function substituteParams(
   problems: ProblemCollector,
@@ -109,7 +108,7 @@ export function substituteParams(
 }
 
 /**
- * The value of an expression of parameters; `$advert in s` is its plain number in that unit, as programs read it.
+ * Evaluates an expression of parameters. `$advert in s` yields a plain number in that unit, for use by other programs.
  * @throws ExpressionError
  */
 export function evaluateParamText(text: string, params: Params): ParamValue {
@@ -129,7 +128,7 @@ export function evaluateParamText(text: string, params: Params): ParamValue {
 
 /** @throws ExpressionError */
 function evaluateWithHints(text: string, params: Params): ParamValue {
-  // a shell's line is no expression either, but that is not what its author wants to hear
+  // Report unknown names first. For a shell command, that is more helpful than a syntax error.
   for (const match of text.matchAll(/(?<!\$)\$([A-Za-z_][\w-]*)/gu)) {
     const [reference, name = ''] = match;
     if (params.has(name) || params.has(name.replace(/-.*$/su, ''))) continue;
@@ -193,16 +192,16 @@ function parseDefault(
   return value;
 }
 
-/** 10.2.1: no figure, though it begins as one; nor is an address. */
+/** Matches a version such as 10.2.1, or an IPv4 address. They start like a number but are strings. */
 const VERSION = /^\d+(?:\.\d+){2,}\S*$/;
 
-/** A quantity, true or false, or a text. */
+/** Parses a quantity, a boolean or a string. */
 function parseValue(text: string): ParamValue {
   if (text === 'true' || text === 'false') return text === 'true';
   return /^\d/.test(text) && !VERSION.test(text) ? parseQuantity(text) : text;
 }
 
-/** 10.2.1, and 8.4 or 10 beside it */
+/** Accepts 10.2.1, and also plain numbers such as 8.4 or 10. */
 function mayBeVersion(value: ParamValue): boolean {
   if (typeof value === 'object') return value.dimension === 'count';
   return typeof value === 'string' && VERSION.test(value);

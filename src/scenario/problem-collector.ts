@@ -4,10 +4,10 @@ import { ExpressionError } from './expression/expression-error.ts';
 import { toParamRejection, type ParamRejection, type ParamRejectionInput } from './rejection.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
 
-/** What can be said beside a message. */
+/** The optional details of a problem message. */
 export type ProblemDetails = Pick<ParamRejection, 'expected' | 'near' | 'hint'>;
 
-/** Collects what is wrong with a file, so that a person sees all of it at once. */
+/** Collects the problems in a file, so that the user sees all of them at once. */
 export class ProblemCollector {
   readonly document: YamlDocument;
   readonly #problems: Problem[] = [];
@@ -16,34 +16,33 @@ export class ProblemCollector {
     this.document = document;
   }
 
-  /** How many there are so far. */
   get count(): number {
     return this.#problems.length;
   }
 
-  /** Something is wrong with the value at `path`. */
+  /** Reports a problem with the value at `path`. */
   add(path: YamlPath, message: string, details: ProblemDetails = {}): void {
     this.#push(this.document.positionOf(path), message, details);
   }
 
-  /** The parameters at `base` are refused. */
+  /** Reports that a kind rejected the parameters at `base`. */
   addRejection(base: YamlPath, rejection: ParamRejectionInput): void {
     const { message, path = [], ...details } = toParamRejection(rejection);
     this.add([...base, ...path], message, details);
   }
 
-  /** Something is wrong at a place that is known already. */
+  /** Reports a problem at a known position. */
   addAt(position: Problem['position'], message: string, details: ProblemDetails = {}): void {
     this.#push(position, message, details);
   }
 
-  /** Something is wrong with the key at `path`. */
+  /** Reports a problem with the key at `path`. */
   addKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
     const hint = details.hint ?? this.document.hintFor(path, 'key');
     this.#push(this.document.positionOf(path, 'key'), message, { ...details, hint });
   }
 
-  /** Something is wrong inside the expression at `path`. */
+  /** Reports an error inside the expression at `path`. */
   addInside(path: YamlPath, error: ExpressionError): void {
     const position = this.document.positionInside(path, error.offset);
     const { expected, near } = error;
@@ -51,7 +50,7 @@ export class ProblemCollector {
     this.#push(position, error.message, { expected, near, hint });
   }
 
-  /** Run `body`; an error in an expression becomes a problem at its place, and the answer undefined. */
+  /** Runs `body`. If it throws an expression or validation error, reports the error at `path` and returns undefined. */
   attempt<T>(path: YamlPath, body: () => T): T | undefined {
     try {
       return body();
@@ -68,9 +67,9 @@ export class ProblemCollector {
     }
   }
 
-  /** @throws ChaosError when anything was found; all of it, in the order of the file */
+  /** @throws ChaosError with all problems in file order, if there are any */
   throwIfAny(code: 'invalid' | 'not-yet' = 'invalid'): void {
-    // what is read for two purposes is wrong once
+    // A value that is parsed twice is reported only once.
     const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
     const n = unique.size;
     if (n === 0) return;

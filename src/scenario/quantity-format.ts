@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
 
-/** What a value of a dimension looks like, for messages: 'a duration such as 20ms'. */
+/** An example of each dimension for messages, such as 'a duration such as 20ms'. */
 export const dimensionExamples: Readonly<Record<Dimension, string>> = {
   duration: 'a duration such as 20ms',
   ratio: 'a percentage such as 30%',
@@ -18,7 +18,7 @@ interface UnitDefinition {
 
 const unit = (dimension: Dimension, factor: number): UnitDefinition => ({ dimension, factor });
 
-/** Every unit, with its factor to the canonical one (quantity.ts). */
+/** All units, with their factors to the canonical unit (see quantity.ts). */
 const units: Readonly<Record<string, UnitDefinition>> = {
   ns: unit('duration', 1),
   us: unit('duration', 1e3),
@@ -45,10 +45,10 @@ const units: Readonly<Record<string, UnitDefinition>> = {
   '': unit('count', 1),
 };
 
-/** Spellings that people bring along from other tools, with ours. */
+/** Unit spellings from other tools, mapped to the accepted ones. */
 const unitAliases: Readonly<Record<string, string>> = {
   µs: 'us',
-  // the Greek letter, which is another character
+  // The Greek letter mu is a different code point than the micro sign.
   μs: 'us',
   usec: 'us',
   msec: 'ms',
@@ -100,20 +100,20 @@ const unitAliases: Readonly<Record<string, string>> = {
   percent: '%',
 };
 
-/** A unit as other tools, spreadsheets and people write it (`Mbit/s`, `µs`, `sec`), as ours; undefined: it is none. */
+/** Returns the accepted unit for a spelling such as `Mbit/s`, `µs` or `sec`, or undefined if it is not a unit. */
 export function findCanonicalUnit(text: string): string | undefined {
   const lookUp = (name: string): string | undefined => {
     if (name === '%' || (name !== '' && Object.hasOwn(units, name))) return name;
     return Object.hasOwn(unitAliases, name) ? unitAliases[name] : undefined;
   };
-  // MBps may be megabytes: only where case says nothing is it of no account
+  // Ignore case only where it has no meaning. For example, MBps may mean megabytes.
   const canIgnoreCase = text.length > 1 && !/b(?:ps|\/s)/iu.test(text);
   return lookUp(text) ?? (canIgnoreCase ? lookUp(text.toLowerCase()) : undefined);
 }
 
 /**
- * One quantity where a sticky match starts, as greedy as a reader's eye: `1m30s`, `30%`, `20k/s`, `1500B`, `5`.
- * `1..20` is a 1; `10/2` is a 10; what isn't a quantity is left to `parseQuantity` to refuse.
+ * Greedily matches one quantity at the sticky position: `1m30s`, `30%`, `20k/s`, `1500B`, `5`. It matches only the 1 of
+ * `1..20` and the 10 of `10/2`. `parseQuantity` rejects matches that are not valid.
  */
 export const quantityPattern: RegExp = /\d(?:[\w%µ]|\.(?=\d)|\/(?=[A-Za-z]))*/y;
 
@@ -121,8 +121,8 @@ const numberWithSuffix = /^(\d+(?:\.\d+)?)(.*)$/su;
 const durationParts = /(\d+(?:\.\d+)?)(ns|us|ms|s|m|h|d)/gy;
 
 /**
- * A quantity as it is written in YAML and in expressions. Strict: no spaces, no sign, no exponent, no other spellings.
- * @throws ChaosError 'invalid' that says what was expected
+ * Parses a quantity from YAML or an expression. Spaces, signs, exponents and alternative spellings are not allowed.
+ * @throws ChaosError 'invalid' with the expected form
  */
 export function parseQuantity(text: string): Quantity {
   const parts = numberWithSuffix.exec(text);
@@ -166,10 +166,10 @@ export function parseQuantity(text: string): Quantity {
   );
 }
 
-/** Of `0:01:30`, which may be minutes or hours. */
+/** The hint for `0:01:30`, where the fields may be minutes or hours. */
 export const CLOCK_FORMAT_HINT = 'write a duration with units, as in 1m30s';
 
-/** How `2,5s` is written; `1,000ms` may be a thousand, or one. */
+/** Returns the hint for a number with a comma, such as `2,5s`. `1,000ms` may mean one thousand or one. */
 export function getDecimalCommaHint(whole: string, rest: string, unitName = ''): string {
   const decimal = `${whole}.${rest}${unitName}`;
   const mayBeThousands = rest.length === 3 && /^[1-9]\d{0,2}$/u.test(whole);
@@ -178,7 +178,7 @@ export function getDecimalCommaHint(whole: string, rest: string, unitName = ''):
     : `use a decimal point; write ${decimal}`;
 }
 
-/** `1m30s`: every unit once, in falling order. */
+/** Parses `1m30s`. Each unit may appear once, from largest to smallest. */
 function parseCompoundDuration(text: string): number | undefined {
   let sum = 0;
   let end = 0;
@@ -198,14 +198,14 @@ function parseCompoundDuration(text: string): number | undefined {
   return end > 0 && end === text.length ? sum : undefined;
 }
 
-/** Durations, sizes and bit rates are whole numbers of their canonical unit; everything stays below 2^53. */
+/** Durations, sizes and bit rates must be integers in their canonical unit. All values must be below 2^53. */
 function toQuantity(text: string, dimension: Dimension, value: number): Quantity {
   if (value > Number.MAX_SAFE_INTEGER) throw invalidQuantityError(text, 'the value is too large');
   const mustBeInteger =
     dimension === 'duration' || dimension === 'size' || dimension === 'bit-rate';
   if (!mustBeInteger) return { dimension, value, text };
   const rounded = Math.round(value);
-  // 0.1ms * 1e6 is off by a rounding error of binary fractions; 0.5ns is off by half
+  // Allow the floating-point error of 0.1ms * 1e6, but not a real fraction such as 0.5ns.
   if (Math.abs(rounded - value) > 1e-6 * Math.max(1, value) || (rounded === 0 && value > 0)) {
     const smallest = { duration: '1ns', size: '1B', 'bit-rate': '1bit' }[dimension];
     throw invalidQuantityError(text, `the value must be a whole multiple of ${smallest}`);
@@ -218,7 +218,7 @@ function invalidQuantityError(text: string, reason: string): ChaosError {
 }
 
 /**
- * A quantity as a plain number of `unitName` (`s`, `ms`, `%`, `kbit`, ...).
+ * Converts a quantity to a plain number in `unitName` (`s`, `ms`, `%`, `kbit`, ...).
  * @throws ChaosError 'invalid'
  */
 export function convertToUnit(
@@ -243,7 +243,9 @@ export function convertToUnit(
   return Number(formatScaled(quantity.value, found.factor));
 }
 
-/** The shortest text that `parseQuantity` reads back as this value. Negative values (differences) get a sign. */
+/**
+ * Returns the shortest text that `parseQuantity` reads back as this value. Negative values (differences) get a sign.
+ */
 export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>): string {
   const { dimension, value } = quantity;
   if (!Number.isFinite(value)) return String(value);
@@ -280,7 +282,7 @@ function formatDuration(ns: number): string {
     rest -= n * factor;
   }
   if (rest === 0) return text;
-  // a nanosecond after an hour is not 0.000000001s: seven leading zeros read badly
+  // Print a small remainder as 1h1ns, because 1h0.000000001s is hard to read.
   return rest < 1e6 ? text + formatDuration(rest) : `${text}${formatScaled(rest, 1e9)}s`;
 }
 
@@ -300,7 +302,7 @@ function formatWithLargestUnit(value: number, names: readonly string[], smallest
   return formatPlain(value);
 }
 
-/** value / factor in decimals: the digits stay as they are, the point moves, and what reads it moves it back. */
+/** Formats value / factor by moving the decimal point in the text, so that parsing restores the exact value. */
 function formatScaled(value: number, factor: number): string {
   const exponent = decimalExponent(factor);
   if (exponent === undefined) return formatPlain(value / factor);
@@ -311,7 +313,7 @@ function formatScaled(value: number, factor: number): string {
   return text.replace(/^0+(?=\d)|\.?0+$/g, '');
 }
 
-/** What is written times a factor: shifted as text where that is possible, so that no digit is lost on the way. */
+/** Multiplies a decimal string by a factor. A power of ten is applied as an exponent, to avoid rounding errors. */
 function parseScaled(digits: string, factor: number): number {
   const exponent = decimalExponent(factor);
   return exponent === undefined ? Number(digits) * factor : Number(`${digits}e${String(exponent)}`);
@@ -322,7 +324,7 @@ function decimalExponent(factor: number): number | undefined {
   return Number(`1e${String(exponent)}`) === factor ? exponent : undefined;
 }
 
-/** Decimal notation without an exponent. */
+/** Formats a number in decimal notation without an exponent. */
 function formatPlain(value: number): string {
   const text = String(value);
   if (!text.includes('e')) return text;

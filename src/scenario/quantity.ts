@@ -1,10 +1,12 @@
 /**
- * The dimensions that a value of the language can have, with the canonical unit in which every value is kept:
- * duration ns, ratio 1 (30% is 0.3), bit-rate bit/s, rate 1/s, size B, count 1.
+ * The dimension of a scenario value. The canonical units are ns for duration, a fraction for ratio (30% is 0.3), bit/s
+ * for bit-rate, 1/s for rate, and bytes for size.
  */
 export type Dimension = 'duration' | 'ratio' | 'bit-rate' | 'rate' | 'size' | 'count';
 
-/** A number with its dimension, in the canonical unit; `text` is what the user wrote (for messages and reports). */
+/**
+ * A number in the canonical unit of its dimension. `text` is the user's original spelling, for messages and reports.
+ */
 export interface Quantity {
   readonly dimension: Dimension;
   readonly value: number;

@@ -8,9 +8,9 @@ import { readYaml } from './yaml.ts';
 import type { YamlDocument } from './yaml.ts';
 import { PLAIN_MESSAGES } from './issue-messages.ts';
 
-/** A scenario file whose shape is right. What its names and expressions mean is for the plan to find out. */
+/** A scenario file that matches the schema. Its names and expressions are resolved later, by the plan. */
 export interface Scenario {
-  /** as the user named it */
+  /** The path as given by the user. */
   readonly file: string;
   readonly text: string;
   readonly document: YamlDocument;
@@ -19,9 +19,9 @@ export interface Scenario {
 }
 
 export type ScenarioLab =
-  /** the lab file as written: relative to the scenario file */
+  /** A lab file, relative to the scenario file. */
   | { readonly type: 'file'; readonly file: string }
-  /** a lab that runs already, by its name */
+  /** An existing lab, identified by its name. */
   | { readonly type: 'attach'; readonly name: string };
 
 /** @throws ChaosError 'invalid' with every problem and its position */
@@ -39,7 +39,7 @@ export function readScenario(text: string, file: string): Scenario {
   return { file, text, document, data, lab: toScenarioLab(data) };
 }
 
-/** A lab file where a scenario is wanted: one sentence, and not one for each of its keys. */
+/** Rejects a lab file that was passed as a scenario with one message, instead of an error for each key. */
 function rejectLabFile(problems: ProblemCollector): void {
   const { document } = problems;
   if (!document.has(['topology']) || document.has(['lab'])) return;

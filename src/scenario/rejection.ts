@@ -1,23 +1,23 @@
 import { suggestName } from './suggest-name.ts';
 import type { YamlPath } from './yaml.ts';
 
-/** Why parameters cannot be had as they are written, and which of them it is. */
+/** Explains why parameters are invalid, and which one is the cause. */
 export interface ParamRejection {
-  /** what is wrong, naming the thing */
+  /** Describes the problem and names the offending value. */
   readonly message: string;
-  /** keys and indices within the parameters; default: all of them, as where one is missing */
+  /** The path of the invalid parameter. Defaults to the whole map, for example if a key is missing. */
   readonly path?: YamlPath;
   readonly expected?: string | undefined;
-  /** the nearest name that exists */
+  /** The closest valid name. */
   readonly near?: string | undefined;
-  /** what to do */
+  /** How to fix the problem. */
   readonly hint?: string | undefined;
 }
 
-/** As kinds may write it: kinds of other programs have `refusal` for the message. */
+/** A rejection as a kind may return it. Third-party kinds may name the message `refusal`. */
 export type ParamRejectionDetails =
   ParamRejection | (Omit<ParamRejection, 'message'> & { readonly refusal: string });
-/** A text is about all parameters. */
+/** A plain string is a message about all parameters. */
 export type ParamRejectionInput = ParamRejectionDetails | string;
 
 export function toParamRejection(input: ParamRejectionInput): ParamRejection {
@@ -27,7 +27,11 @@ export function toParamRejection(input: ParamRejectionInput): ParamRejection {
   return { message, ...rest };
 }
 
-/** Of a name that the lab does not have. `what` it should name; `listed`: which of the known names are worth showing */
+/**
+ * Creates the rejection for a name that is not in the lab.
+ * @param noun The expected kind of object, such as 'node'.
+ * @param listed The known names that are worth showing.
+ */
 export function rejectUnknownName(
   noun: string,
   name: string,
@@ -41,7 +45,7 @@ export function rejectUnknownName(
   };
 }
 
-/** What is expected where a few names are possible; of many a near one says more. */
+/** Lists the valid names if there are few. For a long list, a suggestion is more useful. */
 export function formatChoices(names: readonly string[]): string | undefined {
   return names.length > 0 && names.length <= 16 ? `one of ${names.join(', ')}` : undefined;
 }

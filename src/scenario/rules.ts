@@ -8,18 +8,18 @@ import type { StepData } from './schema-step.ts';
 import { addUnknownKey, normalizeKey } from './schema-problems.ts';
 import type { YamlPath } from './yaml.ts';
 
-/** The keys of a step that are no keys of the language: kinds of faults, or misspelt. */
+/** Returns the keys of a step that are not built-in step keys. They are fault kinds or typos. */
 export function getFaultKeys(step: StepData): readonly string[] {
   return Object.keys(step).filter((key) => !stepKeys.includes(key));
 }
 
-/** The step key that `key` stands for, in another spelling (`AT`, `For`) or in another tool (`duration`). */
+/** Returns the step key that `key` stands for, in another spelling (`AT`, `For`) or in another tool (`duration`). */
 function findIntendedStepKey(key: string): string | undefined {
   const normalized = normalizeKey(key);
   return stepKeys.includes(normalized) ? normalized : findSynonym(key, stepKeys);
 }
 
-/** What a schema can't say: exactly one of several keys, and keys that go together. */
+/** Checks the rules that the schema cannot express: mutually exclusive keys, and keys that require each other. */
 export function checkRules(data: ScenarioData, problems: ProblemCollector): void {
   for (const section of ['observe', 'probes'] as const) {
     for (const [id, kinds] of Object.entries(data[section] ?? {})) {
@@ -111,7 +111,7 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
   }
 }
 
-/** @param given what the step does, by its keys */
+/** @param presentKeys The step's fault and action keys. */
 export function rejectMultipleFaults(
   problems: ProblemCollector,
   path: YamlPath,

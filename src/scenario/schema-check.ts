@@ -23,7 +23,7 @@ export const measureForms = [
 ] as const;
 export const expectForms = ['always', 'back', 'eventually', 'never', 'that'] as const;
 
-/** Which way of a measure is worse is said where its name and form don't: `chaos gate` asks. */
+/** The direction in which a measure improves. `chaos gate` needs it if it cannot be derived from the measure. */
 export const betterDirections = ['lower', 'higher', 'neither'] as const;
 export type BetterDirection = (typeof betterDirections)[number];
 

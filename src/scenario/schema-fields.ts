@@ -3,7 +3,9 @@ import { formatQuantity } from './quantity-format.ts';
 import type { Quantity } from './quantity.ts';
 import { PLAIN_MESSAGES } from './issue-messages.ts';
 
-/** `input` is not what is expected, or not there at all: who knows the file then says which key is missing. */
+/**
+ * Adds an issue for an invalid or missing `input`. For a missing one, the caller that knows the file adds the key name.
+ */
 export function addExpected(context: z.RefinementCtx, input: unknown, expected: string): void {
   const message = `expected ${expected}`;
   context.addIssue(
@@ -14,8 +16,8 @@ export function addExpected(context: z.RefinementCtx, input: unknown, expected: 
 }
 
 /**
- * A text of our own little language in YAML. `true`, `5` and `0x10` are texts too here: YAML made something else of
- * them, and the reader takes them back by their place in the file.
+ * The schema of an expression in YAML. YAML parses `true`, `5` and `0x10` as non-strings, so they are converted back to
+ * strings.
  */
 function expressionField(description: string, example: string): z.ZodType<string> {
   return z
@@ -32,37 +34,37 @@ function expressionField(description: string, example: string): z.ZodType<string
     });
 }
 
-/** `gw.masters <= 1 and not users-a.ok` */
+/** For example `gw.masters <= 1 and not users-a.ok`. */
 export const conditionField: z.ZodType<string> = expressionField('a condition', 'gw.masters <= 1');
-/** what a measure of a value measures */
+/** The expression of a measure that reads a value. */
 export const valueField: z.ZodType<string> = expressionField(
   'an expression over signals',
   'gw.masters',
 );
-/** `bursts + 20s` */
+/** For example `bursts + 20s`. */
 export const timePointField: z.ZodType<string> = expressionField(
   'a point in time',
   'STEP + 20s, STEP.start, 20s',
 );
-/** `4 * $advert` */
+/** For example `4 * $advert`. */
 export const durationField: z.ZodType<string> = expressionField(
   'a duration',
   '20ms or 4 * $advert',
 );
-/** `bursts + 10s`, `each step` */
+/** For example `bursts + 10s` or `each step`. */
 export const windowField: z.ZodType<string> = expressionField(
   'a window',
   'run, STEP + 10s, each step',
 );
-/** `lossy` (a variant) or `$loss > 10%` */
+/** For example `lossy` (a variant) or `$loss > 10%`. */
 export const onlyField: z.ZodType<string> = expressionField(
   'a variant name or a condition',
   '$loss > 10%',
 );
-/** a plain number or an expression of parameters that gives one */
+/** A plain number, or an expression of parameters that yields one. */
 export const countField: z.ZodType<string> = expressionField('a plain number', '5 or $n');
 
-/** One text or several. */
+/** Accepts a single string or a list of strings. */
 export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]> {
   return z
     .unknown()
@@ -81,14 +83,14 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
     });
 }
 
-/** A name that expressions can say: letters, digits, `_`, `-`, beginning with a letter. */
+/** A name that can be used in expressions: a letter, followed by letters, digits, `_` and `-`. */
 export const identifierField: z.ZodType<string> = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
     error: "a name must start with a letter and contain only letters, digits, '_' and '-'",
   });
 
-/** A parameter's value as YAML gives it. */
+/** Accepts any YAML scalar as a parameter value, and yields its text. */
 export const paramValueField: z.ZodType<string> = z
   .unknown()
   .meta({ type: ['string', 'number', 'boolean'] })

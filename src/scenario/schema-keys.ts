@@ -10,7 +10,7 @@ interface JsonSchemaNode {
   readonly allOf?: readonly JsonSchemaNode[];
 }
 
-/** The keys that a map at `path` can have, for near names; empty where any key can be. */
+/** Returns the valid keys of the map at `path`, for suggestions. The list is empty if any key is allowed. */
 export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
   return [
     ...new Set(
@@ -19,7 +19,7 @@ export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): read
   ];
 }
 
-/** The documentation of the key at `path`, if the schema has any. */
+/** Returns the documentation of the key at `path`, if the schema has any. */
 export function getDescriptionAt(
   schema: z.ZodType,
   path: readonly PropertyKey[],

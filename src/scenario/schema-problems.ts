@@ -12,8 +12,8 @@ type SchemaIssue = z.core.$ZodIssue;
 const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
 
 /**
- * Say in the words of the file what zod found wrong with the value at `base`. `alsoKnown`: keys that somebody else
- * takes out of that map, for near names.
+ * Reports the zod issues of the value at `base` in the terms of the YAML file.
+ * @param extraKeys Keys that the caller removed from the map before validation. They are used for suggestions.
  */
 export function addIssues(
   problems: ProblemCollector,
@@ -26,7 +26,7 @@ export function addIssues(
   reader.addAll(error.issues, []);
 }
 
-/** A key that is none of `known`. */
+/** Reports a key that is not in `known`. */
 export function addUnknownKey(
   problems: ProblemCollector,
   path: YamlPath,
@@ -35,7 +35,7 @@ export function addUnknownKey(
 ): void {
   const key = String(path.at(-1));
   if (known.includes(key)) {
-    // of a value that may be written in several ways
+    // The key belongs to another branch of a union.
     problems.addKey(path, `'${key}' cannot be combined with the other keys here`);
     return;
   }
@@ -46,7 +46,7 @@ export function addUnknownKey(
   });
 }
 
-/** As keys are written here: `AT` and `at_most` are `at` and `at-most`. */
+/** Converts a key to the spelling of scenarios: `AT` and `at_most` become `at` and `at-most`. */
 export function normalizeKey(key: PropertyKey): string {
   return String(key).toLowerCase().replaceAll('_', '-');
 }
@@ -78,7 +78,7 @@ class IssueReporter {
         : [],
     );
     for (const issue of issues) {
-      // what is missing is there, as `At-Most` or `at_most`
+      // A key that is misspelled as `At-Most` or `at_most` is not also reported as missing.
       const isMisspelled =
         issue.path.length > 0 &&
         unknown.includes(toPathKey(issue.path)) &&
@@ -129,8 +129,8 @@ class IssueReporter {
   }
 
   /**
-   * Of the branches of a union, the first that looked into the value is the one that its author meant, or the first that got
-   * past the type.
+   * Reports the union branch that the author most likely meant: the first with an issue inside the value, or else the
+   * first that accepted the type.
    */
   #addUnionIssue(
     issue: Extract<SchemaIssue, { code: 'invalid_union' }>,
@@ -176,7 +176,7 @@ class IssueReporter {
     }
   }
 
-  /** How what is wanted is written. */
+  /** Returns an example of the expected syntax. */
   #getExample(path: YamlPath, expectedType: string): string | undefined {
     const name = String(path.at(-1) ?? '');
     if (expectedType === 'a list') return `${name}: followed by one '- ' line per item, or [a, b]`;

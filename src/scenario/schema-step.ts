@@ -9,7 +9,7 @@ import {
   oneOrMore,
 } from './schema-fields.ts';
 
-/** `when: {that, hold, after, at-most}`: a step that a signal triggers. */
+/** `when: {that, hold, after, at-most}`, which starts a step on a condition. */
 export interface WhenData {
   readonly that: readonly string[];
   readonly hold?: string | undefined;
@@ -25,11 +25,11 @@ export interface UntilData {
 
 export interface ActionData {
   readonly argv: readonly string[];
-  /** the node that does it */
+  /** The node that runs the command. */
   readonly as: string;
-  /** expected exit code; default 0 */
+  /** The expected exit code. Defaults to 0. */
   readonly rc?: number | undefined;
-  /** it is killed after this; default a minute */
+  /** The timeout, after which the command is killed. Defaults to one minute. */
   readonly within?: string | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface GuardData {
   readonly then: 'heal' | 'stop';
 }
 
-/** One step of the timeline. Keys that are none of these are kinds of faults, with their parameters and target. */
+/** One step of the timeline. Any other key is a fault kind, with its parameters and target. */
 export interface StepData {
   readonly id: string;
   readonly about?: string | undefined;
@@ -59,13 +59,13 @@ export interface StepData {
   readonly [kind: string]: unknown;
 }
 
-/** Lengths, or distributions such as `exp(2s)`. */
+/** Each field is a duration, or a distribution such as `exp(2s)`. */
 export interface FlapData {
   readonly on: string;
   readonly off: string;
 }
 
-/** Names of windows that a step cannot take. */
+/** Window names and keywords that cannot be step IDs. */
 export const reservedStepIds: readonly string[] = [
   'run',
   'baseline',
@@ -166,5 +166,5 @@ const stepShape = {
 
 export const stepSchema: z.ZodType<StepData> = z.looseObject(stepShape);
 
-/** The keys of a step that are no kinds of faults. */
+/** The keys of a step that are not fault kinds. */
 export const stepKeys: readonly string[] = Object.keys(stepShape);

@@ -18,12 +18,12 @@ import { size } from './units.ts';
 const MEGABYTE = 2 ** 20;
 const MAX_MEMORY_BYTES = 2 ** 40;
 
-/** A scenario file after its shape has been checked; every text of the language is still text. */
+/** A scenario file after schema validation. Expressions are still unparsed strings. */
 export interface ScenarioData {
   readonly name: string;
   readonly about?: string | undefined;
   readonly lab: string | LabData | AttachData;
-  /** `now`, or an ISO 8601 time in UTC */
+  /** `now`, or an ISO 8601 time in UTC. */
   readonly date?: string | undefined;
   readonly params?: Readonly<Record<string, ParamData>> | undefined;
   readonly groups?: Readonly<Record<string, readonly string[]>> | undefined;
@@ -47,14 +47,14 @@ export interface ScenarioData {
 
 export interface LabData {
   readonly file: string;
-  /** images that stand for those of the lab file */
+  /** Replacements for the images of the lab file. */
   readonly images?: Readonly<Record<string, string>> | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A lab that runs already, under containerlab. */
+/** An existing containerlab lab. */
 export interface AttachData {
-  /** its name */
+  /** The name of the lab. */
   readonly attach: string;
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
@@ -74,13 +74,13 @@ export interface ReadyData {
 }
 
 export interface RecoveryData {
-  /** `ready`, or conditions */
+  /** `ready`, or a list of conditions. */
   readonly until: readonly string[];
   readonly hold?: string | undefined;
   readonly 'at-most': string;
 }
 
-/** A sentence with figures of measures in it, and when it is the right one. */
+/** A sentence with placeholders for measure values, and the condition under which it applies. */
 export interface AnswerData {
   readonly when?: string | undefined;
   readonly say: string;
@@ -94,7 +94,7 @@ export interface VariantData {
 
 export interface NeedsData {
   readonly netem?: boolean | undefined;
-  /** bytes */
+  /** In bytes. */
   readonly memory?: number | undefined;
   readonly images?: readonly string[] | undefined;
 }
@@ -159,7 +159,9 @@ const kindEntry: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.strin
 const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
   z.record(identifierField, value);
 
-/** What a scenario file may say; kinds' own parameters are checked by the plan, which knows the kinds. */
+/**
+ * The schema of a scenario file. The parameters of each kind are validated later by the plan, which knows the kinds.
+ */
 export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   name: z
     .string()

@@ -1,4 +1,4 @@
-/** The candidate that the user most likely meant by `word`; undefined when none is near enough to be worth saying. */
+/** Returns the candidate that the user most likely meant by `word`, or undefined if none is close enough. */
 export function suggestName(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Infinity;
@@ -6,7 +6,7 @@ export function suggestName(word: string, candidates: Iterable<string>): string 
   for (const candidate of candidates) {
     const name = candidate.toLowerCase();
     const allowed = Math.max(1, Math.floor(Math.max(input.length, name.length) / 3));
-    // an abbreviation (`carrier` for `carrier-loss`) is nearer than its length says
+    // An abbreviation (`carrier` for `carrier-loss`) is closer than its edit distance suggests.
     const distance =
       input.length >= 3 && (name.startsWith(input) || input.startsWith(name))
         ? 0.5
@@ -19,7 +19,7 @@ export function suggestName(word: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** Edits of one letter, and swaps of two neighbours, that make `b` of `a` (optimal string alignment). */
+/** Returns the optimal string alignment distance: single-letter edits and swaps of adjacent letters. */
 function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -15,30 +15,30 @@ import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
 
-/** One run of a sweep: parameters as `--set` would give them, and a seed. */
+/** One run of a sweep: parameters in the form of `--set`, and a seed. */
 export interface SweepCell {
   readonly params: Readonly<Record<string, string>>;
-  /** what these come to, with the defaults of the others */
+  /** The resolved values of all parameters, including defaults. */
   readonly values: Params;
   readonly seed: number;
 }
 
 export interface SweepOptions {
-  /** `--seeds`: `1..20`, `1,5,9`, `7`; it replaces the seeds of the file */
+  /** The value of `--seeds`, such as `1..20`, `1,5,9` or `7`. It replaces the seeds of the file. */
   readonly seeds?: string | undefined;
-  /** the seed where nobody gave seeds; default 1 */
+  /** The seed to use if no seeds are given. Defaults to 1. */
   readonly seed?: number | undefined;
-  /** `--set`: a parameter that is set is not swept */
+  /** The values from `--set`. A parameter that is set is not swept. */
   readonly set?: Readonly<Record<string, string>> | undefined;
 }
 
-/** More cells than anybody waits for are a mistake in a range. */
+/** A larger sweep indicates a mistake in a range. */
 const MAX_SWEEP_RUNS = 100_000;
 
 /**
- * The runs that a scenario asks for: the product of all parameters with the same seeds for each (paired), parameters
- * in the order of the file, the seed fastest. Without `sweep` and seeds it is one cell.
- * @throws ChaosError 'invalid' (the file) or 'usage' (the options)
+ * Returns the runs of a scenario: every combination of parameter values, each with the same seeds (paired). Parameters
+ * vary in file order, and the seed varies fastest. Without `sweep` and seeds, there is one run.
+ * @throws ChaosError 'invalid' for the file, or 'usage' for the options
  */
 export function expandSweep(scenario: Scenario, options: SweepOptions = {}): readonly SweepCell[] {
   const { set = {}, seed = 1 } = options;
@@ -74,7 +74,7 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
 }
 
 /**
- * `1..20`, `1,5,9`, `7`: integers from 0 to 2^53 - 1, each once.
+ * Parses `1..20`, `1,5,9` or `7` into unique integers from 0 to 2^53 - 1.
  * @throws ChaosError
  */
 export function parseSeeds(text: string, code: 'invalid' | 'usage' = 'invalid'): readonly number[] {
@@ -99,7 +99,9 @@ function toSeedText(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : 'this';
 }
 
-/** A list, `1..5` (counts), or `{from, to, step}`; every value one that the parameter takes. */
+/**
+ * Parses a list, a range of counts such as `1..5`, or `{from, to, step}`. Every value must be valid for the parameter.
+ */
 function parseAxis(
   scenario: Scenario,
   problems: ProblemCollector,
@@ -152,7 +154,7 @@ function parseAxis(
     return [];
   }
   return Array.from({ length: n }, (_, i) => {
-    // 10% + 2 * 10% is 0.30000000000000004 in binary
+    // In floating point, 10% + 2 * 10% is 0.30000000000000004.
     const value = Number((from.value + i * step.value).toPrecision(14));
     return read(formatQuantity({ dimension: from.dimension, value }), path) ?? [];
   }).flat();

@@ -9,38 +9,38 @@ export { formatQuantity, parseQuantity };
 /** Durations are in ns. */
 export const NS_PER_S = 1_000_000_000;
 
-/** Bounds of a quantity, both allowed, in the canonical unit. */
+/** The inclusive bounds of a quantity, in the canonical unit. */
 export interface QuantityBounds {
   readonly min?: number;
   readonly max?: number;
 }
 
-/** A duration in YAML (`20ms`); yields integer nanoseconds. */
+/** The schema of a duration (`20ms`). It yields integer nanoseconds. */
 export function duration(bounds: QuantityBounds = {}): z.ZodType<number> {
   return quantity('duration', bounds);
 }
 
-/** A percentage in YAML (`30%`); yields 0..1 unless the bounds say otherwise. */
+/** The schema of a percentage (`30%`). It yields 0 to 1, unless other bounds are given. */
 export function ratio(bounds: QuantityBounds = { min: 0, max: 1 }): z.ZodType<number> {
   return quantity('ratio', bounds);
 }
 
-/** A bit rate in YAML (`10mbit`); yields bit/s. */
+/** The schema of a bit rate (`10mbit`). It yields bit/s. */
 export function bitRate(bounds: QuantityBounds = {}): z.ZodType<number> {
   return quantity('bit-rate', bounds);
 }
 
-/** A rate in YAML (`100/s`); yields 1/s. */
+/** The schema of a rate (`100/s`). It yields 1/s. */
 export function rate(bounds: QuantityBounds = {}): z.ZodType<number> {
   return quantity('rate', bounds);
 }
 
-/** A size in YAML (`1500B`); yields bytes. */
+/** The schema of a size (`1500B`). It yields bytes. */
 export function size(bounds: QuantityBounds = {}): z.ZodType<number> {
   return quantity('size', bounds);
 }
 
-/** A whole number without a unit (`5`). */
+/** The schema of a whole number without a unit (`5`). */
 export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
   return z
     .unknown()
@@ -59,7 +59,7 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
     });
 }
 
-/** A program and its arguments; a parameter that is a figure is written as people write it. */
+/** The schema of a program and its arguments. A numeric parameter is formatted with its unit. */
 export function commandLine(): z.ZodType<readonly string[]> {
   return commandWords.min(1).refine(([program]) => program !== '', {
     error: 'the program name must not be empty',
@@ -67,7 +67,7 @@ export function commandLine(): z.ZodType<readonly string[]> {
   });
 }
 
-/** A command line that may be empty: nothing is run. */
+/** The schema of a command line that may be empty, in which case nothing runs. */
 export const commandWords: z.ZodArray<z.ZodType<string>> = z.array(
   z.preprocess((input) => (isQuantity(input) ? formatQuantity(input) : input), z.string()),
 );
@@ -82,7 +82,7 @@ function quantity(dimension: Dimension, bounds: QuantityBounds): z.ZodType<numbe
     });
 }
 
-/** What an editor can check while one types: the units, or a parameter. */
+/** Patterns for validation in editors. They accept a value with a unit, or a parameter. */
 const patterns: Readonly<Record<Dimension, string>> = {
   duration: '^(\\d+(\\.\\d+)?(ns|us|ms|s|m|h|d))+$|\\$',
   ratio: '^\\d+(\\.\\d+)?%$|\\$',
@@ -109,7 +109,7 @@ function resolveQuantity(
   return undefined;
 }
 
-/** The YAML string, a bare number, or a quantity that the plan has made of an expression with parameters. */
+/** Accepts a YAML string, a bare number, or a quantity that the plan computed from parameters. */
 function readInput(
   input: unknown,
   context: z.RefinementCtx,
@@ -160,7 +160,7 @@ function maximum(bounds: QuantityBounds): { readonly maximum?: number } {
   return bounds.max === undefined ? {} : { maximum: bounds.max };
 }
 
-/** Yields zod's NEVER, typed as the number that the caller would have returned. */
+/** Returns zod's NEVER, typed as the number that the caller would have returned. */
 function addError(context: z.RefinementCtx, message: string): number {
   context.addIssue({ code: 'custom', message });
   return z.NEVER;

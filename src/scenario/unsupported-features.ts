@@ -4,8 +4,8 @@ import type { StepData } from './schema-step.ts';
 import type { YamlPath } from './yaml.ts';
 
 /**
- * Refuse, by name, what the language has and this version does not execute. Nothing of it is ever ignored.
- * @throws ChaosError 'not-yet' with every place
+ * Rejects features that the schema accepts but this version does not implement, so that none is silently ignored.
+ * @throws ChaosError 'not-yet' with every occurrence
  */
 export function rejectUnsupportedFeatures(scenario: Scenario): void {
   const problems = new ProblemCollector(scenario.document);
@@ -36,7 +36,7 @@ function checkStep(report: ReportUnsupported, path: YamlPath, step: StepData): v
   if (isVariant(step.only)) report([...path, 'only'], "'only' with a variant name");
 }
 
-/** A word alone is a variant's name; a condition has a parameter in it. */
+/** A single word is a variant name. A condition contains a parameter. */
 function isVariant(only: string | undefined): boolean {
   return (
     only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only)

@@ -8,7 +8,7 @@ export interface YamlErrorExplanation {
 
 const QUOTE_HINT = 'put the whole value in quotes';
 
-/** What the library's complaint means for somebody who wrote an expression, not YAML. */
+/** Explains a YAML library error to a user who was writing an expression and not thinking of YAML syntax. */
 export function explainSyntaxError(
   text: string,
   offset: number,
@@ -87,7 +87,7 @@ export function explainSyntaxError(
   return { offset, message: `invalid YAML: ${reason}` };
 }
 
-/** `-id: a` in this line or the one before is a key to YAML, and no entry of a list. */
+/** YAML reads `-id: a` as a key instead of a list item. Checks this line and the previous one. */
 function explainDashWithoutSpace(
   text: string,
   lineStart: number,
@@ -108,7 +108,7 @@ function explainDashWithoutSpace(
   return undefined;
 }
 
-/** `name:two-nodes` in the line before is a text to YAML, which goes on with the next line. */
+/** YAML reads `name:two-nodes` on the previous line as a string that continues on this line. */
 function explainColonWithoutSpace(
   text: string,
   lineStart: number,
@@ -132,14 +132,14 @@ function explainColonWithoutSpace(
   };
 }
 
-/** A quote that begins a text and is not closed. */
+/** Returns the offset of an opening quote that is never closed. */
 function findUnclosedQuote(text: string): number | undefined {
   const token = /"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#[^\n]*|(?<=^|[\s,[{])["']/gsu;
   for (const match of text.matchAll(token)) if (match[0].length === 1) return match.index;
   return undefined;
 }
 
-/** The last bracket of a flow collection that stays open; quotes and comments are skipped. */
+/** Returns the offset of the last unclosed bracket of a flow collection. Quotes and comments are skipped. */
 function findUnclosedBracket(text: string): number | undefined {
   const open: number[] = [];
   const token = /"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#[^\n]*|[[\]{}]/gsu;
@@ -150,7 +150,7 @@ function findUnclosedBracket(text: string): number | undefined {
   return open.at(-1);
 }
 
-/** What YAML may have made of a value that turned out to be wrong: a text cut at ` #` or at a comma. */
+/** Returns a hint if YAML may have cut an invalid value short at ` #` or at a comma. */
 export function explainValue(text: string, node: YamlNode): string | undefined {
   if (node.type !== 'scalar' || !node.plain) return undefined;
   const rest = /^[ \t]+#[^\n]*/.exec(text.slice(node.end));
@@ -163,7 +163,7 @@ export function explainValue(text: string, node: YamlNode): string | undefined {
   return undefined;
 }
 
-/** A key of a flow map that has no value is mostly the tail of a text with a comma in it. */
+/** A flow map key without a value is usually the rest of a string that contains a comma. */
 export function explainKey(text: string, key: string, keyOffset: number): string | undefined {
   const after = text.slice(keyOffset + key.length);
   if (!/^\s*[,}\]]/.test(after) || !text.startsWith(key, keyOffset)) return undefined;

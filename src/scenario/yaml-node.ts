@@ -1,4 +1,4 @@
-/** Where a node is used: for an alias the place of `*name`, else where the node is written. */
+/** A node and the offset where it is used. For an alias, this is the offset of `*name`. */
 export interface YamlNodeRef {
   readonly offset: number;
   readonly node: YamlNode;
@@ -6,16 +6,16 @@ export interface YamlNodeRef {
 
 export interface YamlEntry extends YamlNodeRef {
   readonly keyOffset: number;
-  /** came in through `<<`: an explicit key may replace it */
+  /** Whether the entry came from `<<`, in which case an explicit key may replace it. */
   readonly merged: boolean;
 }
 
 export interface YamlScalar {
   readonly type: 'scalar';
   readonly value: string | number | boolean | null;
-  /** decoded, before it became a number or a boolean */
+  /** The decoded text, before conversion to a number or a boolean. */
   readonly text: string;
-  /** the source between the quotes, or of the plain text */
+  /** The source range of the text, without quotes. */
   readonly start: number;
   readonly end: number;
   readonly plain: boolean;
@@ -28,18 +28,18 @@ export interface YamlSequence {
   readonly inFlow: boolean;
 }
 
-/** A `<<` that the tree's builder left alone. */
+/** A `<<` entry that the tree builder did not resolve. */
 export interface YamlMerge {
-  /** how many entries of the map stand before it */
+  /** The number of map entries before it. */
   readonly after: number;
-  /** a map, or a list of maps */
+  /** A map, or a list of maps. */
   readonly use: YamlNodeRef;
 }
 
 export interface YamlMapping {
   readonly type: 'mapping';
   readonly entries: Map<string, YamlEntry>;
-  /** only where the caller resolves merges (`keepMerges`), and only where there are any */
+  /** Present only if the caller resolves merges (`keepMerges`). */
   readonly merges?: YamlMerge[];
   readonly inFlow: boolean;
 }
@@ -49,7 +49,7 @@ export type YamlNode = YamlScalar | YamlSequence | YamlMapping;
 const integer = /^[-+]?\d+$|^0o[0-7]+$|^0x[\da-fA-F]+$/;
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
-/** The core schema of YAML 1.2.2 (§10.3.2): null, booleans, numbers; anything else is text. */
+/** Applies the core schema of YAML 1.2.2 (§10.3.2): null, booleans and numbers. Anything else is a string. */
 export function resolvePlainScalar(
   text: string,
   yaml11Booleans: boolean,

@@ -4,7 +4,7 @@ import { getDecimalCommaHint } from './quantity-format.ts';
 import { resolvePlainScalar } from './yaml-node.ts';
 import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlNodeRef } from './yaml-node.ts';
 
-/** A refusal with the offset that it is about; yaml.ts gives it a line and a column. */
+/** A YAML error at a source offset. `readYaml` adds the line and column. */
 export class YamlParseError extends Error {
   readonly offset: number;
   readonly hint: string | undefined;
@@ -17,15 +17,15 @@ export class YamlParseError extends Error {
 }
 
 export interface YamlTreeOptions {
-  /** how many nodes aliases and merges may add to those that are written */
+  /** The maximum number of nodes that aliases and merges may add. */
   readonly maxExpansion: number;
-  /** `yes no on off` are booleans too, as containerlab's YAML library reads them */
+  /** Also reads `yes`, `no`, `on` and `off` as booleans, like containerlab's YAML library. */
   readonly yaml11Booleans: boolean;
-  /** leave `<<` to the caller: maps carry `merges` */
+  /** Leaves `<<` to the caller, and records it in the map's `merges`. */
   readonly keepMerges?: boolean;
 }
 
-/** The one document in `text` as a tree that shares what aliases share. */
+/** Parses the single document in `text` into a tree. An alias shares the node of its anchor. */
 export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeRef {
   const events = parseEvents(text, {});
   if (events.length === 0) throw new YamlParseError(0, 'the file is empty');
@@ -33,7 +33,7 @@ export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeR
 }
 
 interface YamlAnchor {
-  /** undefined while the node is still being read: an alias to it would be a cycle */
+  /** Undefined while the node is still being read. An alias to it would then be a cycle. */
   node: YamlNode | undefined;
 }
 
@@ -135,7 +135,7 @@ class YamlTreeBuilder {
     return size;
   }
 
-  /** `{for: 2,5s}` is `for: 2` and a key `5s` to YAML. */
+  /** YAML reads `{for: 2,5s}` as `for: 2` and a key `5s`. */
   #rejectDecimalComma({ offset, node }: YamlNodeRef, value: YamlNodeRef): void {
     if (node.type !== 'scalar' || !node.plain || !/^\d/u.test(node.text)) return;
     if (value.node.type !== 'scalar' || value.node.value !== null) return;
@@ -149,7 +149,7 @@ class YamlTreeBuilder {
     );
   }
 
-  /** `<<: *a` and `<<: [*a, *b]`: earlier wins, explicit keys win over all. */
+  /** Applies `<<: *a` or `<<: [*a, *b]`. Earlier sources take precedence, and explicit keys override all sources. */
   #merge(target: YamlMapping, value: YamlNodeRef): number {
     const sources = value.node.type === 'sequence' ? value.node.items : [value];
     target.merges?.push({ after: target.entries.size, use: value });
@@ -211,7 +211,7 @@ class YamlTreeBuilder {
     const quoted =
       event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED;
     const offset = empty ? fallbackOffset : event.valueStart - (quoted ? 1 : 0);
-    // commands, names, paths and variables end at one: half of the text would be lost without a word
+    // Commands, names, paths and variables end at a NUL, so the rest of the string would be silently lost.
     if (text.includes('\0'))
       throw new YamlParseError(offset, 'a string cannot contain a NUL character');
     const tag = this.#checkTag(event, ['!!str', '!!int', '!!float', '!!bool', '!!null']);

@@ -6,48 +6,51 @@ import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
 
-/** Keys and indices from the root: `['timeline', 0, 'impair']`. */
+/** The keys and indexes from the root, such as `['timeline', 0, 'impair']`. */
 export type YamlPath = readonly PropertyKey[];
 
 export interface YamlOptions {
-  /** default 16 MiB */
+  /** Defaults to 16 MiB. */
   readonly maxBytes?: number;
-  /** how many nodes aliases and merges may add to those that are written; default 500 000 */
+  /** The maximum number of nodes that aliases and merges may add. Defaults to 500,000. */
   readonly maxExpansion?: number;
-  /** `yes no on off` are booleans too, as containerlab's YAML library reads them; default false */
+  /** Also reads `yes`, `no`, `on` and `off` as booleans, like containerlab's YAML library. Defaults to false. */
   readonly yaml11Booleans?: boolean;
-  /** resolves `<<` (`YamlMapping.merges`) in some other way than YAML 1.1 says; may throw YamlRefusal */
+  /** Resolves `<<` (`YamlMapping.merges`) with rules other than those of YAML 1.1. It may throw `YamlParseError`. */
   readonly merge?: (root: YamlNodeRef) => YamlNodeRef;
 }
 
-/** A YAML file as plain data that remembers where everything was written, through anchors, aliases and merges. */
+/** A YAML file as plain data with source positions, which are tracked through anchors, aliases and merges. */
 export interface YamlDocument {
   readonly file: string;
   readonly text: string;
-  /** maps as plain objects, lists as arrays; what aliases share is shared */
+  /** Maps are plain objects, and lists are arrays. Aliased values are shared. */
   readonly value: unknown;
-  /** the same as a tree that knows what was quoted */
+  /** The same data as a tree, which also records quoting. */
   readonly root: YamlNodeRef;
   /**
-   * Where a key or a value is written. A direct alias counts as written where it is used, what lies inside of it where
-   * the anchor is. A path that does not exist gives its nearest parent. What is
-   * no list may be written for one (`from: a` for `from: [a]`): each item of it is where it is.
+   * Returns the position of a key or a value. An alias has the position of its use, and values inside it have their
+   * position at the anchor. A missing path returns its nearest parent. If a single value stands for a list (`from: a`
+   * for `from: [a]`), any index returns that value.
    */
   positionOf(path: YamlPath, part?: 'key' | 'value'): SourcePosition;
-  /** Is there anything (an empty value too) at `path`? */
+  /** Returns whether `path` exists, even with an empty value. */
   has(path: YamlPath): boolean;
-  /** Where the character `index` of the (decoded) scalar at `path` is written. */
+  /** Returns the source position of character `index` of the decoded scalar at `path`. */
   positionInside(path: YamlPath, index: number): SourcePosition;
-  /** The scalar at `path` as decoded text, before it became a number or a boolean; undefined for anything else. */
+  /**
+   * Returns the decoded text of the scalar at `path`, before conversion to a number or a boolean. Returns undefined if
+   * it is not a scalar.
+   */
   textOf(path: YamlPath): string | undefined;
-  /** Is the value at `path` a scalar without quotes? */
+  /** Returns whether the value at `path` is an unquoted scalar. */
   isPlain(path: YamlPath): boolean;
-  /** What YAML may have made of the text at `path` that its author did not mean. */
+  /** Returns a hint if YAML may have read the text at `path` differently than its author intended. */
   hintFor(path: YamlPath, part?: 'key' | 'value'): string | undefined;
 }
 
 /**
- * Read one YAML 1.2 document.
+ * Parses one YAML 1.2 document.
  * @throws ChaosError 'invalid' with a position
  */
 export function readYaml(text: string, file: string, options: YamlOptions = {}): YamlDocument {
@@ -167,7 +170,7 @@ class TreeDocument implements YamlDocument {
     return entry && explainKey(this.text, String(path.at(-1)), entry.keyOffset);
   }
 
-  /** As far along the path as the document goes; `entry` is the map entry that `use` is the value of. */
+  /** Follows the path as far as it exists. `entry` is the map entry whose value is `use`. */
   #find(path: YamlPath): { use: YamlNodeRef; entry: YamlEntry | undefined; found: boolean } {
     let use = this.root;
     let entry: YamlEntry | undefined;
@@ -202,7 +205,7 @@ function toValue(node: YamlNode, cache: Map<YamlNode, unknown>): unknown {
   return value;
 }
 
-/** The index in the source of the decoded character `index`: escapes, doubled quotes and folded lines are skipped. */
+/** Maps an index in the decoded text to an index in the source, skipping escapes, doubled quotes and folded lines. */
 function toSourceIndex(source: string, decoded: string, index: number): number {
   let i = 0;
   for (let j = 0; j < index && i < source.length;) {

@@ -2,20 +2,20 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 
-/** 256 bits that nobody guesses. */
+/** Returns a random 256-bit token. */
 export function generateServeToken(): string {
   return randomBytes(32).toString('base64url');
 }
 
-/** Compared in constant time, whatever their lengths are. */
+/** Compares in constant time, regardless of the lengths. */
 export function tokensEqual(given: string, token: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(given), digest(token));
 }
 
 /**
- * Is this server meant? A page of somebody else may have its own name point to this address (DNS rebinding) and would then be of
- * the same origin. An address cannot be made to point elsewhere, and names have to be among ours.
+ * Checks the Host header to prevent DNS rebinding, in which a foreign page points its own name at this address and
+ * becomes same-origin. An IP address cannot be rebound, and a name must be in `names`.
  */
 export function isAllowedHostHeader(host: string | undefined, names: readonly string[]): boolean {
   const name = /^(\[[^\]]+\]|[^:]+)(?::\d*)?$/u.exec(host ?? '')?.[1]?.toLowerCase();
@@ -23,7 +23,7 @@ export function isAllowedHostHeader(host: string | undefined, names: readonly st
   return isIP(name.replace(/^\[(.*)\]$/u, '$1')) !== 0 || names.includes(name);
 }
 
-/** Cookies know no ports: another server of this machine has another name. */
+/** Includes the port, because cookies are shared between all ports of a host. */
 export function tokenCookieName(port: number): string {
   return `chaos-${String(port)}`;
 }

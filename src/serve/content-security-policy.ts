@@ -1,7 +1,7 @@
-/** A hash is 32 bytes in base64. */
+/** A SHA-256 hash is 32 bytes in base64. */
 const HASH = /'sha256-[A-Za-z0-9+/]{43}='/gu;
 
-/** Nothing but what stands here, in no frame. */
+/** Denies everything that is not explicitly allowed, and forbids framing. */
 const DENY_ALL = [
   "default-src 'none'",
   "base-uri 'none'",
@@ -9,20 +9,19 @@ const DENY_ALL = [
   "frame-ancestors 'none'",
 ];
 
-/** Of text and data. */
+/** The policy for text and data files. */
 export const PLAIN_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
 
 /**
- * What a page that lies in a run directory may do. Whoever wrote it may have meant ill, so it is a stranger to this server: in a
- * sandbox without an origin it sees no other page and no cookie, and it can ask nobody for anything. In there its own script
- * runs, the one that it names by hash.
- * @param head where the page says its own policy
+ * Returns the policy for an HTML file from a run directory. The file is untrusted, so it runs in a sandbox without an
+ * origin. It cannot see other pages or cookies, or make requests. Only the scripts that it lists by hash can run.
+ * @param head the start of the file, which contains the page's own policy
  */
 export function storedPagePolicy(head: string): string {
   return [...inlineSourceDirectives(head), ...DENY_ALL, 'sandbox allow-scripts'].join('; ');
 }
 
-/** What a page may do that this build has made just now: it asks this server for what is new. */
+/** Returns the policy for a page that this server has just rendered. It may poll the server for updates. */
 export function renderedPagePolicy(head: string): string {
   return [...inlineSourceDirectives(head), ...DENY_ALL, "connect-src 'self'"].join('; ');
 }
@@ -36,7 +35,7 @@ function inlineSourceDirectives(head: string): readonly string[] {
   const [scripts, styles] = [hashes('script-src'), hashes('style-src')];
   return [
     `script-src ${scripts.length === 0 ? "'none'" : scripts.join(' ')}`,
-    // tables have a style and no script, and do not say its hash
+    // Run tables have an inline style without a hash, and no script.
     `style-src ${styles.length === 0 ? "'unsafe-inline'" : styles.join(' ')}`,
     'img-src data:',
   ];

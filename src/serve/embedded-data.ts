@@ -1,6 +1,6 @@
 const START = '<script id="data" type="application/json">';
 
-/** What a page that we made embeds, as it stands there: the page can read it anew without being loaded. */
+/** Returns the JSON that a rendered page embeds, so that the browser can update without reloading. */
 export function extractEmbeddedData(html: Uint8Array): Uint8Array {
   const bytes = Buffer.from(html.buffer, html.byteOffset, html.byteLength);
   const from = bytes.indexOf(START) + START.length;

@@ -4,8 +4,8 @@ import type { Report, ReportCheck } from '../report/report.ts';
 const REASON = 'the run is still in progress';
 
 /**
- * The report of a run that goes on. What holds so far may not hold in the end, and what the machine or a fault did may still
- * spoil all of it: nothing in it can be read as a pass, and the scenario's question has no answer.
+ * Adapts a report for a run in progress. A check that passes so far may still fail, and a slow host or an ineffective
+ * fault may still invalidate the run. The report therefore shows no pass and no answer.
  */
 export function toInProgressReport(
   report: Report,
@@ -18,7 +18,7 @@ export function toInProgressReport(
       checks: 'inconclusive',
     },
     checks: report.checks.map(toPendingCheck),
-    // that the log ends before a step or a window does is no news
+    // Notes that the log ends before a step or a window are expected here.
     measures: report.measures.map((measure) => ({ ...measure, notes: [] })),
     faults: report.faults.filter(({ startMs }) => startMs !== null),
     notes: report.notes.filter((note) => note.toLowerCase() !== `${unknown.toLowerCase()}.`),

@@ -1,22 +1,22 @@
 import { isIP } from 'node:net';
 import { ChaosError } from '../errors/chaos-error.ts';
 
-/** Where a server listens. */
 export interface ServeListenAddress {
-  /** the first one is in the URL */
+  /** The first host is used in the URL. */
   readonly hosts: readonly string[];
   readonly port: number;
-  /** others reach it than who is on this machine */
+  /** True if other machines can reach the server. */
   readonly isPublic: boolean;
 }
 
 export const DEFAULT_PORT = 8642;
 
-/** Browsers take either for localhost. */
+/** Browsers may resolve localhost to either address. */
 const LOOPBACK = ['127.0.0.1', '::1'];
 
 /**
- * @param listen ADDRESS[:PORT]; an IPv6 address with a port is in brackets
+ * Parses the `--listen` and `--port` options.
+ * @param listen ADDRESS[:PORT]. An IPv6 address with a port is in brackets.
  * @throws ChaosError 'usage'
  */
 export function parseServeListenAddress(

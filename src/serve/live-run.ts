@@ -11,7 +11,7 @@ import { readRunFile } from '../runner/run-directory.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
-/** A run that goes on: of its log only what has been added is read again. */
+/** Follows a run in progress, and reads only the new part of its event log. */
 export class LiveRun {
   readonly #directory: string;
   readonly #run: RunFile;
@@ -28,14 +28,14 @@ export class LiveRun {
     this.#events = createEventReader(join(directory, 'events.ndjson'));
   }
 
-  /** Is it the same run still? Another one may have taken its directory. */
+  /** Returns false if another run has taken over the directory. */
   isSameRun(): boolean {
     return (
       this.#initialStamp === this.#runFileStamp() && this.#size('events.ndjson') >= this.#bytesRead
     );
   }
 
-  /** What changes whenever there is more to show. */
+  /** Returns a string that changes whenever there is more to show. */
   version(): string {
     const sizes = ['events.ndjson', 'host.ndjson'].map((name) => this.#size(name));
     return [this.#initialStamp, ...sizes].join(' ');
@@ -57,7 +57,7 @@ export class LiveRun {
     const file = readOrDefault(undefined, () =>
       openSync(join(this.#directory, 'events.ndjson'), 'r'),
     );
-    // until the lab is ready nothing is written
+    // The log does not exist until the lab is ready.
     if (file === undefined) return;
     try {
       const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

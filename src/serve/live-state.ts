@@ -1,6 +1,6 @@
-/** What a page asks for every second: small, whatever it shows. */
+/** The small status object that a page polls every second. */
 export interface LiveState {
-  /** changes when there is more to show */
+  /** Changes when there is more to show. */
   readonly version: string;
   readonly isGoingOn: boolean;
   readonly said: string;

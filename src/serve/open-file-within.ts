@@ -3,9 +3,9 @@ import { open, readlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * Opens a file below a directory. What was opened is asked where it lies: a symbolic link anywhere on the way, whoever makes it
- * and whenever, leads to another place than was asked for, and is refused.
- * @returns undefined: there is no such file, or it may not be read
+ * Opens a file inside a directory, and rejects any path that contains a symbolic link. It checks the real path of the
+ * open file, so a link that is created concurrently is caught too.
+ * @returns undefined if the file does not exist or may not be read
  */
 export async function openFileWithin(
   root: string,
@@ -14,7 +14,7 @@ export async function openFileWithin(
   const path = join(realpathSync(root), ...names);
   let file: FileHandle;
   try {
-    // a named pipe would wait for its writer
+    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
     file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   } catch (error) {
     if (RESOURCE_ERRORS.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
@@ -31,5 +31,5 @@ export async function openFileWithin(
   return undefined;
 }
 
-/** They say nothing of the file. */
+/** These errors are about the system's resources, not about the file. */
 const RESOURCE_ERRORS: readonly string[] = ['EMFILE', 'ENFILE', 'ENOMEM'];

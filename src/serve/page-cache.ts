@@ -1,14 +1,14 @@
 import type { ServedPage } from './served-page.ts';
 
-/** Nobody sees more than one change a second. */
+/** More than one update per second would not help the reader. */
 const MIN_REFRESH_INTERVAL_MS = 1000;
-/** What takes long to make is made seldom: this is its share of one processor, at most. */
+/** The pause after a render is this multiple of its duration, which limits the CPU usage of slow pages. */
 const PAUSE_TO_WORK_RATIO = 4;
-/** So long a visitor waits for what is new, and for the first there is. */
+/** The time that a request waits for a refresh, and for the first render. */
 const REFRESH_WAIT_MS = 400;
 const FIRST_RENDER_WAIT_MS = 800;
 
-/** A page that is made again while somebody looks at it, once for all who do. */
+/** Caches a page and renders it again on demand. All visitors share each render. */
 export class ServedPageCache {
   readonly #render: (version: string | null) => Promise<ServedPage | null>;
   #current: ServedPage | undefined;
@@ -19,7 +19,7 @@ export class ServedPageCache {
     this.#render = render;
   }
 
-  /** @returns what there is by now; undefined: the first one takes its time */
+  /** Returns the newest available page, or undefined if the first render is still in progress. */
   async get(): Promise<ServedPage | undefined> {
     if (this.#current !== undefined && performance.now() < this.#nextRefreshMs)
       return this.#current;

@@ -25,12 +25,12 @@ import { LiveRun } from './live-run.ts';
 import { SERVED_PAGE_FILES } from './served-files.ts';
 import { toInProgressReport } from './in-progress-report.ts';
 
-/** Logs of runs that nobody has looked at for so long are forgotten. */
+/** The parsed log of a run is dropped if it has not been requested for this long. */
 const FORGET_AFTER_MS = 60_000;
 
 const NO_RUNS = 'No runs yet. Start one with chaos run SCENARIO, which writes to reports/.';
 
-/** Makes pages of a directory of runs. */
+/** Renders the pages for a directory of runs. */
 export class ServedPageRenderer {
   readonly #root: string;
   readonly #live = new Map<string, { readonly renderRun: LiveRun; readonly seenMs: number }>();
@@ -41,13 +41,13 @@ export class ServedPageRenderer {
     this.#root = root;
   }
 
-  /** @param version of the page that is there already: undefined when it is still right */
+  /** Renders the dashboard. Returns undefined if `version` is still current. */
   renderDashboard(version: string | null): ServedPage | undefined {
     const earlier = version === null ? readPreviousDashboard(this.#root) : undefined;
     if (earlier !== undefined) return earlier;
     const found = findHistory(this.#root, this.#lines, this.#readHistoryFile());
     const [data, { lines }] = [toLiveHistory(found), found];
-    // those that were removed may come back
+    // Do not cache removed runs, because they may come back.
     this.#lines = lines.filter(({ run, stamp }) => {
       return run.report !== null || (run.outcome === 'unfinished' && stamp !== '');
     });
@@ -68,7 +68,10 @@ export class ServedPageRenderer {
     });
   }
 
-  /** @param below its directory, relative to the one that is served */
+  /**
+   * Renders the page of a run. Returns undefined if `version` is still current.
+   * @param relativePath the run directory, relative to the served directory
+   */
   renderRun(relativePath: string, version: string | null): ServedPage | undefined {
     const directory = join(this.#root, relativePath);
     this.#evictIdleRuns();
@@ -94,7 +97,7 @@ export class ServedPageRenderer {
     return createServedPage(html, { version: next, isGoingOn: true, said: status });
   }
 
-  /** The history file, read again when it is another one. */
+  /** Returns the history file, which is read again only if it has changed. */
   #readHistoryFile(): HistoryLines {
     const found = readOrDefault(undefined, () => statSync(join(this.#root, HISTORY_FILE)));
     const stamp = `${String(found?.ino)} ${String(found?.mtimeMs)} ${String(found?.size)}`;
@@ -121,8 +124,8 @@ export class ServedPageRenderer {
 }
 
 /**
- * What the last command has written of all runs, for whoever comes before they are read: thousands take seconds. Of the file only
- * its data is taken, and only where this build would write the same page around it.
+ * Returns the dashboard that the last command wrote, as a placeholder while the runs are read. Reading thousands of
+ * runs takes seconds. Only the file's data is used, and only if the file has the same script as this build.
  */
 function readPreviousDashboard(root: string): ServedPage | undefined {
   const page = readPageAssets('history');
@@ -141,7 +144,7 @@ function readPreviousDashboard(root: string): ServedPage | undefined {
   });
 }
 
-/** Of a run without a report this server makes one. */
+/** Links an unfinished run to the report that this server renders for it. */
 function withRenderedReport(run: RunEntry, isRunning: boolean): RunEntry {
   if (run.outcome !== 'unfinished') return run;
   const reason = isRunning ? 'the run is still in progress' : run.reason;
@@ -160,7 +163,7 @@ type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> &
   Partial<Pick<ServedPage, 'running'>>;
 
 function createServedPage(html: string, metadata: ServedPageMetadata): ServedPage {
-  // the page knows what it shows, and does not ask for the same again
+  // Embed the version, so that the page does not fetch the same data again.
   const marked = html.replace(
     '<html lang="en">',
     `<html lang="en" data-version="${metadata.version}">`,
@@ -172,7 +175,7 @@ function renderRunPage(evaluated: EvaluatedRun): string {
   return reportRenderers(evaluated, loadLiveAssets('report/html'))['report.html']?.() ?? '';
 }
 
-/** The page in a folder of src, and beside it what asks this server for news. */
+/** Returns the assets of a page folder in src, together with the script that polls this server. */
 function loadLiveAssets(folder: string): PageAssets {
   const [page, live] = [readPageAssets(folder), readPageAssets('serve')];
   if (page === undefined || live === undefined) throw new Error(`${folder} was not built`);

@@ -1,4 +1,5 @@
-// The thread that reads runs and makes their pages: a log of a million events takes seconds, in which others are served.
+// The worker thread that reads runs and renders their pages. A log with a million events takes seconds, and the server
+// must stay responsive.
 import { parentPort, workerData } from 'node:worker_threads';
 import { ChaosError, errorMessage } from '../errors/chaos-error.ts';
 import type { RenderResponse, ServedPage, RenderRequest } from './served-page.ts';

@@ -7,7 +7,7 @@ interface PendingRender {
   readonly reject: (error: Error) => void;
 }
 
-/** Asks the thread that reads runs. One that died is started again for the next question. */
+/** The client of the worker thread that reads runs. If the thread dies, the next request restarts it. */
 export class RenderWorker implements AsyncDisposable {
   readonly #root: string;
   readonly #pending = new Map<number, PendingRender>();
@@ -18,7 +18,7 @@ export class RenderWorker implements AsyncDisposable {
     this.#root = root;
   }
 
-  /** @returns null: the document of that version is still right */
+  /** Requests a page. Resolves to null if the given version is still current. */
   render(request: Omit<RenderRequest, 'id'>): Promise<ServedPage | null> {
     const id = ++this.#lastId;
     this.#worker ??= this.#start();

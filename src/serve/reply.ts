@@ -4,7 +4,6 @@ import { PLAIN_POLICY } from './content-security-policy.ts';
 
 const REFRESH = '\n<meta http-equiv="refresh" content="1">';
 
-/** For every answer, whatever is in it. */
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
   'X-Frame-Options': 'DENY',
@@ -35,7 +34,7 @@ export function startReply(
   });
 }
 
-/** What is in memory already, and is there once however many ask for it. */
+/** Sends a body that is already in memory. Concurrent requests share the same buffer. */
 export function sendBody(
   { method }: IncomingMessage,
   response: ServerResponse,
@@ -63,11 +62,11 @@ export interface NoticePage {
   readonly status: number;
   readonly text: string;
   readonly hint?: string;
-  /** the page asks again */
+  /** True to reload the page every second. */
   readonly autoRefresh?: boolean;
 }
 
-/** A page of a sentence, and of what to do. */
+/** Sends a small page with a message and a hint. */
 export function sendNotice(
   request: IncomingMessage,
   response: ServerResponse,

@@ -1,19 +1,19 @@
 import { SERVED_PAGE_FILES } from './served-files.ts';
 
-/** What an address asks for: '' is the directory that is served, and `file` lies in `directory`. */
+/** The file that a URL requests. */
 export interface RequestTarget {
-  /** names from the directory that is served to the one that the file is in */
+  /** The directory names from the served directory down to the file. */
   readonly directory: readonly string[];
-  /** '' of a directory itself */
+  /** An empty string if the directory itself is requested. */
   readonly file: string;
-  /** after the '?' */
+  /** The text after the '?'. */
   readonly query: string;
 }
 
 /**
- * The path of a request as names of files. Each name is decoded once, and is then a name and no path: what has a slash, a NUL or
- * only dots in it is refused, not interpreted.
- * @param url as it stands in the request
+ * Splits a request URL into file names. Each name is decoded exactly once. Returns undefined if a name is '.' or '..',
+ * or contains a slash or a NUL.
+ * @param url the raw URL from the request
  */
 export function parseRequestTarget(url: string): RequestTarget | undefined {
   const [path = '', query = ''] = splitOnce(url, '?');
@@ -25,12 +25,15 @@ export function parseRequestTarget(url: string): RequestTarget | undefined {
   return file === '' || isValidName(file) ? { directory, file, query } : undefined;
 }
 
-/** The address of a file, as the path of a URL: any name that a file may have stays one name. */
+/** Joins file names into a URL path, encoding each so that it stays one segment. */
 export function toUrlPath(names: readonly string[]): string {
   return `/${names.map(encodeURIComponent).join('/')}`;
 }
 
-/** The page of a run. @param below its directory, relative to the one that is served */
+/**
+ * Returns the URL path of a run's report.
+ * @param relativePath the run directory, relative to the served directory
+ */
 export function reportUrlPath(relativePath: string): string {
   return toUrlPath([
     ...relativePath.split('/').filter((name) => name !== ''),

@@ -4,10 +4,10 @@ import { pipeline } from 'node:stream/promises';
 import { storedPagePolicy, PLAIN_POLICY } from './content-security-policy.ts';
 import { startReply } from './reply.ts';
 
-/** A page says its policy before anything else. */
+/** A page declares its content security policy within this many bytes. */
 const HEAD_BYTES = 4096;
 
-/** A file of a run directory, as fast as who asks for it reads it. */
+/** Streams a file from a run directory, at the speed at which the client reads it. */
 export async function sendRunFile(
   request: IncomingMessage,
   response: ServerResponse,

@@ -7,17 +7,17 @@ import { sendBody, sendNotice } from './reply.ts';
 import { reportUrlPath, type RequestTarget } from './run-url.ts';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
-/** A page says its policy before anything else. */
+/** A page declares its content security policy within this many bytes. */
 const HEAD_BYTES = 4096;
 
-/** A page that we made, or what its script asks for: whether there is more to show (`?live`), and that (`?data`). */
+/** Sends a rendered page, or one of the resources that its script polls: the status (`?live`) or the data (`?data`). */
 export function sendServedPage(
   request: IncomingMessage,
   response: ServerResponse,
   { document, query }: { readonly document: ServedPage | undefined } & Pick<RequestTarget, 'query'>,
 ): void {
   if (document === undefined && query !== '') {
-    // its page asks again
+    // The page's script will retry.
     sendBody(request, response, { status: 503, type: JSON_TYPE, body: 'null' });
   } else if (document === undefined) {
     const hint = 'This page refreshes automatically.';
@@ -34,7 +34,7 @@ export function sendServedPage(
   }
 }
 
-/** To the page of a run that has its report by now. */
+/** Tells the page of a live run that the final report exists. */
 export function sendRunEnded(request: IncomingMessage, response: ServerResponse): void {
   const state: LiveState = { version: 'ended', isGoingOn: false, said: '', running: [] };
   sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(state) });

@@ -15,28 +15,31 @@ import {
   tokensEqual,
 } from './auth.ts';
 
-/** Who reads nothing for so long has gone. */
+/** A connection that is idle for this long is closed. */
 const IDLE_TIMEOUT_MS = 60_000;
-/** How often a free port is looked for that is free on every address. */
+/** The number of attempts to find a port that is free on all addresses. */
 const MAX_PORT_ATTEMPTS = 20;
 
 /** Programs such as Prometheus fetch these files and keep no cookies, so they get the file without a redirect. */
 const DATA_FILE = /\.(?:prom|json|xml|md)$/u;
 
 export interface ServeOptions {
-  /** of runs, or of one */
+  /** A directory of runs, or a single run directory. */
   readonly directory: string;
   readonly at: ServeListenAddress;
-  /** what visitors have to know; undefined: nothing */
+  /** The token that clients must present, or undefined if none is required. */
   readonly token: string | undefined;
 }
 
 export interface ServedRuns extends AsyncDisposable {
-  /** of the first page, with the token */
+  /** The URL of the start page, including the token. */
   readonly url: string;
 }
 
-/** @throws ChaosError 'cannot-run-here' where it cannot listen */
+/**
+ * Starts the HTTP server for a directory of runs.
+ * @throws ChaosError 'cannot-run-here' if it cannot listen
+ */
 export async function serveRuns({ directory, at, token }: ServeOptions): Promise<ServedRuns> {
   const worker = new RenderWorker(directory);
   const site = new RunSite(directory, worker);
@@ -63,7 +66,7 @@ export async function serveRuns({ directory, at, token }: ServeOptions): Promise
   };
 }
 
-/** Every address is this machine's: its name is what others know it by. */
+/** Uses the machine's host name for a wildcard address, because other machines know it by that name. */
 function formatUrlHost(host: string): string {
   if (host === '0.0.0.0' || host === '::') return hostname();
   return isIP(host) === 6 ? `[${host}]` : host;
@@ -118,7 +121,7 @@ async function handleRequest(
       return;
     }
     if (hasUrlToken && !DATA_FILE.test(target.file)) {
-      // Lax: pages of runs have no origin of their own, and their links lead here all the same
+      // SameSite=Lax, because links from sandboxed run pages, which have no origin, must still send the cookie.
       const setCookie = `${cookie}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
       sendRedirect(response, url.slice(0, url.indexOf('?')), { 'Set-Cookie': setCookie });
       return;
@@ -132,7 +135,7 @@ async function handleRequest(
 
 type HttpRequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** The same port on every address. */
+/** Listens on the same port on every address. */
 async function listen(
   at: ServeListenAddress,
   listener: HttpRequestHandler,
@@ -163,7 +166,7 @@ function portInUseError({ port }: ServeListenAddress, cause: unknown): ChaosErro
   });
 }
 
-/** @returns undefined: the machine has no such address (::1 where IPv6 is switched off) */
+/** Resolves to undefined if the machine lacks the address, such as ::1 when IPv6 is disabled. */
 function listenOn(
   host: string,
   port: number,

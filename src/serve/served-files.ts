@@ -1,4 +1,4 @@
-/** The files that a page of ours links to. */
+/** The files that the rendered pages link to. */
 export const SERVED_PAGE_FILES = { page: 'report.html', index: 'index.html' } as const;
 
 const TEXT = 'text/plain; charset=utf-8';
@@ -15,7 +15,7 @@ const SERVED: readonly (readonly [name: RegExp, type: string])[] = [
   [/^table-.*\.html$/su, 'text/html; charset=utf-8'],
 ];
 
-/** The media type of a file that is served; undefined: it is not. */
+/** Returns the content type of a file, or undefined if the file is not served. */
 export function servedContentType(name: string): string | undefined {
   return SERVED.find(([pattern]) => pattern.test(name))?.[1];
 }

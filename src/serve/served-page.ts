@@ -1,33 +1,33 @@
-/** A page that this server makes, as it was at one moment. */
+/** A snapshot of a page that the server renders. */
 export interface ServedPage {
   readonly html: Uint8Array;
-  /** changes with what the page shows */
+  /** Changes whenever the content changes. */
   readonly version: string;
-  /** somebody still writes to what it shows */
+  /** True if a run is still writing the data that the page shows. */
   readonly isGoingOn: boolean;
-  /** what the line at its top says */
+  /** The text of the status bar at the top. */
   readonly said: string;
-  /** runs that go on, among those of an index */
+  /** On the dashboard, the runs in progress. */
   readonly running: readonly RunningRunLink[];
 }
 
 export interface RunningRunLink {
-  /** relative to the directory that is served */
+  /** Relative to the served directory. */
   readonly directory: string;
   readonly text: string;
 }
 
-/** What the reader is asked for: the page of a run, or of all. */
+/** A request to the worker to render the page of a run, or the dashboard. */
 export interface RenderRequest {
   readonly id: number;
-  /** relative to the directory that is served; null: the index */
+  /** The run directory relative to the served directory, or null for the dashboard. */
   readonly run: string | null;
-  /** of the document that is there already */
+  /** The version of the page that the server already has. */
   readonly version: string | null;
 }
 
 export type RenderResponse =
   | { readonly id: number; readonly document: ServedPage }
-  /** it is as it was */
+  /** The page has not changed. */
   | { readonly id: number; readonly document: null }
   | { readonly id: number; readonly error: { readonly code: string; readonly message: string } };

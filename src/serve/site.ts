@@ -11,10 +11,9 @@ import { sendServedPage, sendRunEnded } from './send-page.ts';
 import { sendRunFile } from './send-file.ts';
 import { SERVED_PAGE_FILES, servedContentType } from './served-files.ts';
 
-/** Pages of runs that are kept for the next who asks. */
 const MAX_CACHED_PAGES = 16;
 
-/** What there is to see in a directory of runs. */
+/** Routes requests to the pages and files in a directory of runs. */
 export class RunSite {
   readonly #root: string;
   readonly #worker: RenderWorker;
@@ -27,9 +26,9 @@ export class RunSite {
     this.#index = new ServedPageCache((version) => worker.render({ run: null, version }));
   }
 
-  /** Reads the runs, so that who comes first need not wait for it. */
+  /** Starts reading the runs, so that the first visitor does not have to wait. */
   warmUp(): void {
-    // what is wrong is told to whoever asks
+    // Any error is reported to the next request.
     this.#index.get().catch(() => undefined);
   }
 
@@ -67,7 +66,10 @@ export class RunSite {
     }
   }
 
-  /** What lies in a run directory's own directories are logs of its nodes and files of its lab, whatever their names are. */
+  /**
+   * Returns true for a subdirectory of a run. It holds node logs and lab files, which are private regardless of their
+   * names.
+   */
   #isInRun(directory: readonly string[]): boolean {
     return directory.some((_, i) => isRunDirectory(join(this.#root, ...directory.slice(0, i))));
   }

@@ -3,7 +3,10 @@ import { dirname } from 'node:path';
 
 const OTHERS_MODE = { read: 0o4, enter: 0o1 } as const;
 
-/** May other users of this machine read what is in a directory? They reach its loopback addresses as we do. */
+/**
+ * Returns true if other users of this machine can read a directory. This matters because they can also connect to the
+ * loopback addresses.
+ */
 export function isWorldReadableDirectory(directory: string): boolean {
   const hasMode = (path: string, bits: number): boolean => (statSync(path).mode & bits) === bits;
   let path = realpathSync(directory);

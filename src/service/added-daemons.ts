@@ -2,21 +2,21 @@ import type { TopologyBind, TopologyNode } from '../lab/topology.ts';
 import { images } from './registry.ts';
 import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
 
-/** A daemon that is started on any node which has its package, where the lab binds its configuration. */
+/** A daemon that starts on any node that has its package and binds its configuration. */
 interface AddedDaemon {
-  /** what starts it is what starts it in this image of ours */
+  /** The built-in image whose start plan is reused. */
   readonly image: ImageDefinition;
-  /** any of them will do */
+  /** Any one of these packages provides the daemon. */
   readonly packages: readonly string[];
-  /** its configuration, where Debian has it first */
+  /** The possible configuration files. */
   readonly files: readonly string[];
-  /** whatever is bound in there is its configuration as well */
+  /** A directory in which any bound file also counts as configuration. */
   readonly directory?: string;
 }
 
 const { bird, frr, haproxy, keepalived, nginx } = images;
 
-/** Databases and clusters are none: an image of theirs may have other packages beside it. */
+/** Databases and cluster daemons are not listed. Use their images, and add other packages to those. */
 const DAEMONS: readonly AddedDaemon[] = [
   defineDaemon(frr, { packages: ['frr'], files: ['/etc/frr/daemons'] }),
   defineDaemon(bird, {
@@ -46,7 +46,10 @@ function defineDaemon(
   return { image, ...daemon };
 }
 
-/** What a node runs: its image, and the daemons of its added packages. undefined: `mappedImage` is none of ours. */
+/**
+ * Returns a node's image, including the daemons of its added packages. Returns undefined if `mappedImage` is not a
+ * built-in image.
+ */
 export function getNodeImageDefinition({
   mappedImage,
   packages,
@@ -55,7 +58,7 @@ export function getNodeImageDefinition({
   return image && withAddedDaemons(image, packages);
 }
 
-/** An image of ours with other Debian packages beside its own. */
+/** Extends a built-in image with the daemons of added Debian packages. */
 export function withAddedDaemons(
   image: ImageDefinition,
   packages: readonly string[] = [],
@@ -92,7 +95,7 @@ export function withAddedDaemons(
   };
 }
 
-/** An image may start such a daemon itself. */
+/** Checks whether the image already starts the same daemon. */
 function isStartedBy(imageStart: ImageStartPlan, other: ImageStartPlan): boolean {
   const names = imageStart.services.map(({ name }) => name);
   return other.services.some(({ name }) => names.includes(name));
@@ -125,14 +128,14 @@ function isWithin(directory: string, path: string): boolean {
   return path.replace(/\/$/, '') === directory || path.startsWith(`${directory}/`);
 }
 
-/** An added daemon that nothing configures. */
+/** An added daemon without a configuration. */
 export interface IdleDaemon {
   readonly name: string;
-  /** what would configure it */
+  /** The file that would configure it. */
   readonly file: string;
 }
 
-/** Daemons of added packages that are not started, because the lab binds no configuration of theirs. */
+/** Returns the daemons of added packages that do not start, because the lab binds no configuration for them. */
 export function findIdleDaemons(
   image: ImageDefinition,
   packages: readonly string[],
@@ -148,10 +151,10 @@ export function findIdleDaemons(
     .map(({ image: { name }, files }) => ({ name, file: files[0] ?? '' }));
 }
 
-/** A configuration that the lab binds for a daemon which the node does not have. */
+/** A daemon whose configuration is bound, but which is not installed in the node. */
 export interface MissingDaemon {
   readonly name: string;
-  /** as it is bound */
+  /** The target of the bind. */
   readonly target: string;
   readonly package: string;
 }
@@ -170,14 +173,14 @@ export function findMissingDaemons(
   });
 }
 
-/** A file of it, or the directory that is its own. */
+/** Checks whether `target` is a configuration file or directory of the daemon. */
 function isConfigurationOf({ image, files, directory }: AddedDaemon, target: string): boolean {
   const path = target.replace(/\/$/, '');
   if (files.includes(path) || path === `/etc/${image.name}`) return true;
   return directory !== undefined && isWithin(directory, path);
 }
 
-/** What the first one writes is there in the end. */
+/** For the same file, the first plan wins. */
 function mergeStartPlans(starts: readonly ImageStartPlan[]): ImageStartPlan {
   return {
     files: Object.assign({}, ...starts.toReversed().map(({ files }) => files)) as Record<

@@ -2,10 +2,9 @@ import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 const SOCKET = '/run/bird/bird.ctl';
-/** Debian's, and that of a bird built from source: which, the bound files say. */
+/** The paths used by Debian and by source builds. The one that the lab binds is used. */
 const CONFIG_PATHS = ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'];
 
-/** A router: BIRD 2. */
 export const bird: ImageDefinition = {
   name: 'bird',
   about: 'a BIRD 2 router, configured by a bind to /etc/bird/bird.conf',

@@ -4,8 +4,8 @@ import type { EnvironmentProblem, ImageDefinition, ImageStartPlan } from './serv
 const BATCH_FILE = '/run/bridge.ip';
 
 /**
- * A switch: one kernel bridge, `br0`, over all interfaces of the node that are ends of links. STP is the kernel's own
- * 802.1D-1998; it is off unless the lab asks for it, as it is on every Linux bridge.
+ * A switch: the kernel bridge `br0` across all of the node's link interfaces. It uses the kernel's STP (802.1D-1998),
+ * which is off by default, as on every Linux bridge.
  */
 export const bridge: ImageDefinition = {
   name: 'bridge',
@@ -27,7 +27,7 @@ export const bridge: ImageDefinition = {
     'PORT_PRIORITY_<if>': 'STP priority of a port, 0..63 (default 32)',
   },
   sysctls: {
-    // a switch has no addresses: without this br0 itself would speak (MLD) on every segment
+    // A switch has no addresses. Otherwise br0 would send MLD reports on every segment.
     'net.ipv6.conf.all.disable_ipv6': '1',
     'net.ipv6.conf.default.disable_ipv6': '1',
   },
@@ -35,7 +35,7 @@ export const bridge: ImageDefinition = {
   start: startBridge,
 };
 
-/** What the kernel takes (net/bridge/br_stp.c, br_private_stp.h): both ends allowed. */
+/** The inclusive ranges that the kernel accepts (net/bridge/br_stp.c, br_private_stp.h). */
 const RANGES: Readonly<Record<string, readonly [number, number]>> = {
   BRIDGE_PRIORITY: [0, 65535],
   HELLO_TIME: [1, 10],
@@ -78,7 +78,10 @@ function validateEnvironment(
   return problems.length > 0 ? problems : validateTimers(node.env);
 }
 
-/** IEEE 802.1D-1998 8.10.2: else a root is forgotten between two of its hellos. The kernel takes it all the same. */
+/**
+ * Enforces IEEE 802.1D-1998 8.10.2, which the kernel does not. With a shorter max age, the root expires between two
+ * hellos.
+ */
 function validateTimers(env: Readonly<Record<string, string>>): readonly EnvironmentProblem[] {
   const { MAX_AGE: maxAge, HELLO_TIME: hello = String(DEFAULT_TIMERS.hello) } = env;
   const minimum = minMaxAge(Number(hello));
@@ -88,7 +91,7 @@ function validateTimers(env: Readonly<Record<string, string>>): readonly Environ
   return [{ variable: 'MAX_AGE', message, expected }];
 }
 
-/** seconds, IEEE 802.1D-1998 table 8-3 */
+/** In seconds (IEEE 802.1D-1998 table 8-3). */
 const DEFAULT_TIMERS = { hello: 2, maxAge: 20 } as const;
 
 function minMaxAge(hello: number): number {
@@ -117,7 +120,7 @@ function startBridge(node: TopologyNode, links: readonly TopologyLink[]): ImageS
   const ports = listBridgePorts(node, links);
   return {
     files: { [BATCH_FILE]: `${buildBatchCommands(node.env, ports).join('\n')}\n` },
-    // one process for everything: each costs 10-40 ms in the embedded kernel
+    // Use a single process, because each one costs 10-40 ms in the embedded kernel.
     setUp: [['ip', '-batch', BATCH_FILE]],
     services: [],
     configure: [],
@@ -134,7 +137,7 @@ export function listBridgePorts(
     .sort((x, y) => (x.interface < y.interface ? -1 : 1));
 }
 
-/** Lines of ip-link(8) `bridge` and `bridge_slave`; times there are in hundredths of a second. */
+/** Returns the ip-link(8) commands for `bridge` and `bridge_slave`. Their times are in hundredths of a second. */
 function buildBatchCommands(
   env: Readonly<Record<string, string>>,
   ports: readonly SwitchPort[],
@@ -144,7 +147,7 @@ function buildBatchCommands(
   const maxAge =
     env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, minMaxAge(Number(hello))));
   return [
-    // mcast_snooping off: a switch that prunes multicast by what it overheard would hide adverts from the lab
+    // Multicast snooping is off, because pruning would hide advertisements from the lab's nodes.
     `link add name br0 address ${bridgeAddress(ports)} type bridge mcast_snooping 0` +
       ` stp_state ${stp ? '1' : '0'}` +
       ` priority ${env['BRIDGE_PRIORITY'] ?? '32768'}` +
@@ -163,8 +166,8 @@ function buildBatchCommands(
 }
 
 /**
- * The lowest address of its ports, which is what the kernel would take, but given explicitly: an address that is not
- * "set by user" changes with the ports, and with it the bridge id and the root.
+ * Returns the lowest port address, which the kernel would also choose. It is set explicitly, because otherwise it
+ * changes with the ports, and so do the bridge ID and the root.
  */
 export function bridgeAddress(ports: readonly SwitchPort[]): string {
   return ports.map((port) => port.mac).sort()[0] ?? 'aa:c1:ab:00:00:01';

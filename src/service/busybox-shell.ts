@@ -1,14 +1,14 @@
 import { parseImageReference, getRepository } from './image-reference.ts';
 
-/** Repositories of images that are made on Alpine, or of busybox, without saying so in their names. */
+/** Repositories whose images use BusyBox but do not have "alpine" in their names. */
 const BUSYBOX_REPOSITORIES: readonly string[] = [
   ...['busybox', 'netshoot', 'network-multitool'],
   ...['frrouting/frr', 'osixia/keepalived', 'curlimages/curl'],
 ];
 
 /**
- * Whether `sh` is that of busybox in the image of that name, as in all that are made on Alpine: it knows `[[`, `pipefail` and
- * `echo -e`, which Debian's does not.
+ * Checks whether the image's `sh` is BusyBox, as in all Alpine images. Unlike Debian's `sh`, it supports `[[`,
+ * `pipefail` and `echo -e`.
  */
 export function hasBusyboxShell(reference: string): boolean {
   if (reference === '') return false;

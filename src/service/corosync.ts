@@ -5,7 +5,6 @@ const CONFIG_PATH = '/etc/corosync/corosync.conf';
 const RESOURCES_PATH = '/etc/pacemaker/cib.xml';
 const CIB_PATH = '/var/lib/pacemaker/cib/cib.xml';
 
-/** A member of a cluster. */
 export const corosync: ImageDefinition = {
   name: 'corosync',
   about: `a corosync cluster member, configured by a bind to ${CONFIG_PATH}; also runs pacemaker if ${RESOURCES_PATH} is bound`,
@@ -42,8 +41,8 @@ function startMember(files: BoundFiles): ImageStartPlan {
 }
 
 /**
- * Without real-time scheduling, as in a container: it waits for the last millisecond of each of its timers without sleep,
- * and what a real-time process does takes no time in the warp clock.
+ * Runs without real-time scheduling, as in a container. corosync busy-waits for the last millisecond of each timer, and
+ * the warp clock does not advance while a real-time process runs.
  */
 const corosyncService: ServiceSpec = {
   name: 'corosync',
@@ -52,7 +51,7 @@ const corosyncService: ServiceSpec = {
   afterExec: true,
 };
 
-/** corosync has its pid file before it can be asked, and the device ends where it can't: this waits for the socket. */
+/** Waits for corosync's socket. Its PID file appears earlier, and qdevice exits if it cannot connect. */
 const WAIT_FOR_COROSYNC = 'until grep -q @cmap /proc/net/unix; do sleep 0.1; done; exec "$0" "$@"';
 
 const qdeviceService: ServiceSpec = {

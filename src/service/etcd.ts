@@ -6,7 +6,7 @@ const PEER_PORT = 2380;
 const CLIENT_PORT = 2379;
 const CLUSTER_VARIABLE = 'ETCD_INITIAL_CLUSTER';
 
-/** A member of an etcd cluster. Every option of etcd's is an environment variable of its own: ETCD_HEARTBEAT_INTERVAL, ... */
+/** A member of an etcd cluster. Every etcd option has an environment variable, such as ETCD_HEARTBEAT_INTERVAL. */
 export const etcdImage: ImageDefinition = {
   name: 'etcd',
   about: 'an etcd cluster member, named after the node',
@@ -68,7 +68,7 @@ function isPeerUrl(text: string): boolean {
   return /^https?:\/\/[^/]+:\d+\/?$/.test(text) && URL.canParse(text);
 }
 
-/** etcd takes what the environment says; these are for what it does not say. */
+/** etcd reads the node's environment directly. This only adds defaults for unset variables. */
 function startEtcd(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const member = parseMembers(node).find(({ name }) => name === memberName(node));
   const host = member === undefined ? 'localhost' : new URL(member.url).hostname;
@@ -91,12 +91,12 @@ function startEtcd(node: TopologyNode, files: BoundFiles): ImageStartPlan {
         name: 'etcd',
         argv: ['/usr/bin/etcd'],
         env: Object.fromEntries(missing),
-        // an option of another version, or none
+        // The option is invalid or belongs to another version.
         complaints: { stamp: /^.*?(?=unrecognized env)/, messages: [[/./, 'other-lab']] },
         readyPath: null,
-        // it answers there when the cluster has a leader, which one member alone may wait for in vain
+        // Only check that the port is open. Requests need a leader, which a single member may never get.
         readyPort: parsePort(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,
-        // its peers are asked for from the start, and its own address is theirs
+        // etcd needs its address from `exec`, because it contacts its peers immediately.
         afterExec: true,
         ...beforeFirstClient(node, files, /^etcdctl$/),
       },

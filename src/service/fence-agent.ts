@@ -1,12 +1,12 @@
-/** The name of the socket at which a node's mains switches are asked for (src/lab/power-switch.ts). */
+/** The name of the socket that accepts power commands (src/lab/power-switch.ts). */
 export const POWER_SOCKET = 'chaos-power';
 
-/** Where pacemaker looks for agents: `stonith:fence_lab`. */
+/** The path at which pacemaker finds the agent `stonith:fence_lab`. */
 export const FENCE_AGENT_PATH = '/usr/sbin/fence_lab';
 
 /**
- * An agent of the fence-agents API: parameters are lines on standard input, exit code 0 is success, and the status of a
- * machine that is off is 2. It turns nodes of the lab off and on.
+ * A script that turns lab nodes off and on, following the fence-agents API. Parameters are lines on standard input.
+ * Exit code 0 means success, and the status of a machine that is off is 2.
  */
 export const fenceAgentScript: string = `#!/bin/sh
 action=reboot plug= nodename=

@@ -13,7 +13,7 @@ import { routerSysctls } from './sysctl.ts';
 const RULES_PATH = '/etc/nftables.conf';
 const CONNTRACKD_CONFIG_PATH = '/etc/conntrackd/conntrackd.conf';
 
-/** A firewall is several daemons in one node; which, the bound files say. */
+/** A firewall runs several daemons in one node. The bound files determine which. */
 export const firewall: ImageDefinition = {
   name: 'firewall',
   about:
@@ -25,7 +25,7 @@ export const firewall: ImageDefinition = {
   programs: ['/usr/sbin/nft', '/usr/sbin/conntrackd', ...keepalivedPrograms, ...frrPrograms],
   privateDirectories: [
     ...frrDirectories,
-    // Debian's conntrackd.conf has its lock file in /var/lock, which is /run/lock
+    // Debian's conntrackd.conf puts its lock file in /var/lock, which is /run/lock.
     { path: '/run/lock', mode: 0o1777 },
   ],
   environment: {
@@ -33,9 +33,9 @@ export const firewall: ImageDefinition = {
   },
   sysctls: {
     ...routerSysctls,
-    // a TCP connection that was not seen from its start is not one: what a pair without state sync would lose, is lost
+    // Do not pick up TCP connections midstream, so that a pair without state sync really loses them.
     'net.netfilter.nf_conntrack_tcp_loose': '0',
-    // packet counters tell the observer conntrack which firewall carries a session
+    // Packet counters let the conntrack observer see which firewall carries a session.
     'net.netfilter.nf_conntrack_acct': '1',
   },
   notices: frrNotices,
@@ -43,8 +43,8 @@ export const firewall: ImageDefinition = {
 };
 
 /**
- * No control socket is named in conntrackd.conf(5) by default, the configuration chooses it; so "ready" is "has
- * started". After `exec`, because it binds to the address of its interface.
+ * It counts as ready once it has started, because conntrackd.conf(5) has no default control socket. It starts after
+ * `exec`, because it binds to its interface's address.
  */
 const conntrackdService: ServiceSpec = {
   name: 'conntrackd',
@@ -59,7 +59,7 @@ function startFirewall(node: TopologyNode, _links: unknown, files: BoundFiles): 
   const routing = has(FRR_DAEMONS_PATH) || has(FRR) ? planFrrStart(node, files) : undefined;
   return {
     files: { ...routing?.files, ...keepalivedFiles(node) },
-    // rules first: nothing is forwarded before the policy is in force
+    // Load the rules first, so that nothing is forwarded before the policy is active.
     setUp: has(RULES_PATH) ? [['nft', '-f', RULES_PATH]] : [],
     services: [
       ...(routing?.services ?? []),

@@ -4,13 +4,13 @@ import type { BoundFiles } from './service.ts';
 export const FRR_DAEMONS_PATH = '/etc/frr/daemons';
 export const FRR_CONFIG_PATH = '/etc/frr/frr.conf';
 
-/** BFD has no section of its own in most configurations: other protocols ask for sessions. */
+/** Most configurations have no BFD section. Other protocols request the sessions. */
 const USES_BFD =
   /^bfd\s*$|^\s+(?:neighbor \S+|ip (?:ospf|pim|rip)|ipv6 (?:ospf6|pim)|isis|openfabric) bfd\b|^\s*ip(?:v6)? route .* bfd\b/m;
 
 /**
- * What only one daemon understands. vtysh knows every command, and drops without a word what is for a daemon that does not
- * run. zebra, staticd and mgmtd always do.
+ * The configuration lines that need a particular daemon. vtysh knows every command, and silently drops those for a
+ * daemon that is not running. zebra, staticd and mgmtd need not be enabled.
  */
 const DAEMON_PATTERNS: Readonly<Record<string, RegExp>> = {
   bgpd: /^router bgp\b/m,
@@ -29,16 +29,16 @@ const DAEMON_PATTERNS: Readonly<Record<string, RegExp>> = {
   bfdd: USES_BFD,
   fabricd: /^router openfabric\b|^\s+(?:ip(?:v6)? router openfabric|openfabric)\b/m,
   vrrpd: /^\s*vrrp (?:\d|autoconfigure)/m,
-  // SRv6 is zebra's part of segment-routing
+  // The SRv6 part of segment-routing belongs to zebra.
   pathd: /^\s+(?:traffic-eng|pcep)\b/m,
 };
 
-/** Daemons that a node's configuration is for: of the integrated file, or of files of their own. */
+/** Returns the daemons that a node's integrated or per-daemon configuration files need. */
 export function findRequiredDaemons(files: BoundFiles): readonly string[] {
   const config = files(FRR_CONFIG_PATH);
   return Object.entries(DAEMON_PATTERNS)
     .filter(([daemon, pattern]) =>
-      // with an integrated file no daemon reads its own
+      // If an integrated file exists, the per-daemon files are not read.
       config === undefined
         ? files(`/etc/frr/${daemon}.conf`) !== undefined
         : pattern.test(config.replaceAll(/^\s*[!#].*/gm, '')),
@@ -50,7 +50,7 @@ const MANUAL_START_PATTERN = new RegExp(
   `/etc/frr/daemons|frrinit|frrcommon|watchfrr|docker-start|\\bfrr (?:re)?start|start frr\\b|\\b(?:${Object.keys(DAEMON_PATTERNS).join('|')})\\b`,
 );
 
-/** Does a command of the lab file say which daemons run? */
+/** Checks whether a command in the lab file controls which daemons run. */
 export function startsDaemonsManually({ exec, settings }: TopologyNode): boolean {
   return [...exec, settings?.command ?? []].some((argv) =>
     MANUAL_START_PATTERN.test(argv.join(' ')),

@@ -8,7 +8,7 @@ import {
 } from './frr-required-daemons.ts';
 import type { BoundFiles, ImageStartPlan, PrivateDirectory, ServiceSpec } from './service.ts';
 
-/** Daemons in the order in which frrcommon.sh starts them. */
+/** The daemons in the order in which frrcommon.sh starts them. */
 const DAEMONS = [
   'mgmtd',
   'zebra',
@@ -33,14 +33,14 @@ const DAEMONS = [
   'pathd',
 ] as const;
 
-/** Not in the file of daemons: frrcommon.sh starts them whatever it says. */
+/** frrcommon.sh starts these regardless of the daemons file. */
 const ALWAYS_ON: readonly string[] = ['zebra', 'mgmtd', 'staticd'];
 
-/** What frrcommon.sh takes for "no"; `bgpd=true` and `bgpd=1` turn it on like `bgpd=yes`. */
+/** The values that frrcommon.sh treats as "no". `bgpd=true` and `bgpd=1` work like `bgpd=yes`. */
 const OFF_VALUES: readonly string[] = ['', 'no', '0'];
 
 /**
- * What daemons of FRR write where the kernel has no part that they need: neighbours are there all the same, and nothing is
+ * The messages that FRR daemons log when a kernel feature is missing. Neighbors still come up, but nothing is
  * forwarded.
  */
 const daemonWarnings: WarningPatterns = {
@@ -54,14 +54,16 @@ const daemonWarnings: WarningPatterns = {
   ],
 };
 
-/** Said each time by a kernel without MPLS: it counts where the configuration uses that. */
+/** A kernel without MPLS always causes this message. It matters only if the configuration uses MPLS. */
 const mplsWarnings: WarningPatterns = {
   ...daemonWarnings,
   messages: [[/Disabling MPLS support/, 'other-lab'], ...daemonWarnings.messages],
 };
 const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block|prefix))/m;
 
-/** What vtysh says of a line that this version does not know. What is for logs and people changes no packet. */
+/**
+ * The vtysh errors for lines that this version does not know. Logging and management commands do not affect packets.
+ */
 const vtyshWarnings: WarningPatterns = {
   stamp: /^/,
   messages: [
@@ -74,7 +76,7 @@ const vtyshWarnings: WarningPatterns = {
   ],
 };
 
-/** What belongs to FRR's own user: a user namespace in which that user is not mapped cannot copy such directories up. */
+/** The directories that the frr user owns. A user namespace in which that user is not mapped cannot copy them up. */
 export const frrDirectories: readonly PrivateDirectory[] = [
   { path: '/etc/frr', mode: 0o755, user: 'frr', group: 'frr' },
   { path: '/var/log/frr', mode: 0o755, user: 'frr', group: 'frr' },
@@ -83,13 +85,13 @@ export const frrDirectories: readonly PrivateDirectory[] = [
 export const frrPrograms: readonly string[] = ['/usr/lib/frr/zebra', '/usr/bin/vtysh'];
 
 /**
- * The daemons that /etc/frr/daemons turns on, in the foreground, on their default paths, and `vtysh -b` to give them
- * the integrated /etc/frr/frr.conf. Without a file of daemons those that the configuration speaks of: images of other people
- * have theirs turned on in them.
+ * Starts the daemons enabled in /etc/frr/daemons in the foreground, and loads /etc/frr/frr.conf with `vtysh -b`.
+ * Without a daemons file it starts those that the configuration needs, because public images have their daemons enabled
+ * already.
  *
- * FRR makes /run/frr by itself (as root, then owned by frr). A daemon's .vty socket is the last thing that it opens, so
- * it stands for "ready"; zebra's comes after zserv.api, without which the others would retry after 10 s only.
- * @throws RangeError for a daemon that is turned on and unknown
+ * FRR creates /run/frr. A daemon opens its .vty socket last, so that signals readiness. Zebra opens it after zserv.api,
+ * which the other daemons need: if it is missing, they retry only after 10 s.
+ * @throws RangeError if an unknown daemon is enabled
  */
 export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const config = files(FRR_CONFIG_PATH);
@@ -106,10 +108,10 @@ export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartP
     }),
   );
   return {
-    // without it vtysh complains on every call
+    // Without vtysh.conf, vtysh prints a warning on every call.
     files: {
       '/etc/frr/vtysh.conf': 'service integrated-vtysh-config\n',
-      // as the image has it: labs edit it (sed -i s/bgpd=no/bgpd=yes/) and start again (frrinit.sh restart)
+      // Labs may edit this file (sed -i s/bgpd=no/bgpd=yes/) and restart FRR (frrinit.sh restart).
       [FRR_DAEMONS_PATH]: defaultDaemonsFile,
     },
     setUp: [],
@@ -125,7 +127,7 @@ function reloadCommand(daemon: string, isBound: boolean): readonly string[] {
   return isBound ? argv : ['sh', '-c', `[ ! -e ${FRR_CONFIG_PATH} ] || exec ${argv.join(' ')}`];
 }
 
-/** A file of daemons for a node that binds none. */
+/** Generates the daemons file for a node that binds none. */
 function generateDaemonsFile(node: TopologyNode, files: BoundFiles): string {
   const enabled = startsDaemonsManually(node) ? [] : findRequiredDaemons(files);
   return DAEMONS.filter((daemon) => !ALWAYS_ON.includes(daemon))
@@ -133,7 +135,7 @@ function generateDaemonsFile(node: TopologyNode, files: BoundFiles): string {
     .join('');
 }
 
-/** What is said before anything runs of daemons that the configuration is for and the file of daemons does not turn on. */
+/** Warns before the run about daemons that the configuration needs but the daemons file does not enable. */
 export function frrNotices(node: TopologyNode, files: BoundFiles): readonly string[] {
   if (startsDaemonsManually(node)) return [];
   const daemons = files(FRR_DAEMONS_PATH);
@@ -152,9 +154,9 @@ export function frrNotices(node: TopologyNode, files: BoundFiles): readonly stri
 }
 
 /**
- * zebra always, and mgmtd where there is one (since FRR 9): from FRR 10 on interface addresses and static routes of
- * frr.conf are its business, and vtysh passes over them in silence where it does not run. staticd only where the configuration has static routes: frrcommon.sh starts it always, but a process
- * that does nothing costs up to half a second of wall time in the embedded kernel.
+ * zebra always starts, and so does mgmtd if it exists (FRR 9 and later). Since FRR 10, mgmtd handles interface
+ * addresses and static routes, which vtysh silently skips without it. Unlike in frrcommon.sh, staticd starts only if
+ * there are static routes, because an idle process costs up to half a second of wall time in the embedded kernel.
  */
 function shouldStart(
   daemon: string,
@@ -175,7 +177,7 @@ function frrDaemon(daemon: string, settings: ReadonlyMap<string, string>): Servi
     profile && `-F ${profile}`,
     options,
   ];
-  // -d is what the init script adds; here the daemon stays in the foreground and logs to its own log
+  // The init script adds -d. Here the daemon must stay in the foreground, so that its output is logged.
   const args = optionStrings
     .join(' ')
     .split(/\s+/)
@@ -187,7 +189,7 @@ function frrDaemon(daemon: string, settings: ReadonlyMap<string, string>): Servi
   };
 }
 
-/** The assignments of /etc/frr/daemons, a shell fragment: quotes are taken off, comments are left out. */
+/** Parses the assignments in /etc/frr/daemons, a shell fragment. Quotes and comments are removed. */
 function parseDaemonsFile(text: string): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
   const assignment = /(?<=^|\s)#.*|(?<![^\s;])(\w+)=(?:"([^"]*)"|'([^']*)'|([^\s;]*))/gm;

@@ -2,7 +2,6 @@ import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-sta
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
-/** A router: FRRouting with the daemons that the bound /etc/frr/daemons turns on. */
 export const frr: ImageDefinition = {
   name: 'frr',
   about:

@@ -1,10 +1,9 @@
 import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
-/** Those of the public image and of Debian: which, the bound files say. */
+/** The paths used by the public image and by Debian. The one that the lab binds is used. */
 const CONFIG_PATHS = ['/usr/local/etc/haproxy/haproxy.cfg', '/etc/haproxy/haproxy.cfg'];
 const PID_FILE = '/run/haproxy.pid';
 
-/** A load balancer. */
 export const haproxy: ImageDefinition = {
   name: 'haproxy',
   about:
@@ -13,19 +12,19 @@ export const haproxy: ImageDefinition = {
   level: 'pid',
   packages: ['haproxy'],
   programs: ['/usr/sbin/haproxy'],
-  // its socket's, in most configurations
+  // Most configurations put the stats socket here.
   privateDirectories: [{ path: '/run/haproxy', mode: 0o755 }],
   environment: {},
   sysctls: {},
   start: (_node, _links, files) => startHaproxy(files),
 };
 
-/** Without a configuration there is nothing to balance, and no haproxy, as in its public image. */
+/** As in the public image, HAProxy does not run without a configuration. */
 function startHaproxy(files: BoundFiles): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const service: ServiceSpec = {
     name: 'haproxy',
-    // a master, which `kill -USR2` makes read the configuration again, in the foreground
+    // Run a master process in the foreground, so that `kill -USR2` reloads the configuration.
     argv: ['/usr/sbin/haproxy', '-W', '-db', '-p', PID_FILE, '-f', configuration ?? ''],
     readyPath: PID_FILE,
     complaints: {

@@ -1,11 +1,11 @@
 import { RELEASES, type DebianRelease } from './release.ts';
 
-/** The parts of an image's name, as Docker reads it: `nginx` is `docker.io/library/nginx:latest`. */
+/** The parts of an image reference as Docker reads it. `nginx` means `docker.io/library/nginx:latest`. */
 export interface ImageReference {
   readonly registry: string;
   readonly repository: string;
   readonly tag: string;
-  /** 'sha256:…' */
+  /** The digest with its algorithm: 'sha256:…'. */
   readonly digest: string | undefined;
 }
 
@@ -27,18 +27,21 @@ export function parseImageReference(text: string): ImageReference {
   };
 }
 
-/** Two ways of writing one image give the same text. */
+/** Returns the same string for all spellings of a reference. */
 export function canonicalReference(text: string): string {
   const { registry, repository, tag, digest } = parseImageReference(text);
   return `${registry}/${repository}${tag === '' ? '' : `:${tag}`}${digest === undefined ? '' : `@${digest}`}`;
 }
 
-/** `acme/router:7@sha256:…` → `acme/router@sha256:…`: the digest says which, and skopeo takes no name with both. */
+/**
+ * Converts `acme/router:7@sha256:…` to `acme/router@sha256:…`, because skopeo rejects a reference with both a tag and a
+ * digest.
+ */
 export function dropTagIfDigest(text: string): string {
   return text.replace(/:[\w.-]+(?=@)/, '');
 }
 
-/** In a registry of this machine, which may speak plain HTTP, as Docker has it too. */
+/** Checks for a registry on this machine, which may use plain HTTP, as in Docker. */
 export function isLoopbackRegistry(text: string): boolean {
   return /^(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?$/.test(
     parseImageReference(text).registry,
@@ -50,19 +53,19 @@ const GRAMMAR = new RegExp(
   `^(?:(?:[A-Za-z\\d][\\w.-]*|\\[[\\da-f:]+\\])(?::\\d+)?/)?${PATH_COMPONENT}(?:/${PATH_COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@[a-z\\d+._-]+:[\\da-f]{32,})?$`,
 );
 
-/** Whether a registry, or a Docker, can have an image of that name: no capitals, no blanks (docker's reference grammar). */
+/** Checks a reference against Docker's grammar, which forbids spaces and uppercase repository names. */
 export function isImageReference(text: string): boolean {
   const [first = '', ...path] = text.split('/');
   const isHost = path.length > 0 && REGISTRY_HOST_PATTERN.test(first);
   return GRAMMAR.test(isHost ? text : `docker.io/${text}`);
 }
 
-/** `registry.example:5000/frrouting/frr:10.5.1@sha256:…` → `frrouting/frr` */
+/** Returns `frrouting/frr` for `registry.example:5000/frrouting/frr:10.5.1@sha256:…`. */
 export function getRepository(reference: string): string {
   return parseImageReference(reference).repository.replace(/^library\//, '');
 }
 
-/** 'trixie' of `frr@trixie`: one of ours of a release that is named */
+/** Returns the explicit Debian release of a built-in image, such as 'trixie' for `frr@trixie`. */
 export function parseImageRelease(image: string): DebianRelease | undefined {
   return RELEASES.find((release) => image.endsWith(`@${release}`));
 }

@@ -6,18 +6,18 @@ export const keepalivedPrograms: readonly string[] = ['/usr/sbin/keepalived'];
 
 export const KEEPALIVED_CONFIG_PATH = '/etc/keepalived/keepalived.conf';
 
-/** The name of the file that `keepalived.conf` includes to get at the node's `env`. */
+/** The file that `keepalived.conf` includes to access the node's `env`. */
 const DEFINITIONS_PATH = '/etc/keepalived/node.conf';
 
 /**
- * Scripts, users, interfaces and keywords may be there in another image or another version: without one that it has not,
- * keepalived goes on without the check, or keeps the instance out of elections. What else it tells of a line (a number out of
- * range) it tells everywhere.
+ * A missing script, user, interface or keyword may exist in another image or version. Without it, keepalived skips the
+ * check or keeps the instance out of elections. Other warnings, such as a number out of range, would appear in any
+ * environment.
  */
 const logWarnings: WarningPatterns = {
   stamp: /^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: /,
   messages: [
-    // auth_pass has 8 characters for everybody, and who runs scripts as root is told so each time
+    // Routine messages: auth_pass is always cut to 8 characters, and scripts that run as root always cause a warning.
     [/Truncating auth_pass|script_security not enabled|is not used|deprecated|DBus/, 'nothing'],
     [/Unknown keyword|not supported by kernel|does not support|to fault state/, 'other-lab'],
     [/[Cc]annot find script|could not find|[Uu]nable to (?:access|set)|not found/, 'other-lab'],
@@ -27,10 +27,11 @@ const logWarnings: WarningPatterns = {
 };
 
 /**
- * Foreground (-n), log to standard output (-l) and nowhere else (-G), with transitions (-D).
+ * Runs keepalived in the foreground (-n), and logs only to standard output (-l, -G), including transitions (-D). It
+ * starts after `exec`, because an interface without an address would send advertisements from 0.0.0.0.
  *
- * After `exec`: an instance whose interface has no address yet sends its first adverts from 0.0.0.0.
- * Each child writes its pid file once it runs; keepalived.pid is there before. A load balancer without VRRP has no VRRP child.
+ * A child's PID file signals readiness, because keepalived.pid is written earlier. A load balancer without VRRP has no
+ * VRRP child.
  */
 export function keepalivedService(files: BoundFiles): ServiceSpec {
   const config = files(KEEPALIVED_CONFIG_PATH) ?? '';
@@ -46,9 +47,9 @@ export function keepalivedService(files: BoundFiles): ServiceSpec {
 }
 
 /**
- * The node's `env` as definitions of keepalived.conf(5) (`$NAME=value`), in a file that the configuration may
- * `include node.conf`: keepalived itself does not read its environment, and containerlab substitutes variables in the
- * topology file only.
+ * Writes the node's `env` as keepalived.conf(5) definitions (`$NAME=value`), which the configuration can load with
+ * `include node.conf`. keepalived does not read its environment, and containerlab substitutes variables only in the
+ * topology file.
  */
 export function keepalivedFiles(node: TopologyNode): Readonly<Record<string, string>> {
   const lines = Object.entries(node.env)

@@ -2,7 +2,6 @@ import { keepalivedFiles, keepalivedPrograms, keepalivedService } from './keepal
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
-/** A VRRP router. */
 export const keepalived: ImageDefinition = {
   name: 'keepalived',
   about: 'a keepalived VRRP router, configured by a bind to /etc/keepalived/keepalived.conf',
@@ -10,7 +9,7 @@ export const keepalived: ImageDefinition = {
   level: 'pid',
   packages: ['keepalived'],
   programs: keepalivedPrograms,
-  // /etc/keepalived must stay visible: keepalived 2.3 reads keepalived.config-opts from it
+  // /etc/keepalived must stay visible, because keepalived 2.3 reads keepalived.config-opts from it.
   privateDirectories: [],
   environment: {
     '<any>': "available as '$NAME' in a keepalived.conf that contains 'include node.conf'",

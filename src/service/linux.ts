@@ -1,6 +1,6 @@
 import type { ImageDefinition } from './service.ts';
 
-/** A plain host: what its `exec` lines make of it. */
+/** A plain host, configured only by its `exec` lines. */
 export const linux: ImageDefinition = {
   name: 'linux',
   about: 'a plain Linux host without services',

@@ -1,26 +1,28 @@
 import type { ServiceWarning } from '../lab/lab.ts';
 
 /**
- * `notice`: this daemon would say the same anywhere. `other-lab`: it is for the image, the version or the kernel that are here,
- * so that a run tells nothing of the lab that was meant. `nothing`: not worth a word.
+ * How a log message is treated:
+ * - `nothing`: it is ignored.
+ * - `notice`: the daemon would print it in any environment.
+ * - `other-lab`: it is caused by this image, version or kernel, so the run says nothing about the intended lab.
  */
 export type WarningSeverity = 'nothing' | 'notice' | 'other-lab';
 
 /**
- * What a daemon writes when it passes over a part of its configuration, or lacks something for it, and goes on. Each daemon's
- * list stands beside what starts it.
+ * The messages that a daemon logs when it skips a part of its configuration and continues. Each daemon's patterns are
+ * next to its service definition.
  */
 export interface WarningPatterns {
-  /** what stands before each message: the time, a level; a line without it is none */
+  /** Matches the text before each message, such as the time and level. Lines without it are skipped. */
   readonly stamp: RegExp;
-  /** the first that fits a message counts; one that fits none is no complaint */
+  /** The first matching pattern applies. Messages that match none are ignored. */
   readonly messages: readonly (readonly [message: RegExp, means: WarningSeverity])[];
 }
 
-/** A configuration may be wrong in each of its lines. */
+/** Every line of a configuration could cause a warning. */
 const MAX_WARNINGS = 5;
 
-/** What of a log is worth a notice: each thing once, what spoils a run first. */
+/** Returns the distinct warnings in a log. Those that make the run inconclusive come first. */
 export function findLogWarnings(
   log: string,
   patterns: WarningPatterns | undefined,

@@ -15,7 +15,6 @@ const SQL_PORT = 3306;
 const GROUP_PORT = 4567;
 const CLIENTS = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|import|show|slap))?$/;
 
-/** A MariaDB server, alone or a member of a Galera cluster, or that cluster's arbitrator. */
 export const mariadbImage: ImageDefinition = {
   name: 'mariadb',
   about: 'a standalone MariaDB server, a Galera cluster member or a Galera arbitrator',
@@ -184,7 +183,7 @@ function renderConfig(name: string, env: TopologyNode['env'], members: readonly 
     'loose-innodb_buffer_pool_size_max=64G',
     'innodb_log_file_size=8M',
     ...(members.length === 0 ? [] : galera),
-    // the public images read option files from this directory
+    // The public images read option files from this directory.
     '!includedir /etc/mysql/conf.d/',
     '[mysqld]',
     ...splitVariableList(env['MARIADB_SETTINGS'], ';'),

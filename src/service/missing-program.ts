@@ -1,6 +1,6 @@
 import { images } from './registry.ts';
 
-/** Programs that labs call in `exec`, by the Debian package that has them, where the names differ. */
+/** The Debian package for each program that labs commonly call in `exec`. */
 const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   arping: 'iputils-arping',
   ab: 'apache2-utils',
@@ -65,19 +65,18 @@ const PACKAGE_BY_PROGRAM: Readonly<Record<string, string>> = {
   wget: 'wget',
 };
 
-/** What they would install, a node's image has to have: nodes have no network that leads out. */
+/** These cannot work, because nodes have no external network. */
 const PACKAGE_MANAGERS = ['apk', 'apt', 'apt-get', 'dnf', 'yum', 'pacman', 'microdnf'];
 
-/** Debian's archive (main) has none of these. */
+/** These packages are not in Debian main. */
 const NOT_IN_DEBIAN = ['mcjoin', 'netperf'];
 const PULL_ADVICE = 'pull an image that includes it: chaos images pull REFERENCE';
 
-/** In the lab file. */
 function addPackageAdvice(name: string): string {
   return `add the package to the node with config: {vars: {chaos: {packages: [${name}]}}}`;
 }
 
-/** What to do about a program of an `exec` line that is not in the node's image. */
+/** Returns advice for a program that an `exec` line calls but the node's image lacks. */
 export function adviseOnMissingProgram(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))
     return `nodes cannot install packages at run time; ${addPackageAdvice('NAME')}`;

@@ -1,14 +1,14 @@
 import type { BoundFiles, ImageStartPlan } from './service.ts';
 
-/** Where everybody's nginx has it, whatever is included there. */
+/** The main configuration file in all nginx images. */
 const CONFIG_PATH = '/etc/nginx/nginx.conf';
 const PID_FILE = '/run/nginx.pid';
 
 export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
 
 /**
- * nginx in the foreground, with the configuration that the lab binds; without one, with that of the public image: servers
- * of /etc/nginx/conf.d, logs to its output. nginx writes its pid when it listens.
+ * Runs nginx in the foreground with the bound configuration. The default is like that of the public image: it includes
+ * /etc/nginx/conf.d and logs to standard output. nginx writes its PID file once it listens.
  */
 export function planNginxStart(
   files: BoundFiles,
@@ -24,7 +24,6 @@ export function planNginxStart(
       {
         name: 'nginx',
         argv: ['/usr/sbin/nginx', '-g', 'daemon off;'],
-        // /var/run is a link to it
         complaints: {
           stamp: /^[\d/]+ [\d:]+ \[(?:warn|emerg)\] [\d#]+: /,
           messages: [[/./, 'notice']],
@@ -36,7 +35,7 @@ export function planNginxStart(
   };
 }
 
-/** Debian's nginx runs as www-data, that of other people as `nginx`: a user whom the configuration names is there. */
+/** Creates the user that the configuration names. Debian's nginx runs as www-data, but other images use `nginx`. */
 function addUserCommand(name: string): readonly string[] {
   const entry = `${name}:x:101:101::/nonexistent:/usr/sbin/nologin`;
   const add =

@@ -6,7 +6,6 @@ const DEFAULT_SERVER = '/etc/nginx/conf.d/default.conf';
 /** These public images run without root and listen on port 8080. */
 const UNPRIVILEGED = ['nginxinc/nginx-unprivileged', 'bitnami/nginx'];
 
-/** A web server. */
 export const nginx: ImageDefinition = {
   name: 'nginx',
   about:

@@ -8,26 +8,26 @@ const DATABASE = `${RUN_DIRECTORY}/conf.db`;
 const SOCKET = `${RUN_DIRECTORY}/db.sock`;
 const SERVER = '/usr/sbin/ovsdb-server';
 const SWITCH = '/usr/sbin/ovs-vswitchd';
-/** ovs-appctl finds a daemon by its pid file. */
+/** ovs-appctl finds a daemon by its PID file. */
 const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
 /**
- * Version 3.1.0 counts no processor in a kernel's first 10 s. Started then, as it would be in the embedded kernel, it never
- * receives a frame.
+ * Version 3.1.0 detects no CPUs in the first 10 s of uptime. If it starts that early, as in the embedded kernel, it
+ * never receives a frame.
  */
 const AWAIT_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
 
 const LOG_WARNINGS: WarningPatterns = {
   stamp: /^\S+\|(?:WARN|ERR)\|/,
   messages: [
-    // a kernel without the module
+    // The kernel lacks the module.
     [/^failed to (?:open datapath|create bridge)/, 'other-lab'],
     [/^could not (?:open|add) network device/, 'notice'],
   ],
 };
 
 /**
- * A switch: Open vSwitch on the kernel's datapath. A lab configures it with ovs-vsctl in `exec`; RSTP is on from the start,
- * because a ring would loop until then.
+ * Open vSwitch on the kernel datapath. A lab configures it with ovs-vsctl in `exec`. RSTP is on from the start, because
+ * a ring would loop until it is enabled.
  */
 export const openvswitch: ImageDefinition = {
   name: 'openvswitch',

@@ -1,11 +1,11 @@
 const DATA_DIRECTORY = '/var/lib/postgresql/data';
 
-/** What the postmaster says of itself; its eighth line is 'ready' or 'standby' when clients can connect (pidfile.h). */
+/** The postmaster's PID file. Its eighth line is 'ready' or 'standby' when clients can connect (pidfile.h). */
 export const POSTMASTER_FILE = `${DATA_DIRECTORY}/postmaster.pid`;
 
 /**
- * PostgreSQL as a daemon that stays: what needs it to stand still (pg_rewind, a new copy) is done between two runs of the
- * server. `$NODE` is the node's name, `$FOLLOWS` whom it copies at its first start; empty: nobody.
+ * Supervises PostgreSQL. Work that needs a stopped server (pg_rewind, a new base backup) happens between two server
+ * runs. `$NODE` is the node's name. `$FOLLOWS` is the server to copy at the first start, or empty for a primary.
  */
 export const SERVER_SCRIPT = `#!/bin/sh
 set -u
@@ -68,7 +68,7 @@ while :; do
 done
 `;
 
-/** For operators and for \`act:\` steps. */
+/** The `pg-node` command, for operators and `act:` steps. */
 export const OPERATOR_SCRIPT = `#!/bin/sh
 # pg-node promote             promote this standby to a primary
 # pg-node follow HOST         discard changes that HOST lacks (pg_rewind), then replicate from HOST

@@ -7,14 +7,13 @@ import { splitVariableList } from './variable-list.ts';
 const SERVER_SCRIPT_PATH = '/usr/local/lib/postgres-node';
 const CLIENTS = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
 
-/** A PostgreSQL server: a primary, or a standby of another node's. */
 export const postgresImage: ImageDefinition = {
   name: 'postgres',
   about: 'a PostgreSQL primary or standby; use the pg-node command to promote or rebuild it',
   standsFor: ['postgresql', 'bitnami/postgresql'],
   level: 'pid',
   takes: { memoryMb: 100, processes: 9 },
-  // the version is the server's, whose own package has it in its name
+  // Use the metapackage, because the server package has the version in its name.
   packages: ['postgresql'],
   lockedAlone: true,
   programs: ['/usr/bin/psql'],
@@ -89,7 +88,7 @@ function startPostgres(node: TopologyNode, files: BoundFiles): ImageStartPlan {
         },
         readyPath: POSTMASTER_FILE,
         readyText: /^(ready|standby) *$/m,
-        // a standby waits for its primary, and for the copy of all that it has
+        // A standby must wait for its primary and for a full base backup.
         readyWithinS: 600,
         afterExec: true,
         ...beforeFirstClient(node, files, CLIENTS),
@@ -115,7 +114,7 @@ function renderConfig(env: TopologyNode['env']): string {
     'max_connections = 100',
     'shared_buffers = 16MB',
     'jit = off',
-    // an old primary can be rewound, and a standby that was away finds what it missed
+    // These allow rewinding an old primary, and let a disconnected standby catch up.
     'wal_log_hints = on',
     'wal_keep_size = 256MB',
     `synchronous_standby_names = '${synchronous}'`,
@@ -124,7 +123,7 @@ function renderConfig(env: TopologyNode['env']): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** A name such as pg-b is no word of that list's grammar: it stands in double quotes there. */
+/** Double-quotes names such as pg-b, which are not valid identifiers in this list. */
 function quoteNames(list: string): string {
   return list.replaceAll(/"[^"]*"|\w+(?:-\w+)+/g, (name) =>
     name.startsWith('"') ? name : `"${name}"`,

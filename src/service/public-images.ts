@@ -1,16 +1,16 @@
-/** How the public images of one daemon are configured, as far as the built-in image does not follow them. */
+/** The ways to configure a daemon's public images that the built-in image does not support. */
 export interface PublicImageConventions {
   /** Variables that their entrypoints read. The built-in image ignores these unless its `environment` lists them. */
   readonly variables?: RegExp;
   /** Settings that make no difference to the lab, matched against `NAME=value`. */
   readonly harmless?: RegExp;
-  /** Variables that the daemon or its clients read themselves, in any image. */
+  /** Variables that the daemon or its clients read directly, in any image. */
   readonly native?: RegExp;
   /** Files that their entrypoints or daemons read and the built-in daemon does not. */
   readonly paths?: RegExp;
 }
 
-/** By built-in image. */
+/** The conventions by built-in image name. */
 export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConventions>> = {
   redis: {
     variables: /^(?:REDIS|SENTINEL)_/,
@@ -20,7 +20,7 @@ export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConven
   },
   mariadb: {
     variables: /^(?:MARIADB|MYSQL|GALERA)_/,
-    // root has no password and may connect from any host
+    // In the built-in image, root has no password and may connect from any host.
     harmless:
       /^(?:MARIADB|MYSQL)_(?:ALLOW_EMPTY_(?:ROOT_)?PASSWORD=.*|ROOT_PASSWORD=|ROOT_HOST=%|INITDB_SKIP_TZINFO=.*|AUTO_UPGRADE=.*|PORT_NUMBER=3306)$/,
     native: /^MYSQL_(?:PWD|HOST|TCP_PORT|HISTFILE|PS1)$/,
@@ -28,7 +28,7 @@ export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConven
   },
   postgres: {
     variables: /^(?:POSTGRES(?:QL)?_|REPMGR_|PGDATA$)/,
-    // every client is trusted, so a client that sends the password is accepted too
+    // Every client is trusted, so a client that sends the password is also accepted.
     harmless:
       /^(?:POSTGRES(?:QL)?_(?:(?:POSTGRES_)?PASSWORD(?:_FILE)?=.*|HOST_AUTH_METHOD=trust|PORT_NUMBER=5432|USERNAME=postgres|DATABASE=postgres)|PGDATA=\/var\/lib\/postgresql\/data\/?)$/,
     native: /^PG(?!DATA$)[A-Z]+(?:_TIMEOUT)?$/,
@@ -36,7 +36,7 @@ export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConven
       /^\/(?:var\/lib\/postgresql\/.*\/(?:postgresql|pg_hba)\.conf$|usr\/(?:local\/)?share\/postgresql\/.*\.sample$)/,
   },
   etcd: {
-    // etcd reports the ETCD_ variables that it does not know, which makes the run inconclusive
+    // etcd reports unknown ETCD_ variables, which makes the run inconclusive.
     native: /^ETCD(?:CTL)?_/,
     harmless: /^ALLOW_NONE_AUTHENTICATION=yes$/,
   },
@@ -122,7 +122,7 @@ const DEFAULT_COMMANDS: Readonly<Record<string, RegExp>> = {
   keepalived: /^(?:\/container\/tool\/run(?: --copy-service)?|--copy-service)$/,
 };
 
-/** Does this command only start the image's daemon in the default way, without options of its own? */
+/** Checks whether a command only starts the image's daemon in the default way, without extra options. */
 export function isDefaultCommand(builtIn: string, command: readonly string[]): boolean {
   const text = command.join(' ').replace(WRAPPER, '');
   if (/^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/.test(text)) return true;

@@ -1,6 +1,6 @@
 import type { ImageDefinition } from './service.ts';
 
-/** The third vote of clusters of two. */
+/** Provides the third vote for two-node clusters. */
 export const qnetd: ImageDefinition = {
   name: 'qnetd',
   about: 'a quorum device server (corosync-qnetd) without TLS',

@@ -15,9 +15,9 @@ export interface RedisCommand {
 }
 
 /**
- * Returns undefined unless the node has a `cmd` and starts Redis itself.
- * @param texts the node's commands, and the bound files that they name
- * @param bound the node's bound files, by path
+ * Returns undefined unless the node has a `cmd` and starts Redis directly.
+ * @param texts The node's commands, and the bound files that they name.
+ * @param bound The node's bound files, by path.
  */
 export function analyzeRedisCommand(
   { settings }: TopologyNode,

@@ -13,10 +13,9 @@ const SCRIPT_PATH = '/usr/local/lib/redis-node';
 const SERVER_PORT = 6379;
 const SENTINEL_PORT = 26379;
 const CLIENTS = /^redis-(?:cli|benchmark)$/;
-/** What sentinels call the master that they watch: as in all examples. */
+/** The name under which sentinels monitor the master, as in the Redis examples. */
 const MASTER_NAME = 'mymaster';
 
-/** A Redis server, a sentinel, or both. */
 export const redisImage: ImageDefinition = {
   name: 'redis',
   about: 'a Redis master or replica, with an optional sentinel',
@@ -25,7 +24,7 @@ export const redisImage: ImageDefinition = {
   packages: ['redis-server'],
   lockedAlone: true,
   programs: ['/usr/bin/redis-server', '/usr/bin/redis-cli'],
-  // both rewrite their configuration when roles change: it is on the disk too
+  // Servers and sentinels rewrite their configuration when roles change, so it is also stored here.
   privateDirectories: [
     { path: '/var/lib/redis', mode: 0o750, user: 'redis', group: 'redis', outlivesPower: true },
   ],
@@ -75,7 +74,7 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
   return problems;
 }
 
-/** The first configuration is written down once; from then on it is the daemon's own. */
+/** Copies the generated configuration at the first start. After that, the daemon owns the copy. */
 const START_SCRIPT = `#!/bin/sh
 # redis-node NAME [--sentinel]: runs with /etc/redis/NAME.conf, or with what it has made of it
 set -eu
@@ -117,7 +116,7 @@ function createService(name: string, options: readonly string[], readyPort: numb
     },
     readyPath: null,
     readyPort,
-    // it connects to the others at once
+    // Redis connects to its peers immediately.
     afterExec: true,
   };
 }
@@ -127,7 +126,7 @@ function renderServerConfig(env: TopologyNode['env']): string {
   return joinLines([
     'bind * -::*',
     `port ${SERVER_PORT}`,
-    // a lab has no strangers
+    // All clients in a lab are trusted.
     'protected-mode no',
     'dir /var/lib/redis',
     ...(follows === undefined ? [] : [`replicaof ${formatHostAndPort(follows)}`]),
@@ -153,7 +152,7 @@ function joinLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-/** '10.0.0.1:6380' is '10.0.0.1 6380' in both files; IPv6 with a port is '[fd00::1]:6380'. */
+/** Converts '10.0.0.1:6380' to '10.0.0.1 6380'. An IPv6 address with a port is written '[fd00::1]:6380'. */
 function formatHostAndPort(address: string): string {
   const [, host = address, port = String(SERVER_PORT)] =
     /^\[(.+)\]:(\d+)$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];

@@ -19,7 +19,7 @@ import { multitool, toolsImage } from './tool-images.ts';
 
 export { sysctlBaseline } from './sysctl.ts';
 
-/** Every image of ours, by name; src/image/recipes.ts has their file trees from here. */
+/** All built-in images by name. src/image/recipes.ts derives their root file systems from this list. */
 export const images: Readonly<Record<string, ImageDefinition>> = {
   linux,
   tools: toolsImage,
@@ -40,28 +40,31 @@ export const images: Readonly<Record<string, ImageDefinition>> = {
   mariadb: mariadbImage,
 };
 
-/** An image that none of ours stands for, in a container: what it starts is its own affair. */
+/** The definition of an image that no built-in image replaces. It starts its own services. */
 export const foreignImage: ImageDefinition = {
   ...linux,
   ...{ name: '', about: 'an unmodified image', standsFor: [], level: 'pid' },
   ...{ packages: [], programs: [], privateDirectories: [] },
 };
 
-/** The name space of our own images: `image: chaos/frr`, which a Docker has from `chaos lab images build`. */
+/** The namespace of the built-in images, as in `image: chaos/frr`. `chaos lab images build` tags them with it. */
 const BUILT_IN_NAMESPACE = 'chaos';
 
-/** Names of ours that mean the same in anybody's name space: acme/frr. */
+/** Names that map to a built-in image in any namespace, such as acme/frr. */
 const NAMES_IN_ANY_NAMESPACE: readonly string[] = ['frr', 'keepalived'];
 
 export interface ImageMatch {
   readonly image: ImageDefinition;
-  /** ours; false: a public image that ours stands for, so that versions may differ */
+  /**
+   * True if the reference names the built-in image. False for a public image that it replaces, whose version may
+   * differ.
+   */
   readonly exact: boolean;
 }
 
 /**
- * The image of ours that an `image:` of a lab file means: `frr`, `chaos/frr:1`, `quay.io/frrouting/frr:10.5.1`, ...
- * undefined where we have none.
+ * Returns the built-in image for a reference such as `frr`, `chaos/frr:1` or `quay.io/frrouting/frr:10.5.1`, if there
+ * is one.
  */
 export function findBuiltInImage(reference: string): ImageMatch | undefined {
   const name = getRepository(reference);
@@ -69,7 +72,7 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
     ([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`,
   );
   if (exactMatch !== undefined) return { image: exactMatch[1], exact: true };
-  // a name without a slash also stands for somebody's own build of it: acme/netshoot
+  // A name without a slash also matches custom builds, such as acme/netshoot.
   const last = name.split('/').at(-1) ?? '';
   const candidates = Object.values(images);
   const image =
@@ -81,7 +84,7 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
   return image && { image, exact: false };
 }
 
-/** Every name that `imageFor` knows, for near names. */
+/** Returns every name that `findBuiltInImage` knows, for suggestions. */
 export function listKnownImageNames(): readonly string[] {
   return Object.values(images).flatMap((image) => [
     image.name,

@@ -1,4 +1,4 @@
-/** Of Debian, whose packages our images are made of. */
+/** The Debian releases from which built-in images can be built. */
 export const RELEASES = ['bookworm', 'trixie'] as const;
 export type DebianRelease = (typeof RELEASES)[number];
 

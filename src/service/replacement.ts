@@ -40,9 +40,10 @@ interface ImageReplacement {
 }
 
 /**
- * Finds the variables, bound files and default daemons of a node that would have an effect in the public image and have none in
- * the built-in image. Each one makes the run inconclusive unless it is known to be harmless or the node's label accepts it.
- * @param bound called only if the files are needed
+ * Finds the variables, bound files and default daemons of a node that have an effect in the public image but not in the
+ * built-in image. Each of them makes the run inconclusive, unless it is known to be harmless or the node's label
+ * accepts it.
+ * @param bound Called only if the files are needed.
  */
 export function findIgnoredByBuiltIn(
   node: TopologyNode,
@@ -111,7 +112,7 @@ function isVariableIgnored(name: string, replacement: ImageReplacement): boolean
   const isForEntrypoint = variables?.test(name) === true;
   if (!isForEntrypoint && !isEntrypointUnknown) return false;
   const takesAnyVariable = Object.hasOwn(builtIn.environment, '<any>');
-  // the public entrypoint would configure the daemon with it, even if a script of the lab reads it too
+  // The public entrypoint would configure the daemon with it, even if a lab script also reads it.
   if (isForEntrypoint && replaced !== undefined && !hasOwnCommand && !takesAnyVariable) return true;
   return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
 }
@@ -143,7 +144,7 @@ function ignoredDataDirectory(replacement: ImageReplacement): string | undefined
   const directory = DATA_DIRECTORIES.get(getRepository(replaced ?? ''));
   if (directory === undefined) return undefined;
   const isRedis = builtIn.name === 'redis';
-  // Without a cmd, `CONVENTIONS` has the files that Redis reads there.
+  // Without a `cmd`, `PUBLIC_IMAGE_CONVENTIONS` lists the files that Redis reads there.
   if (isRedis ? redisCommand(replacement) === undefined : hasOwnCommand) return undefined;
   const files = [...bound()].flatMap(([path, text]) =>
     path.startsWith(`${directory}/`) ? [] : [text],
@@ -178,7 +179,7 @@ function redisDifferences(replacement: ImageReplacement): readonly IgnoredByImag
   return [...variables, { key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
-/** A command of the node, or another file that a command names, mentions the file or a wildcard in its directory. */
+/** Checks whether a node command, or a file that a command names, mentions the file or a wildcard in its directory. */
 function isFileUsed(path: string, { node, bound }: ImageReplacement): boolean {
   const commands = listCommands(node);
   const scripts = [...bound()].flatMap(([other, text]) =>
@@ -201,7 +202,7 @@ function ignoredDaemon(replacement: ImageReplacement): readonly IgnoredByImage[]
   return [{ key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
-/** Only names go into a message: the value of a variable may be a secret. */
+/** Messages contain only names, because a variable's value may be a secret. */
 function createNotices(
   replacement: ImageReplacement,
   key: 'env' | 'binds',
@@ -249,7 +250,10 @@ function listCommands({ exec, settings }: TopologyNode): readonly string[] {
   return commands.map((argv) => argv.join(' '));
 }
 
-/** The node's commands, the bound files that they name, and the files that those name, such as a script's configuration. */
+/**
+ * Returns the node's commands, the bound files that they name, and the files named in those, such as a script's
+ * configuration.
+ */
 function collectStartupTexts({ node, bound }: ImageReplacement): readonly string[] {
   const namedBy = (texts: readonly string[]): readonly string[] =>
     [...bound()].flatMap(([path, text]) =>

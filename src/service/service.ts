@@ -3,42 +3,42 @@ import type { NodeLevel } from '../lab/lab.ts';
 import type { WarningPatterns } from './log-warnings.ts';
 
 /**
- * An image of ours: what `image:` in a lab file stands for. Its file tree is made of `packages`, and what `start` says is
- * started in it, under every driver.
+ * A built-in image, which `image:` in a lab file selects. Its root file system is built from `packages`, and `start`
+ * defines its services under every driver.
  */
 export interface ImageDefinition {
   readonly name: string;
   readonly about: string;
-  /** public images that map onto this one, by repository name without registry and tag: 'frrouting/frr' */
+  /** The public images that it replaces, as repository names without registry and tag: 'frrouting/frr'. */
   readonly standsFor: readonly string[];
-  /** the level that a node of this image needs */
+  /** The isolation level that its nodes need. */
   readonly level: NodeLevel;
-  /** a node of it with its daemons at work, as measured; default: one small daemon */
+  /** The measured resource use of a node with running daemons. Default: that of one small daemon. */
   readonly takes?: NodeFootprint;
-  /** Debian packages of its file tree, on top of the base that all images share (src/image/recipes.ts) */
+  /** The Debian packages on top of the shared base image (src/image/recipes.ts). */
   readonly packages: readonly string[];
-  /** the one whose version is that of the image; default: the only one */
+  /** The package that determines the image's version. Default: the only package. */
   readonly mainPackage?: string;
   /**
-   * What its tree needs beside the other images' stands in a lock of its own (scripts/lock-images.mjs), so that a change of
-   * it makes no other image anew: for images that few labs ask for.
+   * Whether its extra packages are in a separate lock file (scripts/lock-images.mjs), so that changing them rebuilds no
+   * other image. It is meant for rarely used images.
    */
   readonly lockedAlone?: true;
-  /** programs of that tree which it cannot do without (absolute paths) */
+  /** The absolute paths of the programs that it requires. */
   readonly programs: readonly string[];
-  /** directories in memory that begin empty: what a service owns */
+  /** The initially empty in-memory directories that its services own. */
   readonly privateDirectories: readonly PrivateDirectory[];
-  /** the environment variables of the node that it reads, with what they do; `<if>` stands for an interface name */
+  /** The environment variables that it reads, with descriptions. `<if>` is an interface name. */
   readonly environment: Readonly<Record<string, string>>;
-  /** what a node of this image needs on top of `sysctlBaseline`; the lab reader folds it into the node's `sysctls` */
+  /** The sysctls on top of `sysctlBaseline`. The lab reader merges them into the node's `sysctls`. */
   readonly sysctls: Readonly<Record<string, string>>;
-  /** its daemons may turn other nodes off and on (fence-agent.ts) */
+  /** Whether its daemons may turn other nodes off and on (fence-agent.ts). */
   readonly fences?: true;
-  /** what is wrong with the environment of a node of this image: by variable, for the lab file's reader */
+  /** Validates a node's environment variables when the lab file is read. */
   refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
-  /** what of the bound files will do nothing, or something else than elsewhere: said before anything runs */
+  /** Returns warnings about bound files that have no effect or an unusual one. They are printed before the run. */
   notices?(node: TopologyNode, files: BoundFiles): readonly string[];
-  /** what is done before the services start and what is started; pure */
+  /** Returns the files, commands and services of a node. It must be pure. */
   start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFiles): ImageStartPlan;
 }
 
@@ -55,60 +55,60 @@ export interface EnvironmentProblem {
 
 export interface PrivateDirectory {
   readonly path: string;
-  /** octal mode and owner */
+  /** The permission bits. */
   readonly mode?: number;
   readonly user?: string;
   readonly group?: string;
-  /** more, as mount(8) takes them of a tmpfs: 'size=64m,noexec' */
+  /** Additional tmpfs options for mount(8), such as 'size=64m,noexec'. */
   readonly options?: string;
-  /** a disk: what is on it is there again when the node is turned on again */
+  /** Whether the contents survive a power loss, like a disk. */
   readonly outlivesPower?: true;
 }
 
-/** The text of a file that the node binds, by its path in the node; undefined where nothing is bound there. */
+/** Returns the text of a bound file by its path in the node, or undefined if nothing is bound there. */
 export type BoundFiles = (path: string) => string | undefined;
 
 export interface ImageStartPlan {
-  /** files written before anything runs (path in the node -> text) */
+  /** The files to write before anything runs, by path in the node. */
   readonly files: Readonly<Record<string, string>>;
-  /** commands run once, in order, before the services; the node's interfaces exist by then */
+  /** Commands that run once, in order, before the services. The node's interfaces exist by then. */
   readonly setUp: readonly (readonly string[])[];
-  /** started in this order, each when the one before it is ready */
+  /** The services in start order. Each starts when the previous one is ready. */
   readonly services: readonly ServiceSpec[];
-  /** commands run once, in order, when all services are ready (e.g. vtysh -b); one that fails is a notice */
+  /** Commands such as `vtysh -b` that run once, in order, when the services are ready. A failure becomes a notice. */
   readonly configure: readonly (readonly string[])[];
-  /** what those commands print where they fail */
+  /** Classifies the output of failed `configure` commands. */
   readonly configureSays?: WarningPatterns;
 }
 
 export interface ServiceSpec {
   readonly name: string;
-  /** a foreground process; its output goes to logs/<node>/<name>.log */
+  /** A foreground process. Its output goes to logs/<node>/<name>.log. */
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** whose process it is; default: root, or whom it makes itself */
+  /** The user that runs it. Default: root. */
   readonly user?: string;
-  /** where it starts; default: the root directory */
+  /** The working directory. Default: the root directory. */
   readonly cwd?: string;
-  /** ready when this path exists in the node (a socket, a pid file); null: when it has started */
+  /** The service is ready when this socket or PID file exists in the node. If null, it is ready once it has started. */
   readonly readyPath: string | null;
-  /** ready when that file says this as well */
+  /** The file at `readyPath` must also match this pattern. */
   readonly readyText?: RegExp;
-  /** how long it may take; default: 30 s */
+  /** The readiness timeout. Default: 30 s. */
   readonly readyWithinS?: number;
-  /** ready when something in the node listens at this TCP port, instead */
+  /** If set, the service is instead ready when the node listens on this TCP port. */
   readonly readyPort?: number;
-  /** started only where the node's image has its program: another version does without */
+  /** Skips the service silently if the image lacks its program, as some versions do. */
   readonly ifPresent?: true;
-  /** what is lost where the node's image has no such program: the others are started without it */
+  /** Skips the service if the image lacks its program, and reports this consequence. */
   readonly lostWithout?: string;
-  /** what its log says of its configuration */
+  /** Finds configuration warnings in its log. */
   readonly complaints?: WarningPatterns;
-  /** run when this one alone was started again (`configure` of the image is for all of them) */
+  /** The command to run after only this service was restarted. The image's `configure` covers all services. */
   readonly reconfigure?: readonly string[];
   /**
-   * Start it only after the node's `exec` lines, because it wants the addresses that they give (keepalived,
-   * conntrackd). The others are up before, as in containerlab, so that `exec` may talk to them (vtysh).
+   * Starts the service after the node's `exec` lines, because it needs the addresses that they assign (keepalived,
+   * conntrackd). Other services start earlier, as in containerlab, so that `exec` can talk to them (vtysh).
    */
   readonly afterExec?: true;
   /** With `afterExec`: the index of the first `exec` line that uses this service. The service starts just before that line. */

@@ -2,7 +2,6 @@ import type { TopologyNode } from '../lab/topology.ts';
 import { nginxPrograms, planNginxStart } from './nginx-start.ts';
 import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
 
-/** A host with many programs. */
 export const toolsImage: ImageDefinition = {
   name: 'tools',
   about: 'a plain Linux host with common network tools',
@@ -77,7 +76,7 @@ const PORTS = { HTTP_PORT: '80', HTTPS_PORT: '443' } as const;
 const KEY = '/certs/server.key';
 const CERTIFICATE = '/certs/server.crt';
 
-/** The same host with the web server of the images that are called so. */
+/** The tools image with the web server of the network-multitool images. */
 export const multitool: ImageDefinition = {
   ...toolsImage,
   name: 'multitool',
@@ -132,7 +131,7 @@ function startMultitool({ name, env, settings }: TopologyNode, files: BoundFiles
 }
 `,
     '/usr/share/nginx/html/index.html': `Network MultiTool (chaos, with nginx) - ${settings?.hostname ?? name} - HTTP: ${http} , HTTPS: ${https} .\n`,
-    // so that its directory is there
+    // This placeholder creates the directory.
     [CERTIFICATE]: '',
   });
   const certificate = [

@@ -1,4 +1,4 @@
-/** What a variable lists, without blanks around and empty ones between: settings by ';', addresses by ','. */
+/** Splits the value of a variable into trimmed, non-empty entries. */
 export function splitVariableList(text: string | undefined, separator: string): readonly string[] {
   return (text ?? '')
     .split(separator)

@@ -5,16 +5,19 @@ import { makePrivateDirectory, listOwnedEntries } from '../linux/fs/ownership.ts
 import { isAlive } from '../linux/process/processes.ts';
 import type { ProcessRef } from './undo-action.ts';
 
-/** A run that acts outside a sandbox, while it does, and until all of it is undone. */
+/** A run that makes changes outside a sandbox. It stays registered until all changes are undone. */
 export interface ActiveRun {
-  /** absolute; undo.ndjson is in it */
+  /** An absolute path. The directory contains undo.ndjson. */
   readonly runDirectory: string;
   readonly runner: ProcessRef;
-  /** leader of the session that the engine and the commands that it starts are in; null: not started yet */
+  /** The leader of the session that holds the engine and its commands, or null if the engine has not started yet. */
   readonly engine: ProcessRef | null;
 }
 
-/** One small file per run, in a directory that belongs to this user alone: whoever reads it does what it leads to. */
+/**
+ * Stores one small file per run. The directory must be private to the user, because readers execute the journals that
+ * the files point to.
+ */
 export class ActiveRunRegistry {
   readonly #directory: string;
 
@@ -22,12 +25,12 @@ export class ActiveRunRegistry {
     this.#directory = directory;
   }
 
-  /** Gives the file. */
+  /** Registers a run and returns the path of its file. */
   add(run: ActiveRun): string {
     const { pid, startTicks } = run.runner;
     const file = join(this.#directory, `${pid}-${startTicks}-${nextNumber()}`);
     for (;;) {
-      // the last run of another process may take the directory with it at any moment
+      // Retry, because another process may remove the directory at any time when its last run ends.
       try {
         makePrivateDirectory(this.#directory);
         writeActiveRun(file, run);
@@ -56,32 +59,32 @@ function nextNumber(): number {
   return ++lastNumber;
 }
 
-/** Whole or not at all. */
+/** Writes the file atomically. */
 export function writeActiveRun(file: string, run: ActiveRun): void {
   const temporaryPath = `${file}.part`;
   writeFileSync(temporaryPath, JSON.stringify(run), { mode: 0o600 });
   renameSync(temporaryPath, file);
 }
 
-/** undefined: it is over */
+/** Returns undefined if the run is no longer registered. */
 export function readActiveRun(file: string): ActiveRun | undefined {
   const text = readOrDefault(undefined, () => readFileSync(file, 'utf8'));
   return text === undefined ? undefined : (JSON.parse(text) as ActiveRun);
 }
 
-/** The last one takes the directory with it. */
+/** Removes a run's file, and the directory too if it is then empty. */
 export function removeActiveRun(file: string): void {
   rmSync(file, { force: true });
   try {
     rmdirSync(dirname(file));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // another run has come, or another one has removed it
+    // Another run has been added, or another process has removed the directory.
     if (code !== 'ENOTEMPTY' && code !== 'ENOENT') throw error;
   }
 }
 
-/** Does anybody still act, or see to it that what was done is undone? */
+/** Returns whether the runner or the engine is alive, and so still responsible for the cleanup. */
 export function isRunActive({ runner, engine }: ActiveRun): boolean {
   return isAlive(runner) || (engine !== null && isAlive(engine));
 }

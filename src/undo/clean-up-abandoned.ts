@@ -11,9 +11,9 @@ import { replayJournal, type JournalReplayResult } from './replay-journal.ts';
 export const UNDO_JOURNAL_FILE = 'undo.ndjson';
 
 /**
- * A run that acted outside a sandbox and whose engine is dead or to be dead: end what is left of it, undo what its
- * journal says, write down what came of it (host.ndjson), and forget the run when nothing is left. Says nothing where
- * there was nothing to do.
+ * Cleans up after a run outside a sandbox whose engine is dead or must be killed. Ends its remaining processes, replays
+ * its journal, and records the outcome in host.ndjson unless there was nothing to do. Unregisters the run if nothing
+ * failed.
  */
 export async function cleanUpAbandonedRun(
   file: string,
@@ -22,7 +22,7 @@ export async function cleanUpAbandonedRun(
 ): Promise<JournalReplayResult> {
   const { undone, failures } = await stopEngineAndReplay(runDirectory, engine);
   const logErrors: string[] = [];
-  // a run directory that is gone has taken its journal with it
+  // If the run directory is gone, so is its journal.
   if (undone.length + failures.length > 0 && existsSync(runDirectory)) {
     const event: HostEvent = { wall: Date.now(), type: 'undone', by, what: undone, failures };
     try {

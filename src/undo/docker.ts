@@ -4,17 +4,22 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Dockerode from 'dockerode';
 import type { UndoActionOf } from './undo-action.ts';
 
-/** Our own, or containerlab's of a lab of ours. */
+/** Matches directories created by chaos, or by containerlab for a chaos lab. */
 const CHAOS_DIRECTORY = /^(clab-)?chaos-./u;
 
-/** '/var/run/docker.sock' of 'unix:///var/run/docker.sock'; undefined: the address is no socket of this machine. */
+/**
+ * Returns '/var/run/docker.sock' for 'unix:///var/run/docker.sock', or undefined if the address is not a Unix socket.
+ */
 export function parseDockerSocketPath(address: string): string | undefined {
   return /^unix:\/\/(\/.+)$/u.exec(address)?.[1];
 }
 
-/** @param address 'unix:///var/run/docker.sock'; timeoutMs: how long an answer may take, default: as long as it does */
+/**
+ * @param address for example 'unix:///var/run/docker.sock'
+ * @param timeoutMs the request timeout; none by default
+ */
 export async function createDockerClient(address: string, timeoutMs?: number): Promise<Dockerode> {
-  // here, and not above: what has no containers must not load it
+  // Imported lazily, so that runs without containers do not load it.
   const { default: Docker } = await import('dockerode');
   const limit = timeoutMs === undefined ? {} : { timeout: timeoutMs };
   const socketPath = parseDockerSocketPath(address);
@@ -35,10 +40,10 @@ export async function restoreContainerState(action: UndoActionOf<'container'>): 
   return `${node}: the container is running`;
 }
 
-/** What somebody asked Docker to create, and died, may be there only later: it is looked for again. */
+/** A container requested by a process that then died may appear later, so the list is checked twice. */
 const RECHECK_DELAY_MS = 500;
 
-/** Their networks too: Docker removes one only when nobody is in it. */
+/** Removes the containers with a label, and then their networks. Docker removes only empty networks. */
 export async function removeContainers({
   docker: address,
   label,
@@ -65,7 +70,7 @@ export async function removeContainers({
   return `${count} container${count === 1 ? '' : 's'} with label ${label} removed`;
 }
 
-/** null: there is none (any more), or it is being removed by somebody else */
+/** Resolves to null if the Docker object does not exist or is already being removed. */
 export async function nullIfGone<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;

@@ -8,15 +8,15 @@ import {
 import { formatProcessName } from './processes.ts';
 import type { ProcessRef } from './undo-action.ts';
 
-/** An engine whose runner is gone ends by itself, and at once. */
+/** An engine exits by itself as soon as its runner is gone. */
 const GRACE_MS = 5000;
 const EXIT_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 10;
 
 /**
- * Nothing of an engine runs any more: it, and the commands that it has started in nodes, are of one session. A command
- * that is still at it would otherwise do its part after that was undone.
- * @throws when some of it cannot be ended
+ * Ends the engine and the commands that it started in nodes, which share one session. Otherwise a running command could
+ * make its change after the change was undone.
+ * @throws if a process does not exit
  */
 export async function endEngineSession(leader: ProcessRef): Promise<void> {
   for (let waitedMs = 0; isAlive(leader) && waitedMs < GRACE_MS; waitedMs += POLL_INTERVAL_MS) {
@@ -34,7 +34,7 @@ export async function endEngineSession(leader: ProcessRef): Promise<void> {
   }
 }
 
-/** A session is named by the pid of its leader; a later one with the same name has another leader. */
+/** A session ID is the PID of its leader. The start time distinguishes a later session with the same ID. */
 function listSessionProcesses(leader: ProcessRef): readonly ProcessInfo[] {
   const all = listProcesses().filter(({ state }) => state !== 'Z' && state !== 'X');
   const members = all.filter(({ session }) => session === leader.pid);

@@ -9,8 +9,8 @@ import type { NodeRef, UndoAction } from './undo-action.ts';
 import type { EngineUndo, UndoNode, UndoContext } from './undo-context.ts';
 
 /**
- * Do what undoes an act. Gives what people are told then; '' where there is nothing to tell.
- * @throws when it cannot be done
+ * Executes an undo action. Returns a message for the user, or '' if there is nothing to report.
+ * @throws if the action fails
  */
 export async function executeUndo(action: UndoAction, context: UndoContext): Promise<string> {
   switch (action.do) {

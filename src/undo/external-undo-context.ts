@@ -8,7 +8,7 @@ import type { AbsentNode, UndoNode, UndoContext } from './undo-context.ts';
 
 const NAMESPACE_KINDS = ['mnt', 'uts', 'pid'] as const;
 
-/** Nodes as another process than the engine finds them: by what the journal says of them. */
+/** Finds nodes from their journal entries, for a process other than the engine. */
 export class ExternalUndoContext implements UndoContext {
   readonly engine = null;
   readonly #nodes: ExternalUndoNode[] = [];
@@ -23,7 +23,7 @@ export class ExternalUndoContext implements UndoContext {
     try {
       const node = new ExternalUndoNode(nodeRef.name, init);
       this.#nodes.push(node);
-      // all of it was opened while the process was this one
+      // If the process is still alive, its PID was not reused while the namespaces were opened.
       return isAlive(init) ? node : GONE_NODE;
     } catch (error) {
       if (isAlive(init)) throw error;
@@ -38,7 +38,7 @@ export class ExternalUndoContext implements UndoContext {
 
 const GONE_NODE: AbsentNode = { absent: true, reason: 'no longer exists', keepsFiles: false };
 
-/** Its first process; of a container that was started again meanwhile, the one that it has now. */
+/** Returns a node's init process. If its container was restarted, returns the new one. */
 async function findInitProcess({ init, container }: NodeRef): Promise<ProcessRef | AbsentNode> {
   if (init !== null && isAlive(init)) return init;
   if (container === undefined) return GONE_NODE;
@@ -85,7 +85,7 @@ class ExternalUndoNode implements UndoNode {
   }
 }
 
-/** As its first process was started. */
+/** Reads the environment that a process was started with. */
 function readEnvironment(pid: number): Readonly<Record<string, string>> {
   const pairs = readFileSync(`/proc/${pid}/environ`, 'utf8')
     .split('\0')

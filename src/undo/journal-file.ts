@@ -12,30 +12,36 @@ import { openOwnedFile } from '../linux/fs/ownership.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
 
 /**
- * A journal on the disk, durable before `write` returns. It is locked as long as it is open, and the kernel lets go of
- * that with the last file descriptor: whoever gets the lock knows that nobody else writes or undoes. For nobody else's
- * eyes: what undoes an act may be the content of a file.
- * @throws when somebody else has it open
+ * Creates a journal file whose entries are durable when `write` returns. It is locked while open, and the kernel
+ * releases the lock with the last descriptor. So the lock holder knows that no other process is writing or undoing. The
+ * file is private, because an undo action may contain the content of a file.
+ * @throws if another process has it open
  */
 export function createJournalFile(path: string): JournalFile {
-  // not emptied before it is ours
+  // Truncate only after taking the lock.
   const fd = openSync(path, 'a', 0o600);
   lockJournal(fd, path);
   ftruncateSync(fd);
   return createWriter(fd);
 }
 
-/** One that is there, with what it says, to go on with it. @throws when somebody else has it open, or has written it */
+/**
+ * Opens an existing journal for appending, and returns its content.
+ * @throws if another process has it open, or another user has written it
+ */
 export function openJournal(path: string): { readonly file: JournalFile; readonly text: string } {
   const fd = openOwnedFile(path, constants.O_RDWR | constants.O_APPEND);
   lockJournal(fd, path);
   const text = readFileSync(fd, 'utf8');
-  // a truncated line stays a line of its own
+  // Terminate a truncated last line, so that it does not corrupt the next entry.
   if (/[^\n]$/u.test(text)) writeSync(fd, '\n');
   return { file: createWriter(fd), text };
 }
 
-/** What it says now, whoever has it open. @throws when somebody else has written it */
+/**
+ * Reads a journal without taking the lock.
+ * @throws if another user has written it
+ */
 export function readJournal(path: string): string {
   const fd = openOwnedFile(path, constants.O_RDONLY);
   try {
@@ -65,5 +71,5 @@ function createWriter(fd: number): JournalFile {
   };
 }
 
-/** Somebody else writes it, or undoes from it. */
+/** Another process is writing or replaying the journal. */
 export class JournalBusyError extends Error {}

@@ -4,50 +4,52 @@ import { KeyedMutex } from './keyed-mutex.ts';
 import { isRestartAction } from './restart-tracker.ts';
 import { UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
 
-/** Who asked for the end of a run (follow-sandbox.ts) waits 20 s for it, and undoing is to have its share of them. */
+/** The runner waits 20 s for an interrupted run to end. This limit leaves part of that time for undoing. */
 const ACTION_WAIT_TIMEOUT_MS = 10_000;
 
-/** One act with what undoes it. The act bears being done again: what is already so stays so. */
+/** A change and the action that undoes it. The change must be idempotent. */
 export interface UndoStep {
-  /** what undoing it does, for people: 'start keepalived', 'ip rule del pref 1' */
+  /** Describes the undo for the user, such as 'start keepalived' or 'ip rule del pref 1'. */
   readonly about: string;
-  /** all that undoes it; it is in the journal before the act begins */
+  /** The complete undo action. It is journaled before the change starts. */
   readonly undo: UndoAction;
   apply(): void | Promise<void>;
-  /** Before it is undone: end what the engine does for it itself (a loop, a socket), which would die with the engine. */
+  /**
+   * Called before the undo, to stop in-process resources such as a loop or a socket. They would die with the engine
+   * anyway.
+   */
   release?(): void | Promise<void>;
-  /** What people are told once it is undone, instead of what the executor says. It only looks. */
+  /** Returns the message to show after the undo, instead of the executor's message. It must have no side effects. */
   describeUndo?(): string | Promise<string>;
 }
 
-/** A line of the journal, in order. `planned` is on the disk before the act begins. */
+/** A line of the journal. The 'planned' entry is on disk before the change starts. */
 export interface JournalEntry {
-  /** of the step: the same in all its lines */
+  /** The ID of the step, shared by all of its entries. */
   readonly id: number;
   readonly owner: string;
   readonly state: 'planned' | 'done' | 'act-failed' | 'undoing' | 'undone' | 'undo-failed';
   readonly about: string;
-  /** of 'planned' */
+  /** Set in 'planned' entries. */
   readonly undo?: UndoAction;
-  /** why it failed */
+  /** The error message of a failure. */
   readonly message?: string;
 }
 
-/** What came of undoing. */
 export interface UndoResult {
-  /** what the undo steps showed, in the order in which they ran */
+  /** The messages of the undo steps, in execution order. */
   readonly shown: readonly string[];
-  /** 'remove lies: ...': what could not be undone; it stays in the journal and is tried again at the end */
+  /** The steps that could not be undone. They stay in the journal and are retried at the end of the run. */
   readonly failures: readonly string[];
-  /** 'start keepalived: ...': the same of what was started again, and ended: that is its own doing */
+  /** The programs that were restarted but exited again. That is their failure, not a cleanup failure. */
   readonly notRecovered: readonly string[];
-  /** ... and of what was started again, and was not ready in time: it may be yet */
+  /** The programs that were restarted but not ready in time. They may still become ready. */
   readonly notReady: readonly string[];
 }
 
-/** What one fault does goes through this: nothing is done that is not journaled first. */
+/** Makes the changes of one fault. Every change is journaled first. */
 export interface UndoScope {
-  /** @throws what `signal` was aborted with, before anything is journaled or done; what the act throws */
+  /** @throws the abort reason, before anything is journaled or changed; or the error of the change itself */
   step(step: UndoStep): Promise<void>;
 }
 
@@ -55,22 +57,22 @@ interface PendingUndoStep {
   readonly id: number;
   readonly owner: string;
   readonly step: UndoStep;
-  /** resolves when its act is over, whatever came of it */
+  /** Resolves when the change has finished, successfully or not. */
   applying: Promise<unknown>;
 }
 
-/** Where the lines go (journal-file.ts): appended at once, one JSON object a line. */
+/** Stores journal entries. Each is appended immediately, as one line of JSON. */
 export interface JournalFile {
   write(entry: JournalEntry): void;
   close(): void;
 }
 
-/** What does it: executeUndo of a place. */
+/** `executeUndo`, bound to a context. */
 export type ExecuteUndo = (action: UndoAction) => Promise<string>;
 
 /**
- * What was done and how it is undone, written down before it is done. Undoing goes backwards, and on after failures;
- * each step has its own time. Nobody's verdict has a say in it.
+ * A write-ahead journal of changes and their undo actions. Steps are undone in reverse order, each with a separate
+ * timeout, and a failure does not stop the rest. The result of the run has no influence on the undo.
  */
 export class UndoJournal {
   readonly #file: JournalFile;
@@ -78,7 +80,7 @@ export class UndoJournal {
   readonly #budgetMs: number | undefined;
   #pendingSteps: PendingUndoStep[] = [];
   #lastId = 0;
-  /** undoing what one owner did: an edge and the end of a run may both want it */
+  /** Serializes undos per owner, because a step boundary and the end of the run may both request one. */
   readonly #mutex = new KeyedMutex();
 
   constructor(file: JournalFile, execute: ExecuteUndo, stepBudgetMs?: number) {
@@ -97,7 +99,7 @@ export class UndoJournal {
           step,
           applying: Promise.resolve(),
         };
-        // an act that fails half-way has done something as well
+        // Track the step first, because a change that fails halfway needs undoing too.
         this.#pendingSteps.push(pending);
         this.#write(pending, 'planned');
         try {
@@ -113,14 +115,14 @@ export class UndoJournal {
     };
   }
 
-  /** Undo what this owner has done, last first. Again and again is the same as once. */
+  /** Undoes an owner's steps in reverse order. It is idempotent. */
   undo(owner: string): Promise<UndoResult> {
     return this.#mutex.runExclusive([owner], () =>
       this.#undo((pending) => pending.owner === owner),
     );
   }
 
-  /** Undo everything that is left, but for one owner's. */
+  /** Undoes all remaining steps, except those of one owner. */
   undoAll(exceptOwner?: string): Promise<UndoResult> {
     const isSelected = ({ owner }: PendingUndoStep): boolean => owner !== exceptOwner;
     const owners = new Set(this.#pendingSteps.filter(isSelected).map(({ owner }) => owner));
@@ -138,7 +140,7 @@ export class UndoJournal {
     const notReady: string[] = [];
     for (const pending of this.#pendingSteps.filter(isSelected).reverse()) {
       await this.#waitUntilApplied(pending);
-      // whoever finds this and no end of it cannot know how far it came
+      // If this is the last entry of a step, a later reader cannot know how far the undo got.
       this.#write(pending, 'undoing');
       try {
         const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#budgetMs);
@@ -156,12 +158,15 @@ export class UndoJournal {
     return { shown, failures, notRecovered: notBack, notReady };
   }
 
-  /** A run may end in the middle of an act: what that does after it was undone would stay. It has its own time. */
+  /**
+   * Waits for a change in progress, with a separate timeout. A run may end in the middle of a change, and anything that
+   * it did after the undo would remain.
+   */
   async #waitUntilApplied({ applying: acting }: PendingUndoStep): Promise<void> {
     try {
       await withUndoTimeout(() => acting, this.#budgetMs ?? ACTION_WAIT_TIMEOUT_MS);
     } catch {
-      // it is still at it: as much as can be is undone all the same
+      // The change is still in progress. Undo as much as possible anyway.
     }
   }
 

@@ -1,8 +1,8 @@
-/** What has something in common takes turns; what has not goes on at the same time. */
+/** Serializes tasks that share a key. Tasks without a common key run concurrently. */
 export class KeyedMutex {
   readonly #last = new Map<string, Promise<unknown>>();
 
-  /** `body` begins when all that was asked for before with any of these keys has ended, well or not. */
+  /** Runs `body` after all earlier tasks with any of these keys have settled. */
   runExclusive<T>(keys: readonly string[], body: () => Promise<T>): Promise<T> {
     const result = Promise.allSettled(keys.flatMap((key) => this.#last.get(key) ?? [])).then(body);
     for (const key of keys) this.#last.set(key, result);

@@ -8,12 +8,12 @@ import type { UndoNode } from './undo-context.ts';
 
 type NodeNetworkAccess = Pick<UndoNode, 'name' | 'inNet'>;
 
-/** A route socket in the network namespace of a node; synchronous. */
+/** Runs `body` synchronously with an rtnetlink socket in a node's network namespace. */
 export function withNodeNetlink<T>(node: NodeNetworkAccess, body: (socket: NetlinkSocket) => T): T {
   return node.inNet(() => withNetlink(body));
 }
 
-/** Commands of nftables in a node, as one transaction. */
+/** Runs nftables commands in a node, as one transaction. */
 export function runNft(node: NodeNetworkAccess, commands: string): void {
   node.inNet(() => {
     const nft = new Nftables();
@@ -36,7 +36,7 @@ export async function restoreInterface(
   if (!action.wasUp) return `${name} was already down before the fault`;
   const exists = withNodeNetlink(node, (socket) => {
     const links = socket.dump(dumpLinks(), decodeLink);
-    // a node that was off meanwhile has been given everything anew
+    // A node that was powered off in the meantime has new, fully configured interfaces.
     if (!links.some(({ index }) => index === action.index)) return false;
     socket.request([setLinkUp(action.index, true, name)]);
     for (const { index, wasUp } of action.stacked ?? []) {
@@ -58,7 +58,7 @@ export async function restoreRoutes(
 }
 
 export function removeTable({ table }: UndoActionOf<'remove-table'>, node: UndoNode): string {
-  // that deletes it whether it is there or not
+  // Declaring the table first makes the deletion succeed even if it does not exist.
   runNft(node, `table ${table} {}; delete table ${table}`);
   return `${node.name}: nft delete table ${table}`;
 }
@@ -68,7 +68,7 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
   withNodeNetlink(node, (socket) => {
     const links = socket.dump(dumpLinks(), decodeLink);
     const device = links.find(({ name }) => name === action.interface)?.index;
-    // what stands there with another handle (EINVAL) is not ours
+    // EINVAL means that the qdisc has another handle, so chaos did not create it.
     const ignoredCodes = ['ENOENT', 'EINVAL'];
     if (device === undefined) return;
     requestIgnoring(socket, deleteQdisc({ device, handle, parent }), ignoredCodes);

@@ -7,15 +7,15 @@ import { sendSignal } from '../linux/process/processes.ts';
 import type { CommandSnapshot, UndoActionOf } from './undo-action.ts';
 import type { EngineUndo, UndoNode } from './undo-context.ts';
 
-/** A command of a fault that takes longer is killed: the fault has failed, the run goes on. */
+/** A fault's command is killed after this time. The fault then fails, and the run continues. */
 export const NODE_COMMAND_TIMEOUT_MS = 30_000;
 const MAX_OUTPUT_CHARS = 1500;
 
 export type NodeCommandRunner = Pick<UndoNode, 'name' | 'exec'>;
 
 /**
- * Run a command in a node; `signal` kills it.
- * @throws with what it said when it ends in any other way than asked
+ * Runs a command in a node. Aborting `signal` kills it.
+ * @throws with the command's output if its exit code is not `rc`
  */
 export async function execOrThrow(
   node: NodeCommandRunner,
@@ -29,7 +29,7 @@ export async function execOrThrow(
   throw new Error(`${node.name}: ${argv.join(' ')}: ${describeFailure(result)}`);
 }
 
-/** What a command said, in one line. */
+/** Returns a command's output as one line of limited length. */
 export function summarizeOutput({ stdout, stderr }: CommandResult): string {
   const text = [stdout.trim(), stderr.trim()].filter((part) => part !== '').join('\n');
   const line = text.replaceAll(/\s*\n\s*/gu, ' | ');
@@ -65,7 +65,7 @@ export async function runUndoCommand(
   );
 }
 
-/** '+ line, - line': what a look says now and did not say then, and the other way round. */
+/** Reruns a snapshot command and returns the changes in its output, as '+ line, - line'. */
 async function diffAgainstSnapshot(
   { argv, said: originalOutput, only }: CommandSnapshot,
   node: UndoNode,
@@ -83,7 +83,10 @@ async function diffAgainstSnapshot(
   ].join(', ');
 }
 
-/** Each line follows the less indented lines that enclose it: 'interface eth1 > ip ospf cost 5'. */
+/**
+ * Splits text into lines, each prefixed with the less indented lines that enclose it: 'interface eth1 > ip ospf cost
+ * 5'.
+ */
 function toNestedLines(text: string): readonly string[] {
   const ancestors: { readonly indent: number; readonly text: string }[] = [];
   return text.split('\n').flatMap((raw) => {
@@ -96,7 +99,7 @@ function toNestedLines(text: string): readonly string[] {
   });
 }
 
-/** Lines that are there more than once count each time. */
+/** Returns the multiset difference, so repeated lines count separately. */
 function subtractLines(lines: readonly string[], others: readonly string[]): readonly string[] {
   const unmatched = [...others];
   return lines.filter((line) => {
@@ -119,7 +122,7 @@ export async function restoreFile(
   }
   if (base64 === null) rmSync(hostPath, { force: true });
   else if (readFileOrNull(hostPath)?.toString('base64') !== base64) {
-    // what exists keeps its owner and its mode
+    // An existing file keeps its owner and mode.
     writeFileSync(hostPath, Buffer.from(base64, 'base64'));
   }
   for (const directory of made) removeIfEmpty(resolveNodePath(node, directory));
@@ -158,7 +161,7 @@ function removeIfEmpty(directory: string): void {
   }
 }
 
-/** '812 bytes (sha256 1f2e3d4c)' */
+/** Returns a label such as '812 bytes (sha256 1f2e3d4c)'. */
 export function formatFileChecksum(data: Buffer | null): string {
   if (data === null) return 'absent';
   const digest = createHash('sha256').update(data).digest('hex').slice(0, 8);

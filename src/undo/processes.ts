@@ -17,10 +17,10 @@ import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
 const DETACH_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 2;
 
-/** What an strace of ours is known by: it delays these calls. */
+/** The system calls that disk-slow delays. The list also identifies a strace process started by chaos. */
 export const TRACED_CALLS = 'fsync,fdatasync,sync_file_range,msync,sync,syncfs';
 
-/** 'ospfd (pid 42)' */
+/** Returns a label such as 'ospfd (pid 42)'. */
 export function formatProcessName({ command, pid }: Pick<ProcessRef, 'command' | 'pid'>): string {
   return `${command} (pid ${pid})`;
 }
@@ -44,7 +44,7 @@ function removeFrozenCgroup({ directory, homes }: FrozenCgroup): void {
   rmdirSync(directory);
 }
 
-/** A process that has just ended needs no control group. */
+/** Moves a process to a cgroup. Ignores a process that has just exited. */
 export function moveToCgroup(directory: string, pid: number): void {
   const fd = openSync(join(directory, 'cgroup.procs'), 'w');
   try {
@@ -63,7 +63,7 @@ export async function detachTracers({ processes }: UndoActionOf<'untrace'>): Pro
     );
     if (tracers.length === 0) break;
     if (waitedMs >= DETACH_TIMEOUT_MS) throw new Error('strace did not detach');
-    // it detaches from what it traces
+    // strace detaches from its tracees on SIGTERM.
     if (waitedMs === 0) for (const pid of tracers) stopTracer(pid);
     await wait(POLL_INTERVAL_MS);
   }
@@ -79,7 +79,7 @@ function isChaosTracer(pid: number): boolean {
   return pid !== 0 && readArgv(pid).some((word) => word.includes(`inject=${TRACED_CALLS}:`));
 }
 
-/** proc(5); 0: none */
+/** Returns the PID of a process's tracer, or 0 if it has none (proc(5)). */
 export function readTracerPid({ pid }: Pick<ProcessRef, 'pid'>): number {
   const status = readOrDefault('', () => readFileSync(`/proc/${pid}/status`, 'utf8'));
   return Number(/^TracerPid:\s*(\d+)$/mu.exec(status)?.[1] ?? 0);
@@ -96,8 +96,8 @@ export function restoreAddressSpaceLimit({
 }
 
 /**
- * The soft limit alone: that can be raised again by whoever lowered it. Without the right to every process
- * (CAP_SYS_RESOURCE), as in a container, its own user may.
+ * Sets only the soft address space limit, which can be raised again without privileges. Without CAP_SYS_RESOURCE, as in
+ * a container, only the process's own user may change it, so the second attempt runs as that user.
  */
 export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): void {
   const argv = ['--pid', pid.toString(), `--as=${value}:`];
@@ -112,7 +112,7 @@ export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): v
   throw new Error(`prlimit ${argv.join(' ')}: ${asUser.stderr.trim()}`);
 }
 
-/** 'unlimited' or bytes: /proc/<pid>/limits, proc(5) */
+/** Returns the soft address space limit from /proc/<pid>/limits: 'unlimited' or a number of bytes. */
 export function readSoftLimit({ pid }: Pick<ProcessRef, 'pid'>): string {
   const limits = readFileSync(`/proc/${pid}/limits`, 'utf8');
   return /^Max address space\s+(\S+)/mu.exec(limits)?.[1] ?? 'unknown';

@@ -17,7 +17,7 @@ import type { SavedProgram } from './saved-program.ts';
 import type { ProgramRef, UndoActionOf } from './undo-action.ts';
 import type { EngineUndo, UndoNode } from './undo-context.ts';
 
-/** TASK_COMM_LEN without its NUL, proc(5) */
+/** TASK_COMM_LEN without the trailing NUL (proc(5)). */
 const COMM_CHARS = 15;
 const START_TIMEOUT_MS = 5000;
 const WRAPPER_EXIT_TIMEOUT_MS = 200;
@@ -25,8 +25,8 @@ const POLL_INTERVAL_MS = 20;
 const MAX_BUSY_POLLS = 50;
 
 /**
- * Starts a program in the background, in a session of its own. The arguments are its directory, the paths for stdout and stderr
- * ('' keeps the stream), and its command.
+ * Starts a program in the background, in a new session. The arguments are its directory, the paths for stdout and
+ * stderr ('' keeps the stream), and its command.
  */
 const START_SCRIPT = `cd "$1" || exit
 [ ! -w "$2" ] || exec >>"$2"
@@ -39,7 +39,7 @@ const AS_USER_SCRIPT = `uid=$1 gid=$2 groups=$3; shift 3
 [ "$uid" = 0 ] || [ "$(id -u)" != "$uid" ] || exec "$@"
 exec setpriv --reuid "$uid" --regid "$gid" "$groups" -- "$@"`;
 
-/** @throws when one of them does not run afterwards */
+/** @throws if one of the programs is not running afterwards */
 export async function startPrograms(
   { programs }: UndoActionOf<'start-programs'>,
   node: UndoNode,
@@ -91,8 +91,8 @@ async function hasExited(engine: EngineUndo, node: UndoNode, service: string): P
 }
 
 /**
- * The command that starts a saved program in the background.
- * @param otherOutput the path for streams that cannot be opened again; '' keeps the streams of the command
+ * Returns the command that starts a saved program in the background.
+ * @param otherOutput the path for streams that cannot be reopened; '' keeps the streams of the command
  */
 export function buildProgramStartCommand(
   program: SavedProgram,
@@ -108,7 +108,7 @@ export function buildProgramStartCommand(
   return ['sh', '-c', script, 'sh', directory, ...paths, ...asUser, ...argv];
 }
 
-/** The message for a program that cannot be started as it was originally. */
+/** Returns the message for a program that cannot be started as it was originally. */
 export function formatCannotRestart({ command, unknown = '' }: SavedProgram): string {
   return `cannot restart ${command}: ${unknown}. Run it as the node's cmd, or set restart: false.`;
 }
@@ -123,20 +123,21 @@ async function start(
 }
 
 /**
- * execve(2) puts the interpreter of a script before it, which would have its own name if it were called so: a script is
- * called by its path.
+ * Removes the interpreter that execve(2) prepends to a script's arguments. Starting the interpreter directly would
+ * change the process name.
  */
 function getOriginalArgv({ command, argv }: ProgramRef): readonly string[] {
   const isNamed = (word: string): boolean => basename(word).slice(0, COMM_CHARS) === command;
-  // there is one word between them at most
+  // There is at most one argument between the interpreter and the script.
   const scriptIndex = argv.slice(0, 3).findIndex(isNamed);
   return scriptIndex > 0 ? argv.slice(scriptIndex) : argv;
 }
 
 /**
- * Started once, when it is not there: one that still is may have been killed a moment ago. One that ends at once (its port is
- * taken, its files are gone) has not started. On a busy machine that takes a while: it has started when it waits for
- * something, or has been at work for long.
+ * Starts a program at most once, when it is first found missing. A process that is still visible may have been killed a
+ * moment ago. A program that exits immediately, for example because its port is taken, has failed to start. That can
+ * take a while on a busy machine, so the program counts as started only when it sleeps or has been running for a long
+ * time.
  */
 async function ensureRunning(
   program: SavedProgram,
@@ -175,12 +176,12 @@ export function isProgramRunning(program: ProgramRef, node: UndoNode): boolean {
   return findRunningInstance(program, node) !== undefined;
 }
 
-/** Is there any process of that name (comm, proc(5))? */
+/** Returns whether the node has a process with this name (`comm` in proc(5)). */
 export function hasProcessNamed(name: string, node: UndoNode): boolean {
   return listNodeProcesses(node).some(({ command, state }) => command === name && state !== 'Z');
 }
 
-/** @param taken pids that already stand for another program with the same command line */
+/** @param claimedPids processes already matched to another program with the same command line */
 function findRunningInstance(
   program: ProgramRef,
   node: UndoNode,
@@ -189,7 +190,7 @@ function findRunningInstance(
   return findProgramInstances(program, node).find(({ pid }) => !claimedPids.includes(pid));
 }
 
-/** The running processes with the name and arguments of a program. */
+/** Returns the running processes with the name and arguments of a program. */
 export function findProgramInstances(
   { command, argv }: ProgramRef,
   node: UndoNode,

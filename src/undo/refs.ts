@@ -1,19 +1,19 @@
 import { readProcess, type ProcessInfo } from '../linux/process/processes.ts';
 import type { ContainerRef, NodeRef, ProcessRef } from './undo-action.ts';
 
-/** By what another process finds it again, and no later one with the same pid. */
+/** Returns a reference with which another process can find this one, even if PIDs are reused. */
 export function toProcessRef({ pid, startTicks, command }: ProcessInfo): ProcessRef {
   return { pid, startTicks, command };
 }
 
 interface ReferencableNode {
   readonly name: string;
-  /** null: it has no process of its own */
+  /** Null if the node has no processes. */
   readonly initPid: number | null;
   readonly container?: ContainerRef;
 }
 
-/** By what another process finds a node again. */
+/** Returns a reference with which another process can find the node. */
 export function toNodeRef({ name, initPid, container }: ReferencableNode): NodeRef {
   const init = initPid === null ? undefined : readProcess(initPid);
   return {

@@ -1,19 +1,22 @@
 import type { JournalEntry } from './journal.ts';
 import type { UndoAction } from './undo-action.ts';
 
-/** A step of a journal that nobody has undone. */
+/** A journal step that has not been undone. */
 export interface RemainingUndoStep {
   readonly id: number;
   readonly owner: string;
   readonly about: string;
   readonly undo: UndoAction;
-  /** its act came to its end, and undoing it was not begun: else it is not known whether there is something to undo */
+  /**
+   * Whether the change completed and its undo has not started. Otherwise it is unknown whether there is anything to
+   * undo.
+   */
   readonly isActive: boolean;
 }
 
 /**
- * What is left of a journal, in the order in which it is to be undone. A truncated line is no line: the first one
- * of a step is whole before its act begins.
+ * Returns the remaining steps of a journal, in undo order. Truncated lines are ignored. That is safe, because a step's
+ * first line is complete before its change starts.
  */
 export function parseRemainingSteps(text: string): readonly RemainingUndoStep[] {
   const remaining = new Map<number, RemainingUndoStep>();

@@ -8,20 +8,20 @@ import type { DatabaseAdapter, DatabaseSession } from '../database/database.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode, UndoContext } from './undo-context.ts';
 
-/** Replicas need a while to hear of it. A step of the journal has 20 s. */
+/** Replication takes some time. This stays below the 20 s timeout of a journal step. */
 const TOTAL_TIMEOUT_MS = 15_000;
 const RESPONSE_TIMEOUT_MS = 4000;
 const RETRY_INTERVAL_MS = 500;
 
 type RemoveRecordsRequest = UndoActionOf<'remove-records'>;
 
-/** 'held': it still has some; else why it could not be asked */
+/** 'held' means that the member still has records. `problem` is the reason why it could not be queried. */
 type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
 
 /**
- * Have every member of a store remove the records of a ledger, until none of them holds any: whoever takes writes does it, and
- * the others copy it.
- * @throws when some are left, or no member could be asked
+ * Removes a ledger's records on every database member, until none has any left. Writable members delete them, and the
+ * others replicate the deletion.
+ * @throws if records remain, or no member could be queried
  */
 export async function removeRecords(
   action: RemoveRecordsRequest,
@@ -31,7 +31,7 @@ export async function removeRecords(
   const deadlineMs = performance.now() + TOTAL_TIMEOUT_MS;
   for (;;) {
     const statuses = new Map<string, RecordRemovalStatus>();
-    // one after the other: members of a Galera cluster would get in each other's way
+    // Run sequentially, because concurrent deletions on Galera members would conflict.
     for (const { node: nodeRef, addresses } of action.members) {
       const node = await context.node(nodeRef);
       statuses.set(
@@ -96,7 +96,7 @@ async function removeInSession(
   try {
     await session.removeData();
   } catch (error) {
-    // a replica takes no writes: another member does it
+    // A replica rejects writes. Another member deletes the records.
     if (adapter.classifyError(error) === undefined) throw error;
   }
   try {

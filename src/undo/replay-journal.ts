@@ -11,28 +11,29 @@ import type { UndoAction } from './undo-action.ts';
 import type { UndoContext } from './undo-context.ts';
 import { UNDO_STEP_TIMEOUT_MS, withUndoTimeout } from './undo-timeout.ts';
 
-/** All of it may take so long; what is left then is for `chaos cleanup`. */
+/** Steps that remain after this time are left for `chaos cleanup`. */
 const TOTAL_TIMEOUT_MS = 5 * 60_000;
 const POLL_INTERVAL_MS = 50;
 
 export interface JournalReplayOptions {
   readonly stepBudgetMs?: number;
-  /** of all steps, and of waiting for somebody else who is at it */
+  /** The timeout for all steps, including the wait for the journal lock. */
   readonly budgetMs?: number;
 }
 
-/** What came of it, in the order in which it was done. */
+/** The outcome of a replay, in execution order. */
 export interface JournalReplayResult {
-  /** what people are told of each step that was undone: 'r1: zebra (pid 42) go on' */
+  /** The message of each undone step, such as 'zebra (pid 42) resumed'. */
   readonly undone: readonly string[];
-  /** 'start zebra: ...': what stays in the journal */
+  /** The steps that failed and remain in the journal. */
   readonly failures: readonly string[];
 }
 
 /**
- * Undo what the journal of a dead engine says was done and not undone, last first, and on after failures. Its lines go
- * into the same journal, so that it can be said again, by anybody; while somebody else is at it, it waits.
- * @throws JournalBusy when it has waited in vain: the engine lives, for one; when somebody else has written the journal
+ * Undoes the remaining steps in a dead engine's journal, in reverse order, and continues after failures. Progress is
+ * appended to the same journal, so any process can repeat the replay. Waits while another process holds the lock.
+ * @throws JournalBusyError if the wait times out, for example because the engine is alive; or if another user wrote the
+ * journal
  */
 export async function replayJournal(
   path: string,
@@ -58,7 +59,7 @@ export async function replayJournal(
   }
 }
 
-/** What it would do. */
+/** Returns the steps that a replay would undo. */
 export function readRemainingSteps(path: string): readonly RemainingUndoStep[] {
   return existsSync(path) ? parseRemainingSteps(readJournal(path)) : [];
 }
@@ -115,8 +116,8 @@ class JournalReplay {
   }
 
   /**
-   * A command that has nothing to undo may well say so by failing. Where the engine died between the beginning and the
-   * end of the act, or of its undoing, and nothing says how the node was before, that is as much as can be known.
+   * An undo command may fail simply because there is nothing to undo. So a failure is accepted if the engine died
+   * during the change or its undo, and there is no snapshot to compare the node with.
    */
   #handleFailure(step: RemainingUndoStep, message: string): void {
     const { undo, isActive: isInForce, about } = step;

@@ -6,7 +6,10 @@ import type { UndoNode } from './undo-context.ts';
 
 const STAT_NICE = 19;
 
-/** Inherited attributes that chaos does not restore, because it cannot tell whether a wrapper or the program itself set them. */
+/**
+ * Reads inherited attributes that chaos does not restore, because it cannot tell whether a wrapper or the program
+ * itself set them.
+ */
 export function readProcessAttributes(pid: number): Readonly<Record<string, string>> {
   return {
     'capability bounding set': readStatusField(pid, 'CapBnd').join(''),

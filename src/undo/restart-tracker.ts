@@ -6,10 +6,12 @@ import type { SavedProgram } from './saved-program.ts';
 import type { TerminatedProgram, NodeRef, UndoAction } from './undo-action.ts';
 import type { UndoNode, UndoContext } from './undo-context.ts';
 
-/** What ends sooner has not been started again. */
+/** A program that exits sooner than this has failed to restart. */
 const SETTLE_TIME_MS = 1000;
 
-/** Does it start something that a fault has ended? Whether that comes up is its own doing. */
+/**
+ * Returns whether an action restarts something that a fault stopped. If that fails to come up, the program is at fault.
+ */
 export function isRestartAction(action: UndoAction): boolean {
   if (action.do === 'run') return action.starts !== undefined;
   // If chaos does not know how to start a program, the program is not to blame for staying dead.
@@ -19,7 +21,7 @@ export function isRestartAction(action: UndoAction): boolean {
   return action.do === 'start-service' || action.do === 'turn-on';
 }
 
-/** Something that runs again in a node, because undoing has started it. */
+/** A program or daemon that an undo action has restarted. */
 interface RestartedProgram {
   readonly node: NodeRef;
   readonly name: string;
@@ -28,8 +30,8 @@ interface RestartedProgram {
 }
 
 /**
- * What undoing has started again, which may end again at any time: only a second look tells whether it was undone. A
- * daemon that lacks its port or its data lives for a while.
+ * Tracks restarted programs, to check later that they are still running. A daemon whose port or data is missing may run
+ * for a while before it exits.
  */
 export class RestartTracker {
   readonly #context: UndoContext;
@@ -40,21 +42,24 @@ export class RestartTracker {
     this.#context = context;
   }
 
-  /** An act that has just undone something. */
+  /** Records an undo action that has just been executed. */
   async track(action: UndoAction): Promise<void> {
     if (action.do === 'nothing')
       for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
-    // it has booted: what somebody had started in it by hand is gone
+    // The node has rebooted, so manually started programs are gone.
     if (action.do === 'turn-on') this.#forget(action.node);
     for (const restarted of this.#listRestartedBy(action)) {
-      // a node without power starts it when it boots
+      // A node that is powered off starts the program when it boots.
       if ((await this.#hasExited(restarted)) !== null)
         this.#programs.set(getKey(restarted), restarted);
       this.#lastMs = performance.now();
     }
   }
 
-  /** Describes the restarted programs that do not run as they did before the kill. Call it before `ended`. */
+  /**
+   * Describes the restarted programs that do not run as they did before the kill. Call it before checking for exits,
+   * which clears the list.
+   */
   async findDifferences(): Promise<readonly string[]> {
     const messages: string[] = [];
     for (const { node: nodeRef, difference } of this.#programs.values()) {
@@ -68,7 +73,7 @@ export class RestartTracker {
     return [...new Set(messages)];
   }
 
-  /** 'r1: zebra was started again, and does not run any more', once all of it has had its time. */
+  /** Waits for the restarted programs to settle, and returns a message for each one that has exited. */
   async findExited(): Promise<readonly string[]> {
     await this.#waitUntilSettled();
     const messages: string[] = [];
@@ -86,7 +91,7 @@ export class RestartTracker {
     if (this.#programs.size > 0 && remainingMs > 0) await wait(remainingMs);
   }
 
-  /** null: its node is gone, or has no power */
+  /** Returns null if the node is gone or powered off. */
   async #hasExited({ node: nodeRef, isRunning: runs }: RestartedProgram): Promise<boolean | null> {
     const node = await this.#context.node(nodeRef);
     return node.absent === true ? null : !runs(node);

@@ -23,20 +23,20 @@ const AT_GID = 13n;
 const AUXV_ENTRY_BYTES = 16;
 const STAT_START_STACK = 28;
 
-/** Everything needed to start a program again. Journals of older versions have only the fields of ProgramMark. */
+/** The data needed to restart a program. Journals of older versions have only the fields of `ProgramRef`. */
 export interface SavedProgram extends ProgramRef {
-  /** absent: the default user of commands in the node */
+  /** Absent for the default user of commands in the node. */
   readonly user?: ProgramUser;
-  /** paths in the node for stdout and stderr; null: chaos captured the stream, or it cannot be opened again */
+  /** The paths in the node for stdout and stderr. Null if chaos captured the stream, or it cannot be reopened. */
   readonly output?: readonly [stdout: string | null, stderr: string | null];
-  /** the service whose main process is an ancestor of the program; it is started instead if it has exited too */
+  /** The service whose main process is an ancestor of the program. If it has exited too, it is started instead. */
   readonly service?: string;
-  /** the other processes of that service, which must end before it starts again */
+  /** The other processes of that service, which must exit before it restarts. */
   readonly siblings?: readonly Pick<ProcessInfo, 'pid' | 'startTicks'>[];
-  /** compared with the restarted program at the end of the run */
+  /** Compared with the restarted program at the end of the run. */
   readonly attributes?: Readonly<Record<string, string>>;
   readonly ignoresHangup?: boolean;
-  /** why the program cannot be started as it was originally */
+  /** The reason why the program cannot be started as it was originally. */
   readonly unknown?: string;
 }
 
@@ -48,7 +48,7 @@ interface ProgramUser {
 
 /**
  * Reads from /proc how a running process was started.
- * @param initPid the init of its node; null if the node has no file system of its own
+ * @param initPid the init process of its node, or null if the node has no private filesystem
  */
 export function saveProgram(processInfo: ProcessInfo, initPid: number | null): SavedProgram {
   const { pid, command } = processInfo;
@@ -69,7 +69,7 @@ export function saveProgram(processInfo: ProcessInfo, initPid: number | null): S
   };
 }
 
-/** As after nohup(1). SIGHUP is the lowest bit of the mask. */
+/** Returns whether the process ignores SIGHUP, as after nohup(1). SIGHUP is the lowest bit of the mask. */
 function ignoresHangup(pid: number): boolean {
   return (BigInt(`0x${readStatusField(pid, 'SigIgn')[0] ?? '0'}`) & 1n) === 1n;
 }
@@ -91,8 +91,8 @@ function findStartDirectory(
 }
 
 /**
- * The user at the time of execve(2), from the auxiliary vector. A daemon that drops its privileges itself must start as root
- * again. Returns undefined if that user is the default for commands in the node.
+ * Returns the user at the time of execve(2), from the auxiliary vector. A daemon that drops its privileges itself must
+ * start as root again. Returns undefined if that user is the default for commands in the node.
  */
 function findStartUser(pid: number, initPid: number): ProgramUser | undefined {
   const auxv = readOrDefault(Buffer.alloc(0), () => readFileSync(`/proc/${pid}/auxv`));
@@ -112,7 +112,10 @@ function findStartUser(pid: number, initPid: number): ProgramUser | undefined {
   return isDefault ? undefined : { uid, gid, groups };
 }
 
-/** A file of the node, or the same descriptor of an ancestor. The second case covers the log of a service or a container. */
+/**
+ * Returns the path of an output stream: a file in the node, or the same descriptor of an ancestor. The second case
+ * covers the log of a service or a container.
+ */
 function findOutputPath(processInfo: ProcessInfo, fd: number, root: string): string | null {
   const target = readProcLink(processInfo.pid, `fd/${fd}`);
   if (target.startsWith('/') && existsInRoot(root, target)) return target;
@@ -164,7 +167,7 @@ function readOriginalArgc(pid: number): number | undefined {
   }
 }
 
-/** True if running argv[0] again starts the same executable. */
+/** Returns whether running argv[0] again starts the same executable. */
 function namesExecutable(
   { argv: [name = ''], env, directory }: ProgramRef,
   executable: string,
@@ -178,7 +181,7 @@ function namesExecutable(
     .some((path) => existsInRoot(root, path) && resolveInRoot(root, path) === root + executable);
 }
 
-/** True if another process of the node writes its stdin or reads its stdout. */
+/** Returns whether another process in the node writes this one's stdin or reads its stdout. */
 function isInPipeline(pid: number): boolean {
   const [input, output] = [readProcLink(pid, 'fd/0'), readProcLink(pid, 'fd/1')];
   const hasPipePeer = (pipe: string, fd: number): boolean =>

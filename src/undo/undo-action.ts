@@ -1,9 +1,9 @@
 import type { DatabaseName } from '../database/registry.ts';
 
 /**
- * What undoes an act, as a value: it is in the journal before the act begins, so that the engine, the watchdog and
- * `chaos cleanup` undo by the same executor. Plain JSON. Every one of them bears being done again, and being done where
- * the act itself was never begun.
+ * An undo action, as plain JSON. It is journaled before the change starts, so the engine, the watchdog and
+ * `chaos cleanup` can all use the same executor. Every action must be safe to repeat, and safe to run if the change
+ * never started.
  */
 export type UndoAction =
   | NoopAction
@@ -26,90 +26,100 @@ export type UndoAction =
   | RemoveCgroupAction
   | RemoveRecordsAction;
 
-/** There is nothing to do. */
 interface NoopAction {
   readonly do: 'nothing';
-  /** what the act has ended for good: that nobody finds it any more is as it was wanted */
+  /** The programs that the fault terminated permanently. They are not expected to be running. */
   readonly ended?: readonly TerminatedProgram[];
 }
 
 export interface TerminatedProgram {
   readonly node: string;
-  /** of a daemon of the node, or of a program */
+  /** The name of a daemon or program. */
   readonly name: string;
 }
 
-/** A process, and no later one with the same pid: proc(5), field `starttime` of /proc/<pid>/stat. */
+/** Identifies a process even if its PID is reused, by the `starttime` field of /proc/<pid>/stat (proc(5)). */
 export interface ProcessRef {
   readonly pid: number;
   readonly startTicks: string;
-  /** for people */
+  /** For messages only. */
   readonly command: string;
 }
 
-/** A container of the Docker that answers there: 'unix:///var/run/docker.sock'. */
+/** Identifies a container by its ID and the Docker daemon's address, such as 'unix:///var/run/docker.sock'. */
 export interface ContainerRef {
   readonly id: string;
   readonly docker: string;
 }
 
-/** A node such that another process finds it again, and never another one. */
+/** Identifies a node unambiguously, so that another process can find it. */
 export interface NodeRef {
   readonly name: string;
-  /** its first process; null: it has none, and ends with the engine, which holds its namespaces open */
+  /**
+   * The node's init process. If null, the node has none and disappears with the engine, which holds its namespaces
+   * open.
+   */
   readonly init: ProcessRef | null;
-  /** it may have been started again since, and then has another first process */
+  /** The container may have been restarted since, and then has a new init process. */
   readonly container?: ContainerRef;
 }
 
-/** Run a command in a node. */
+/** Runs a command in a node. */
 interface RunCommandAction {
   readonly do: 'run';
   readonly node: NodeRef;
   readonly argv: readonly string[];
-  /** the exit code that it ends with when all is well */
+  /** The expected exit code. */
   readonly rc: number;
-  /** what people are told then; default: the command and what it said */
+  /** The message for the user. Defaults to the command and its output. */
   readonly shown?: string;
-  /** A command that changes nothing, and what it said before the act: when it says so again, there is nothing to do. */
+  /**
+   * A read-only command and its output before the change. If the output is the same again, there is nothing to undo.
+   */
   readonly look?: CommandSnapshot;
-  /** what is tried where all is not as it was after that; with `look.of` */
+  /** A fallback command, tried if the snapshot still differs afterwards. Requires `look.of`. */
   readonly otherwise?: readonly string[];
-  /** a program that is to run afterwards, by its name: comm, proc(5) */
+  /** The name of the program that should be running afterwards (`comm` in proc(5)). */
   readonly starts?: string;
 }
 
 export interface CommandSnapshot {
   readonly argv: readonly string[];
-  /** the order of its lines means nothing */
+  /** The original output. The order of its lines is ignored. */
   readonly said: string;
-  /** 'its configuration': that must be what it was afterwards, and whether it is decides instead of the exit code */
+  /**
+   * Names the state that the snapshot shows, such as 'the FRR configuration'. If set, the undo succeeds when the output
+   * matches again, regardless of the exit code.
+   */
   readonly of?: string;
   /** Compare only lines that contain one of these words, so that other faults can change the rest meanwhile. */
   readonly only?: readonly string[];
 }
 
-/** Let processes that stand still go on. */
+/** Resumes frozen processes. */
 interface ResumeAction {
   readonly do: 'go-on';
   readonly processes: readonly ProcessRef[];
-  /** they were frozen in this control group, which is removed; null: by SIGSTOP */
+  /** The freezer cgroup, which is then removed. Null if the processes were stopped with SIGSTOP. */
   readonly group: FrozenCgroup | null;
 }
 
 export interface FrozenCgroup {
   readonly directory: string;
-  /** where each came from, pid and directory; what they forked meanwhile goes where the first one goes */
+  /**
+   * The original cgroup directory of each process. Processes forked in the meantime move to the cgroup of the first
+   * one.
+   */
   readonly homes: readonly (readonly [pid: number, directory: string])[];
 }
 
-/** End the strace of ours that holds these. */
+/** Stops the strace that chaos attached to these processes. */
 interface DetachTracerAction {
   readonly do: 'untrace';
   readonly processes: readonly ProcessRef[];
 }
 
-/** Give a process the soft limit of its address space again: bytes or 'unlimited'. */
+/** Restores the soft address space limit of a process: a number of bytes, or 'unlimited'. */
 interface RestoreLimitAction {
   readonly do: 'address-space';
   readonly node: string;
@@ -117,33 +127,33 @@ interface RestoreLimitAction {
   readonly limit: string;
 }
 
-/** Give a file of a node its content again, or remove it. */
+/** Restores or removes a file in a node. */
 interface RestoreFileAction {
   readonly do: 'file';
   readonly node: NodeRef;
   readonly path: string;
-  /** null: there was none */
+  /** The original content, or null if the file did not exist. */
   readonly base64: string | null;
-  /** directories that were made for it, the innermost first: removed when they are empty */
+  /** The directories created for the file, innermost first. They are removed if empty. */
   readonly made: readonly string[];
-  /** content for a while before: for a reader that takes no notice when the file is gone */
+  /** Temporary content to write first, for a reader that does not notice when the file is removed. */
   readonly meanwhile?: { readonly text: string; readonly ms: number };
-  /** a daemon that is told by SIGHUP */
+  /** A daemon to reload with SIGHUP. */
   readonly reload?: { readonly service: string; readonly process: ProcessRef | null };
-  /** what people are told; default: what the file is now */
+  /** The message for the user. Defaults to the file's size and checksum. */
   readonly shown?: string;
 }
 
-/** Give a tmpfs its size again. */
+/** Restores the size of a tmpfs. */
 interface RestoreSizeAction {
   readonly do: 'size';
   readonly node: NodeRef;
-  /** what people know it by */
+  /** The path to show in messages. */
   readonly path: string;
-  /** where it is mounted */
+  /** The mount point. */
   readonly at: string;
   readonly bytes: number;
-  /** whose mount namespace `at` is of; the engine's is gone with it, and the file system too */
+  /** The mount namespace of `at`. The engine's namespace and its filesystems disappear with the engine. */
   readonly in: 'node' | 'engine';
 }
 
@@ -153,83 +163,88 @@ export interface SavedNetwork {
   readonly routes: readonly string[];
   readonly nextHops?: readonly string[];
   readonly neighbors?: readonly string[];
-  /** The interfaces on top of the saved one. The kernel raises every VLAN with its parent, even one that was down. */
+  /**
+   * The interfaces on top of the saved one. The kernel brings up every VLAN with its parent, even one that was down.
+   */
   readonly stacked?: readonly { readonly index: number; readonly wasUp: boolean }[];
   /** Subnets that had no connected route. The kernel adds that route when the interface comes up. */
   readonly withoutConnectedRoute?: readonly { readonly index: number; readonly prefix: string }[];
-  /** CLOCK_MONOTONIC; lifetimes count from here. */
+  /** CLOCK_MONOTONIC time, from which lifetimes count. */
   readonly savedAtMs?: number;
 }
 
-/** Raise an interface, and restore the configuration that the kernel deleted when it went down. */
+/** Brings up an interface, and restores the configuration that the kernel deleted when it went down. */
 interface RestoreInterfaceAction extends SavedNetwork {
   readonly do: 'interface-up';
   readonly node: NodeRef;
   readonly interface: string;
   readonly index: number;
-  /** it was down before: it stays so */
+  /** If false, the interface stays down. */
   readonly wasUp: boolean;
 }
 
-/** Add deleted kernel routes again. */
+/** Adds deleted kernel routes again. */
 interface RestoreRoutesAction extends SavedNetwork {
   readonly do: 'restore-routes';
   readonly node: NodeRef;
   readonly prefix: string;
 }
 
-/** Remove a table of nftables from a node. */
+/** Removes an nftables table from a node. */
 interface RemoveTableAction {
   readonly do: 'remove-table';
   readonly node: NodeRef;
-  /** family and name: 'inet chaos-dns-53053' */
+  /** The family and name, such as 'inet chaos-dns-53053'. */
   readonly table: string;
 }
 
-/** Remove a queueing discipline of ours from an interface of a node; one with another handle is not ours. */
+/** Removes a qdisc that chaos added to a node's interface. A qdisc with another handle is left alone. */
 interface RemoveQdiscAction {
   readonly do: 'remove-qdisc';
   readonly node: NodeRef;
   readonly interface: string;
-  /** as the kernel has it: major number times 0x10000 */
+  /** In kernel format: the major number times 0x10000. */
   readonly handle: number;
-  /** TC_ROOT, or of clsact: TC_CLSACT */
+  /** TC_ROOT, or TC_CLSACT for a clsact qdisc. */
   readonly parent: number;
-  /** of the interface, packets: the kernel raises it from 0 when it is given a qdisc */
+  /** The interface's original queue length, in packets. The kernel increases it from 0 when a qdisc is added. */
   readonly queueLength?: number;
 }
 
-/** Start a daemon of ours in a node. Only the engine can: it knows how, and hears of its end. */
+/**
+ * Starts a daemon that chaos manages. Only the engine can do this, because it knows the command and watches for the
+ * exit.
+ */
 interface StartServiceAction {
   readonly do: 'start-service';
   readonly node: string;
   readonly service: string;
 }
 
-/** Start programs of a node as they were started, each unless somebody has done so. */
+/** Starts programs in a node as they were originally started, unless they are already running. */
 interface StartProgramsAction {
   readonly do: 'start-programs';
   readonly node: NodeRef;
   readonly programs: readonly ProgramRef[];
 }
 
-/** A program that ran in a node, and all that it takes to have it again: proc(5). */
+/** A program that ran in a node, with the data from /proc that is needed to restart it. */
 export interface ProgramRef {
   readonly command: string;
   readonly argv: readonly string[];
-  /** 'NAME=value' */
+  /** Entries of the form 'NAME=value'. */
   readonly env: readonly string[];
-  /** its working directory */
+  /** The working directory. */
   readonly directory: string;
 }
 
-/** Turn a node on. Only the engine can: it has parked its links. */
+/** Powers on a node. Only the engine can do this, because it has parked the node's links. */
 interface PowerOnAction {
   readonly do: 'turn-on';
   readonly node: string;
 }
 
-/** Ask Docker for a container's own state again. */
+/** Starts or unpauses a container through Docker. */
 interface RestoreContainerAction {
   readonly do: 'container';
   readonly node: string;
@@ -237,33 +252,35 @@ interface RestoreContainerAction {
   readonly want: 'started' | 'unpaused';
 }
 
-/** Remove every container and network with the label, 'chaos-run=<id>'. */
+/** Removes every container and network with the label 'chaos-run=<id>'. */
 interface RemoveContainersAction {
   readonly do: 'remove-containers';
   readonly docker: string;
   readonly label: string;
 }
 
-/** Remove directories of a run, with all that is in them. Each bears our name: chaos-... or clab-chaos-... */
+/** Removes a run's directories recursively. Each name must start with chaos- or clab-chaos-. */
 interface RemoveDirectoriesAction {
   readonly do: 'remove-directories';
   readonly paths: readonly string[];
 }
 
-/** Remove a control group of ours, in every hierarchy, when what was in it has ended. It bears our name: chaos-... */
+/** Removes a cgroup from every hierarchy after its processes have exited. Its name must start with chaos-. */
 interface RemoveCgroupAction {
   readonly do: 'remove-control-group';
   readonly name: string;
 }
 
-/** Remove what clients of a ledger have written to a database that outlives the run. */
+/** Removes the records that a ledger's clients wrote to a database that outlives the run. */
 interface RemoveRecordsAction {
   readonly do: 'remove-records';
   readonly store: DatabaseName;
-  /** what they stand under there */
+  /** The name under which the records are stored. */
   readonly ledger: string;
   readonly port: number;
-  /** every one holds them, and one or several take writes; `addresses`: where it may listen */
+  /**
+   * Every member holds the records, and at least one accepts writes. `addresses` lists where a member may be listening.
+   */
   readonly members: readonly { readonly node: NodeRef; readonly addresses: readonly string[] }[];
 }
 

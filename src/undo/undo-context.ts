@@ -1,29 +1,29 @@
 import type { CommandResult, NodeExecOptions } from '../linux/process/spawn.ts';
 import type { NodeRef } from './undo-action.ts';
 
-/** Where undoing happens: in the engine, which holds the nodes, or in a process that finds them again. */
+/** Gives undo actions access to nodes. The engine holds its nodes, and other processes must find them again. */
 export interface UndoContext {
   node(nodeRef: NodeRef): Promise<UndoNode | AbsentNode>;
-  /** null: not in the engine */
+  /** Null outside the engine. */
   readonly engine: EngineUndo | null;
 }
 
-/** A node without processes or network: what was done to them has ended with them. */
+/** A node without processes or network. Changes to them have disappeared too. */
 export interface AbsentNode {
   readonly absent: true;
-  /** for people: 'has no power', 'is gone' */
+  /** For messages, such as 'no longer exists'. */
   readonly reason: string;
-  /** will it have the same files when it comes back? */
+  /** Whether the node will have the same files when it returns. */
   readonly keepsFiles: boolean;
 }
 
-/** A node that is there. */
+/** A running node. */
 export interface UndoNode {
   readonly absent?: false;
   readonly name: string;
-  /** /proc/<pid>/root is its file system; null: it has none of its own */
+  /** The node's filesystem is /proc/<pid>/root. Null if it has no private filesystem. */
   readonly initPid: number | null;
-  /** run `body` synchronously in its network namespace */
+  /** Runs `body` synchronously in the node's network namespace. */
   inNet<T>(body: () => T): T;
   exec(
     argv: readonly string[],
@@ -31,16 +31,16 @@ export interface UndoNode {
   ): Promise<CommandResult>;
 }
 
-/** What only the engine can do. Texts are what people are told then. */
+/** The undo operations that only the engine can perform. Returned strings are messages for the user. */
 export interface EngineUndo {
   startService(node: string, service: string): Promise<string>;
   /** Starts a command whose output goes to the node's exec.log. Returns false, and starts nothing, if the driver cannot. */
   runWithLog(node: string, argv: readonly string[]): boolean;
   turnOn(node: string): Promise<string>;
-  /** of a daemon, which may have been started again meanwhile; null: it does not run */
+  /** Returns the current PID of a daemon, which may have been restarted, or null if it is not running. */
   servicePid(node: string, service: string): number | null;
-  /** daemons that run there as long as the node does */
+  /** Returns the daemons that run for as long as the node does. */
   daemons(node: string): readonly string[];
-  /** a tmpfs of the engine's own mount namespace */
+  /** Resizes a tmpfs in the engine's mount namespace. */
   resize(mountPoint: string, bytes: number): void;
 }

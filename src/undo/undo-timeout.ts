@@ -1,12 +1,12 @@
-/** An undo step that takes longer is given up, so that the ones before it have their turn. */
+/** A slower undo step is abandoned, so that the remaining steps can run. */
 export const UNDO_STEP_TIMEOUT_MS = 20_000;
 
-/** It may end later, which then means nothing. */
+/** An undo step timed out. If it finishes later, its result is ignored. */
 export class UndoTimeoutError extends Error {
   override readonly name = 'UndoTimeoutError';
 }
 
-/** @throws NotInTime when it has not ended within the time */
+/** @throws UndoTimeoutError if `body` does not finish in time */
 export async function withUndoTimeout<T>(
   body: () => Promise<T>,
   timeoutMs: number = UNDO_STEP_TIMEOUT_MS,

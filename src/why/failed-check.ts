@@ -4,8 +4,8 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
 /**
- * The check that somebody asks about.
- * @param name undefined: the only one that failed
+ * Returns the failed check to explain.
+ * @param name The name of the check, or undefined for the only failed check.
  * @throws ChaosError 'usage'
  */
 export function findFailedCheck({ checks }: RunResult, name: string | undefined): CheckResult {

@@ -2,12 +2,17 @@ import { formatFaultName } from '../fault/fault-name.ts';
 import type { PlannedStep } from '../plan/plan.ts';
 import { countSamples, isFailureRateSignificant, type TrialSample, type Trial } from './trial.ts';
 
-/** What the runs prove. */
+/** The conclusion of the trials. */
 export interface CauseFinding {
   /**
-   * needed: it is gone without any one of `causes`. sufficient: no step is needed, and each of `causes` alone brings it about.
-   * combined: it takes several steps, and no particular one. no-fault: it fails without all steps too. luck: it comes and goes
-   * with nothing left out. unknown: runs that would decide it were inconclusive. not-repeated: the run did not fail again.
+   * One of:
+   * - needed: removing any one of `causes` removes the failure.
+   * - sufficient: no step is needed, and each of `causes` alone produces the failure.
+   * - combined: the failure needs several steps, but no particular one.
+   * - no-fault: the check also fails without any step.
+   * - luck: the failure is intermittent even with nothing removed.
+   * - unknown: the deciding runs were inconclusive.
+   * - not-repeated: the run did not fail again.
    */
   readonly answer:
     'needed' | 'sufficient' | 'combined' | 'no-fault' | 'luck' | 'unknown' | 'not-repeated';
@@ -15,15 +20,16 @@ export interface CauseFinding {
   readonly trials: readonly Trial[];
 }
 
-/** Runs the timeline without these steps or faults. Draw 0 has the seed of the run. */
+/** Runs the timeline without these steps or faults. Draw 0 uses the seed of the original run. */
 export type RunTrial = (without: readonly string[], draw: number) => Promise<TrialSample>;
 
 type CandidateStep = Pick<PlannedStep, 'id' | 'faults'>;
 type CauseConclusion = Omit<CauseFinding, 'trials'>;
 
 /**
- * Leaves out one step at a time, and then one fault at a time of the steps that are needed. Any change of a run redraws its luck,
- * so a failure counts as gone only if it stays away in `tries` runs, and comes often enough in as many with nothing left out.
+ * Removes one step at a time, and then one fault at a time from the needed steps. Any change to a run also changes its
+ * random outcomes. So a failure counts as gone only if it is absent in `tries` runs, and occurs often enough in as many
+ * control runs.
  */
 export async function findCauses(
   steps: readonly CandidateStep[],
@@ -69,7 +75,7 @@ async function narrowToFaults(
 }
 
 async function tryEachAlone(ids: readonly string[], trials: TrialRunner): Promise<CauseConclusion> {
-  // a step of which nothing is known may be needed after all
+  // A step with an inconclusive trial may still be needed.
   if (trials.hasUnknown()) return { answer: 'unknown', causes: [] };
   const causes: string[] = [];
   for (const id of ids) {
@@ -79,7 +85,7 @@ async function tryEachAlone(ids: readonly string[], trials: TrialRunner): Promis
   return { answer: trials.hasUnknown() ? 'unknown' : 'combined', causes };
 }
 
-/** Makes each trial once, with no more runs than decide it. */
+/** Runs each trial once, with only as many runs as its result needs. */
 class TrialRunner {
   readonly #tries: number;
   readonly #run: RunTrial;
@@ -98,13 +104,13 @@ class TrialRunner {
     return this.all.some((trial) => trial.without.length > 0 && countSamples(trial, 'unknown') > 0);
   }
 
-  /** 'holds': in every try. One failure shows that it can fail without them. */
+  /** Returns 'holds' if the check passes in every try. One failure shows that it can fail without these steps. */
   async without(names: readonly string[]): Promise<TrialSample['outcome']> {
     const { samples } = await this.#getOrRun(names, ({ outcome }) => outcome !== 'holds');
     return samples.at(-1)?.outcome ?? 'unknown';
   }
 
-  /** 'fails': so often, with nothing left out, that its absence means something. */
+  /** Returns 'fails' if the unchanged timeline fails often enough for the absence of the failure to be significant. */
   async control(): Promise<'fails' | 'luck' | 'unknown'> {
     const trial = await this.#getOrRun([], () => false);
     if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#tries)) return 'fails';

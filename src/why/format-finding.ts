@@ -4,14 +4,14 @@ import type { Plan } from '../plan/plan.ts';
 import type { CauseFinding } from './find-causes.ts';
 import { countSamples, findWorstSample, type TrialSample, type Trial } from './trial.ts';
 
-/** How the outcome of a trial run is shown. The keys are the values in the JSON output. */
+/** The label for the outcome of a trial run. The keys are the values in the JSON output. */
 export const TRIAL_OUTCOME_LABELS: Readonly<Record<TrialSample['outcome'], string>> = {
   fails: 'failed',
   holds: 'passed',
   unknown: 'inconclusive',
 };
 
-/** 'without cut', 'with only cut' */
+/** Formats a name such as 'without cut' or 'with only cut'. */
 export function formatTrialName(without: readonly string[], { steps }: Plan): string {
   if (without.length === 0) return 'with every step';
   if (without.length === 1) return `without ${formatList(without)}`;
@@ -19,13 +19,13 @@ export function formatTrialName(without: readonly string[], { steps }: Plan): st
   return kept.length === 0 ? 'without any step' : `with only ${formatList(kept)}`;
 }
 
-/** 'passed in 3 of 3' */
+/** Formats a tally such as 'passed in 3 of 3'. */
 export function formatTrialTally(trial: Trial): string {
   const { outcome } = findWorstSample(trial);
   return `${TRIAL_OUTCOME_LABELS[outcome]} in ${countSamples(trial, outcome)} of ${trial.samples.length}`;
 }
 
-/** The answer, and what it leaves open, a sentence each. */
+/** Returns one sentence for the answer, and one for each inconclusive trial. */
 export function describeFinding(finding: CauseFinding, plan: Plan): readonly string[] {
   const inconclusiveTrials = finding.trials.filter((trial) => countSamples(trial, 'unknown') > 0);
   return [
@@ -65,7 +65,7 @@ function describeAnswer({ answer, causes, trials }: CauseFinding, plan: Plan): s
   }
 }
 
-/** 'cut (black-hole)', 'both#1 (kill)' */
+/** Formats a cause such as 'cut (black-hole)' or 'both#1 (kill)'. */
 function formatCause(cause: string, { steps }: Plan): string {
   const { step: id, index } = parseFaultName(cause);
   const { faults = [] } = steps.find((step) => step.id === id) ?? {};

@@ -5,13 +5,14 @@ import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
-/** An edge that came later than this after its moment waited for a signal that is known only afterwards. */
+/** A boundary that is later than this waited for a signal that is known only after a delay. */
 const ON_TIME_NS = 1e6;
 
 /**
- * A completed run as a plan that waits for nothing: each step has the times and targets that it had, and the run lasts as long. So
- * a step can be left out without moving another, or a window of the check. Only that check is judged.
- * @param plan with the targets that were played
+ * Converts a completed run to a plan without triggers. Each step keeps its actual times and targets, and the run keeps
+ * its length. A step can then be removed without moving other steps or the check's window. Only the given check is
+ * evaluated.
+ * @param plan The plan with the targets that the run actually chose.
  */
 export function toPinnedPlan(
   plan: Plan,

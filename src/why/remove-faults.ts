@@ -2,8 +2,8 @@ import { formatFaultName } from '../fault/fault-name.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 
 /**
- * A pinned plan without some steps (`cut`) or faults of steps (`cut#1`). A step that is left out keeps its edges and does nothing
- * at them: windows of checks are made of those.
+ * Removes steps (`cut`) or single faults (`cut#1`) from a pinned plan. A removed step stays as a no-op with the same
+ * boundaries, because the windows of checks refer to them.
  */
 export function removeFaults(plan: Plan, names: readonly string[]): Plan {
   const removed = new Set(names);

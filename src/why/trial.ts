@@ -1,25 +1,25 @@
 import type { RunResult } from '../check/result.ts';
 
-/** What one run says of the check. */
+/** The outcome of the check in one run. */
 export interface TrialSample {
   readonly outcome: 'fails' | 'holds' | 'unknown';
-  /** what the check saw, or why nothing is known */
+  /** The check's observation, or the reason why the outcome is unknown. */
   readonly observed: string;
   readonly directory: string;
 }
 
 /** The runs of one variant of the timeline. */
 export interface Trial {
-  /** steps, and faults of steps as `step#index`; none: the control */
+  /** The removed steps, and removed faults as `step#index`. The list is empty for the control. */
   readonly without: readonly string[];
-  /** the first has the seed of the run; each further one other luck */
+  /** The first sample uses the seed of the original run. Each further sample uses different random draws. */
   readonly samples: readonly TrialSample[];
 }
 
-/** A check fails only in a run that nothing has spoiled, and holds only in one of which everything is known. */
+/** Classifies a run. A failure counts only in a valid run, and a pass only in a run with complete evidence. */
 export function toTrialSample(result: RunResult, name: string, directory: string): TrialSample {
   const { outcome, checks, host, dose } = result;
-  // 'runs again' is a check only where it fails
+  // The built-in check 'stopped programs restart' exists only when it fails.
   const check = checks.find((candidate) => candidate.name === name) ?? {
     outcome: 'pass',
     observed: 'passed',
@@ -29,7 +29,7 @@ export function toTrialSample(result: RunResult, name: string, directory: string
   if (check.outcome === 'known' ? !isInvalid : check.outcome === 'fail' && outcome === 'fail') {
     return { outcome: 'fails', observed, directory };
   }
-  // the failure of another check hides what would have made the run inconclusive
+  // The failure of another check can hide problems that would have made the run inconclusive.
   const isKnown =
     result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
   if (check.outcome === 'pass' && (outcome === 'pass' || (outcome === 'fail' && isKnown))) {
@@ -47,7 +47,7 @@ export function toTrialSample(result: RunResult, name: string, directory: string
   return { outcome: 'unknown', observed: result.reason, directory };
 }
 
-/** The first run in which the check failed, else one that says nothing, else the first. */
+/** Returns the first failed sample, or else the first unknown one, or else the first sample. */
 export function findWorstSample({ samples }: Trial): TrialSample {
   const findFirst = (wanted: TrialSample['outcome']): TrialSample | undefined =>
     samples.find(({ outcome }) => outcome === wanted);
@@ -58,12 +58,12 @@ export function countSamples({ samples }: Trial, outcome: TrialSample['outcome']
   return samples.filter((sample) => sample.outcome === outcome).length;
 }
 
-/** The usual level of 5 %: three failures in three against none in three just reach it. */
+/** The usual 5% significance level. Three failures in three runs against none in three just reach it. */
 const MIN_ODDS = 20;
 
 /**
- * Fisher's exact test, one-sided: were a step of no account, would all failures fall among the runs with it, and none among as many
- * without it, at most one time in twenty?
+ * Applies Fisher's exact test, one-sided. If a step had no effect, the probability that all failures fall among the
+ * runs with it, and none among as many runs without it, must be at most 1 in 20.
  */
 export function isFailureRateSignificant(failures: number, tries: number): boolean {
   let [allArrangements, extremeArrangements] = [1, 1];

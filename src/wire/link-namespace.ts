@@ -8,86 +8,97 @@ import type {
 } from '../desired-state/desired-effect.ts';
 
 /**
- * The wire room, as the engine's main thread sees it. One worker lives in the room's network namespace and does
- * everything that is bound to time: deadlines, the applier, the rtnetlink listener, the capture, probe packets.
- * All times here are *lab ns*: integer nanoseconds on CLOCK_MONOTONIC since the engine's origin (`originNs`).
- *
- * `room/` is that worker, which puts the other folders to use: `links/` (wires, and what the kernel tells of interfaces),
- * `rules/` (nftables), `queue/` (netem), `capture/` (control frames), `stream/` (probe packets), `send/` (frames of faults,
- * answers to refused packets), `gauge/` (doses, traffic).
+ * The main thread's interface to the link namespace. One worker thread runs in that namespace and does all
+ * time-critical work: applying faults on schedule, listening to rtnetlink, capturing frames and sending probe packets.
+ * All times are lab time: integer nanoseconds of CLOCK_MONOTONIC since the engine's origin (`originNs`).
+ * `namespace/` has the worker, which uses the other folders: `links/` (wires and interface state), `rules/` (nftables),
+ * `queue/` (qdiscs), `capture/` (control frames), `stream/` (probe packets), `send/` (injected frames and reject
+ * replies) and `meter/` (fault verification and traffic counters).
  */
 export interface LinkNamespace {
-  /** When it has started: what the kernel that it runs on can do. What is asked of it before waits until then. */
+  /** Resolves to the kernel's capabilities when the worker has started. Earlier calls are queued until then. */
   readonly started: Promise<QdiscSupport>;
-  /** lab ns now */
+  /** Returns the current lab time. */
   now(): number;
-  /** give the namespace an nsid and report its links, addresses and bridge ports from now on (starting with a dump) */
+  /** Assigns the namespace an nsid and reports its links, addresses and bridge ports, starting with a dump. */
   watchNode(node: string, netnsFd: number): Promise<void>;
-  /** make both veth pairs of every wire, chains and qdiscs first, then raise the ends; resolves when all are up */
+  /**
+   * Creates both veth pairs of every wire with their chains and qdiscs, then sets the ends up. Resolves when all are
+   * up.
+   */
   addWires(wires: readonly WireSpec[]): Promise<void>;
-  /** a node's death takes its wires down (an open fd keeps a dead node's carrier up otherwise), its return raises them */
+  /**
+   * Takes a dead node's wires down, or brings them back up. An open descriptor would otherwise keep a dead node's
+   * carrier up.
+   */
   setNodeAlive(node: string, alive: boolean): void;
-  /** at `atNs` (or at once when past), bring the room to `wants`: the whole desired state, not a change */
+  /**
+   * Applies the boundary at `atNs`, or immediately if that time has passed. It carries the whole desired state, not a
+   * change.
+   */
   schedule(boundary: ScheduledBoundary): void;
   /**
-   * Forget edges that are not yet due and take these, in order of time; those with a key that has been applied are left
-   * out. What of the others is due already is applied at once, with the wants of the latest of all these that is due.
+   * Replaces all pending boundaries with these, which must be sorted by time. A boundary whose key was already applied
+   * is skipped. Overdue boundaries are applied immediately, with the desired state of the latest one that is due.
    */
   replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void;
-  /** do now what takes long before an edge with these wants (tables of delay distributions) */
+  /** Does the slow preparation for these effects in advance, such as computing delay tables. */
   warmUp(effects: readonly DesiredEffect[]): void;
-  /** probe packets at a fixed rate from absolute deadlines */
+  /** Starts sending probe packets at a fixed rate, on absolute deadlines. */
   startStream(stream: StreamSpec): void;
-  /** what is given to the kernel is still sent; its last report says that it is */
+  /** Stops a stream. Packets already submitted to the kernel are still sent. The final report has `isLast` set. */
   stopStream(id: string): void;
-  /** reports of type 'traffic' every so often, at multiples of it */
+  /** Starts reports of type 'traffic' at multiples of `everyNs`. */
   watchTraffic(everyNs: number): void;
   /** Starts reports of type 'routes' for every node. A further call reads all nodes again. */
   watchRoutes(): Promise<void>;
-  /** write down when the logs of daemons grow */
+  /** Starts recording when daemon logs grow. */
   watchLogs(logs: WatchedLogs): void;
-  /** reports of type 'netlink' with what this socket hears; the room owns it from now on */
+  /** Starts reports of type 'netlink' with this socket's messages. The link namespace takes ownership of the socket. */
   watchNetlink(id: string, fd: number): void;
-  /** resolves when all that it has heard so far is reported */
+  /** Resolves when all messages that the socket has received so far have been reported. */
   drainNetlink(fd: number): Promise<void>;
   closeNetlink(fd: number): void;
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void;
   close(): Promise<void>;
 }
 
-/** Found by trying, at the start of the room. */
+/** The optional qdiscs that the kernel supports, detected at startup. */
 export interface QdiscSupport {
-  /** sch_netem: delay, jitter, burst loss, corruption, reordering, slots */
+  /** True if sch_netem is available, for delay, jitter, burst loss, corruption, reordering and slots. */
   readonly netem: boolean;
-  /** sch_prio: impairments of a class of frames (with netem) */
+  /** True if sch_prio and sch_netem are available, for impairing a single traffic class. */
   readonly bands: boolean;
 }
 
 export interface WatchedLogs {
-  /** the directory that has one for each node */
+  /** The directory that has a subdirectory for each node. */
   readonly root: string;
-  /** the file that their times are written to */
+  /** The output file for the times. */
   readonly timesPath: string;
-  /** lab ns of the event `run-started`: by it the times are put beside the events */
+  /** The lab time of the `run-started` event, used to align the times with the events. */
   readonly startedNs: number;
 }
 
 export interface LinkNamespaceOptions {
   /**
-   * Give probe packets to the kernel ahead of their time (io_uring), where the kernel can do that: for one whose system
-   * calls are dear and whose clock keeps it to the microsecond, which is the embedded one. Otherwise each is sent by the
-   * room when its time has come.
+   * Submits probe packets ahead of time through io_uring, if the kernel supports it. This suits the embedded kernel,
+   * where system calls are expensive and timers are accurate to the microsecond. Otherwise the worker sends each packet
+   * at its deadline.
    */
   readonly sendAhead: boolean;
   /**
-   * Who keeps every frame (host/frame-file.ts). The embedded kernel is offered them whether they are wanted or not: only
-   * whoever started it knows, so that the run is the same.
+   * Selects whether the kernel or the worker stores all frames in the frame file. The embedded kernel always gets the
+   * frames, and only the runner knows whether they are written. Capturing therefore does not change the run.
    */
   readonly frames?:
     { readonly by: 'kernel' } | { readonly by: 'room'; readonly path: string } | undefined;
 }
 
-/** A thread that is woken for each packet is late by less, on a machine that has time for it. */
+/**
+ * A send counts as late beyond this. On a machine with enough CPU, a thread that wakes for each packet is more
+ * punctual.
+ */
 export const LATE_SEND_NS = 10e6;
 
 export interface WireSpec {
@@ -95,8 +106,8 @@ export interface WireSpec {
   readonly rateBitPerSec: number;
   readonly queueLimitPackets: number;
   /**
-   * The two interfaces are there already, and joined: the room makes nothing. What is asked of a direction is done in
-   * the node that it leaves, in a table of its own and, while a fault needs it, a queueing tree of its own.
+   * The two interfaces already exist and are connected, so no devices are created. Faults apply in the sending node,
+   * with a separate nftables table and, while needed, a qdisc tree.
    */
   readonly isDirect?: true;
   readonly a: WireEndSpec;
@@ -108,55 +119,62 @@ export interface WireEndSpec {
   readonly interface: string;
   readonly mac: string;
   readonly mtu: number;
-  /** the node's network namespace */
+  /** The node's network namespace. */
   readonly netnsFd: number;
-  /** somebody else (containerlab) made the pair, and this is its other end: the room takes it as its own */
+  /** Set if another tool (containerlab) created the veth pair. This outer end is moved into the link namespace. */
   readonly hostEnd?: HostEnd;
 }
 
 export interface HostEnd {
-  /** the network namespace where it is */
+  /** The network namespace that currently has the device. */
   readonly netnsFd: number;
   readonly device: string;
 }
 
 export interface ScheduledBoundary {
   readonly id: string;
-  /** edges with one key are one edge, whatever they want: only one of them is applied; default: the id */
+  /** Only one boundary per key is applied. Defaults to `id`. */
   readonly key?: string;
   readonly atNs: number;
   readonly wants: readonly DesiredEffect[];
 }
 
-/** A stream of packets from one socket of a node to another; the worker does no protocol. */
+/**
+ * A stream of packets from a socket in one node to a socket in another. The worker knows nothing about the protocol.
+ */
 export interface StreamSpec {
   readonly id: string;
-  /** connected, non-blocking; the packet is sent with send(2) */
+  /** A connected, non-blocking socket for send(2). */
   readonly sendFd: number;
-  /** non-blocking, SO_TIMESTAMPNS set; may be the same fd. Several where several nodes hold the address */
+  /**
+   * Non-blocking sockets with SO_TIMESTAMPNS, one for each node that has the target address. They may include `sendFd`.
+   */
   readonly receiveFds: readonly number[];
   readonly firstAtNs: number;
   readonly intervalNs: number;
-  /** the packet; a big-endian u32 sequence number is written at `sendOffset` before each send */
+  /** The packet template. A big-endian u32 sequence number is written at `sendOffset` before each send. */
   readonly packet: Uint8Array;
   readonly sendOffset: number;
-  /** where the sequence number is in what `receiveFds` give */
+  /** The offset of the sequence number in received packets. */
   readonly receiveOffset: number;
-  /** how often received packets are taken out of the socket (kernel time stamps make this harmless) */
+  /** How often to read the receive sockets. Kernel timestamps keep the receive times exact. */
   readonly drainEveryNs: number;
-  /** Report where its packets are seen on wires. They end in a `TRAILER`, which begins at `sendOffset`. */
+  /** Reports where the packets are seen on wires. They must end in a `TRAILER` that starts at `sendOffset`. */
   readonly trace?: TraceSpec | undefined;
 }
 
-/** The words that end a traced packet, in bytes before its end. Tags and tunnels add headers, and leave the end alone. */
+/**
+ * The offsets of the trailer's words from the end of a traced packet. Tags and tunnels add headers but do not change
+ * the end.
+ */
 export const TRAILER = { sequence: 12, stream: 8, magic: 4 } as const;
 
 export interface TraceSpec {
-  /** where the TTL or hop limit is, in bytes before the end of a packet: no tunnel moves that */
+  /** The offset of the TTL or hop limit from the end of the packet, which no tunnel changes. */
   readonly ttlFromEnd: number;
 }
 
-/** A packet of a traced stream enters a wire (before any fault) or leaves it. */
+/** A packet of a traced stream, seen entering a wire (before any fault) or leaving it. */
 export interface PacketSighting extends WireDirection {
   readonly tNs: number;
   readonly stage: 'in' | 'out';
@@ -165,9 +183,9 @@ export interface PacketSighting extends WireDirection {
 }
 
 export interface StreamTrace {
-  /** since the last report, in order; those that led to a packet's reception come no later than it does */
+  /** The sightings since the last report, in order. A packet's sightings are reported no later than its reception. */
   readonly sightings: readonly PacketSighting[];
-  /** the capture has overflowed: sightings before this moment may be missing. -Infinity: it never has */
+  /** Sightings before this time may be missing because the capture overflowed. -Infinity if it never did. */
   readonly blindToNs: number;
 }
 
@@ -180,7 +198,7 @@ export type LinkNamespaceReport =
       readonly scheduledNs: number;
       readonly fromNs: number;
       readonly toNs: number;
-      /** Every direction that loses or copies frames from now on. */
+      /** Every direction that loses or copies frames after this boundary. */
       readonly obstacles: readonly Obstacle[];
       readonly inForce: readonly {
         readonly link: string;
@@ -197,10 +215,10 @@ export type LinkNamespaceReport =
       readonly link: string;
       readonly direction: Direction;
       readonly stage: 'in' | 'out';
-      /** from the Ethernet header on, at most 256 bytes */
+      /** At most 256 bytes, starting at the Ethernet header. */
       readonly bytes: Uint8Array;
     }
-  /** frames like others that were reported just before: so many came so thick that they were only counted */
+  /** Duplicates of recently reported frames that were only counted, because of a flood. */
   | (WireDirection & {
       readonly type: 'frames-left-out';
       readonly tNs: number;
@@ -218,13 +236,16 @@ export type LinkNamespaceReport =
       readonly adminUp: boolean;
       readonly carrier: boolean;
       readonly mac: string;
-      /** name of the bridge that it is a port of */
+      /** The name of the bridge that has this interface as a port. */
       readonly bridge: string | null;
-      /** IFLA_BRPORT_STATE: 0 disabled 1 listening 2 learning 3 forwarding 4 blocking; null: not a bridge port */
+      /**
+       * IFLA_BRPORT_STATE: 0 disabled, 1 listening, 2 learning, 3 forwarding, 4 blocking. Null if it is not a bridge
+       * port.
+       */
       readonly portState: number | null;
-      /** ifindex of the interface that it stands on (a VLAN, a macvlan); 0: none */
+      /** The ifindex of the lower interface of a VLAN or macvlan, or 0 if there is none. */
       readonly lower: number;
-      /** the tag that its frames get there; null: none */
+      /** The VLAN tag of its frames on the lower interface, or null if they are untagged. */
       readonly vlan: number | null;
     }
   | {
@@ -232,44 +253,44 @@ export type LinkNamespaceReport =
       readonly tNs: number;
       readonly node: string;
       readonly interface: string;
-      /** '10.0.0.1/24' */
+      /** For example '10.0.0.1/24'. */
       readonly address: string;
       readonly present: boolean;
     }
   | {
       readonly type: 'stream';
       readonly id: string;
-      /** packets sent since the last report: sequence numbers are consecutive from `firstSequence` */
+      /** The sequence number of the first packet in `sentNs`. The others follow consecutively. */
       readonly firstSequence: number;
       readonly sentNs: Float64Array;
-      /** send(2) failed for these sequence numbers (errno): the packet never left the node */
+      /** Packets for which send(2) failed, so they never left the node. */
       readonly sendErrors: readonly { readonly sequence: number; readonly errno: number }[];
       readonly receivedSequence: Uint32Array;
       readonly receivedNs: Float64Array;
-      /** indexes into `receiveFds` */
+      /** Indexes into `receiveFds`. */
       readonly receivedBy: Float64Array;
       readonly trace?: StreamTrace;
-      /** everything sent before this moment and received before it has been reported */
+      /** All sends and receptions before this time have been reported. */
       readonly completeToNs: number;
-      /** the largest lateness of a send against its deadline in this batch */
+      /** The longest time by which a send in this batch missed its deadline. */
       readonly maxLateNs: number;
-      /** sends of this batch that were late by more than LATE_SEND_NS */
+      /** The number of sends in this batch that were more than `LATE_SEND_NS` late. */
       readonly lateSends: number;
-      /** it was stopped, and this is the end of it: its sockets are no longer used */
+      /** True for the final report of a stopped stream. Its sockets are no longer used. */
       readonly isLast: boolean;
     }
   | {
       readonly type: 'traffic';
       readonly tNs: number;
-      /** every direction of every wire; counters only grow */
+      /** One entry for each direction of each wire. The counters are cumulative. */
       readonly segments: readonly SegmentTraffic[];
     }
-  /** a storm that multiplied beyond its limit was stopped, and its frames were taken out of every wire */
+  /** A storm exceeded its amplification limit. It was stopped, and its frames are dropped on every wire. */
   | (WireDirection & {
       readonly type: 'storm-aborted';
       readonly tNs: number;
       readonly fault: string;
-      /** where its frames passed most often: so often for each that was sent */
+      /** The segment with the highest amplification, which is the number of passes per frame sent. */
       readonly segment: WireDirection;
       readonly amplification: number;
       readonly most: number;
@@ -284,48 +305,51 @@ export type LinkNamespaceReport =
   | {
       readonly type: 'error';
       readonly message: string;
-      /** it is the machine that does not give what it takes */
+      /** True if the cause is a resource limit of the machine. */
       readonly isLimit?: boolean;
     };
 
 export interface NetlinkReport {
   readonly type: 'netlink';
   readonly id: string;
-  /** when they were taken out of the socket */
+  /** When the messages were read from the socket. */
   readonly tNs: number;
-  /** netlink messages, one after the other */
+  /** The concatenated netlink messages. */
   readonly bytes: Uint8Array;
-  /** none were lost since the last report */
+  /** False if messages were lost since the last report. */
   readonly isWhole: boolean;
 }
 
 export interface SegmentTraffic extends WireDirection {
-  /** that entered here, before any fault */
+  /** The frames that entered here, counted before any fault. */
   readonly frames: number;
-  /** of them those that a storm fault has made, wherever it put them */
+  /** The part of `frames` that storm faults generated, on any link. */
   readonly stormFrames: number;
-  /** of them, for each that was sent since the storms that are (or were last) in force began; 0 before any */
+  /** Storm frames per frame sent, since the current or most recent storms began. It is 0 before any storm. */
   readonly amplification: number;
-  /** that the queue at the end of this direction had no room for */
+  /** The frames dropped because this direction's queue was full. */
   readonly overflowed: number;
-  /** in that queue now */
+  /** The frames in that queue now. */
   readonly waiting: number;
 }
 
 export interface VerificationReport {
   readonly type: 'dose';
-  /** the `fault` of the want */
+  /** The `fault` of the desired effect. */
   readonly fault: string;
   readonly link: string;
   readonly direction: Direction;
   readonly quantity: ExpectedEffect['quantity'];
   readonly seen: number;
   readonly hit: number;
-  /** of a fault for large frames: those that were nearly as large, or larger */
+  /** For a `larger-than` fault, the frames that were close to the limit or above it. */
   readonly near?: number;
-  /** of a fault that changes while it is in force: what it asked of these very frames */
+  /** For a fault that varies while active, the configured value averaged over these frames. */
   readonly asked?: number;
-  /** read from the times of frames (`seen` were watched, `hit` of them say something); null: none says anything */
+  /**
+   * The value measured from frame timestamps, or null if no frame was usable. `seen` frames were observed, and `hit` of
+   * them were usable.
+   */
   readonly measured?: number | null;
   readonly interval?: readonly [low: number, high: number];
 }

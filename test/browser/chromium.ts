@@ -3,7 +3,7 @@ import { chromium, type Browser, type Page } from 'playwright-core';
 
 const CHROMIUM_PATH = '/usr/bin/chromium';
 
-/** Debian's chromium, which asks nobody anything; undefined where it is not installed. */
+/** Starts Debian's Chromium without background network traffic. Returns undefined if it is not installed. */
 export async function startChromium(): Promise<Browser | undefined> {
   if (!existsSync(CHROMIUM_PATH)) return undefined;
   return chromium.launch({
@@ -21,8 +21,8 @@ export async function startChromium(): Promise<Browser | undefined> {
 }
 
 /**
- * Wait until this holds in the page. Playwright's own waiting evaluates text there, which the policy of our pages forbids as soon as it
- * has to ask twice.
+ * Waits until a condition is true in the page. Playwright's `waitForFunction` evaluates a string when it polls again,
+ * which the content security policy of these pages forbids.
  */
 export async function waitUntil<Argument>(
   page: Page,

@@ -124,7 +124,7 @@ describe('index.html in a browser', function () {
   ]) {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
       const { page, troubles: problems } = await open(name, { width, scheme, hash });
-      // through the debugger: the page's own policy lets no other script in
+      // Inject axe through the debugger, because the page's policy blocks other scripts.
       const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
       const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
       assert.deepEqual(descriptions, []);

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 
-/** The start tags of the visible elements that reach beyond the window, or that the user would have to scroll sideways. */
+/** Returns the start tags of the visible elements that extend beyond the window or need horizontal scrolling. */
 export function findOverflowingElements(page: Page): Promise<string[]> {
   return page.locator('html, body *').evaluateAll((elements) =>
     elements

@@ -20,7 +20,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 
 interface OpenedPage {
   readonly page: Page;
-  /** console errors, page errors, requests for anything but the file */
+  /** Console errors, page errors, and requests for anything other than the file. */
   readonly troubles: readonly string[];
 }
 
@@ -87,7 +87,7 @@ describe('report.html in a browser', function () {
     });
     await page.goto(`file://${join(directory, name)}`);
     await page.waitForSelector('h1');
-    // it is drawn once its width is known, after the first frame
+    // The timeline is drawn after the first frame, once its width is known.
     if ((await page.locator('.tl').count()) > 0) await page.waitForSelector('.tl-axis');
     return { page, troubles: problems };
   }
@@ -102,12 +102,12 @@ describe('report.html in a browser', function () {
   ]) {
     for (const scheme of ['light', 'dark'] as const) {
       for (const width of [375, 1440]) {
-        // the odd ones: once narrow, once wide
+        // Test the special pages in only two combinations: one narrow and one wide.
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
           const { page, troubles: problems } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS);
-          // through the debugger: the page's own policy lets no other script in
+          // Inject axe through the debugger, because the page's policy blocks other scripts.
           const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
           const { violations } = found as {
             violations: { id: string; nodes: { html: string }[] }[];
@@ -203,7 +203,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  /** Where a moment of the run is on the screen, in the row of this name. */
+  /** Returns the screen position of a time in the named timeline row. */
   async function screenPosition(page: Page, rowKey: string, ms: number): Promise<[number, number]> {
     const svg = page.locator(`[data-thing="${rowKey}"] > svg`).first();
     await svg.scrollIntoViewIfNeeded();
@@ -216,7 +216,7 @@ describe('report.html in a browser', function () {
 
   it('shows the events around a clicked episode, and links each event to the timeline', async () => {
     const { page } = await open('usual.html');
-    // two masters from 212.939 s to 214.33 s
+    // There are two masters from 212.939 s to 214.33 s.
     await page.mouse.click(...(await screenPosition(page, 'lane gw.masters', 213_500)));
     const here = page.locator('.log tr.here');
     assert.match(
@@ -227,7 +227,7 @@ describe('report.html in a browser', function () {
     const next = await here.locator('xpath=following-sibling::tr[1]').innerText();
     assert.match(next, /212\.939 s\s+signal\s+gw\.masters = 2/);
     assert.equal(getHash(page), '#t=212.939s');
-    // frames are among them, and go when nobody wants them
+    // Control packets are listed, and can be filtered out.
     assert.ok((await page.locator('.log tr.frame').count()) > 0);
     await page.getByLabel('control packets').uncheck();
     assert.equal(await page.locator('.log tr.frame').count(), 0);
@@ -260,7 +260,7 @@ describe('report.html in a browser', function () {
     assert.match(first, /^#t=31\.939s&from=/);
     await when.nth(1).click();
     const second = getHash(page);
-    // on its way the cursor makes no entries
+    // Moving the cursor creates no history entries.
     for (let i = 0; i < 5; i += 1) await page.keyboard.press('ArrowRight');
     await waitUntil(page, `location.hash !== ${JSON.stringify(second)}`);
     await page.goBack();
@@ -327,7 +327,7 @@ describe('report.html in a browser', function () {
     assert.equal(await page.locator('.events.open').count(), 0);
     await page.keyboard.press('Escape');
     assert.equal(await title.innerText(), 'Events');
-    // the name of a signal: from change to change
+    // On a signal name, the arrow keys move from change to change.
     await page.getByRole('button', { name: 'gw.masters' }).focus();
     await page.keyboard.press('ArrowRight');
     assert.match(
@@ -368,7 +368,7 @@ describe('report.html in a browser', function () {
 
   it('fits the width of a printed page', async () => {
     const { page } = await open('usual.html#t=213s');
-    // A4 without its margins
+    // The width of A4 without margins.
     await page.setViewportSize({ width: 688, height: 1000 });
     await page.emulateMedia({ media: 'print' });
     await page.evaluate(`dispatchEvent(new Event('beforeprint'))`);
@@ -390,7 +390,7 @@ describe('report.html in a browser', function () {
   });
 });
 
-/** what daemons print is theirs: markup, escapes of terminals, and characters that turn text round */
+/** Daemon output is untrusted. It may contain markup, terminal escapes and bidirectional control characters. */
 const HOSTILE_OUTPUT = '<img src=x onerror=alert(1)></script> \u001b[31mred\u001b[0m \u202egnp.exe';
 
 function daemonsPage(page: PageAssets): string | undefined {
@@ -413,7 +413,7 @@ function daemonsPage(page: PageAssets): string | undefined {
   return reportRenderers(evaluateLogs({ ...logs, daemonLines }), page)['report.html']?.();
 }
 
-/** 240 000 events of signals that change all the time */
+/** Returns a run with 240,000 events from signals that change constantly. */
 function largeRun(): { readonly run: ReturnType<typeof makeRun>['run']; readonly events: string } {
   const values: [number, number][] = [];
   for (let i = 0; i < 120_000; i += 1) values.push([i / 1200, i % 3]);
@@ -422,7 +422,7 @@ function largeRun(): { readonly run: ReturnType<typeof makeRun>['run']; readonly
   return { run, events: events.map((event) => `${JSON.stringify(event)}\n`).join('') };
 }
 
-/** the usual run, in a lab with 300 more hosts at one switch */
+/** Returns the sample run in a lab with 300 more hosts on one switch. */
 function largeLab(): ReturnType<typeof flakyWanRun> {
   const { run, ...logs } = flakyWanRun(1);
   const { topology } = run.plan;

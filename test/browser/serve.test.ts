@@ -52,7 +52,7 @@ describe('chaos serve in a browser', function () {
     const lines = run.events.split('\n').filter((line) => line !== '');
     const directory = join(root, 'new #1');
     let written = 0;
-    /** as the engine does: whole lines, and now and then half of one */
+    /** Appends lines as the engine does, sometimes with a partial line. */
     const writeUntil = (fraction: number): void => {
       const until = Math.floor(lines.length * fraction);
       const text = lines
@@ -66,7 +66,7 @@ describe('chaos serve in a browser', function () {
     writeLogs(directory, { run: run.run, events: '', host: run.host.split('\n')[0] ?? '' });
     const lock = lockRunDirectory(directory);
 
-    // the index knows of it without a reload
+    // The dashboard shows the new run without a reload.
     await page.locator('.live a').click();
     await page.waitForSelector('.pill');
     assert.equal(await normalizedText(page, '.pill'), 'Running');
@@ -78,7 +78,7 @@ describe('chaos serve in a browser', function () {
     assert.doesNotMatch(pageText, /\bPass\b|\bpassed\b|Cleanup OK/i);
     assert.match(pageText, /in progress/i);
 
-    // zoomed, at a moment, further down, with a word looked for
+    // Zoom in, search and scroll down.
     await page.getByRole('button', { name: 'Zoom in' }).click();
     await page.getByRole('searchbox').first().fill('masters');
     await page.evaluate('window.scrollTo(0, 500)');
@@ -95,14 +95,14 @@ describe('chaos serve in a browser', function () {
       (old) => !document.querySelector('.live').textContent.includes(old),
       before,
     );
-    // the line says it before the page has it
+    // The status bar updates before the page does.
     await page.waitForSelector(`.hero:has-text("${await labTime()}")`);
     assert.equal(await page.evaluate('document.body.dataset.mark'), 'same');
     assert.deepEqual(await page.locator('.tl-axis text').allTextContents(), axis);
     assert.equal(await page.getByRole('searchbox').first().inputValue(), 'masters');
     assert.ok(Math.abs((await timelineTop()) - topBefore) < 50);
 
-    // what was added to it is what a new visitor sees
+    // The updated page matches a freshly loaded one.
     await page.getByRole('searchbox').first().fill('');
     await page.getByRole('button', { name: 'Whole run' }).click();
     const other = await page.context().newPage();
@@ -138,7 +138,7 @@ describe('chaos serve in a browser', function () {
     const fetchResult = await page.evaluate(`fetch('/').then(() => 'seen', () => 'refused')`);
     assert.equal(fetchResult, 'refused');
 
-    // and it works as it does from a file: links to a moment, the clipboard's absence
+    // The page still works as it does from a file, including time links and a missing clipboard.
     const problems: string[] = [];
     page.on('pageerror', (error) => problems.push(error.message));
     await page.locator('.log tbody button').nth(3).click();

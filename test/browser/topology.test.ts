@@ -137,7 +137,10 @@ describe('the topology in report.html', function () {
   });
 });
 
-/** fw-b becomes master while one way of the link between the sites is cut; for ten seconds both are. */
+/**
+ * Returns a run in which fw-b becomes master after one direction of the inter-site link was cut. Both firewalls are
+ * master for ten seconds.
+ */
 function takeover() {
   const directions = [{ link: 'dci', direction: 'a>b' as const }];
   const fault = { kind: 'black-hole', params: {}, target: { directions, endpoints: [] } };
@@ -175,7 +178,7 @@ function takeover() {
   return { run, events: events.map((event) => `${JSON.stringify(event)}\n`).join('') };
 }
 
-/** the usual run, in a lab with 300 more hosts at one switch */
+/** Returns the sample run in a lab with 300 more hosts on one switch. */
 function largeLab() {
   const { run, events } = flakyWanRun(1);
   const { topology } = run.plan;

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
 
-/** What the doctor says of Debian's archive on a machine without these files and directories. */
+/** Returns the `chaos doctor` check of the Debian archive, with these files and directories hidden. */
 function archiveWithout(...paths: readonly string[]) {
   const hidden = `for path; do
   if [ -d "$path" ]; then mount -t tmpfs none "$path"; else mount --bind /dev/null "$path"; fi

@@ -7,14 +7,14 @@ import { runInProcess } from './chaos.ts';
 const SCENARIO = 'two-nodes.yml';
 const LAB = 'two-nodes.clab.yml';
 
-/** What is wrong: in `file` the first `from` becomes `to`; the error points at the first `at` and says `says`. */
+/** Replaces the first `from` in `file` with `to`. The error must point at the first `at` and match `says`. */
 interface BadFileCase {
   readonly file: typeof SCENARIO | typeof LAB;
   readonly from: string;
   readonly to: string;
   readonly at: string;
   readonly says: RegExp;
-  /** a name that is offered */
+  /** The expected suggestion. */
   readonly near?: string;
 }
 
@@ -123,7 +123,7 @@ const cases: readonly BadFileCase[] = [
   lab('  links:', '  links: {}\n  other:', '{}', /'links' must be a list/),
 ];
 
-/** `line:column` of the first `text`, both from 1 */
+/** Returns the 1-based `line:column` of the first occurrence of `text`. */
 function positionOf(text: string, source: string): string {
   const at = source.indexOf(text);
   assert.notEqual(at, -1, `the test is wrong: no ${JSON.stringify(text)}`);
@@ -142,7 +142,7 @@ describe('a bad scenario or lab file', () => {
       assert(source.includes(from), `the test is wrong: no ${JSON.stringify(from)}`);
       const wrong = source.replace(from, () => to);
       writeFileSync(path, wrong);
-      // the first place after the name of the file is what an editor jumps to
+      // An editor jumps to the position that follows the file name.
       const { code, stdout, stderr } = await runInProcess(
         ['run', SCENARIO, '--quiet'],
         directory.path(),

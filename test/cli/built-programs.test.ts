@@ -8,7 +8,7 @@ const PROGRAMS = ['cli/dispatch.js', 'engine/engine-main.js', 'undo/watchdog-mai
 describe('the built programs', () => {
   for (const program of PROGRAMS) {
     it(`${program} finds all modules that it imports`, () => {
-      // parts of earlier builds may lie beside those of this one: only what leads to others counts
+      // Files from earlier builds may still exist, so check only those that are imported.
       const found = new Set([join(distDirectory(), program)]);
       for (const path of found) {
         assert.ok(existsSync(path), path);

@@ -17,8 +17,8 @@ export interface CliResult {
 const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG: 'C.UTF-8' };
 
 /**
- * Run the built program to its end. A process each takes hundreds of times as long as what most commands do in it:
- * this is for what a process is needed for, `command` for all the rest.
+ * Runs the built program in a new process. That takes hundreds of times longer than most commands, so use
+ * `runInProcess` unless the test needs a process.
  */
 export function chaos(
   argv: readonly string[],
@@ -30,7 +30,7 @@ export function chaos(
     env: { ...environment, ...env },
     ...(input !== undefined && { input }),
     encoding: 'utf8',
-    // a limit for what hangs, less than that of the test
+    // Stop a hanging command before the test times out.
     timeout: 100_000,
   });
   return { code: status, stdout, stderr };
@@ -38,7 +38,7 @@ export function chaos(
 
 type Dispatch = (argv: readonly string[], io: Io) => Promise<number>;
 
-/** The same built commands, called as main.js calls them, without a process of their own. */
+/** Runs a built command in this process, in the same way as main.js. */
 export async function runInProcess(
   argv: readonly string[],
   cwd: string = tmpdir(),

@@ -8,7 +8,10 @@ import { faultKinds } from '../../src/fault/registry.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { chaos, runInProcess } from './chaos.ts';
 
-/** Bash reads ~/.bashrc where its standard input is a socket, as Node gives it, and no other shell is above it. */
+/**
+ * Passes --norc, because a top-level bash reads ~/.bashrc if its standard input is a socket. Node.js uses sockets for
+ * child processes.
+ */
 function bash(script: string, args: readonly string[] = [], cwd?: string | URL) {
   return spawnSync('bash', ['--norc', '-c', script, ...args], { encoding: 'utf8', cwd });
 }
@@ -246,7 +249,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
   });
 
   it('reports an unexpected error in one line, exits with 70, and saves the details', () => {
-    // something that was started fails after the command has said its answer
+    // Simulate a background task that fails after the command has printed its result.
     const bug = `data:text/javascript,
       const { write } = process.stdout;
       process.stdout.write = () => {
@@ -288,7 +291,7 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
   it('fails with a hint if the open file limit is too low', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
     const scenario = new URL('../../scenarios/two-nodes.yml', import.meta.url).pathname;
-    // by node itself, each version so many
+    // The number of files that Node.js itself opens depends on its version.
     const lowest = `exec "$0" -p 'fs.openSync("/dev/null")'`;
     const open = Number(bash(lowest, [process.execPath]).stdout);
     for (const more of [4, 8, 10, 14, 18, 22, 34, 54]) {
@@ -304,8 +307,8 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
 
   it('exits with SIGHUP instead of crashing when its terminal is gone', () => {
     const main = new URL('../../dist/cli/main.js', import.meta.url).pathname;
-    // whoever holds the terminal is killed; the shell in it stays, and writes how the command ended. Some shells also
-    // say it where the command's errors go, hence a process of its own for the redirection
+    // The process that owns the terminal is killed. The shell inside survives and records the command's exit status.
+    // Some shells also print that status to the command's stderr, so the redirection runs in a subshell.
     const inside = `trap "" HUP; echo $PPID >holder; until [ -e gone ]; do sleep 0.1; done
       (exec ${process.execPath} ${main} list faults 2>said); echo $? >ended`;
     const outside = `script -qc "$1" /dev/null >/dev/null 2>&1 </dev/null &

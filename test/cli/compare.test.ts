@@ -14,7 +14,7 @@ import { runInProcess } from './chaos.ts';
 
 const golden = new URL('../golden/flaky-wan/report.json', import.meta.url);
 
-/** Run directories as far as their reports go: `count` seeds, one measure of which begins at `level`. */
+/** Writes run directories with reports for `count` seeds. The values of their measure start at `level`. */
 function writeBatch(directory, { level, day, count = 10, outcome = 'pass' }) {
   for (let seed = 1; seed <= count; seed++) {
     const report = JSON.parse(readFileSync(golden, 'utf8'));

@@ -23,7 +23,10 @@ describe('chaos init', () => {
   const init = (...argv) => runInProcess(['init', ...argv], directory.path());
   const contents = () => readdirSync(directory.path(), { recursive: true }).sort();
 
-  /** The plan with paths relative to `root`, and without the former check names and scenario positions, which differ in a copy. */
+  /**
+   * Returns the plan with paths relative to `root`. Omits the former check names and the scenario positions, which
+   * differ in a copy.
+   */
   async function planOf(file, root) {
     const { code, stdout, stderr } = await runInProcess(['plan', file, '--json'], root);
     assert.equal(code, 0, stderr);

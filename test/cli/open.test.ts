@@ -29,7 +29,7 @@ describe('chaos open', () => {
     writeFileSync(at(name, 'report.html'), '');
   }
 
-  /** A program that records its arguments, one per line. */
+  /** Creates a program that records its arguments, one per line. */
   function makeProgram(name, ending = '') {
     const script = `#!/bin/sh\nprintf '%s\\n' "$@" > "$0.args"\n${ending}\n`;
     writeFileSync(at(name), script, { mode: 0o755 });

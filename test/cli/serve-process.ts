@@ -9,14 +9,14 @@ import { runInProcess } from './chaos.ts';
 
 const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 
-/** A run as its engine left it, with its reports. */
+/** Writes a finished run with its reports. */
 export async function writeRun(directory: string, seed = 1): Promise<void> {
   writeLogs(directory, flakyWanRun(seed));
   const { code, stderr } = await runInProcess(['report', directory]);
   if (code !== 0) throw new Error(stderr);
 }
 
-/** The same without reports. */
+/** Writes a finished run without reports. */
 export function writeLogs(
   directory: string,
   { run, events, host }: ReturnType<typeof flakyWanRun>,
@@ -34,7 +34,7 @@ export interface ServeResponse {
   readonly body: string;
 }
 
-/** The built `chaos serve`, on a free port of loopback. */
+/** Runs the built `chaos serve` on a free loopback port. */
 export class ServeProcess {
   readonly url: URL;
   readonly child: ChildProcess;
@@ -55,7 +55,7 @@ export class ServeProcess {
     return new ServeProcess(child, output.trim());
   }
 
-  /** @param path as it goes out: nothing is made neat */
+  /** @param path sent unchanged, without normalization */
   get(path: string, headers: OutgoingHttpHeaders = {}, method = 'GET'): Promise<ServeResponse> {
     const { hostname, port } = this.url;
     return new Promise((resolve, reject) => {
@@ -75,12 +75,12 @@ export class ServeProcess {
     });
   }
 
-  /** Until it has read the runs: whoever comes before is told so. */
+  /** Waits until the server has read the runs. Before that, it responds with 503. */
   async waitUntilLoaded(): Promise<void> {
     while ((await this.get('/?live')).status === 503) continue;
   }
 
-  /** @returns its exit code */
+  /** @returns the exit code */
   async end(signal: NodeJS.Signals = 'SIGINT'): Promise<number | null> {
     if (this.child.exitCode !== null) return this.child.exitCode;
     const ended = once(this.child, 'exit');

@@ -22,7 +22,7 @@ describe('chaos serve', function () {
 
   before(async () => {
     root = mkdtempSync(join(tmpdir(), 'chaos-serve-'));
-    // what others may not read has a token
+    // A directory that other users cannot read would require a token.
     chmodSync(root, 0o755);
     runs = join(root, 'reports');
     await writeRun(join(runs, 'night', 'one'));
@@ -39,7 +39,7 @@ describe('chaos serve', function () {
   });
 
   it('serves the dashboard and the report of each run', async () => {
-    // whoever comes while the runs are read is told so
+    // The server responds with 503 while it is reading the runs.
     await server.waitUntilLoaded();
     const index = await server.get('/');
     assert.equal(index.status, 200);

@@ -18,7 +18,7 @@ describe('./setup', () => {
     return dirname(path);
   }
 
-  /** Always with --check, so that a bug cannot change the machine. */
+  /** Always passes --check, so that a bug cannot change the machine. */
   function setup(path: readonly string[], ...args: string[]) {
     const env = { PATH: [...path, '/usr/bin', '/bin'].join(':') };
     return spawnSync(join(root, 'setup'), ['--check', ...args], { env, encoding: 'utf8' });

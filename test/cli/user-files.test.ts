@@ -72,7 +72,7 @@ topology:
         argv.join(' '),
       );
     }
-    // data for programs is what it is
+    // JSON output keeps the original text.
     const { stdout } = await runInProcess(['plan', 'esc.yml', '--json'], directory.path());
     assert.match(JSON.parse(stdout).about, /^\u001b\[31mred/);
   });

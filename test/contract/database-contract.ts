@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { connect, type Socket } from 'node:net';
 import type { DatabaseAdapter, DatabaseSession } from '../../src/database/database.ts';
 
-/** What every adapter of a store keeps. `refuse` brings the store to refuse writes surely, where a test can. */
+/** Defines the contract tests for a database adapter. The optional `makeReadOnly` makes the database reject writes. */
 export function itIsAStore(
   adapter: () => DatabaseAdapter,
   port: () => number,

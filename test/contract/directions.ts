@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { getSignalName } from '../../src/observe/signal-preference.ts';
 
-/** Every signal declares which of its values are better, in a form that fits its type. */
+/** Asserts that every signal declares which values are better, in a form that fits its type. */
 export function checkDirections(kind, specs) {
   for (const { path, valueType, states } of specs) {
     const direction = kind.better[getSignalName(path)];

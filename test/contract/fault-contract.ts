@@ -12,7 +12,7 @@ const TARGET_KEYS = ['link', 'end', 'node', 'toward', 'direction'];
 const defaultDirection: WireDirection = { link: 'dci', direction: 'a>b' };
 const span = { fromNs: 5e9, toNs: 65e9 };
 
-/** The kind's own example, as a scenario gives it to the kind: without the target. */
+/** Splits a kind's example into its parameters and its target keys. */
 function parseExample(kind: FaultKind<unknown>): {
   own: Record<string, unknown>;
   target: string[];
@@ -27,7 +27,7 @@ function parseExample(kind: FaultKind<unknown>): {
   };
 }
 
-/** The lab of the examples: two sites with a switch each, a link `dci` between them. */
+/** The lab of the examples: two sites with one switch each, joined by the link `dci`. */
 const lab = createFaultTopology(['h1', 'sw-a', 'sw-b', 'h2'], ['h1 sw-a', 'sw-a sw-b', 'sw-b h2']);
 const topology = {
   ...lab,
@@ -50,7 +50,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
   return found;
 }
 
-/** What every kind of fault keeps. */
+/** Defines the contract tests for a fault kind. */
 export function describeFault(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
     const params = (): unknown =>

@@ -1,4 +1,4 @@
-/** What every fault that acts in nodes keeps; programs/node-faults.mjs says of each whether it does. */
+/** The contract of every node fault. programs/node-faults.mjs runs these checks for each kind. */
 export const NODE_FAULT_CHECKS = {
   journaledFirst: 'journals its undo action before making a change',
   honoursAbort: 'does nothing after the run is aborted',

@@ -5,13 +5,13 @@ import { lab as twoSites, node } from '../unit/observe/two-site-lab.ts';
 import { checkDirections } from './directions.ts';
 import { checkShown, checkSignals, withExtraKey } from './signals.ts';
 
-/** With a node for those that ask databases. */
+/** Includes database nodes for the observers that query them. */
 const lab = {
   ...twoSites,
   nodes: [...twoSites.nodes, node('db-1', 'etcd'), node('pg-a', 'postgres')],
 };
 
-/** Parameters that name something of the lab, with a name that it does not have. */
+/** Parameters that refer to parts of the lab, with names that do not exist. */
 const UNKNOWN_NAMES = {
   node: 'fw-z',
   nodes: ['fw-z'],
@@ -20,7 +20,7 @@ const UNKNOWN_NAMES = {
   links: ['dcj'],
 };
 
-/** `id: { kind: { ... } }`, as the example stands in a scenario */
+/** Parses an example of the form `id: { kind: { ... } }`. */
 function parseExample(kind: ObserverKind<unknown>): { id: string; params: object } {
   const [entry] = Object.entries(load(kind.example) as Record<string, Record<string, object>>);
   assert.ok(entry !== undefined, kind.example);
@@ -28,7 +28,7 @@ function parseExample(kind: ObserverKind<unknown>): { id: string; params: object
   return { id, params: body[kind.name] ?? {} };
 }
 
-/** What every kind of observer keeps. */
+/** Defines the contract tests for an observer kind. */
 export function describeObserver(kind: ObserverKind<unknown>): void {
   describe(`observer ${kind.name}`, () => {
     const { id, params } = parseExample(kind);

@@ -6,13 +6,13 @@ import { lab as bare } from '../unit/observe/two-site-lab.ts';
 import { checkDirections } from './directions.ts';
 import { checkShown, checkSignals, withExtraKey } from './signals.ts';
 
-/** The lab of the examples: with a server. */
+/** The lab of the examples, with an added server. */
 export const probeLab: Topology = {
   ...bare,
   nodes: [...bare.nodes, { ...bare.nodes.at(-1)!, name: 'server' }],
 };
 
-/** `id: { kind: { ... } }`, as the example stands in a scenario; `ok` belongs to the plan */
+/** Parses an example of the form `id: { kind: { ... } }`. It drops `ok`, which the planner handles. */
 function parseExample(kind: ProbeKind<unknown>): { id: string; params: Record<string, unknown> } {
   type Example = Record<string, Record<string, Record<string, unknown>>>;
   const [entry] = Object.entries(load(kind.example) as Example);
@@ -22,14 +22,14 @@ function parseExample(kind: ProbeKind<unknown>): { id: string; params: Record<st
   return { id, params };
 }
 
-/** What people are told of parameters that cannot be; '' when all is well. */
+/** Returns the error message for invalid parameters, or '' if they are valid. */
 export function getProbeError(kind: ProbeKind<unknown>, params: object): string {
   const result = kind.schema.safeParse(params);
   if (!result.success) return result.error.issues[0]?.message ?? '';
   return kind.refuse?.(result.data, probeLab)?.message ?? '';
 }
 
-/** What every kind of probe keeps. */
+/** Defines the contract tests for a probe kind. */
 export function describeProbe(kind: ProbeKind<unknown>): void {
   describe(`probe ${kind.name}`, () => {
     const { id, params } = parseExample(kind);

@@ -13,7 +13,7 @@ const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {
 };
 const PATH = /^[a-z0-9-]+(\.[a-z0-9-]+)+(\["[^"\]]+"(,"[^"\]]+")*\])?$/;
 
-/** What `chaos list signals` and the expression checker rely on. */
+/** Asserts the signal properties that `chaos list signals` and the expression checker rely on. */
 export function checkSignals(id: string, specs: readonly SignalSpec[]): void {
   assert.ok(specs.length > 0);
   const paths = specs.map((spec) => spec.path);
@@ -61,7 +61,9 @@ export function checkValues({ path, valueType, states, format, range }: SignalSp
   }
 }
 
-/** What pictures of a lab rely on: signals that there are, values that they can have, parts that the lab has. */
+/**
+ * Asserts that a kind's diagram annotations refer to existing signals, possible values and existing parts of the lab.
+ */
 export function checkShown(
   shown: readonly DiagramSignal[],
   specs: readonly SignalSpec[],

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 
-/** The store that docs/contributing/writing-a-store.md speaks to. */
+/** Creates the toy database that the adapter in docs/contributing/writing-a-store.md connects to. */
 export function toyStore(): { server: Server; setReadOnly: (isReadOnly: boolean) => void } {
   const records = new Map<string, string[]>();
   const registers = new Map<string, string>();

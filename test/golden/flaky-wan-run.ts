@@ -10,9 +10,9 @@ import type { RunFile } from '../../src/events/run-file.ts';
 import type { SignalValue } from '../../src/scenario/expression/ast.ts';
 
 /**
- * A run of flaky-wan as it could have been, for reports to be made from: a small model of two VRRP routers whose
- * adverts cross a link that loses frames in bursts, flaps, and then is deaf one way, each for a time of the model's own.
- * It is made from a seed, so that goldens repeat; it tests reports, and proves nothing about daemons.
+ * The files of a synthetic flaky-wan run, as input for reports. A small model simulates two VRRP routers whose link has
+ * burst loss, then flaps, and then has a one-way black hole. The step times are specific to the model.
+ * The run is derived from a seed, so that the golden files are stable. It tests the reports, not the daemons.
  */
 export interface SyntheticRunFiles {
   readonly run: RunFile;
@@ -269,7 +269,7 @@ function runFile(seed: number): RunFile {
   }; // prettier-ignore
 }
 
-/** xorshift32: chance that repeats */
+/** A deterministic random number generator. */
 class Xorshift32 {
   #state: number;
   constructor(seed: number) {
@@ -290,7 +290,7 @@ class FlakyWanModel {
   readonly #last = new Map<string, SignalValue>();
   readonly #random: Xorshift32;
   readonly #run: RunFile;
-  /** bursts of loss per direction */
+  /** The loss bursts in each direction. */
   readonly #bursts: readonly (readonly { fromNs: number; toNs: number }[])[];
   readonly #dual: { fromNs: number; toNs: number }[] = [];
 
@@ -332,7 +332,7 @@ class FlakyWanModel {
     return spans;
   }
 
-  /** does a frame that enters the inter-site link now come out? direction 0 is a>b */
+  /** Returns true if a frame that enters the inter-site link at `t` is delivered. Direction 0 is a>b. */
   #passes(t: number, direction: 0 | 1): boolean {
     const within = (s: { fromNs: number; toNs: number }): boolean => t >= s.fromNs && t < s.toNs;
     if (this.#inBurst(t, direction)) return false;
@@ -341,7 +341,7 @@ class FlakyWanModel {
     return !(direction === 0 && t >= 430 * S && t < 475 * S);
   }
 
-  /** the bursts are in order of time: the last one that began by now */
+  /** Finds the last burst that started by `t` with a binary search. */
   #inBurst(t: number, direction: 0 | 1): boolean {
     const spans = this.#bursts[direction] ?? [];
     let [low, high] = [0, spans.length];
@@ -463,7 +463,7 @@ class FlakyWanModel {
     }
   } // prettier-ignore
 
-  /** a one-way black hole towards b is silence for sw-b: after max_age it believes in itself */
+  /** After max_age, the one-way black hole toward site B makes sw-b elect itself as root. */
   #tree(): void {
     this.#set(450 * S, 'tree.roots', 2);
     this.#set(450 * S, 'tree.sw-b.root-port', 'none');
@@ -501,7 +501,10 @@ class FlakyWanModel {
     }
   }
 
-  /** site b always crosses the link; site a only while the other firewall has drawn the traffic to itself */
+  /**
+   * Traffic from site B always crosses the link. Traffic from site A crosses it only while the other firewall attracts
+   * it.
+   */
   #answered(t: number, site: 0 | 1): boolean {
     const drawn = this.#dual.some((d) => t >= d.fromNs && t < d.toNs + 0.4 * S);
     if (site === 0 && !drawn) return true;

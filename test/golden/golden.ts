@@ -5,7 +5,10 @@ import { fileURLToPath } from 'node:url';
 
 const here = dirname(fileURLToPath(import.meta.url));
 
-/** Compares with the file under test/golden; UPDATE_GOLDEN=1 writes it, for a person to read the diff. */
+/**
+ * Compares text with a file under test/golden. With UPDATE_GOLDEN=1 it writes the file instead, so that you can review
+ * the diff.
+ */
 export function assertGolden(name: string, text: string): void {
   const path = join(here, name);
   if (process.env['UPDATE_GOLDEN'] === '1') {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import * as chaos from '../../src/index.ts';
 
-/** What the first releases offered, as a program of theirs uses it. */
+/** Uses the API of the first releases, as existing programs do. */
 describe('the public API', () => {
   const root = fileURLToPath(new URL('../../', import.meta.url));
   const read = (path: string): string => readFileSync(root + path, 'utf8');

@@ -13,11 +13,11 @@ describe('a lab with twice as many nodes', () => {
 
   before(() => {
     const program = fileURLToPath(new URL('programs/work-of-large-labs.ts', import.meta.url));
-    // calls of optimized code are not all counted; version 20 has no second optimizer to be turned off
+    // Calls of optimized code are not all counted. Node 20 has no Maglev optimizer to disable.
     const [major = 0] = process.versions.node.split('.').map(Number);
     const flags = ['--no-opt', ...(major >= 22 ? ['--no-maglev'] : [])];
     const env = { ...process.env };
-    // the coverage of whoever runs the tests would be counted there too
+    // Coverage collection for the test run would add to the counts.
     delete env['NODE_V8_COVERAGE'];
     const argv = [...flags, '--import', 'tsx', program];
     const text = execFileSync(process.execPath, argv, { encoding: 'utf8', env });
@@ -27,7 +27,7 @@ describe('a lab with twice as many nodes', () => {
   for (const phase of ['planning', 'describing', 'watching', 'judging', 'picture', 'documents']) {
     it(`needs little more than twice the work: ${phase}`, () => {
       const [one, two] = [once[phase]?.steps ?? NaN, twice[phase]?.steps ?? NaN];
-      // each with each would be four times; n log n is 2.3 here
+      // Quadratic work would give a factor of 4, and n log n gives 2.3 here.
       assert.ok(two > 1.5 * one && two < 3 * one, `${String(one)} steps, then ${String(two)}`);
     });
   }

@@ -2,18 +2,22 @@ import { groupBy } from '../../collections/group-by.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { Span } from '../value-intervals.ts';
 
-/** RFC 6413: what has converged stays so for at least this long (the sustained convergence validation time). */
+/**
+ * The sustained convergence validation time of RFC 6413: a converged network must stay stable for at least this long.
+ */
 export const SUSTAINED_NS = 5e9;
 
 export interface ConvergenceCause {
   readonly step: string;
-  /** a fault came into force, or went; an operator did something */
+  /** Whether a fault became active, a fault was cleared, or an action ran. */
   readonly kind: 'failing' | 'healing' | 'action';
 }
 
-/** A convergence event of RFC 6412, and the time until the next: what happens then is its doing alone. */
+/**
+ * A convergence event (RFC 6412) and the time until the next one. All changes in this span are attributed to the event.
+ */
 export interface ConvergenceEvent extends Span {
-  /** several where they were due at one moment */
+  /** Has several entries if they were scheduled for the same time. */
   readonly causes: readonly ConvergenceCause[];
 }
 

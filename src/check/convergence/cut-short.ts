@@ -1,15 +1,16 @@
 import type { Span } from '../value-intervals.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
-/** Changes that go on for longer than this without a quiet period are an oscillation. */
+/** Changes that continue for longer than this without a quiet period are an oscillation. */
 const MAX_SETTLING_NS = 3 * SUSTAINED_NS;
 /** Packets that wait in a queue during a fault arrive when it heals, which looks like a recovery just before that event. */
 const MIN_GOOD_BEFORE_EVENT_NS = 2e9;
 
 /**
- * Whether the network had recovered when the window ended, and only the quiet period is missing. Call it for a window that did not
- * converge. It is false for a network that is still broken or that oscillates.
- * @param changesNs when something changed, in order; a problem that lasts to the end of the window counts as a change at its end
+ * Returns whether the network had recovered when the window ended, so that only the quiet period is missing. Call it
+ * for a window that did not converge. Returns false for a network that is still broken or that oscillates.
+ * @param changesNs The times of the changes, in order. A problem that lasts to the end of the window counts as a change
+ * at its end.
  */
 export function isCutShort(changesNs: readonly number[], window: Span, endNs: number): boolean {
   const lastNs = changesNs.at(-1);

@@ -13,6 +13,7 @@ import {
 import { isBrief, isScatteredLoss } from './scattered-loss.ts';
 
 /**
+ * How a flow or the forwarding tables reacted to an event. The less obvious outcomes are:
  * - restored: packets arrive again, on a path that the probe cannot see.
  * - no-reroute: some packets were lost or reordered, but the flow stayed alive on the same route.
  * - too-early: the network had recovered, but the run ended or the next event came before the quiet period was over.
@@ -21,7 +22,10 @@ import { isBrief, isScatteredLoss } from './scattered-loss.ts';
 export type ConvergenceOutcome =
   'converged' | 'restored' | 'unaffected' | 'no-reroute' | 'too-early' | 'unsettled' | 'unknown';
 
-/** Explains a missing convergence time. @param window for example "the 20 s from cut.start to the next event or the end" */
+/**
+ * Explains a missing convergence time.
+ * @param window For example "the 20 s from cut.start to the next event or the end".
+ */
 export function explainMissingConvergence(
   id: string,
   outcome: ConvergenceOutcome,
@@ -33,21 +37,21 @@ export function explainMissingConvergence(
   return `${id} recovered, but the next event or the end of the run came before it had been stable for 5 s: make the step or 'recovery' longer`;
 }
 
-/** What one event did to the packets of a probe, by their times of sending. */
+/** The effect of one event on a probe's packets. Packets are ordered by send time. */
 export interface FlowConvergence {
   readonly outcome: ConvergenceOutcome;
-  /** when packets were lost; null: not known */
+  /** The periods of packet loss, or null if unknown. */
   readonly losses: readonly Span[] | null;
-  /** since the event: the first good packet after a loss or on another way */
+  /** The time from the event to the first good packet after a loss or on a new path. */
   readonly firstNs: number | null;
-  /** since the event: from this packet on all were good, and took one way */
+  /** The time from the event until all further packets were good and took the same path. */
   readonly fullNs: number | null;
   readonly resolutionNs: number;
   readonly ways: { readonly before: string; readonly after: string } | null;
   readonly milestones: readonly Milestone[];
 }
 
-/** On top of the longest delay of the second before, which the next packet may exceed. */
+/** Added to the maximum delay of the previous second, which the next packet may exceed. */
 const TRANSIT_MARGIN_NS = 1e6;
 
 export function computeFlowConvergence(
@@ -56,7 +60,7 @@ export function computeFlowConvergence(
   context: CheckContext,
 ): FlowConvergence {
   const { histories, routing } = context;
-  // a packet that is on its way when something happens is that event's, unless packets were being lost already
+  // A packet that is in flight when an event happens belongs to that event, unless packets were already being lost.
   const getCutoffNs = (atNs: number): number => {
     const sentNs = atNs - getTransitNs(probe, atNs, context);
     return valueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
@@ -65,7 +69,7 @@ export function computeFlowConvergence(
   const resolutionNs = histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0;
   const defaults = { resolutionNs, firstNs: null, fullNs: null, ways: null, milestones: [] };
   const answered = getSignalIntervals(`${probe}.answered`, histories, span);
-  // the fate of the last packets of a run that was cut short was never written
+  // An interrupted run never logs the outcome of its last packets.
   const wasInterrupted = context.times.reason !== 'completed' && event.toNs >= context.times.endNs;
   if (wasInterrupted || answered.length === 0 || answered.some(({ value }) => value === null)) {
     return { ...defaults, outcome: 'unknown', losses: null };
@@ -87,7 +91,7 @@ export function computeFlowConvergence(
   const goodNs = Math.max(transitionsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
   if (goodNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
-  // five packets, and five seconds at least
+  // The flow must be stable for at least five packets and five seconds.
   const isSustained = span.toNs - goodNs >= Math.max(SUSTAINED_NS, 5 * resolutionNs);
   const paths = hasPathSignal
     ? { before: String(pathsTaken[0]?.value), after: String(pathsTaken.at(-1)?.value) }
@@ -95,7 +99,7 @@ export function computeFlowConvergence(
   const keptRoute = hasPathSignal
     ? pathsTaken.length === 1 && findRouteChanges(probe, event, routing()).length === 0
     : areTablesUnchanged(event, context);
-  // Long outages that ended for good are a convergence, even on the same route.
+  // A long outage with a lasting recovery counts as a convergence, even on the same route.
   const isPlainLoss =
     isScatteredLoss(losses, span, resolutionNs) &&
     (!isSustained || losses.every((loss) => isBrief(loss, resolutionNs)));
@@ -133,7 +137,7 @@ function getTransitNs(probe: string, atNs: number, { histories }: CheckContext):
   return Math.max(...delays) + TRANSIT_MARGIN_NS;
 }
 
-/** True only if an observer `routes` watched the whole span and saw no route change. */
+/** Returns true only if a `routes` observer covered the whole span and saw no route change. */
 function areTablesUnchanged(span: Span, { histories, routing }: CheckContext): boolean {
   const isWatched = [...histories.keys()]
     .filter((path) => path.endsWith('.black-holes'))
@@ -142,7 +146,7 @@ function areTablesUnchanged(span: Span, { histories, routing }: CheckContext): b
   return isWatched && routing().changesIn(span).length === 0;
 }
 
-/** The route changes for the flow's destination, each reduced to the prefixes that cover it. */
+/** Returns the route changes for the flow's destination, each reduced to the prefixes that cover it. */
 function findRouteChanges(
   probe: string,
   span: Span,
@@ -159,7 +163,10 @@ function findRouteChanges(
   });
 }
 
-/** Those of the last change of a route for the flow's address; on its way, where that is known. */
+/**
+ * Returns the milestones of the last route change for the flow's address. If the flow's path is known, only nodes on
+ * that path count.
+ */
 function findMilestones(
   probe: string,
   span: Span,

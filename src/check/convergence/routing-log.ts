@@ -14,7 +14,7 @@ export interface Milestone {
   readonly stage: RoutingStage | 'in-fib';
   readonly node: string;
   readonly what: string;
-  /** since the event */
+  /** The time since the event. */
   readonly afterNs: number;
 }
 
@@ -26,10 +26,10 @@ const STAGES_IN_REVERSE: readonly RoutingStage[] = ['in-zebra', 'computed', 'flo
  */
 const ARRIVAL_DELAY_NS = 10e6;
 
-/** What a log says of routing, sorted for questions about a stretch of time. */
+/** The routing events of a run, indexed for queries by time span. */
 export class RoutingLog {
   readonly events: readonly ConvergenceEvent[];
-  /** by probe */
+  /** The destination address of each probe. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly disorders: ReadonlyMap<string, readonly RoutingLogEvent<'flow-disordered'>[]>;
   readonly #changes: readonly RoutesChangedEvent[];
@@ -58,12 +58,15 @@ export class RoutingLog {
     return this.#changes.slice(indexAt(fromNs), indexAt(toNs));
   }
 
-  /** Of the signal `way` of a probe. */
+  /** Returns the nodes on a path, given as a value of a probe's `way` signal. */
   nodesOn(path: string): ReadonlySet<string> {
     return new Set(path.split(' > ').flatMap((link) => this.#nodesByLink.get(link) ?? []));
   }
 
-  /** Backwards from a change of routes: of each stage the last step before the next one. A stage without one is left out. */
+  /**
+   * Walks backward from a route change, and returns for each stage the last step before the next stage. Stages without
+   * a step are left out.
+   */
   milestones(
     { node, t }: RoutesChangedEvent,
     description: string,
@@ -74,7 +77,7 @@ export class RoutingLog {
     for (const stage of STAGES_IN_REVERSE) {
       const steps = this.#steps.get(toStepKey(stage, node)) ?? [];
       const countUntil = (ns: number): number => partitionPoint(steps, ({ since }) => since > ns);
-      // Zebra dates its own messages. Once a step is found, the earlier stages are compared with that step.
+      // Zebra timestamps its messages itself. Once a step is found, the earlier stages are compared with that step.
       const mayBeLate = beforeNs === undefined && stage !== 'in-zebra';
       const inTime = countUntil(beforeNs ?? t);
       const late = mayBeLate ? steps.slice(inTime, countUntil(t + ARRIVAL_DELAY_NS)) : [];
@@ -88,12 +91,12 @@ export class RoutingLog {
   }
 }
 
-/** Any router may be the one that notices; the other stages are those of the router whose table changes. */
+/** Any router may detect the failure. The other stages belong to the router whose table changes. */
 function toStepKey(stage: RoutingStage, node: string): string {
   return stage === 'detected' ? stage : `${stage} ${node}`;
 }
 
-/** '10.0.2.0/24 and 3 more via 10.0.12.2 eth1', of the last of these */
+/** Formats the last of the routes, for example '10.0.2.0/24 and 3 more via 10.0.12.2 eth1'. */
 export function formatRoutes(routes: RoutesChangedEvent['routes']): string {
   const { via = null, prefixes = [] } = routes.at(-1) ?? {};
   const more = prefixes.length > 1 ? ` and ${prefixes.length - 1} more` : '';

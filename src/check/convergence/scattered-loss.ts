@@ -1,12 +1,13 @@
 import { longestNs, totalNs, type Span } from '../value-intervals.ts';
 import { SUSTAINED_NS } from './convergence-events.ts';
 
-/** A flow that loses more than this is as good as dead. */
+/** A flow that loses more than this counts as down. */
 const MAX_LOSS_RATIO = 0.9;
 
 /**
- * Whether the losses of a flow look like a lossy link and not like an outage. The flow must be alive at the end of the window.
- * @param packetGapNs the time between two packets
+ * Returns whether the losses of a flow look like a lossy link rather than an outage. The flow must be alive at the end
+ * of the window.
+ * @param packetGapNs The time between two packets.
  */
 export function isScatteredLoss(
   losses: readonly Span[],
@@ -31,7 +32,7 @@ export function isScatteredLoss(
   return isBrief(open, packetGapNs) && open.toNs - open.fromNs <= longestRecoveredNs + fewPacketsNs;
 }
 
-/** Shorter than one second, or no longer than a few packets of a slow probe. */
+/** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
 export function isBrief({ fromNs, toNs }: Span, packetGapNs: number): boolean {
   return toNs - fromNs < Math.max(1e9, 2.5 * packetGapNs);
 }

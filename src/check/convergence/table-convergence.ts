@@ -7,26 +7,26 @@ import { isCutShort } from './cut-short.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';
 import { formatRoutes, type Milestone, type RoutesChangedEvent } from './routing-log.ts';
 
-/** What one event did to the forwarding tables of all nodes. Times are since the event. */
+/** The effect of one event on the forwarding tables of all nodes. Times are relative to the event. */
 export interface TableConvergence {
   readonly outcome: ConvergenceOutcome;
   readonly firstNs: number | null;
   readonly fullNs: number | null;
   readonly resolutionNs: number;
-  /** for how long there were more of them than at ready; null: not known */
+  /** How long there were more unreachable destinations (or loops) than at ready. Null if unknown. */
   readonly unreachableNs: number | null;
   readonly loopsNs: number | null;
-  /** those whose table changed, the slowest first */
+  /** The nodes whose table changed, slowest first. */
   readonly nodes: readonly NodeConvergence[];
 }
 
 export interface NodeConvergence {
   readonly node: string;
   readonly changes: number;
-  /** its first new route; null: it only lost some */
+  /** The time of the node's first new route, or null if it only lost routes. */
   readonly firstNs: number | null;
   readonly lastNs: number;
-  /** of its last change */
+  /** The milestones of the node's last change. */
   readonly milestones: readonly Milestone[];
 }
 
@@ -69,7 +69,7 @@ export function computeTableConvergence(
   const [unreachable, loops] = [worseThanAtReady('unreachable'), worseThanAtReady('loops')];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
   const quietNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
-  // routes that nobody has any more are missed by `complete` alone
+  // Only the `complete` signal detects routes that have disappeared from all nodes.
   const isCompleteBefore = (ns: number): boolean =>
     valueAt(histories.get(`${observer}.complete`), ns - 1) === true;
   const isNotHealed =

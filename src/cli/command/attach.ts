@@ -54,7 +54,7 @@ export const command = defineCommand({
     if (settings.out !== undefined) removeStaleJunit(settings.out);
     prepareSummary(toRunSettings(settings), io);
   },
-  // only the lab host knows which of the runs there would have been replaced
+  // Only the lab host knows which runs would have been replaced, so remove the JUnit files of all runs.
   onUnreachable({ out }) {
     if (out === undefined) return;
     for (const name of readOrDefault([], () => readdirSync(out))) removeStaleJunit(join(out, name));
@@ -71,7 +71,7 @@ async function attach(
 ): Promise<number> {
   const { id, atOnce, retries, note } = detached.job;
   const plannedRuns = detached.runs.map(toPlannedRun);
-  // the same place each time: what is fetched twice is there once
+  // The default directory is always the same, so a second download does not duplicate the runs.
   const settings = {
     ...options,
     out: options.out ?? join('reports', id),
@@ -91,7 +91,7 @@ async function attach(
       detached,
       io,
     );
-    // the verdict stands, whatever becomes of the connection now
+    // A connection failure at this point must not change the result.
     const isForgotten = await connection.call('forget', id).catch(() => false);
     if (!isForgotten)
       io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
@@ -104,10 +104,10 @@ async function attach(
   }
 }
 
-/** Ctrl-C reaches the runs, as it does without `--detach`; whatever else ends this command leaves them alone. */
+/** Forwards Ctrl-C to the runs, as without `--detach`. The other signals only disconnect, and the runs continue. */
 function installSignalHandlers(connection: LabHostConnection, id: string): Disposable {
   const interrupts = new Interrupts();
-  // a lost connection is told by the runs
+  // The runs report a lost connection.
   const send = (): void => void connection.call('stop', id).catch(() => undefined);
   const forwarded = connection.forwardInterrupts(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');

@@ -108,7 +108,7 @@ function withChangedInputs(
   try {
     return { ...scenario, inputs: findChangedInputs(before, after, withDiffs) };
   } catch {
-    // Only the owner of a run may read its files. The digests in `changed` still tell that something differs.
+    // Only the owner of a run can read its files. The checksums in `changed` still show that something differs.
     return scenario;
   }
 }

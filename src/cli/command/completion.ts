@@ -1,7 +1,7 @@
 import { defineCommand, type Command, type CommandEntry } from '../command.ts';
 import { completionScript, SHELLS } from '../completion/script.ts';
 
-/** Completes the commands of the table, which it gets handed: the table loads this file. */
+/** Creates `chaos completion`. The command table is a parameter because the table imports this file. */
 export const createCompletionCommand = (commands: () => readonly CommandEntry[]): Command =>
   defineCommand({
     name: 'completion',

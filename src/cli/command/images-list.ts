@@ -22,7 +22,7 @@ export const command = defineCommand({
         const versions = Object.entries(tree.packages).map(
           ([name, version]) => `${name} ${version}`,
         );
-        // a tool box has dozens
+        // A toolbox image has dozens of packages.
         const summary =
           versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
         return [formatImageName(tree), tree.layers.at(-1) ?? '', store, summary];

@@ -79,7 +79,7 @@ function parseInitRequest({
   const bundled = scenarios.get(name);
   const suggestion = suggestName(name, scenarios.keys());
   const isDirectory = readOrDefault(false, () => statSync(argument).isDirectory());
-  // `chaos init two-nodes` has always created a directory that is named after the starter scenario.
+  // `chaos init two-nodes` creates a directory, although the starter scenario has the same name.
   const meansDirectory = isDirectory || `${argument}.yml` === STARTER.scenario.path;
   if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
     return { bundled, directory: directory ?? '.' };

@@ -50,7 +50,10 @@ export const command = defineCommand({
   },
 });
 
-/** Of a lab that did not come up, or whose holder is dead, there are its logs; what its containers left is in its journal. */
+/**
+ * Removes the logs of a lab that failed to start or whose background process died. Throws if its journal still has
+ * changes to undo, such as leftover containers.
+ */
 function removeDeadLab({ name, directory }: HeldLab, io: Io): boolean {
   if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {
     throw new ChaosError(

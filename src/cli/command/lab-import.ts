@@ -25,7 +25,7 @@ export const command = defineCommand({
     ['chaos lab import clab.yml --to mine.clab.yml', 'convert the output of netlab create'],
   ],
   run({ file, to }, io) {
-    // relative paths in the file go on meaning what they mean
+    // Relative paths in the file must keep their meaning.
     if (to !== undefined && resolve(dirname(to)) !== resolve(dirname(file))) {
       throw new ChaosError('usage', `--to must name a file in ${resolve(dirname(file))}`, {
         hint: "the lab's bind paths are relative to that directory",
@@ -34,7 +34,7 @@ export const command = defineCommand({
     if (to !== undefined && existsSync(to)) {
       throw new ChaosError('usage', `${to} already exists, and import does not overwrite files`);
     }
-    // with containers every image may be had, wherever it is now
+    // The containerlab driver accepts any image, even one that is not installed here.
     const { topology } = readLab(file, {}, 'containerlab');
     const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
     const options = { environment: labVariables({}), variables: readTemplateVariables(file) };

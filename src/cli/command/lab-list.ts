@@ -31,7 +31,7 @@ export const command = defineCommand({
 });
 
 async function queryNodes(lab: HeldLab): Promise<readonly LabNodeState[]> {
-  // one that is coming up has no socket yet
+  // A lab that is still starting has no socket yet.
   if (!lab.isHeld || !existsSync(lab.socket)) return [];
   const connection = await connectToLab(lab);
   connection.send({ type: 'list' });

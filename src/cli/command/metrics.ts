@@ -32,7 +32,7 @@ export const command = defineCommand({
   },
 });
 
-/** @param text a directory, optionally with a batch selector such as `@last` */
+/** @param selector a directory, optionally with a batch selector such as `@last` */
 function loadHistory(selector: string): LiveHistory {
   const { directory, night: batch } = parseRunSelector(selector);
   const history = toLiveHistory(findHistory(directory));

@@ -17,7 +17,7 @@ import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { startProgress } from '../run/progress/progress.ts';
 import { checkWritable } from '../run/output/check-writable.ts';
 
-/** What led to a moment, and what came of it. */
+/** The time that `--around` adds on each side, to show causes and effects. */
 const CONTEXT_NS = 3e9;
 
 const options = {
@@ -104,7 +104,7 @@ function parseTimeOption(text: string | undefined, option: string): number | und
   throw new ChaosError('usage', `${option}: expected a time such as 4m50s, not '${text}'`);
 }
 
-/** Of a step all of it, of a check its first violation. */
+/** Returns the time span around a whole step, or around the first violation of a check. */
 function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fromNs' | 'toNs'> {
   const { report } = evaluateRunDirectory(directory);
   const steps = report.faults.flatMap(({ step, startMs, endMs }) =>
@@ -141,7 +141,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
     lost,
     isComplete: isWhole,
   } = writePcapng({ directory, run: source.run, events: source.events }, request, path);
-  // standard output may be the file itself
+  // Standard output may carry the pcapng data.
   const print = path === '-' ? io.err : io.out;
   if (lost > 0)
     print(
@@ -153,7 +153,7 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
   return EXIT.pass;
 }
 
-/** The run has kept none: it is run again, and only if that is the same run these are its frames. */
+/** Replays a run that stored no frames. The captured frames are used only if the replay is identical. */
 async function captureByReplay(
   { run: directory, out: path, quiet }: PcapArgs,
   io: Io,
@@ -161,7 +161,7 @@ async function captureByReplay(
   using signals = new ProcessSignals();
   const differences = await replayForFrames(directory, createCaller(io, signals), (prepared) => {
     if (!quiet) io.err(`replaying ${directory} to capture its packets\n`);
-    // standard output may be the file itself
+    // Standard output may carry the pcapng data.
     return startProgress(prepared, io, { quiet: quiet || path === '-', verbose: false });
   });
   if (signals.exitCode !== undefined) return signals.exitCode;

@@ -74,7 +74,7 @@ export const command = defineCommand({
   },
 });
 
-/** The new run would empty the directory of the old one, and then be compared with itself. */
+/** Rejects the original run as the output directory. The replay would overwrite it and then be compared with itself. */
 function checkOutputDirectory(run: string, out: string | undefined): void {
   if (out === undefined || !exists(out) || realpathSync(out) !== realpathSync(run)) return;
   throw new ChaosError('usage', `--out: ${out} would overwrite the run that you are replaying`, {

@@ -8,7 +8,6 @@ import { evaluateRunDirectory, writeReports } from '../../runner/evaluate-run-di
 import { readHistory } from '../../runner/read-history.ts';
 import { writeDashboard } from '../../runner/write-dashboard.ts';
 
-/** Not a run itself, but a place where runs are. */
 function isDirectoryOfRuns(directory: string): boolean {
   return (
     !exists(join(directory, 'run.json')) && exists(directory) && readHistory(directory).length > 0

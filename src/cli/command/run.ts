@@ -21,7 +21,7 @@ export const command = defineCommand({
     {
       name: 'file',
       about: 'scenarios, or directories of scenarios',
-      // but for --last-failed
+      // Required unless `--last-failed` is given. `prepare` checks this.
       required: false,
       many: true,
       file: true,
@@ -67,7 +67,7 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
   const batch = settings['last-failed']
     ? await planLastFailed(settings, io, host)
     : { ...(await planBatch(settings, io, host)), settings };
-  // no run would say it, and it may be why a lab was refused: its images are not known
+  // No run will report the lost connection. It may be why a lab was rejected, because the host's images are unknown.
   if (host?.lost.aborted === true && batch.cells.length === 0) printError(host.lost.reason, io);
   if (host !== undefined && settings.detach) return await detach(batch, host, io);
   return await runBatch(batch, host ?? localRunner, io);

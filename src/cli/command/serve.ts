@@ -44,7 +44,7 @@ export const command = defineCommand({
     const address = parseServeListenAddress(listen, port);
     checkDirectory(dir);
     using signals = new ProcessSignals();
-    // whoever is logged in here reaches a loopback address
+    // Any user of this machine can connect to a loopback address.
     const needsToken = token || address.isPublic || !isWorldReadableDirectory(dir);
     await using server = await serveRuns({
       directory: dir,

@@ -71,10 +71,13 @@ export const command = defineCommand({
   },
 });
 
-/** So many plans of a sweep are made; more of them say nothing new. */
+/** The limit on plans per sweep. More plans are unlikely to reveal another error. */
 const MAX_PLANS = 500;
 
-/** One for each set of parameters that `run` would take: seeds change only what is picked. */
+/**
+ * Returns one plan per parameter combination that `chaos run` would use. Seeds are ignored, because they only affect
+ * random choices.
+ */
 async function planVariants(
   scenario: Scenario,
   { set, ...inputs }: Pick<SweepOptions, 'set'> & LabInputs,
@@ -105,7 +108,7 @@ function printScenarioWarnings(plan: Plan, io: Io): void {
   }
 }
 
-/** The exit code of what `body` does. */
+/** Runs `body`, prints any error, and returns the exit code. */
 async function attempt(io: Io, body: () => void | Promise<void>): Promise<number> {
   try {
     await body();
@@ -119,7 +122,7 @@ function attemptOr<T>(fallback: T, body: () => T): T {
   try {
     return body();
   } catch {
-    // whoever reads it next says what is wrong
+    // The error is reported when the file is read again.
     return fallback;
   }
 }

@@ -4,13 +4,13 @@ import type { Command, CommandEntry } from '../command.ts';
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** How a command is called ('lab up') with what it takes. */
+/** A command and its full name, such as 'lab up'. */
 interface CommandWithPath {
   readonly path: string;
   readonly command: Command;
 }
 
-/** A completion script made from the command table itself: commands, options, and values that are a choice. */
+/** Generates a completion script from the command table. It completes commands, options and choices. */
 export async function completionScript(
   shell: Shell,
   commands: readonly CommandEntry[],
@@ -29,7 +29,7 @@ export async function completionScript(
     case 'bash':
       return bashScript(loadedCommands, commands);
     case 'zsh':
-      // zsh runs bash's completion functions as they are
+      // zsh can run bash completion functions unchanged.
       return `autoload -U +X bashcompinit && bashcompinit\n${bashScript(loadedCommands, commands)}`;
     case 'fish':
       return fishScript(loadedCommands, commands);
@@ -45,7 +45,7 @@ function formatFlags(command: Command): string {
   return [...optionFlags, '--help'].join(' ');
 }
 
-/** The words that can come next: choices of the positionals; files are completed by the shell. */
+/** Returns the choices for the positional arguments. The shell completes file names itself. */
 function formatPositionalChoices(command: Command): string {
   return command.positionals
     .flatMap((spec) => spec.choices ?? spec.suggestions?.() ?? [])

@@ -9,8 +9,8 @@ import { DEFAULT_SEED, readScenarioLab, readScenarioFile } from '../../runner/re
 import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './template.ts';
 
 /**
- * A bundled scenario with its lab and the other files that it reads. The scenario goes to the top of the target directory, and
- * labs keep their place under labs/, so the relative paths between labs stay valid.
+ * Loads a bundled scenario with its lab and the other files that it reads. The scenario goes to the top of the target
+ * directory. Labs stay under labs/, so the relative paths between them remain valid.
  */
 export async function loadBundledTemplate(file: string): Promise<ScenarioTemplate> {
   const scenario = readScenarioFile(file);
@@ -45,7 +45,7 @@ function adaptScenarioText(text: string): string {
   return text.replaceAll('../labs/', 'labs/').replaceAll(/^ +formerly: .*\n/gmu, '');
 }
 
-/** A file, or the files below a directory. containerlab's output directories (clab-NAME) are left out. */
+/** Lists a file, or all files below a directory. Skips containerlab's output directories (clab-NAME). */
 function listFiles(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   return globSync('**', { cwd: path, ignore: ['clab-*/**'] }).map((name) => join(path, name));
@@ -54,7 +54,7 @@ function listFiles(path: string): string[] {
 function readTemplateFile(source: string, base: string): TemplateFile {
   const path = relative(base, source);
   assert(!path.startsWith('../'), `a bundled scenario needs ${source}, which is outside ${base}`);
-  // The copy is for editing, even if the installation is read-only.
+  // The copy must be writable, even if the installation is read-only.
   const mode = (statSync(source).mode & 0o755) | 0o200;
   return { path, content: readFileSync(source), mode };
 }

@@ -1,6 +1,9 @@
 import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
 
-/** Two nodes, one link, ten seconds: a ping that a black hole interrupts, and that must come back. */
+/**
+ * The starter lab has two nodes and one link. Its scenario interrupts a ping with a black hole and expects it to
+ * recover.
+ */
 const LAB = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
 name: two-nodes
 topology:

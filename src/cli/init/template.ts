@@ -74,7 +74,7 @@ export function writeTemplate(
   };
 }
 
-/** A dangling symbolic link takes a path too. */
+/** Returns true if the path exists, even as a dangling symbolic link. */
 function isTaken(path: string): boolean {
   return readOrDefault(undefined, () => lstatSync(path)) !== undefined;
 }
@@ -86,7 +86,7 @@ function isIdentical({ path, content }: TemplateFile): boolean {
   );
 }
 
-/** Removes the new files and directories again if a write fails. */
+/** Writes the files. If a write fails, removes the new files and directories. */
 function writeAll(files: readonly TemplateFile[]): void {
   const newFiles: string[] = [];
   const newDirectories: string[] = [];
@@ -106,7 +106,7 @@ function writeAll(files: readonly TemplateFile[]): void {
   }
 }
 
-/** The directory and those of its parents that do not exist, outermost first. */
+/** Returns the directory and its parents that do not exist yet, outermost first. */
 function missingDirectories(path: string): string[] {
   return path === dirname(path) || isTaken(path)
     ? []

@@ -3,7 +3,7 @@ import { createProcessIo } from '../io.ts';
 import { printError } from '../print-error.ts';
 import { holdInForeground } from './hold-in-foreground.ts';
 
-/** The program of `chaos lab up -d`: holds the lab in the directory that is its only argument. */
+/** The background process of `chaos lab up -d`. Its only argument is the directory of the lab to keep running. */
 async function main(): Promise<number> {
   const directory = process.argv[2];
   if (directory === undefined) throw new ChaosError('usage', 'background-main: no directory');

@@ -6,15 +6,18 @@ import type { LabHost } from '../../remote/client/lab-host.ts';
 import type { Io } from '../io.ts';
 
 export interface ExecInNodeOptions {
-  /** undefined: the only one */
+  /** The lab name. Undefined selects the only running lab. */
   readonly lab: string | undefined;
   readonly node: string;
   readonly argv: readonly string[];
-  /** a terminal of its own: for a shell */
+  /** Whether to allocate a pseudo-terminal, as a shell needs. */
   readonly terminal: boolean;
 }
 
-/** Run a command in a node with our own standard streams; its exit code (128 + number for a signal). */
+/**
+ * Runs a command in a node, connected to the standard streams of this process. Returns its exit code, or 128 plus the
+ * signal number.
+ */
 export async function execInNode(
   { lab, ...command }: ExecInNodeOptions,
   io: Io,
@@ -58,7 +61,7 @@ async function copyReplies(connection: LabConnection): Promise<number> {
         const error = await new Promise((resolve) =>
           stream.write(Buffer.from(reply.base64, 'base64'), resolve),
         );
-        // The reader is gone, as in `tcpdump | head`. Closing the conversation ends the command.
+        // The reader has exited, as in `tcpdump | head`. Closing the connection ends the command.
         if (error instanceof Error) return 128 + constants.signals.SIGPIPE;
         break;
       }

@@ -5,7 +5,6 @@ import { formatTableRows } from '../table.ts';
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
-/** A topology as text for people, for a page that renders Mermaid, for Graphviz, or for programs. */
 export function formatGraph(topology: Topology, format: GraphFormat): string {
   switch (format) {
     case 'text':

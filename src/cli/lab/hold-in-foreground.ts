@@ -3,7 +3,7 @@ import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
-/** Until a signal, or `chaos lab down`, ends the lab. */
+/** Keeps a lab running until a signal or `chaos lab down` stops it. */
 export async function holdInForeground(
   directory: string,
   io: Io,

@@ -6,7 +6,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import { readYaml } from '../../scenario/yaml.ts';
 import { readScenarioLab, readScenarioFile, type LabInputs } from '../../runner/read/read-plan.ts';
 
-/** A file that is a lab, or a scenario, whose lab is then meant. A lab file is one that has a topology. */
+/** Reads a lab file, or the lab of a scenario. */
 export async function readLabOrScenario(
   path: string,
   io: Io,
@@ -17,7 +17,7 @@ export async function readLabOrScenario(
     : readScenarioLab(readScenarioFile(resolveScenario(path, io)), inputs);
 }
 
-/** By its name or by what it says; a scenario may be named without its file. */
+/** Recognizes a lab file by its extension or its `topology` key. A path that does not exist may be a scenario name. */
 export function isLabFile(path: string): boolean {
   if (/\.clab\.ya?ml$/i.test(path)) return true;
   if (path !== '-' && !existsSync(path)) return false;
@@ -25,7 +25,7 @@ export function isLabFile(path: string): boolean {
   return /^topology\s*:/m.test(text) || (/topology["']?\s*:/.test(text) && hasTopology(text, path));
 }
 
-/** Written as JSON, indented as a whole, or with its keys in quotes. */
+/** Parses the file, in case it is JSON, is indented as a whole, or has quoted keys. */
 function hasTopology(text: string, path: string): boolean {
   const { value } = readYaml(text, path, { yaml11Booleans: true });
   return isMap(value) && Object.hasOwn(value, 'topology');

@@ -8,11 +8,11 @@ import { startInBackground } from './start-in-background.ts';
 export interface LabUpRequest {
   readonly asked: RunRequest;
   readonly isBackground: boolean;
-  /** what commands for it end with: ' --on lab' */
+  /** The suffix for suggested commands, such as ' --on lab'. */
   readonly on: string;
 }
 
-/** `chaos lab up` on the machine that the lab is to run on. Gives the exit code. */
+/** Runs `chaos lab up` on the machine that will run the lab. Returns the exit code. */
 export async function runLabUp(
   { asked: request, isBackground, on: hostOption }: LabUpRequest,
   io: Io,

@@ -8,9 +8,9 @@ import type { Io } from '../io.ts';
 import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
 
 /**
- * A session leader holds the lab when this process has gone; it has the lab's directory on its command line, by which
- * it is known again. Gives back when the lab is ready, or fails with what the holder said.
- * @param on what commands for this lab end with
+ * Starts a session leader that keeps the lab running after this process exits. The lab directory on its command line
+ * identifies it. Returns when the lab is ready or the background process has failed.
+ * @param hostOption the `--on` suffix for suggested commands
  */
 export async function startInBackground(
   lab: PreparedLab,
@@ -32,7 +32,7 @@ export async function startInBackground(
     child.once('message', () => resolve(undefined));
     child.once('exit', (code, signal) => resolve(code ?? signal ?? undefined));
   });
-  // what is missing, what its commands said, why it failed: later nobody would look
+  // Print warnings, command output and errors now, because the user is unlikely to read the log later.
   io.err(readFileSync(logPath, 'utf8'));
   if (typeof exitStatus === 'number') return exitStatus;
   if (exitStatus !== undefined) {

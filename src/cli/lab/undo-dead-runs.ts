@@ -10,21 +10,21 @@ interface DeadRun {
   readonly run: ActiveRun;
 }
 
-/** Runs that acted outside a sandbox and of which nobody lives any more. */
+/** Returns the runs that made changes outside a sandbox and have no living process. */
 export function findDeadRuns(io: Io): readonly DeadRun[] {
   return openUndoRegistry(io.env)
     .list()
     .filter(({ run }) => !isRunActive(run));
 }
 
-/** What undoDeadRun would do, line by line. */
+/** Describes the actions that `undoDeadRun` would perform, one per line. */
 export function describePendingUndo({ run: { runDirectory } }: DeadRun): readonly string[] {
   const steps = readRemainingSteps(join(runDirectory, UNDO_JOURNAL_FILE));
   if (steps.length === 0) return [`would unregister the run in ${runDirectory}: nothing to undo`];
   return steps.map(({ about, owner }) => `would undo for ${runDirectory} (${owner}): ${about}`);
 }
 
-/** Undo what its journal says, and tell it line by line. Gives what could not be undone. */
+/** Executes the undo actions in a run's journal and prints each one. Returns the failures. */
 export async function undoDeadRun({ file, run }: DeadRun, io: Io): Promise<readonly string[]> {
   const { runDirectory } = run;
   const { undone, failures } = await cleanUpAbandonedRun(file, run, 'cleanup');

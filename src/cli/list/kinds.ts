@@ -5,7 +5,7 @@ import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
 import { parameterSchema, type ListItem } from './list-item.ts';
 
-/** Straight from the registries: what is listed is what works. */
+/** The lists come directly from the registries, so they always match the implementation. */
 export function listFaults(): ListItem[] {
   return Object.values(faultKinds).map(({ name, about, acts, example, schema }) => ({
     name,
@@ -16,7 +16,7 @@ export function listFaults(): ListItem[] {
   }));
 }
 
-/** Named impairments, with where their figures are from. */
+/** Lists the named impairment profiles, with the source of their values. */
 export function listProfiles(): ListItem[] {
   return Object.entries(impairProfiles).map(([name, { about, source, impair }]) => ({
     name,
@@ -45,7 +45,7 @@ export function listProbes(): ListItem[] {
   }));
 }
 
-/** The images of ours, with what is in their file trees on top of the base of all. */
+/** Lists the built-in images, with the packages that each adds to the base image. */
 export function listServices(): ListItem[] {
   return Object.values(images).map((image) => ({
     name: image.name,
@@ -58,6 +58,6 @@ export function listServices(): ListItem[] {
 }
 
 export async function listDrivers(): Promise<ListItem[]> {
-  const { drivers } = await import('../../lab/registry.ts'); // loads FFI
+  const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads FFI.
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
 }

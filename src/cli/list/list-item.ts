@@ -1,13 +1,13 @@
 import { z } from 'zod';
 
-/** What `chaos list` shows of anything; kinds add members of their own. */
+/** An item in the output of `chaos list`. Each category adds its own fields. */
 export interface ListItem {
   readonly name: string;
   readonly description: string;
   readonly [member: string]: unknown;
 }
 
-/** The JSON Schema of a kind's parameters, as they are written in YAML. */
+/** Returns the JSON Schema of a kind's parameters in their YAML form. */
 export function parameterSchema(schema: z.ZodType): unknown {
   return z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
 }

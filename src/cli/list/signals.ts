@@ -5,7 +5,7 @@ import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import type { ListItem } from './list-item.ts';
 
-/** The signals of one scenario: what its checks and measures can name. */
+/** Lists the signals that a scenario's checks and measures can use. */
 export async function listScenarioSignals(file: string, io: Io): Promise<ListItem[]> {
   const { plan } = await readPlan(resolveScenario(file, io), {});
   return listSignals(plan).map((signal) => ({

@@ -17,7 +17,7 @@ const DESKTOP_OPENERS = [['xdg-open'], ['gio', 'open'], ['x-www-browser']];
 
 export interface BrowserResult {
   readonly isOpen: boolean;
-  /** Why each program that was tried failed, or why there was none to try. */
+  /** The reason why each program failed, or why there was no program to try. */
   readonly problems: readonly string[];
 }
 
@@ -32,7 +32,7 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
   ].filter(([program = '']) => findProgram(program, env['PATH']) !== undefined);
   const candidates = [
     ...browserCommands(BROWSER, url, env).map((argv) => ({ argv, env })),
-    // xdg-open would try the commands in $BROWSER again.
+    // Without this, xdg-open would try the commands in $BROWSER again.
     ...openers.map((opener) => ({ argv: [...opener, url], env: withoutBrowser })),
   ];
   for (const candidate of candidates) {
@@ -46,7 +46,9 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
   return { isOpen: false, problems };
 }
 
-/** $BROWSER is a list of commands separated by colons. `%s` stands for the URL, which is otherwise the last argument. */
+/**
+ * Parses $BROWSER, a colon-separated list of commands. `%s` stands for the URL, which is otherwise the last argument.
+ */
 function browserCommands(variable: string, url: string, env: Environment): string[][] {
   // The colon in an option such as --proxy-server=host:3128 does not start a new command.
   return variable

@@ -21,8 +21,10 @@ export interface FoundReport {
 }
 
 /**
- * Finds the page to open. If the latest run has no report, this fails: an older report could be mistaken for its result.
- * @param given an HTML file, a run directory or a file in it, or a directory of runs. Default: the runs in the working directory.
+ * Finds the page to open. Fails if the latest run has no report, because an older report could be mistaken for its
+ * result.
+ * @param target an HTML file, a run directory or a file in it, or a directory of runs. Default: the runs in the working
+ * directory.
  * @throws ChaosError 'not-found'
  */
 export function findReport(target: string | undefined): FoundReport {
@@ -53,7 +55,10 @@ export function findReport(target: string | undefined): FoundReport {
   });
 }
 
-/** The run directory that a user means by a report, a directory of runs (its latest run) or no argument. Any other path is returned. */
+/**
+ * Resolves a report, a directory of runs (its latest run) or a missing argument to a run directory. Returns any other
+ * path unchanged.
+ */
 export function findRun(target: string | undefined): string {
   if (target === undefined) return dirname(findReport(target).path);
   if (!exists(target) || isRunDirectory(target)) return target;
@@ -108,7 +113,7 @@ function requireReport(run: string, previous?: string): string {
   });
 }
 
-/** Run directories at most `depth` levels below a directory, except those in the default directory. */
+/** Finds run directories at most `depth` levels below a directory. Skips the default directory. */
 function findRunDirectories(directory: string, depth: number): string[] {
   if (isRunDirectory(directory)) return [directory];
   if (depth === 0) return [];

@@ -6,7 +6,7 @@ import type { RunSettings } from './run-settings.ts';
 
 export type HoldSettings = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
 
-/** Such runs go one at a time and are shown in full. */
+/** Returns true if a run may pause or keep its lab. Such runs execute one at a time, with full output. */
 export function mayHold(settings: HoldSettings): boolean {
   return settings['pause-at'] !== undefined || settings['keep-on-failure'] === true;
 }

@@ -35,7 +35,7 @@ export function checkTrusted(file: string, trust: boolean): void {
   );
 }
 
-/** `chaos replay ARCHIVE`. Returns the exit code. */
+/** Runs `chaos replay ARCHIVE` and returns the exit code. */
 export async function replayExportedRun(
   file: string,
   { out, trust, quiet, verbose }: ArchiveReplayOptions,

@@ -23,7 +23,7 @@ export const dockerOption = {
   default: 'auto',
 } as const satisfies OptionSpec;
 
-/** `--driver`, of every command that reads labs as `run` does */
+/** The `--driver` option, shared by the commands that read labs like `chaos run`. */
 export const driverOption = {
   type: 'string',
   value: 'NAME',
@@ -39,7 +39,7 @@ export const kernelOption = {
   default: 'auto',
 } as const satisfies OptionSpec;
 
-/** `--image`, of every command that reads labs */
+/** The `--image` option, shared by the commands that read labs. */
 export const imageOption = {
   type: 'list',
   value: 'OLD=NEW',
@@ -143,7 +143,7 @@ export const runOptions = {
 /** The parsed arguments of `chaos run`. */
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
 
-/** `--set a=1 --set b=2` as a map; the same name twice is an error. */
+/** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
 export function parseAssignments(
   assignments: readonly string[],
   option = '--set',

@@ -37,13 +37,15 @@ export interface FoundProgram {
   readonly process: ProcessInfo;
   readonly role: Exclude<ProgramRole, 'service'>;
   readonly output: readonly OutputSource[];
-  /** until this value of performance.now(), it may be a short-lived helper of a daemon and counts as a child */
+  /**
+   * Until this value of `performance.now()`, the process may be a short-lived helper of a daemon and counts as a child.
+   */
   readonly helperUntilMs: number;
 }
 
 /**
- * Finds the descendants of each node's init and services. The commands of probes, acts and faults are not among them, because
- * chaos is their parent and checks their results itself.
+ * Finds the descendants of each node's init and services. The commands of probes, actions and faults are not among
+ * them, because chaos is their parent and checks their results itself.
  */
 export class ProgramFinder {
   readonly #nodes: readonly StartedNode[];
@@ -92,7 +94,7 @@ export class ProgramFinder {
     this.#found.delete(process.pid);
   }
 
-  /** The pids of inits and services. The services of an attached lab are ordinary processes. */
+  /** Maps the PIDs of inits and services to their nodes. The services of an existing lab are ordinary processes. */
   #roots(): ReadonlyMap<number | null, StartedNode> {
     return new Map(
       this.#nodes.flatMap((node) => {
@@ -133,7 +135,7 @@ export class ProgramFinder {
   }
 }
 
-/** The init of chaos starts nothing, so its children are orphans. The init of another container may have workers of its own. */
+/** The init of chaos starts nothing, so its children are orphans. The init of another container may start workers. */
 function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boolean {
   if (node.container === undefined || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;

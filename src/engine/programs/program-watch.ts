@@ -18,7 +18,7 @@ const POLL_MS = 1000;
 /** Docker may report an exit before it has delivered the last output. */
 const DOCKER_OUTPUT_MS = 200;
 
-/** Reports the programs of a running lab that exit although chaos did not kill them. */
+/** Reports the programs of a running lab that exit without being killed by chaos. */
 export class ProgramWatch {
   readonly #logDirectory: string;
   readonly #emit: (event: LabEvent) => void;

@@ -7,7 +7,7 @@ import type { EventLog } from '../event-log.ts';
 import { shiftByPause, type TimelinePause } from './pause.ts';
 import type { TimelinePlacement } from './place-steps.ts';
 
-/** What a person reads of a command's output: its end. */
+/** Only the end of a command's output is kept. */
 const MAX_OUTPUT_CHARACTERS = 2000;
 
 export interface ActionRunnerContext {
@@ -15,15 +15,15 @@ export interface ActionRunnerContext {
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly sleepUntil: SleepUntil;
-  /** a moment since ready in lab ns */
+  /** Converts ns since ready to lab ns. */
   readonly toLabNs: (atNs: number) => number;
   readonly onStepStart: (step: string, atNs: number) => void;
   readonly onStepEnd: (step: string, toLabNs: number) => void;
-  /** `isDone` may have changed */
+  /** Called when `isDone` may have changed. */
   readonly onProgress: () => void;
 }
 
-/** `act:` steps: commands of an operator. Several may go on at a time; each is a step from its start to its end. */
+/** Runs the commands of `act:` steps. Commands may overlap, and each step lasts as long as its command. */
 export class ActionRunner {
   readonly #context: ActionRunnerContext;
   readonly #agenda: Agenda<PlannedStep>;

@@ -1,15 +1,17 @@
 export interface AgendaItem<T> {
-  /** items with one key are one item: it is done once */
+  /** Identifies the item. Each key runs only once. */
   readonly key: string;
-  /** ns since ready */
+  /** In ns since ready. */
   readonly atNs: number;
   readonly task: T;
 }
 
-/** Sleep until a moment (ns since ready), or until woken. */
+/** Sleeps until a time in ns since ready, or until `signal` aborts. */
 export type SleepUntil = (atNs: number, signal: AbortSignal) => Promise<void>;
 
-/** Things that begin at their moments, however long others take, while what is still to come may be replaced. */
+/**
+ * Starts tasks at their scheduled times, without waiting for earlier tasks. The schedule can be replaced at any time.
+ */
 export class Agenda<T> {
   readonly #sleepUntil: SleepUntil;
   readonly #onTaskEnd: () => void;
@@ -19,30 +21,33 @@ export class Agenda<T> {
   #isFinal = false;
   #wake = new AbortController();
 
-  /** @param ended one of them is over: look whether all is done */
+  /** @param onTaskEnd called after each task, when `isDone` may have changed */
   constructor(sleepUntil: SleepUntil, onTaskEnd: () => void = () => undefined) {
     this.#sleepUntil = sleepUntil;
     this.#onTaskEnd = onTaskEnd;
   }
 
-  /** Nothing of what is planned is left, and nothing goes on. */
+  /** Whether all scheduled tasks have finished. */
   get isDone(): boolean {
     return this.#running.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key));
   }
 
-  /** These from now on, in order of time; what was begun of them is not done again. */
+  /** Replaces the schedule. Items must be sorted by time. Items that have already started do not run again. */
   plan(items: readonly AgendaItem<T>[]): void {
     this.#items = items;
     this.#wake.abort();
   }
 
-  /** Nothing comes after what is planned. */
+  /** Declares that no more tasks will be scheduled. */
   finish(): void {
     this.#isFinal = true;
     this.#wake.abort();
   }
 
-  /** Resolves when all is done. @throws what the first that fails throws, and when aborted, without waiting for others */
+  /**
+   * Resolves when all tasks have finished.
+   * @throws on the first failure or on abort, without waiting for the other tasks
+   */
   async run(execute: (task: T, atNs: number) => Promise<void>, signal: AbortSignal): Promise<void> {
     const failure = new AbortController();
     const stopped = AbortSignal.any([signal, failure.signal]);

@@ -6,39 +6,39 @@ import { createRandomStream } from '../../fault/random.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import type { PlacedStep } from './place-steps.ts';
 
-/** A moment at which something changes. */
+/** A point in time at which a step or a fault changes. */
 export interface TimelineBoundary {
-  /** ns since ready */
+  /** In ns since ready. */
   readonly atNs: number;
-  /** all that is wanted of all wires from here to the next edge: Room.schedule takes it as it is */
+  /** The complete desired state of all links until the next boundary. */
   readonly wants: readonly DesiredEffect[];
-  /** what this means for steps, in order: off, end, start, on. None: a fault changes while it is in force (a burst) */
+  /** The step changes, in the order off, end, start, on. Empty if only an active fault changes, as in a burst. */
   readonly changes: readonly StepChange[];
-  /** faults that act in nodes: heal (`on` false) first, then inject */
+  /** The node fault changes. Heals (`on` is false) come before injections. */
   readonly node: readonly NodeChange[];
 }
 
 export interface StepChange {
   readonly step: string;
-  /** start, end: of the step's window; on, off: of its faults; row: the next one of a trace */
+  /** 'start' and 'end' bound the step's window. 'on' and 'off' switch its faults. 'row' advances a trace. */
   readonly edge: 'start' | 'on' | 'off' | 'end' | 'row';
-  /** of a row: which one, from 1, of which of the step's faults */
+  /** For 'row': the 1-based row number. `fault` is the index of the fault in the step. */
   readonly row?: number;
   readonly fault?: number;
-  /** of a start: the step as it was placed */
+  /** For 'start': the scheduled step. */
   readonly placed?: PlacedStep;
 }
 
 export interface NodeChange {
-  /** the fault's name (faultName) */
+  /** The fault's name, from `formatFaultName`. */
   readonly id: string;
   readonly fault: PlannedFault;
   readonly on: boolean;
 }
 
 /**
- * Every edge of a timeline, in order of time. Edges without a step's start, end, on or off are those of a fault that
- * changes while it is in force (a burst begins or ends).
+ * Returns all boundaries of a timeline, sorted by time. A boundary without step changes belongs to a fault that changes
+ * while it is active, such as the start or end of a burst.
  */
 export function computeBoundaries(
   steps: readonly PlacedStep[],
@@ -107,7 +107,7 @@ function getFaultKind(planned: PlannedFault): FaultKind<unknown> {
   return kind;
 }
 
-/** The span, cut into its phases and what is between them. */
+/** Splits a span into its phases and the gaps between them. */
 function fillGaps(
   span: FaultSpan,
   phases: readonly FaultPhase[],
@@ -128,14 +128,14 @@ function fillGaps(
 interface BoundaryDraft {
   readonly changes: StepChange[];
   readonly node: NodeChange[];
-  /** parts that begin and that end here */
+  /** The phases that start and end at this time. */
   readonly starting: FaultPhase[];
   readonly ending: FaultPhase[];
 }
 
 const ORDER: readonly StepChange['edge'][] = ['off', 'end', 'start', 'on', 'row'];
 
-/** What begins, ends and changes at which moment, collected step by step. */
+/** Collects changes by time, and builds the boundaries from them. */
 class BoundaryBuilder {
   readonly #byNs = new Map<number, BoundaryDraft>();
 
@@ -143,7 +143,7 @@ class BoundaryBuilder {
     this.#getDraft(ns).changes.push(change);
   }
 
-  /** The same row in several directions is one change. */
+  /** The same row in several directions counts as one change. */
   row(ns: number, step: string, fault: number, row: number): void {
     const { changes } = this.#getDraft(ns);
     const isDuplicate = changes.some((each) => each.step === step && each.fault === fault);

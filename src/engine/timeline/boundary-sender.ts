@@ -8,8 +8,8 @@ import type {
 type BoundaryAppliedReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 
 /**
- * So many edges are with the room at a time: what has to be taken back and sent anew stays small, and the rules of all of
- * them, made ahead (wire/rules/rules.ts), are still there when their time comes.
+ * The number of boundaries that the link namespace holds at a time. It keeps rescheduling cheap, and keeps their
+ * precompiled rules in the cache until they are due.
  */
 const MAX_SCHEDULED_AHEAD = 200;
 
@@ -19,16 +19,16 @@ interface KeyedBoundary {
 }
 
 /**
- * Hands edges to the room ahead of their moments and knows which of them have been applied. The list may be replaced at
- * any time, by another that differs in what is still to come; what has been applied is not done again.
+ * Sends boundaries to the link namespace ahead of time, and tracks which ones have been applied. The list can be
+ * replaced at any time. Applied boundaries are not repeated.
  */
 export class BoundarySender {
   readonly #linkNamespace: LinkNamespace;
   readonly #originNs: number;
   readonly #appliedKeys = new Set<string>();
-  /** everything that the room may report, by id */
+  /** All boundaries that the link namespace may report, by ID. */
   readonly #sent = new Map<string, KeyedBoundary>();
-  /** keys of the list in force that have not been applied */
+  /** The keys of the current list that have not been applied. */
   #pendingKeys = new Set<string>();
   #unsent: readonly KeyedBoundary[] = [];
   #serial = 0;
@@ -38,18 +38,18 @@ export class BoundarySender {
     this.#originNs = originNs;
   }
 
-  /** All of the list in force has been applied. */
+  /** Whether the whole current list has been applied. */
   get isDone(): boolean {
     return this.#pendingKeys.size === 0;
   }
 
-  /** The edges of the timeline as they stand now, in order of time. */
+  /** Replaces the list of boundaries, which must be sorted by time. */
   replace(boundaries: readonly TimelineBoundary[]): void {
     const keyed = boundaries.map((boundary) => ({ edge: boundary, key: getBoundaryKey(boundary) }));
     const lastDone = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
     const pending = keyed.filter(({ key }) => !this.#appliedKeys.has(key));
     this.#pendingKeys = new Set(pending.map(({ key }) => key));
-    // the last one that was applied goes along: with the faults that are new it says what is wanted now
+    // Resend the last applied boundary. In the new list, it defines the current desired state, including new faults.
     const last = lastDone < 0 ? [] : keyed.slice(lastDone, lastDone + 1);
     const inOrder = [...last, ...pending].sort((a, b) => a.edge.atNs - b.edge.atNs);
     this.#unsent = inOrder.slice(MAX_SCHEDULED_AHEAD);
@@ -58,7 +58,7 @@ export class BoundarySender {
     );
   }
 
-  /** The edge that was applied, and whether it is one of the list in force; undefined: it is known already. */
+  /** Returns the applied boundary and whether it is in the current list, or undefined if it was already reported. */
   report(
     report: BoundaryAppliedReport,
   ): { readonly edge: TimelineBoundary; readonly isExpected: boolean } | undefined {
@@ -86,18 +86,21 @@ export class BoundarySender {
   }
 }
 
-/** What an edge is for: its moment, and the steps that change there. */
+/** Identifies a boundary by its time and its step changes. */
 function getBoundaryKey({ atNs, changes }: TimelineBoundary): string {
   return `${String(atNs)} ${changes.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
 }
 
-/** Tables of delay distributions take up to 50 ms to make, rules half a millisecond: not at the moment of an edge. */
+/**
+ * Prepares desired states in advance. A delay distribution table takes up to 50 ms to build, and rules take 0.5 ms,
+ * which is too slow at a boundary.
+ */
 export function warmUpDesiredStates(
   linkNamespace: LinkNamespace,
   boundaries: readonly TimelineBoundary[],
 ): void {
   const distinct = new Map(boundaries.map(({ wants }) => [JSON.stringify(wants), wants]));
-  // a trace has more of them: those are made as its edges are sent
+  // A trace has more states. The rest are prepared when their boundaries are sent.
   for (const each of [...distinct.values()].slice(0, MAX_SCHEDULED_AHEAD))
     if (each.length > 0) linkNamespace.warmUp(each);
 }

@@ -1,25 +1,24 @@
 /**
- * Conditions that must hold for a time, in lab time: since when they hold, and, for who counts from a moment on, when
- * they will have held for long enough. What has held for long enough stays so, whatever comes after. Times in ns since
- * ready.
+ * Tracks a condition that must stay true for a hold time, and predicts when it fires. Once it has fired, later changes
+ * have no effect. Times are in ns since ready.
  */
 export class ConditionWatch {
   readonly #holdNs: number;
   readonly #leftoverNs: number;
   #trueSinceNs: number | null = null;
-  /** it counts from here on; null: nobody has asked yet */
+  /** The time from which the hold counts, or null before the first query. */
   #fromNs: number | null = null;
   #firedNs: number | null = null;
-  /** since when what held before has counted, by when it fires */
+  /** Maps a firing time to the start of its hold, for a condition that was already true when counting began. */
   readonly #sinceNs = new Map<number, number>();
 
-  /** @param leftoverNs what held before the moment from which it counts has to hold on for this at least */
+  /** @param leftoverNs the minimum hold for a condition that is already true when counting begins */
   constructor(holdNs: number, leftoverNs = 0) {
     this.#holdNs = holdNs;
     this.#leftoverNs = leftoverNs;
   }
 
-  /** The value from `atNs` on. Gives whether that is news. */
+  /** Sets the condition's value from `atNs` on. Returns whether it changed. */
   settle(holds: boolean, atNs: number): boolean {
     if (holds === (this.#trueSinceNs !== null)) return false;
     if (holds) this.#trueSinceNs = atNs;
@@ -33,8 +32,8 @@ export class ConditionWatch {
   }
 
   /**
-   * When they will have held for long enough, counted from `fromNs`, if nothing changes. What has held for long enough
-   * from another moment on (a step that was to start then, and did not) says nothing about this one.
+   * Returns when the condition fires if nothing changes, counting from `fromNs`. A firing for another `fromNs`, such as
+   * that of a step that was then rescheduled, is discarded.
    */
   firesNs(fromNs: number): number | undefined {
     if (fromNs !== this.#fromNs) this.#firedNs = null;
@@ -43,7 +42,7 @@ export class ConditionWatch {
     return this.#computeFireNs() ?? undefined;
   }
 
-  /** Since when they held, for a moment that firesNs gave. */
+  /** Returns the start of the hold for a time that `firesNs` returned. */
   heldSinceNs(firesNs: number): number {
     return this.#sinceNs.get(firesNs) ?? firesNs - this.#holdNs;
   }

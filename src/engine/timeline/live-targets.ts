@@ -5,7 +5,9 @@ import type { SignalBoard } from '../signal-board.ts';
 
 export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'nothing'>;
 
-/** The faults of a step on what signals name now; one that acts on nothing keeps the others from being injected. */
+/**
+ * Resolves a step's live targets from the current signal values. If one fault has no target, none of them is injected.
+ */
 export function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFaults {
   const resolved: PlannedFault[] = [];
   for (const fault of faults) {

@@ -3,8 +3,8 @@ import type { StartedLab } from '../../lab/lab.ts';
 import type { NodeFaultInjector } from '../node-faults.ts';
 
 /**
- * Faults that act in nodes, injected and healed when the room says that the edge which they belong to is there: its timer
- * is the exact one. Nobody waits for another's node.
+ * Injects and heals node faults when the link namespace reports their boundary, because its timer is the precise one.
+ * Changes to different nodes do not wait for each other.
  */
 export class NodeChangeRunner {
   readonly #faults: NodeFaultInjector;
@@ -16,7 +16,7 @@ export class NodeChangeRunner {
     this.#faults = faults;
   }
 
-  /** From now on; rejects when what it does fails for want of sense, and else never. */
+  /** Starts accepting changes. The promise rejects on an unexpected error, and never resolves. */
   run(lab: StartedLab, signal: AbortSignal): Promise<never> {
     this.#lab = { lab, signal };
     return new Promise((_, reject) => {
@@ -24,7 +24,7 @@ export class NodeChangeRunner {
     });
   }
 
-  /** @param labNs the moment of the edge */
+  /** @param labNs the scheduled time of the boundary */
   apply(changes: readonly NodeChange[], labNs: number): void {
     if (this.#lab === null || changes.length === 0) return;
     const { lab, signal } = this.#lab;
@@ -35,7 +35,7 @@ export class NodeChangeRunner {
     this.#running.add(running);
   }
 
-  /** Resolves when all that was begun is over. */
+  /** Resolves when all started changes have finished. */
   async waitForPending(): Promise<void> {
     await Promise.all(this.#running);
   }

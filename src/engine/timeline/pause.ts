@@ -1,10 +1,13 @@
-/** What a pause does to the moments of the plan: null while it lasts. */
+/** A pause that delays all planned times from `fromNs` on. `byNs` is null until the run resumes. */
 export interface TimelinePause {
   readonly fromNs: number;
   readonly byNs: number | null;
 }
 
-/** What comes after a pause comes later by its length: steps keep their distances. */
+/**
+ * Delays an item by the length of the pause, so that steps keep their spacing. Returns no item while the pause blocks
+ * it.
+ */
 export function shiftByPause<T extends { readonly atNs: number }>(
   item: T,
   pause: TimelinePause | null,
@@ -13,12 +16,12 @@ export function shiftByPause<T extends { readonly atNs: number }>(
   return [{ ...item, atNs: toActualNs(item.atNs, pause) }];
 }
 
-/** When a moment of the plan comes, as far as that is known. */
+/** Converts a planned time to the actual time, as far as the length of the pause is known. */
 export function toActualNs(atNs: number, pause: TimelinePause | null): number {
   return pause === null || atNs < pause.fromNs ? atNs : atNs + (pause.byNs ?? 0);
 }
 
-/** For which moment of the plan something came. */
+/** Converts an actual time to the planned time. */
 export function toPlannedNs(actualNs: number, pause: TimelinePause | null): number {
   if (pause === null || actualNs < pause.fromNs) return actualNs;
   return pause.byNs === null ? pause.fromNs : actualNs - pause.byNs;

@@ -2,66 +2,68 @@ import type { FaultSpan } from '../../fault/fault.ts';
 import type { PlannedFault } from '../../fault/planned-fault.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
 
-/** All times here are ns since ready. */
+/** The run state that determines when steps happen. All times are in ns since ready. */
 export interface StepPlacementInputs {
   readonly nowNs: number;
-  /** when the trigger of a step fires, if nothing changes; undefined: as it stands, it does not */
+  /** Returns when a step's trigger fires if nothing changes, or undefined if it does not. */
   triggerNs(step: PlannedStep, armedNs: number): number | undefined;
-  /** when something other than its time ends a step that starts then, if nothing changes: SHORTEST_NS later or more */
+  /**
+   * Returns when a condition or guard ends a step if nothing changes. This is at least `MIN_STEP_NS` after `startNs`.
+   */
   earlyEndNs(step: PlannedStep, startNs: number): number | undefined;
-  /** no step starts from then on, and none goes on */
+  /** From this time on, no step starts or continues. */
   readonly stop: GuardStop | null;
-  /** the faults of a step with the targets that they would have now, or why there are none */
+  /** Returns a step's faults with their current targets, or the reason why they have none. */
   faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'nothing'>;
-  /** what has become of steps: nothing changes it any more */
+  /** The final outcomes of steps so far. */
   readonly started: ReadonlyMap<string, number>;
   readonly ended: ReadonlyMap<string, number>;
   readonly skipped: ReadonlyMap<string, SkippedStepInfo>;
 }
 
-/** A step at its moments. */
+/** A step with concrete times. */
 export interface PlacedStep {
   readonly id: string;
   readonly startNs: number;
   readonly endNs: number;
-  /** when its faults are in force: in order, not overlapping, within the window */
+  /** The periods in which its faults are active. They are sorted, disjoint and within the window. */
   readonly active: readonly FaultSpan[];
   readonly faults: readonly PlannedFault[];
-  /** why there is nothing to inject: its edges are there, and do nothing */
+  /** The reason why there is nothing to inject. The step keeps its boundaries, but they have no effect. */
   readonly nothing?: string;
 }
 
-/** A guard has stopped the timeline, or will, if nothing changes. */
+/** A guard has stopped the timeline, or will stop it if nothing changes. */
 export interface GuardStop {
   readonly atNs: number;
   readonly guard: string;
-  /** it has tripped; else its condition may still break */
+  /** False while the guard's condition may still become false. */
   readonly hasTripped: boolean;
 }
 
 export interface SkippedStepInfo {
   readonly reason: string;
-  /** when that was decided */
+  /** When the step was skipped. */
   readonly atNs: number;
-  /** its time had come, and there was nothing to inject */
+  /** The step was due, but there was nothing to inject. */
   readonly hasFired?: boolean;
-  /** the guard that stopped the timeline before */
+  /** The guard that stopped the timeline before this step. */
   readonly guard?: string;
 }
 
-/** What is to be done about a step, as far as it is known now. */
+/** The current scheduling state of a step. */
 export type StepPlacement =
   | { readonly type: 'placed'; readonly step: PlacedStep }
-  /** untilNs: when it is looked at again, though nothing happens (Infinity: never) */
+  /** `untilNs` is when to check the step again even if nothing changes, or Infinity for never. */
   | { readonly type: 'waiting'; readonly untilNs: number }
   | ({ readonly type: 'skipped' } & SkippedStepInfo);
 
 export type TimelinePlacement = ReadonlyMap<string, StepPlacement>;
 
-/** A window of no length would have no edges. */
+/** A window of zero length would have no boundaries. */
 export const MIN_STEP_NS = 1000;
 
-/** Every step of the plan in time: pure, and asked again whenever a fact has changed. */
+/** Computes the times of all steps. It is pure, and is called again whenever an input changes. */
 export function placeSteps(
   steps: readonly PlannedStep[],
   inputs: StepPlacementInputs,
@@ -84,7 +86,7 @@ class StepPlacer {
   }
 
   placeAll(): TimelinePlacement {
-    // in the order of the plan, whoever was asked for first
+    // Keep the plan's order, even though dependencies may be placed first.
     return new Map([...this.#steps].map(([id, step]) => [id, this.#place(step)]));
   }
 
@@ -105,7 +107,7 @@ class StepPlacer {
       startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
     if (startedNs === undefined && stop !== null) {
       const from = start.type === 'at' ? start.ns : Infinity;
-      // the edge of its guard, or its condition when it breaks, is news: until then there is nothing to look at
+      // Wait without a deadline. The guard either trips or its condition becomes false, and both cause a new placement.
       if (start.type === 'at' && from >= stop.atNs && !stop.hasTripped) {
         return { type: 'waiting', untilNs: Infinity };
       }
@@ -155,7 +157,7 @@ class StepPlacer {
     return Math.max(endNs, startNs + MIN_STEP_NS);
   }
 
-  /** An edge that never comes ends what waits for it when that is known. */
+  /** If the referenced step is skipped, a step that waits for its boundary ends at the time of the skip. */
   #resolveEndBoundary(edge: WindowBoundary): number | undefined {
     const resolved = this.#resolveBoundary(edge);
     if (resolved.type === 'at') return resolved.ns;

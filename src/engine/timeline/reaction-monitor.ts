@@ -16,14 +16,14 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 
 /**
- * Whether those to whom faults speak do as these say. Kinds know how to look (`heeded`), and are told here what is heard
- * on the wires and of the nodes.
+ * Measures whether nodes react to the frames that faults send. Each kind provides the check, and this class passes
+ * frames and node reports to it.
  */
 export class ReactionMonitor {
   readonly #listeners = new Map<unknown, ReactionListener>();
   readonly #checks = new Map<string, MeasureReaction>();
 
-  /** Before the lab is raised: what its nodes say then is heard, too. */
+  /** Call this before the lab starts, so that the listeners also see the startup traffic. */
   async prepare({ steps, topology }: Pick<Plan, 'steps' | 'topology'>): Promise<void> {
     const getListener: GetReactionListener = <L extends ReactionListener>(
       Class: new (topology: Topology) => L,
@@ -59,7 +59,7 @@ export class ReactionMonitor {
     for (const listener of this.#listeners.values()) listener.onReport?.(report);
   }
 
-  /** null: that cannot be seen of this fault. `inForce`: lab ns */
+  /** Returns null if the reaction to this fault cannot be observed. `activePeriod` is in lab ns. */
   measure(fault: string, target: WireDirection, activePeriod: FaultSpan): ReactionCounts | null {
     return this.#checks.get(getCheckKey(fault, target))?.(activePeriod) ?? null;
   }

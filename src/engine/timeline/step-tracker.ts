@@ -15,9 +15,9 @@ interface WatchedConditions {
 }
 
 /**
- * The steps of a run in time: what the plan says, what signals have triggered so far, and what has become of them. A
- * trigger that has to hold places its step ahead, so that the edge needs nobody at its moment; when the condition
- * breaks before, the step is placed anew. Times in ns since ready.
+ * Tracks when the steps of a run happen, from the plan, the signals and the outcomes so far. A trigger with a hold time
+ * schedules its step in advance, so the boundary needs no further decision when it is due. If the condition becomes
+ * false before then, the step is rescheduled. Times are in ns since ready.
  */
 export class StepTracker {
   readonly #steps: readonly PlannedStep[];
@@ -28,7 +28,7 @@ export class StepTracker {
   readonly #started = new Map<string, number>();
   readonly #ended = new Map<string, number>();
   readonly #skipped = new Map<string, SkippedStepInfo>();
-  /** with the targets that they were injected with */
+  /** The faults of started steps, with the targets that were used. */
   readonly #injected = new Map<string, ResolvedFaults>();
   #stop: GuardStop | null = null;
   readonly #liveTargetSteps: readonly PlannedStep[];
@@ -50,12 +50,12 @@ export class StepTracker {
     }
   }
 
-  /** Is there anything that a signal can move? */
+  /** Whether any step's time or target depends on a signal. */
   get dependsOnSignals(): boolean {
     return this.#allWatches().length + this.#liveTargetSteps.length > 0;
   }
 
-  /** The signals have had their values from `atNs` on. Gives whether a trigger or a target has changed. */
+  /** Reads the signal values that apply from `atNs` on. Returns whether a trigger or a target has changed. */
   settle(atNs: number): boolean {
     const signals = this.#liveTargetSteps.flatMap(({ faults }) =>
       faults.map(({ live }) => live?.signal ?? ''),
@@ -69,7 +69,7 @@ export class StepTracker {
     return hasChanged;
   }
 
-  /** Where every step stands. What is skipped now stays so. */
+  /** Returns the current placement of all steps. Skips are final. */
   place(nowNs: number): TimelinePlacement {
     let placement = this.#place(nowNs, this.#stop);
     const stop = this.#stop ?? this.#predictStop(placement);
@@ -80,7 +80,7 @@ export class StepTracker {
     return placement;
   }
 
-  /** The step has begun as it was placed. Gives false when there was nothing to inject: it has not. */
+  /** Records that a step has started as placed. Returns false, and skips the step, if there was nothing to inject. */
   markStarted({ id, startNs, faults, nothing: skipReason }: PlacedStep): boolean {
     if (skipReason !== undefined) {
       this.#skipped.set(id, { reason: skipReason, atNs: startNs, hasFired: true });
@@ -91,12 +91,12 @@ export class StepTracker {
     return true;
   }
 
-  /** The step has ended, at the moment for which that was placed. */
+  /** Records that a step has ended at its placed time. */
   markEnded(step: string, atNs: number): void {
     this.#ended.set(step, atNs);
   }
 
-  /** The guard that ends a step at that moment, if it is one. */
+  /** Returns the guard that ends a step at this time, if there is one. */
   trippedAt(step: string, atNs: number): GuardTrip | undefined {
     const entry = this.#guards.get(step);
     if (entry === undefined || getConditionEndNs(entry, this.#started.get(step) ?? 0) !== atNs) {
@@ -111,12 +111,12 @@ export class StepTracker {
     return this.#started.has(step);
   }
 
-  /** What is to be done in nodes: not of a step that the room began, and that had nothing to inject. */
+  /** Returns a boundary's node changes, without the injections of steps that were skipped for lack of a target. */
   selectNodeChanges({ node }: TimelineBoundary): readonly NodeChange[] {
     return node.filter(({ id, on }) => !on || this.isInjected(parseFaultName(id).step));
   }
 
-  /** Why a step starts or ends at that moment; undefined: because it was its time. */
+  /** Returns the condition that starts or ends a step at this time, or undefined if it is a fixed time. */
   getTrigger(
     step: string,
     edge: 'start' | 'end',
@@ -129,7 +129,7 @@ export class StepTracker {
     return { text: joinConditionTexts(entry.conditions), sinceNs: entry.watch.heldSinceNs(atNs) };
   }
 
-  /** What a step that was not triggered waited for. */
+  /** Returns the states of the conditions that a step was waiting for. */
   getTriggerConditions(step: string): readonly ConditionState[] | undefined {
     const entry = this.#starts.get(step);
     return entry && getConditionStates(entry.conditions, this.#board);
@@ -154,7 +154,7 @@ export class StepTracker {
     });
   }
 
-  /** The first guard that will stop the timeline, as the steps stand. */
+  /** Returns the first guard that will stop the timeline under this placement. */
   #predictStop(placement: TimelinePlacement): GuardStop | null {
     let first: GuardStop | null = null;
     for (const [id, entry] of this.#guards) {
@@ -184,7 +184,7 @@ function joinConditionTexts(conditions: readonly PlannedCondition[]): string {
   return conditions.map((condition) => condition.text).join(', ');
 }
 
-/** When its condition ends a step that starts then; one that holds at the start leaves it the shortest window there is. */
+/** Returns when a condition ends a step. If it is already true at the start, the step gets the minimum length. */
 function getConditionEndNs(
   entry: WatchedConditions | undefined,
   startNs: number,

@@ -9,10 +9,10 @@ import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
 type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 
-/** What the timeline did, as events. */
+/** Logs the progress of the timeline as events. */
 export class TimelineRecorder {
   readonly verifications: VerificationCollector;
-  /** lab ns of t = 0 */
+  /** The lab time of t = 0, in ns. */
   originNs = 0;
   readonly #log: EventLog;
   readonly #tracker: StepTracker;
@@ -24,7 +24,7 @@ export class TimelineRecorder {
     this.verifications = verifications;
   }
 
-  /** @param activeOf when the faults of a step were in force */
+  /** @param getActivePeriods returns the periods in which a step's faults were active */
   edge(
     boundary: TimelineBoundary,
     report: AppliedBoundaryReport,
@@ -49,7 +49,7 @@ export class TimelineRecorder {
       for (const verification of this.verifications.getStepEvents(step, active))
         this.#log.add(toNs, verification);
     }
-    // within a burst fault wires change hundreds of times; the read-back is worth its lines when a step changes
+    // A burst fault changes links hundreds of times, so the read-back is logged only when a step changes.
     const changed = boundary.changes.filter((change) => this.#tracker.isInjected(change.step));
     const step = [...new Set(changed.map((change) => change.step))].join(' ');
     if (step === '') return;
@@ -88,7 +88,7 @@ export class TimelineRecorder {
     this.#log.add(labNs, { type: 'guard', guard: name, step, then, text, since });
   }
 
-  /** Steps that will not be injected, each once. */
+  /** Logs each skipped step once. */
   skipped(placement: TimelinePlacement): void {
     for (const [step, placed] of placement) {
       if (placed.type !== 'skipped' || this.#skipped.has(step)) continue;

@@ -29,22 +29,21 @@ export interface TimelinePlayerContext {
   readonly nodeFaults: NodeFaultInjector;
 }
 
-/** Timers of Node take no more, and are whole milliseconds. */
+/** Node.js timers have a maximum delay, and take whole milliseconds. */
 const MAX_SLEEP_NS = 2 ** 30 * 1e6;
 
-/** After a pause, the wire room needs this long to get the next edge before it is due. */
+/** After a pause, the link namespace needs this long to receive the next boundary before it is due. */
 const RESUME_LEAD_NS = 100e6;
 
 /**
- * The steps of the plan, played:
+ * Plays the steps of the plan:
  *
- *     signals ─► StepTracker ─► placeSteps ─► edgesOf ─► EdgeSender ─► the wire room
- *                     ▲          when is       what       what is          │ applies each edge at its own timer
- *                     │          which step    changes    still to come    ▼
- *                     └──────────── what has begun and ended ───────── report ─► TimelineRecord (events), NodeActs
+ * 1. `StepTracker` and `placeSteps` compute the time of each step from the signals.
+ * 2. `computeBoundaries` turns the steps into state changes.
+ * 3. `BoundarySender` sends future changes to the link namespace, which applies them with its own timer.
+ * 4. Its reports go to `TimelineRecorder` and `NodeChangeRunner`, and back to the tracker.
  *
- * All of it is done anew whenever a signal moves a step (`#refresh`). Moments are ns since ready, unless they are called
- * lab ns.
+ * `#refresh` repeats this whenever a signal moves a step. Times are in ns since ready, unless they are called lab ns.
  */
 export class TimelinePlayer {
   readonly #context: TimelinePlayerContext;
@@ -96,13 +95,13 @@ export class TimelinePlayer {
     });
   }
 
-  /** Before the lab is raised. */
+  /** Call this before the lab starts. */
   async prepare(): Promise<void> {
     const { topology } = this.#context.file.plan;
     await this.#reactions.prepare({ steps: this.#steps, topology });
   }
 
-  /** t = 0 */
+  /** Starts the timeline, with `originNs` as t = 0. */
   startAt(originNs: number): void {
     const { linkNamespace, log } = this.#context;
     this.#originNs = originNs;
@@ -119,7 +118,7 @@ export class TimelinePlayer {
     this.#tracker.settle(0);
   }
 
-  /** for the live display: since ready, or (negative) until it */
+  /** Returns the time for the live display: since ready, or the raw lab time before that. */
   labMs(): number {
     const nowNs = this.#context.linkNamespace.now();
     return Math.round((this.#originNs === null ? nowNs : nowNs - this.#originNs) / 1e6);
@@ -127,7 +126,7 @@ export class TimelinePlayer {
 
   /**
    * Resolves when the last step has ended.
-   * @param pause called at the time of `--pause-at`; resolves when the run may go on
+   * @param pause called at the time of `--pause-at`; resolves when the run may continue
    */
   async play(lab: StartedLab, signal: AbortSignal, pause: () => Promise<void>): Promise<void> {
     const { pauseAt, plan } = this.#context.file;
@@ -136,7 +135,7 @@ export class TimelinePlayer {
     this.#reactions.onReady(lab, () => this.#context.linkNamespace.now());
     const nodeFailure = this.#nodeChanges.run(lab, signal);
     const actionsDone = this.#actions.run(lab, signal);
-    // failures are seen where they are waited for
+    // Avoid unhandled rejections. Both promises are awaited below.
     for (const each of [nodeFailure, actionsDone]) each.catch(() => undefined);
     this.#refresh();
     if (pauseNs !== undefined) await this.#pauseAt(pauseNs, pause, signal);
@@ -156,7 +155,7 @@ export class TimelinePlayer {
     this.#actions.plan(new Map());
   }
 
-  /** a control frame, on any wire */
+  /** Handles a control frame from any link. */
   onFrame(frame: ControlFrame): void {
     this.#reactions.onFrame(frame);
   }
@@ -182,12 +181,13 @@ export class TimelinePlayer {
         toNs: toActualNs(toNs, this.#pause),
       })),
     );
-    // the room was faster than the news that this was not to be: now it is; or there was nothing to inject
+    // Reschedule if a guard tripped, there was nothing to inject, or the boundary was applied before its cancellation
+    // arrived.
     if (!isAsPlaced) this.#refresh();
     this.#onChange?.();
   }
 
-  /** Not before; timers of Node are early by up to a millisecond. */
+  /** Never returns early, although Node.js timers can fire up to a millisecond early. */
   async sleepUntil(atNs: number, signal: AbortSignal): Promise<void> {
     for (let remainingNs = Infinity; remainingNs > 0;) {
       remainingNs = atNs - this.#nowNs();
@@ -204,7 +204,7 @@ export class TimelinePlayer {
     this.#recoveryFromNs = labNs - (this.#originNs ?? 0);
   }
 
-  /** Until the last window and deadline of a check is over, which may be later than the lab has recovered. */
+  /** Waits until all check windows and deadlines have passed, which may be after the lab has recovered. */
   async waitForCheckWindows(signal: AbortSignal): Promise<void> {
     const untilNs = getObservationEndNs(this.#context.file.plan, (edge) => this.#boundaryNs(edge));
     await this.sleepUntil(untilNs, signal);
@@ -217,7 +217,7 @@ export class TimelinePlayer {
     return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
   }
 
-  /** In a control run as planned, where the plan knows it. */
+  /** Returns a placed step. In a control run, it uses the planned times if the step has a fixed start. */
   #getPlacedStep(id: string): PlacedStep | undefined {
     const placed = this.#placement.get(id);
     if (placed !== undefined) return placed.type === 'placed' ? placed.step : undefined;
@@ -230,7 +230,7 @@ export class TimelinePlayer {
     return toActualNs(Math.max(0, ...ends), this.#pause);
   }
 
-  /** Everything anew: where the steps stand, and what that means for the room. */
+  /** Recomputes the placement of all steps, and sends the resulting boundaries to the link namespace. */
   #refresh(): void {
     this.#placement = this.#tracker.place(this.#nowNs());
     if (this.#isFrozen) return;
@@ -248,7 +248,7 @@ export class TimelinePlayer {
     this.#onChange?.();
   }
 
-  /** Was it a guard that ended the step? Then it is said, and its signal is true. */
+  /** Returns whether a guard ended the step. If so, logs the trip and sets the guard's signal. */
   #handleGuardTrip(step: string, atNs: number, labNs: number): boolean {
     const trip = this.#tracker.trippedAt(step, atNs);
     if (trip === undefined) return false;
@@ -257,7 +257,9 @@ export class TimelinePlayer {
     return true;
   }
 
-  /** Everything is applied, and no trigger is waited for; looks again when a trigger has waited for too long. */
+  /**
+   * Waits until all boundaries are applied and no trigger is pending. Refreshes the placement when a trigger times out.
+   */
   async #waitUntilAllApplied(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#onChange?.(), { once: true });
     for (;;) {
@@ -276,7 +278,10 @@ export class TimelinePlayer {
     }
   }
 
-  /** There are thousands of edges: an aborted signal each would cost more than the edge. */
+  /**
+   * Uses a callback instead of an `AbortSignal`. There can be thousands of boundaries, and an abort costs more than a
+   * boundary.
+   */
   #waitForChange(atNs: number): Promise<void> {
     const waitNs = Math.min(atNs - this.#nowNs(), MAX_SLEEP_NS);
     return new Promise((resolve) => {
@@ -288,7 +293,9 @@ export class TimelinePlayer {
     });
   }
 
-  /** Nothing that comes at that moment or later happens before somebody says so; it comes later by the pause. */
+  /**
+   * Pauses the timeline until the user resumes it. Everything from that time on is delayed by the length of the pause.
+   */
   async #pauseAt(pauseNs: number, pause: () => Promise<void>, signal: AbortSignal): Promise<void> {
     await this.sleepUntil(pauseNs, signal);
     await pause();

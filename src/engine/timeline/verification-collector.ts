@@ -8,7 +8,7 @@ import type { VerificationReport } from '../../wire/link-namespace.ts';
 import type { FaultVerificationEvent } from '../../events/events.ts';
 import type { ReactionMonitor } from './reaction-monitor.ts';
 
-/** The last counters of every fault on every direction, and what was asked of it. */
+/** Collects the latest counters of every fault and direction, and pairs them with the configured effect. */
 export class VerificationCollector {
   readonly #reports = new Map<string, VerificationReport>();
   readonly #expectedEffects = new Map<string, readonly ExpectedEffect[]>();
@@ -24,13 +24,13 @@ export class VerificationCollector {
     }
   }
 
-  /** Counters only grow while a step lasts: a later report stands for the earlier ones. */
+  /** Stores a report. Counters are cumulative within a step, so it replaces earlier reports. */
   add(report: VerificationReport): void {
     const { fault, link, direction, quantity } = report;
     this.#reports.set(`${fault} ${quantity} ${link} ${direction}`, report);
   }
 
-  /** @param active when its faults were in force, lab ns */
+  /** @param active the periods in which the step's faults were active, in lab ns */
   getStepEvents(step: string, active: readonly FaultSpan[]): readonly FaultVerificationEvent[] {
     const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     const last = active.at(-1);
@@ -43,7 +43,7 @@ export class VerificationCollector {
       });
   }
 
-  /** Beside what was sent: whether anybody took notice. */
+  /** For a fault that sends frames, returns an additional event that records whether the receivers reacted. */
   #toReactionEvent(
     { fault: name, quantity }: VerificationReport,
     { type, step, fault, link, direction }: FaultVerificationEvent,

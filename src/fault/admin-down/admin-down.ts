@@ -3,7 +3,7 @@ import type { NodeFaultKind } from '../fault.ts';
 
 const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 
-/** Acts in the node (`ip link set DEV down`), not on the wire: injected and healed by admin-down-run.ts. */
+/** Runs `ip link set DEV down` inside the node. The link itself is not changed. */
 export const adminDown: NodeFaultKind<Record<string, never>> = {
   name: 'admin-down',
   acts: 'node',

@@ -17,7 +17,7 @@ export interface DaemonBgpSession {
 }
 
 export interface BgpDaemon {
-  /** The sessions of all VRFs. */
+  /** Returns the sessions of all VRFs. */
   sessions(): Promise<readonly DaemonBgpSession[]>;
   reset(sessions: readonly DaemonBgpSession[], isAll: boolean): Promise<void>;
   isSameIncarnation(a: string, b: string): boolean;
@@ -25,7 +25,7 @@ export interface BgpDaemon {
 
 export const DEFAULT_BGP_VRF = 'default';
 
-/** @throws when the node runs neither FRR's bgpd nor BIRD */
+/** @throws if the node runs neither FRR's bgpd nor BIRD */
 export function getBgpDaemon(node: StartedNode): BgpDaemon {
   if (runsFrrDaemon(node, 'bgpd')) return createFrrDaemon(node);
   if (findBirdSocket(node) !== undefined) return createBirdDaemon(node);
@@ -62,7 +62,7 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
           return {
             ...{ name, vrf, isEstablished: bgpState === 'Established' },
             address: hostForeign === 'Unknown' ? name : hostForeign,
-            // bgpd deletes a dynamic neighbor together with its counter, so the ports count too
+            // bgpd deletes a dynamic neighbor together with its counter, so the ports are included too.
             incarnation: [each.connectionsDropped, portLocal, portForeign].join(),
           };
         }),
@@ -85,7 +85,7 @@ function createBirdDaemon(node: StartedNode): BgpDaemon {
   return {
     async sessions() {
       return (await listBirdInstances(node)).flatMap(({ name, type, text }) => {
-        // a protocol with a neighbor range has no session; it spawns a protocol for each neighbor
+        // A protocol with a neighbor range has no session. It spawns a protocol for each neighbor.
         const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];
         if (type !== 'BGP' || address === undefined) return [];
         return {

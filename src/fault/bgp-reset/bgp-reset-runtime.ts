@@ -42,7 +42,7 @@ export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, con
   return sessions.map((session) => `${node.name}: ${formatSession(session)} dropped`).join('; ');
 });
 
-/** The sessions that stay up. Daemons answer first and reset afterwards, so this waits a little. */
+/** Returns the sessions that stay up. Polls briefly, because daemons reply before they reset the sessions. */
 async function findSurvivingSessions(
   daemon: BgpDaemon,
   sessions: readonly DaemonBgpSession[],

@@ -3,7 +3,7 @@ import type { WireFaultKind } from '../fault.ts';
 
 const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 
-/** No parameters: all frames or none; which of them, is the target's matter. */
+/** Drops all frames. It has no parameters, because the target selects the links and directions. */
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   acts: 'wire',

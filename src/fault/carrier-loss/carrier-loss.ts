@@ -3,7 +3,7 @@ import type { WireFaultKind } from '../fault.ts';
 
 const schema: z.ZodType<Record<string, never>> = z.strictObject({});
 
-/** Of each direction it is the entering end that loses its carrier. */
+/** For each targeted direction, removes carrier from the end at which frames enter the link. */
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   acts: 'wire',

@@ -39,7 +39,7 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
       path: skewFilePath(service),
       base64: null,
       made: [],
-      // a file that is gone leaves it with what it knows
+      // libfaketime keeps its last offset if the file is removed, so reset the offset first.
       meanwhile: { text: '+0', ms: SKEW_CACHE_MS },
       shown: `${node.name}: the clock of ${service} is restored`,
     },

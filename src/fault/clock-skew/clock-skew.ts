@@ -10,10 +10,12 @@ const schema = z.strictObject({
 
 export type ClockSkewParams = Readonly<z.output<typeof schema>>;
 
-/** How old what libfaketime knows of the file may be: reading it at every look at the clock slows a daemon down tenfold. */
+/**
+ * How long libfaketime caches the offset file. Reading the file on every clock call makes a daemon ten times slower.
+ */
 export const SKEW_CACHE_MS = 1000;
 
-/** Where the file is that says the skew of a daemon, in its node. */
+/** Returns the path, inside the node, of the file that holds a daemon's clock offset. */
 export function skewFilePath(service: string): string {
   return `/run/chaos-clock-${service}`;
 }
@@ -53,16 +55,17 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   load: async () => (await import('./clock-skew-runtime.ts')).injectClockSkew,
 };
 
-/** The one for programs with threads, where Debian puts it: /usr/lib/<multiarch triplet>/faketime */
+/** Returns the path of the thread-safe libfaketime on Debian, in /usr/lib/<multiarch triplet>/faketime. */
 export function faketimeLibraryPath(): string {
   const machine = { x64: 'x86_64', arm64: 'aarch64' }[process.arch as string] ?? process.arch;
   return `/usr/lib/${machine}-linux-gnu/faketime/libfaketimeMT.so.1`;
 }
 
-/** The environment of a daemon whose clock a fault of the plan will skew. */
+/** Returns the environment for a daemon whose clock the plan will skew. */
 function skewEnvironment(service: string): Readonly<Record<string, string>> {
   return {
-    // jemalloc, which Redis has, asks for the time before libfaketime can tell it: malloc is libc's here
+    // jemalloc, which Redis uses, reads the time before libfaketime is initialized. Preloading libc selects its malloc
+    // instead.
     LD_PRELOAD: `${faketimeLibraryPath()}:libc.so.6`,
     FAKETIME_TIMESTAMP_FILE: skewFilePath(service),
     FAKETIME_CACHE_DURATION: (SKEW_CACHE_MS / 1000).toString(),

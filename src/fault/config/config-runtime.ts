@@ -18,7 +18,7 @@ import { getNodeService } from '../node/process-runtime.ts';
 export const injectConfig: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { vtysh, undo = [] } = context.fault.params as ConfigParams;
   if (vtysh === undefined) return replaceFile(node, context);
-  // all of them, or none where FRR does not know one, or could not take them back
+  // Apply nothing if FRR does not recognize one of the commands or undo commands.
   for (const lines of [vtysh, undo]) await validateFrrCommands(node, lines);
   if (vtysh.some((line) => SAVES_CONFIG.test(line))) await backUpSavedConfig(node, context);
   const change = await changeFrrConfig(node, context, vtysh, undo);
@@ -26,7 +26,7 @@ export const injectConfig: InjectNodeFault = injectInEachNode(async (node, conte
   return change;
 });
 
-/** `interface NAME`, also abbreviated. */
+/** Matches `interface NAME` and its abbreviations. */
 const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
 
 /** FRR accepts lines for a missing interface. They have an effect only if the interface appears during the fault. */
@@ -47,13 +47,16 @@ function checkInterfaces(
   }
 }
 
-/** `write memory` and `copy running-config startup-config`, also abbreviated. */
+/** Matches `write memory`, `copy running-config startup-config` and their abbreviations. */
 const SAVES_CONFIG = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
 const FRR_DIRECTORY = '/etc/frr';
 
-/** Lines that save the configuration would outlive the fault: a daemon that restarts later would load them. */
+/**
+ * Journals the saved FRR configuration. Otherwise a saved change would outlive the fault and be loaded when a daemon
+ * restarts.
+ */
 async function backUpSavedConfig(node: StartedNode, { undo }: NodeFaultContext): Promise<void> {
-  // FRR writes frr.conf or one file for each daemon, and keeps the previous version of each as .sav
+  // FRR writes frr.conf or one file per daemon, and keeps the previous version of each as .sav.
   const names = readdirSync(resolveNodePath(node, FRR_DIRECTORY)).filter(
     (name) => name.endsWith('.conf') && name !== 'vtysh.conf',
   );
@@ -79,7 +82,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
     about: `${node.name}: ${before === null ? 'remove' : 'restore'} ${file}`,
     apply: () => {
       mkdirSync(dirname(path), { recursive: true });
-      // what exists keeps its owner and its mode
+      // An existing file keeps its owner and mode.
       writeFileSync(path, text);
       newChecksum = formatFileChecksum(readFileOrNull(path));
       wasRead = watchReads(path);
@@ -108,12 +111,12 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
   return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(before)}`;
 }
 
-/** Beside its init, which reads nothing: in a node without, a file is for whoever looks. */
+/** Returns whether the node runs any process besides init. If it does not, no process is expected to read the file. */
 function hasProcesses({ netnsFd, initPid, container }: StartedNode): boolean {
   return container !== undefined || processesInNetns(netnsFd).some(({ pid }) => pid !== initPid);
 }
 
-/** Those that a file needs and that are not there, the innermost first. */
+/** Returns the parent directories of a file that do not exist, innermost first. */
 function findMissingDirectories(node: StartedNode, file: string): readonly string[] {
   const missing: string[] = [];
   for (

@@ -27,7 +27,7 @@ export const injectCpuPressure: InjectNodeFault = injectInEachNode(
   },
 );
 
-/** Frozen for the first part of each period, at absolute times, so that slices do not drift. */
+/** Freezes processes for the first part of each period. It uses absolute times, so the periods do not drift. */
 class CpuThrottle {
   readonly #freezer: Freezer;
   readonly #frozenNs: number;
@@ -57,7 +57,7 @@ class CpuThrottle {
     });
   }
 
-  /** No more of it; what lets them go on for good comes then. */
+  /** Stops throttling. The undo action that follows thaws the processes permanently. */
   async stop(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     this.#stopped.abort();
@@ -65,7 +65,7 @@ class CpuThrottle {
     await this.#loop;
   }
 
-  /** How much of the time they stood still. */
+  /** The percentage of the time for which the processes were frozen. */
   get frozenPercent(): number {
     if (this.#failure !== undefined) throw this.#failure;
     return (100 * this.#totalFrozenNs) / Math.max(1, this.#toNs - this.#fromNs);

@@ -12,12 +12,11 @@ import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { resolveNodePath } from '../../linux/fs/node-path.ts';
 import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 
-/** a tmpfs counts in pages, and a size of 0 is none at all (tmpfs(5)) */
+/** A tmpfs is sized in pages, and a size of 0 means no limit (tmpfs(5)). */
 const PAGE_BYTES = 4096;
 
-/** A tmpfs that can be given another size. */
 interface ResizableTmpfs {
-  /** where the engine sees it */
+  /** The path at which the engine can reach the filesystem. */
   readonly enginePath: string;
   readonly location: Pick<UndoActionOf<'size'>, 'at' | 'in'>;
   resize(bytes: number): Promise<void>;
@@ -35,7 +34,7 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
     apply: () => volume.resize(Math.max(bytes, PAGE_BYTES)),
     undo: { do: 'size', node: toNodeRef(node), path, bytes: totalBytes, ...volume.location },
   });
-  // an empty one cannot have a size of 0: it has a page, and something that fills it
+  // An empty tmpfs cannot have size 0, so it gets one page and a file that fills the page.
   if (bytes === 0) await fillPage(node, path, undo);
   return `${node.name}: ${path}: ${formatFreeSpace(volume)}, was ${before.bfree * before.bsize} bytes`;
 });
@@ -56,7 +55,7 @@ function formatFreeSpace({ enginePath: seen }: ResizableTmpfs): string {
   return `${bfree * bsize} bytes free`;
 }
 
-/** @throws when the path is on no tmpfs, and on no overlay over one */
+/** @throws if the path is neither on a tmpfs nor on an overlay backed by a tmpfs */
 function findVolume(node: StartedNode, path: string): ResizableTmpfs {
   const mount = findMount(node, path);
   if (mount.type === 'tmpfs') {
@@ -91,7 +90,7 @@ interface NodeMount {
   readonly type: string;
 }
 
-/** The mount that a path of the node is on: the last of those with the longest prefix, proc(5) mountinfo. */
+/** Returns the mount that contains a path: the last mountinfo entry with the longest matching prefix (proc(5)). */
 function findMount({ initPid, name }: StartedNode, path: string): NodeMount {
   if (initPid === null) {
     const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;

@@ -34,7 +34,7 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
   return `${node.name}: strace delays the sync calls of ${processes.map(formatProcessName).join(', ')}`;
 });
 
-/** strace(1): of the engine's own pid namespace, so that it is no process of the node. */
+/** Runs strace(1) in the engine's PID namespace, so that it does not appear as a process of the node. */
 class SyncDelayTracer {
   readonly #child: ChildProcess;
   readonly #traced: readonly ProcessInfo[];
@@ -57,7 +57,7 @@ class SyncDelayTracer {
       ...expressions.flatMap((each) => ['-e', each]),
       ...pidArguments,
     ];
-    // it ends with the engine, and lets go then
+    // strace exits and detaches when the engine dies.
     const [program, ...argv] = dieWithParent(strace);
     this.#child = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#exited = new Promise((resolve) => {
@@ -86,7 +86,7 @@ class SyncDelayTracer {
   }
 
   async stop(): Promise<void> {
-    // it detaches from what it traces
+    // strace detaches from its tracees on SIGTERM.
     this.#child.kill('SIGTERM');
     await this.#exited;
   }

@@ -9,7 +9,7 @@ import {
 } from '../../observe/decode/dns-message.ts';
 import type { DnsFaultParams } from './dns.ts';
 
-/** Whether the fault's answer differs from the daemon's `reply` to the same query. */
+/** Returns whether the fault's answer differs from the daemon's `reply` to the same query. */
 export function changesAnswer(
   { answer, address = '', ttl }: DnsFaultParams,
   reply: Buffer,

@@ -2,8 +2,8 @@
 const LOOPBACK = '127.0.0.1';
 
 /**
- * The address at which the proxy reaches the daemon. `udpTable` is the node's /proc/net/udp. A daemon that does not listen
- * on the loopback is found if it has exactly one address.
+ * Returns the address at which the proxy reaches the daemon. `udpTable` is the node's /proc/net/udp. A daemon that does
+ * not listen on the loopback is found if it has exactly one address.
  * @throws if the node listens on port 53, but only at other addresses
  */
 export function findDnsDaemonAddress(resolver: string, udpTable: string): string {

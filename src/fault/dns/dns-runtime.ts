@@ -23,11 +23,11 @@ import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 
 const DNS_PORT = 53;
-/** the first that is free from here on */
+/** The proxy uses the first free port, starting with this one. */
 const FIRST_PORT = 53_053;
 const PORT_RANGE = 100;
 const DEFAULT_TTL_S = 60;
-/** How long the end of the fault waits for the daemon to answer the queries that it still has. */
+/** How long the end of the fault waits for the daemon to answer pending queries. */
 const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 5;
 /** How long the verification waits for a query in flight, if nothing has shown an effect yet. */
@@ -62,7 +62,7 @@ export const injectDns: InjectNodeFault = injectInEachNode(
             `table ${table} { chain in {}; }; flush table ${table}; add rule ${table} in ct state new`,
           );
           await proxy.drain();
-          // in a node with NAT of its own, a client that keeps its source port would stay redirected
+          // If the node has other NAT rules, a client that keeps its source port would stay redirected.
           node.inNet(() => {
             deleteRedirectedUdp(port);
           });
@@ -86,7 +86,7 @@ export const injectDns: InjectNodeFault = injectInEachNode(
   },
 );
 
-/** A UDP socket in the node's network namespace, of both families: Node cannot bind one there by itself. */
+/** Binds a dual-stack UDP socket in the node's network namespace, which Node.js cannot do itself. */
 function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port: number } {
   return node.inNet(() => {
     const fd = libc.socket(AF.INET6, SOCK.DGRAM | SOCK.CLOEXEC, 0);
@@ -113,20 +113,20 @@ interface PendingDnsQuery {
   readonly isAnswered: boolean;
 }
 
-/** Between those who ask and the daemon that knows. */
+/** Forwards queries to the DNS daemon and alters the answers. */
 class DnsFaultProxy {
   readonly #params: DnsFaultParams;
   readonly #clients: Socket;
   readonly #daemon: Socket;
   readonly #pending = new Map<number, PendingDnsQuery>();
-  /** Sends a delayed answer, by its timer. */
+  /** Maps the timer of each delayed answer to the function that sends it. */
   readonly #delayed = new Map<NodeJS.Timeout, () => void>();
   #isDraining = false;
   #lastId = 0;
   /** Called before the first reply of the daemon is passed on to a client. */
   #onFirstRelay: (() => void) | undefined;
   queries = 0;
-  /** Queries that the fault applies to. */
+  /** The number of queries that the fault applies to. */
   hits = 0;
   replies = 0;
   changed = 0;
@@ -149,11 +149,11 @@ class DnsFaultProxy {
     });
   }
 
-  /** Sends the delayed answers at once, and waits for the answers that the daemon still owes. */
+  /** Sends the delayed answers immediately, and waits for the daemon's outstanding replies. */
   async drain(): Promise<void> {
     this.#isDraining = true;
     for (const send of this.#delayed.values()) send();
-    // at least once, because sending is asynchronous and queries may be waiting in the socket
+    // Wait at least once, because sending is asynchronous and queries may be waiting in the socket.
     for (let waitedMs = 0; waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS) {
       await wait(DRAIN_POLL_MS);
       if ([...this.#pending.values()].every(({ isAnswered }) => isAnswered)) return;
@@ -176,7 +176,7 @@ class DnsFaultProxy {
       try {
         socket.close();
       } catch {
-        // it is closed: healing twice is as good as once
+        // Already closed. Healing must be idempotent.
       }
     }
   }
@@ -192,7 +192,7 @@ class DnsFaultProxy {
     const applies = isAnswered || (isHit && (kind === 'slow' || kind === 'ttl'));
     if (applies) this.hits++;
     if (isAnswered) this.#clients.send(response, from.port, from.address);
-    // ids of different clients may be the same
+    // Use a new ID, because different clients may use the same one.
     this.#lastId = (this.#lastId + 1) & 0xffff;
     this.#pending.set(this.#lastId, { from, question, isHit: applies, isAnswered });
     const forwarded = Buffer.from(query);
@@ -200,7 +200,7 @@ class DnsFaultProxy {
     this.#daemon.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);
   }
 
-  /** What needs no daemon. */
+  /** Returns the fault's answer, or undefined if it depends on the daemon's reply. */
   #forgeAnswer(query: Buffer, question: DnsQuestion): Buffer | undefined {
     const { answer: kind, address = '', ttl } = this.#params;
     const ttlS = ttl === undefined ? DEFAULT_TTL_S : Math.round(ttl / 1e9);
@@ -250,7 +250,7 @@ class DnsFaultProxy {
 
 function createUdpSocket(fd: number): Socket {
   const socket = createSocket('udp6');
-  // a client that is gone answers with an error; it is not ours to mind
+  // Sending to a client that has gone away causes an error, which is harmless.
   socket.on('error', () => undefined);
   socket.bind({ fd });
   return socket;

@@ -3,7 +3,7 @@ import type { StartReactionCheck } from '../reaction.ts';
 import { NeighborTracker, type NodeNeighborEntry } from '../wire/neighbor-tracker-runtime.ts';
 import type { DuplicateIpParams } from './duplicate-ip.ts';
 
-/** Did anybody put the address down as that of the second host? */
+/** Checks whether any node's neighbor cache maps the address to the rogue MAC address. */
 export const verifyDuplicateIp: StartReactionCheck<DuplicateIpParams> = (
   params,
   _,
@@ -14,7 +14,7 @@ export const verifyDuplicateIp: StartReactionCheck<DuplicateIpParams> = (
   const hasRogueMac = (each: NodeNeighborEntry): boolean =>
     each.present && each.address === address && each.mac === params.mac;
   return ({ fromNs }) =>
-    // a cache that a step before has misled may still be
+    // A cache may still hold the rogue entry from an earlier step.
     neighbors.measureReaction(fromNs, (learned, present) =>
       [...learned, ...present].some(hasRogueMac),
     );

@@ -33,7 +33,10 @@ const schema = z
 
 export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
 
-/** A second host with an address: whoever has the address in its cache sends to the wrong one (RFC 5227, RFC 4861). */
+/**
+ * Simulates a second host with the same IP address. Nodes that have cached the address then send to the wrong host (RFC
+ * 5227, RFC 4861).
+ */
 export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   name: 'duplicate-ip',
   acts: 'wire',

@@ -2,14 +2,14 @@ import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import type { FaultSpan } from '../fault.ts';
 import { exponential, uniform } from '../random.ts';
 
-/** Shorter gaps and bursts than this are not worth two edges. */
+/** Shorter gaps and bursts are not worth two state changes. */
 const MIN_LENGTH_NS = 1000;
 
 /**
- * The bursts of a continuous-time Gilbert model within a span: lengths exponential with mean `lengthNs`, gaps
- * exponential with mean lengthNs * (1 - mean) / mean. The span begins within a burst with probability `mean`, so the
- * expected share of time is `mean` however short it is. (The exponential distribution has no memory: what is left of
- * a burst that has begun earlier is as long as a new one.)
+ * Generates the bursts of a continuous-time Gilbert model within a span. Burst lengths are exponential with mean
+ * `lengthNs`, and gaps are exponential with mean lengthNs * (1 - mean) / mean. The span starts inside a burst with
+ * probability `mean`, so the expected fraction of time in bursts is `mean` even for a short span. The exponential
+ * distribution is memoryless, so the rest of that first burst is distributed like a new one.
  */
 export function generateBursts(
   model: { readonly mean: number; readonly lengthNs: number },

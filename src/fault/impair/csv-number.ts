@@ -1,17 +1,17 @@
 import { formatQuantity } from '../../scenario/units.ts';
 
-/** What stands between the whole part and the rest; undefined: the file does not say. */
+/** The decimal separator, or undefined if the file does not reveal it. */
 export type DecimalMark = '.' | ',' | undefined;
 
 interface CsvNumberParts {
-  /** digits with the marks between them */
+  /** The digits, including separators. */
   readonly digits: string;
   readonly exponent: string;
-  /** what follows: a unit, or nothing */
+  /** The text after the number: a unit, or an empty string. */
   readonly rest: string;
 }
 
-/** Digits may be in groups: 1,234.5, 1.234,5, 1 234,5, 1'234.5 */
+/** Digits may be grouped: 1,234.5, 1.234,5, 1 234,5 or 1'234.5. */
 const NUMBER_PATTERN =
   /^(\d(?:[\d.,'’\s]*\d)?|[.,]\d+)(?:[eE]([-+]?\d{1,3})(?![A-Za-z\d]))?\s*([^\d\s].*)?$/su;
 
@@ -21,7 +21,7 @@ function splitNumber(text: string): CsvNumberParts | undefined {
   return { digits: match[1], exponent: match[2] ?? '0', rest: match[3] ?? '' };
 }
 
-/** What a mark in these digits can only mean; undefined: 1,234 may be a thousand or one. */
+/** Infers the decimal mark from one number. Returns undefined for an ambiguous number such as 1,234. */
 function inferDecimalMark(digits: string): DecimalMark {
   const marks = [...digits.matchAll(/[.,]/gu)];
   const last = marks.at(-1);
@@ -35,8 +35,9 @@ function inferDecimalMark(digits: string): DecimalMark {
 }
 
 /**
- * The decimal mark of a file, by all of its cells: 42,5 says what 1,250 is. Where none says it, a list that is separated by
- * semicolons has decimal commas, for that is why spreadsheets separate with them; others have points.
+ * Detects the decimal mark from all cells of a file. For example, 42,5 shows how to read 1,250. If no cell decides it,
+ * a semicolon-separated file has decimal commas, because that is why spreadsheets use semicolons. Other files have
+ * points.
  */
 export function detectDecimalMark(cells: Iterable<string>, separator: string): DecimalMark {
   const found = new Set<DecimalMark>();
@@ -56,12 +57,15 @@ export function detectDecimalMark(cells: Iterable<string>, separator: string): D
 }
 
 export interface CsvNumber {
-  /** a plain decimal number, as quantities are written */
+  /** A plain decimal number, in the syntax of quantities. */
   readonly number: string;
   readonly unit: string;
 }
 
-/** A figure as it is written in a cell, with its unit if it has one. 'ambiguous': a thousand, or one and a bit. */
+/**
+ * Parses a cell as a number with an optional unit. Returns 'ambiguous' if a separator could mark either thousands or
+ * decimals.
+ */
 export function parseCsvNumber(
   text: string,
   mark: DecimalMark,

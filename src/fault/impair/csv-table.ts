@@ -3,37 +3,40 @@ import type { Options } from 'csv-parse/sync';
 
 export interface CsvCell {
   readonly text: string;
-  /** both 1-based */
+  /** Line and column are 1-based. */
   readonly line: number;
   readonly column: number;
 }
 
 export interface CsvTable {
   readonly separator: string;
-  /** lines that say something; blanks around a cell belong to nobody, nor do empty cells at the end of all lines */
+  /** The non-empty rows. Cells are trimmed, and trailing columns that are empty in all rows are removed. */
   readonly rows: readonly (readonly CsvCell[])[];
-  /** where the text is no table any more */
+  /** The position and message of a CSV syntax error. */
   readonly syntaxError?: CsvCell;
 }
 
-/** What spreadsheets put between cells, the most telling first: a comma may be a decimal one. */
+/** The separators that spreadsheets use, least ambiguous first. A comma may also be a decimal mark. */
 const SEPARATORS = ['\t', ';', '|', ','];
 
 /**
- * What a formula that failed leaves in the first cell of a row: `#N/A`, `#REF!`, `#WERT!`, `####` in a narrow column. It is no
- * comment, or the row would be missed by nobody. The mark stands in for its # while a library reads the table.
+ * Matches a formula error in the first cell of a row: `#N/A`, `#REF!`, `#WERT!`, or `####` in a narrow column. If it
+ * were read as a comment, the row would be dropped silently. So a placeholder replaces its # while the CSV parser runs.
  */
 const FAILED_FORMULA = /^#(?=(?:[\p{Lu}\d/¡¿]+[!?]|\p{Lu}\/\p{Lu}|NV|#+)\s*[\t;|,])/gmu;
 const HASH_PLACEHOLDER = '\uE023';
 
-/** A table as spreadsheets and people save it: its own separator, quoted cells, comments that begin with #. */
+/**
+ * Parses CSV as spreadsheets and people write it, with any common separator, quoted cells, and comments that start with
+ * #.
+ */
 export function parseCsvTable(source: string): CsvTable {
-  // a library finds one kind of line end in a file, and files are put together from others
+  // Normalize line endings. The parser accepts only one kind, and concatenated files may mix them.
   const text = source
     .replace(/^\uFEFF/u, '')
     .replace(/\r\n?/gu, '\n')
     .replace(FAILED_FORMULA, HASH_PLACEHOLDER);
-  // Excel writes what it separates with into the first line
+  // Excel declares the separator in the first line.
   const separatorLine = /^"?sep=(.)"?[^\n]*(?:\n|$)/iu.exec(text);
   const separator = separatorLine?.[1] ?? detectSeparator(text);
   const start = separatorLine?.[0].length ?? 0;
@@ -55,7 +58,7 @@ function detectSeparator(text: string): string {
 
 interface ParsedCsvRecord {
   readonly record: readonly string[];
-  /** all that was read for it, with the comments and empty lines before */
+  /** The source text of the record, including preceding comments and empty lines. */
   readonly raw: string;
 }
 
@@ -83,7 +86,7 @@ function filledLength(record: readonly string[]): number {
   return record.findLastIndex((cell) => cell !== '') + 1;
 }
 
-/** Where the cells of one record after the other stand. */
+/** Finds the line and column of each cell. Records must be passed in order. */
 class CsvCellLocator {
   readonly #text: string;
   #offset: number;

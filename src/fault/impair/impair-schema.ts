@@ -8,17 +8,17 @@ import { textOrMap } from '../wire/text-or-map.ts';
 import { traceSchema, type ImpairTrace } from './trace.ts';
 
 export interface ImpairParams {
-  /** every frame, or those of a class */
+  /** The frames to impair: all frames, or one class. */
   readonly match: FrameClass;
   readonly loss?: ImpairLoss;
   readonly profile?: string;
-  /** delay, jitter, loss and rate as they were recorded; then `impairment` has at most the distribution */
+  /** Recorded delay, jitter, loss and rate. If set, `impairment` holds at most the distribution. */
   readonly trace?: ImpairTrace;
-  /** everything but loss */
+  /** All settings except loss. */
   readonly impairment: Omit<Impairment, 'lossRatio' | 'gemodel' | 'fourState'>;
 }
 
-/** netem keeps a jitter in 31 bits of nanoseconds. */
+/** netem stores the jitter as a 31-bit number of nanoseconds. */
 const MAX_JITTER_NS = 2e9;
 
 const slot = textOrMap(
@@ -154,7 +154,9 @@ function findProblems(input: ImpairInput): readonly (readonly [key: string, mess
   return problems;
 }
 
-/** What else is wanted of the wire is a fault of its own: they combine as faults do. */
+/**
+ * Returns the keys that conflict with `trace`. They belong in a second fault, which combines with the trace as usual.
+ */
 function findTraceConflicts(input: ImpairInput): readonly [string, string][] {
   const compatibleKeys = ['trace', 'match', 'distribution'];
   return Object.entries(input)

@@ -16,9 +16,12 @@ import {
 } from './trace.ts';
 import { readTraceCsv } from './trace-csv.ts';
 
-/* Impair with a trace: what it asks changes with every row of a file. */
+/* Implements `impair` with a trace, where each row of a CSV file changes the impairment. */
 
-/** The parameters with the rows in them, so that a plan needs the file no more; undefined: what is wrong was said. */
+/**
+ * Adds the rows to the parameters, so that the plan no longer needs the file. Returns undefined if it has reported
+ * errors.
+ */
 export function loadTrace(
   params: ImpairParams,
   trace: ImpairTrace,
@@ -39,7 +42,10 @@ export function loadTrace(
   return { params: { ...params, trace: { ...trace, file, rows, ...others } } };
 }
 
-/** Outside of its phases, where it never is: all that it can want at once. */
+/**
+ * Returns the worst value of each column as one desired state. It is never applied, because the phases cover the whole
+ * fault.
+ */
 export function traceDesiredStates(
   params: ImpairParams,
   trace: ImpairTrace,

@@ -22,7 +22,7 @@ import {
 import { describeLoss, lossDependence, meanLoss } from './loss.ts';
 import { describeTrace, maxTraceDurationNs } from './trace.ts';
 
-/** All that netem can do, and loss in bursts of time; of every frame or of a class. */
+/** Applies any netem impairment, or time-based burst loss, to all frames or to one class. */
 export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
   acts: 'wire',
@@ -67,7 +67,7 @@ export const impair: WireFaultKind<ImpairParams> = {
   },
 };
 
-/** A profile is its parameters, and what is given beside it. */
+/** Expands a profile name to its parameters. Explicit parameters override them. */
 function expandProfile(
   input: Readonly<Record<string, unknown>>,
 ): ExpandedFaultInput | ParamRejection {
@@ -84,7 +84,7 @@ function expandProfile(
   };
 }
 
-/** What does not change while the fault is in force. */
+/** Returns the desired states that stay constant while the fault is active. */
 function constantDesiredStates(
   { match, loss, impairment }: ImpairParams,
   { link, direction }: WireDirection,
@@ -100,7 +100,10 @@ function constantDesiredStates(
   return [{ kind: 'impair', link, direction, fault, match, impairment: combined }];
 }
 
-/** Between bursts the rule stands with ratio 0: it counts what passes, so that the dose is a share of everything. */
+/**
+ * Between bursts, the drop rule stays with ratio 0. It still counts frames, so the measured loss is a fraction of all
+ * traffic.
+ */
 function burstDesiredStates(
   { match, loss }: ImpairParams,
   { link, direction }: WireDirection,

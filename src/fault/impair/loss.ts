@@ -7,19 +7,18 @@ import type {
 } from '../../desired-state/desired-effect.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
-/** How frames get lost. Each kind is another question; `docs` of impair say which is which. */
 export type ImpairLoss =
-  /** each frame for itself */
+  /** Each frame is lost independently. */
   | { readonly type: 'random'; readonly ratio: number }
   /**
-   * On and off in time: while a burst lasts every frame is lost, in between none. Lengths are exponential with mean
-   * `lengthNs`, the gaps so that the share of time is `mean` (a continuous-time Gilbert model).
+   * A continuous-time Gilbert model: all frames are lost during a burst, and none between bursts. Burst lengths are
+   * exponential with mean `lengthNs`, and bursts cover the fraction `mean` of the time.
    */
   | { readonly type: 'burst'; readonly mean: number; readonly lengthNs: number }
   | { readonly type: 'gemodel'; readonly model: GilbertElliott }
   | { readonly type: 'state'; readonly model: FourStateLoss };
 
-/** Measured: `loss 10% 90%` loses none of 5000 frames, `30% 75%` 3.2 %, `60% 50%` 70.5 %. */
+/** Measured with 5000 frames: `loss 10% 90%` drops none, `30% 75%` drops 3.2 %, and `60% 50%` drops 70.5 %. */
 export const LOSS_CORRELATION_MESSAGE =
   'loss correlation is not supported, because netem does not produce the configured loss with it (10% at 90% correlation drops nothing); use loss: {burst: {mean: 10%, length: 200ms}}';
 
@@ -100,7 +99,7 @@ export const lossSchema: z.ZodType<ImpairLoss> = textOrMap(ratio(), models).tran
   (input): ImpairLoss => (typeof input === 'number' ? { type: 'random', ratio: input } : input),
 );
 
-/** The share of frames that is lost in the long run. */
+/** Returns the long-term fraction of lost frames. */
 export function meanLoss(loss: ImpairLoss): number {
   switch (loss.type) {
     case 'random':
@@ -113,7 +112,8 @@ export function meanLoss(loss: ImpairLoss): number {
     }
     case 'state': {
       const { p13, p31, p32, p23, p14 } = loss.model;
-      // stationary shares relative to state 1: 1 = good, 4 = lost alone, 3 = lost in a burst, 2 = good within a burst
+      // Stationary probabilities relative to state 1. States: 1 = good, 2 = good in a burst, 3 = lost in a burst, 4 =
+      // isolated loss.
       const isolated = p14;
       const inBurst = p13 === 0 ? 0 : p31 > 0 ? p13 / p31 : Infinity;
       const between = p32 === 0 || inBurst === 0 ? 0 : p23 > 0 ? (inBurst * p32) / p23 : Infinity;
@@ -125,7 +125,7 @@ export function meanLoss(loss: ImpairLoss): number {
   }
 }
 
-/** How much neighbouring frames share their fate: what a confidence interval must know. */
+/** Returns how strongly the losses of consecutive frames are correlated. The confidence interval depends on it. */
 export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
   switch (loss.type) {
     case 'random':
@@ -141,7 +141,10 @@ export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
   }
 }
 
-/** Seen as two states, good and burst (with its good frames in between): left by p31 when the burst is in state 3. */
+/**
+ * Treats the model as two states: good, and burst (including its good frames). A burst ends with probability p31 from
+ * state 3.
+ */
 function stateCorrelation({ p13, p31, p32, p23 }: FourStateLoss): number {
   const within = p32 + p23 === 0 ? 1 : p23 / (p32 + p23);
   return Math.max(0, 1 - p13 - p31 * within);

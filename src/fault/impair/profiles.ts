@@ -1,9 +1,9 @@
-/** Impairments that have a name: figures of others, each with where they are from. */
+/** A named impairment preset, based on published values. */
 export interface ImpairProfile {
   readonly about: string;
-  /** where each figure is from; what is assumed is said to be */
+  /** The source of each value. Assumptions are marked as such. */
   readonly source: string;
-  /** parameters of `impair`, as they would be written; those given beside `profile:` replace them */
+  /** The parameters of `impair`, as written in YAML. Keys next to `profile:` override them. */
   readonly impair: Readonly<Record<string, unknown>>;
 }
 

@@ -9,9 +9,8 @@ import { parseCsvTable } from './csv-table.ts';
 import type { CsvCell, CsvTable } from './csv-table.ts';
 import type { TraceRow } from './trace.ts';
 
-/** Something is wrong in the file. */
 export interface CsvProblem {
-  /** both 1-based */
+  /** Line and column are 1-based. */
   readonly line: number;
   readonly column: number;
   readonly message: string;
@@ -28,7 +27,7 @@ interface TraceColumnSpec {
   readonly max: number;
 }
 
-/** Bounds as those of the parameters of impair. */
+/** The limits match those of the `impair` parameters. */
 const COLUMNS: Readonly<Record<string, TraceColumnSpec>> = {
   time: { member: 'atNs', dimension: 'duration', example: 'time in s', min: 0, max: 86_400e9 },
   delay: { member: 'delayNs', dimension: 'duration', example: 'delay in ms', min: 0, max: 3600e9 },
@@ -43,37 +42,37 @@ const COLUMNS: Readonly<Record<string, TraceColumnSpec>> = {
   },
 };
 
-/** More than an hour of a row each second, with room to spare. */
+/** Comfortably more than one hour at one row per second. */
 const MAX_ROWS = 10_000;
-/** with columns that are none of ours */
+/** Leaves room for ignored columns. */
 const MAX_CHARACTERS = 4_000_000;
-/** an edge costs a tenth of this */
+/** Applying a row takes about a tenth of this time. */
 const MIN_ROW_NS = 1e6;
-/** after so many it is not the file that was meant */
+/** With this many problems, it is probably the wrong file. */
 const MAX_PROBLEMS = 10;
-/** a title may stand above the header */
+/** Title rows may precede the header. */
 const MAX_TITLE_ROWS = 20;
 
 const HEADER_HINT = 'a header such as: time in s,delay in ms,jitter in ms,loss in %,rate in mbit';
 
 interface TraceHeaderColumn extends TraceColumnSpec {
   readonly name: string;
-  /** of cells that have none of their own */
+  /** The unit of cells that do not specify one. */
   readonly unit: string | undefined;
-  /** of its cells in each row */
+  /** The position of the column in each row. */
   readonly index: number;
 }
 
 export interface TraceCsv {
   readonly rows: readonly TraceRow[];
   readonly problems: readonly CsvProblem[];
-  /** headers of columns that a trace has no use for */
+  /** The headers of the ignored columns. */
   readonly unused: readonly string[];
 }
 
 /**
- * A trace as CSV, as spreadsheets save it: a header of names with their units, then a row of figures for each change. Lines
- * that begin with # are comments. What is not understood, or may mean two things, is a problem at its place.
+ * Parses a trace from CSV as spreadsheets save it: a header with names and units, then one row per change. Lines that
+ * start with # are comments. Invalid or ambiguous input is reported with its position.
  */
 export function readTraceCsv(text: string): TraceCsv {
   if (text.length > MAX_CHARACTERS) {
@@ -93,7 +92,7 @@ class TraceReader {
   readonly unused: string[] = [];
   readonly #table: CsvTable;
   #decimalMark: DecimalMark;
-  /** of the row before, wrong in something else or not */
+  /** The time of the previous row, even if that row had other problems. */
   #lastNs: number | undefined;
 
   constructor(table: CsvTable) {
@@ -174,7 +173,10 @@ class TraceReader {
     return columns;
   }
 
-  /** A column that a trace has no use for; one that sounds like one of ours may be meant as one. */
+  /**
+   * Returns whether an unknown column can be ignored. A name that resembles a known column is reported, because it may
+   * be a mistake.
+   */
   #isIgnorable(cell: CsvCell): boolean {
     const [word = ''] = /^[a-z]+/iu.exec(cell.text) ?? [];
     const near = suggestName(word, Object.keys(COLUMNS));
@@ -250,7 +252,7 @@ class TraceReader {
         'the jitter is larger than the delay, so a packet would have to arrive before it was sent';
       this.#report(findCell('jitter'), message);
     }
-    // in one order, whatever that of the file is: the same trace is the same plan
+    // Use a fixed key order, so that the plan does not depend on the column order in the file.
     const { atNs = 0, delayNs, jitterNs, lossRatio, rateBitPerSec } = row;
     this.rows.push({
       atNs,
@@ -264,7 +266,7 @@ class TraceReader {
   #checkTime(atNs: number, lastNs: number | undefined, cell: CsvCell): void {
     const format = (value: number): string => formatQuantity({ dimension: 'duration', value });
     if (lastNs === undefined && atNs !== 0) {
-      // the first row may be one that could not be read
+      // The real first row may have failed to parse.
       if (this.problems.length > 0) return;
       this.#report(cell, `the first row is at ${format(atNs)}`, {
         expected: 'a first row at time 0',
@@ -323,7 +325,7 @@ class TraceReader {
   }
 }
 
-/** Words for other things than ours, near enough to be taken for them. */
+/** Maps names that are easily confused with a trace column to that column. */
 const SIMILAR_COLUMN_NAMES: Readonly<Record<string, string>> = {
   latency: 'delay',
   rtt: 'delay',
@@ -337,7 +339,7 @@ const SIMILAR_COLUMN_NAMES: Readonly<Record<string, string>> = {
   timestamp: 'time',
 };
 
-/** The table from its header on: the first row that names the time, where there is one. */
+/** Returns the rows from the header on. The header is the first row with a time column, if there is one. */
 function skipTitleRows(rows: CsvTable['rows']): CsvTable['rows'] {
   const header = rows
     .slice(0, MAX_TITLE_ROWS)
@@ -345,7 +347,7 @@ function skipTitleRows(rows: CsvTable['rows']): CsvTable['rows'] {
   return header < 0 ? rows : rows.slice(header);
 }
 
-/** `Delay (ms)`, `delay_ms`, `DELAY in ms`: the column that a header names. */
+/** Returns the column for a header such as `Delay (ms)`, `delay_ms` or `DELAY in ms`. */
 function parseColumnName(header: string): string | undefined {
   const text = header.toLowerCase();
   return Object.keys(COLUMNS).find(
@@ -369,7 +371,7 @@ function isUnitOrEmpty(text: string): boolean {
   return text === '' || text === '-' || findCanonicalUnit(text) !== undefined;
 }
 
-/** `0:01:30`, as spreadsheets show durations: hours, minutes and seconds. */
+/** Parses a duration as spreadsheets show it: `0:01:30` for hours, minutes and seconds. */
 function parseClockDuration(text: string): CsvNumber | undefined {
   const match = /^(\d+):([0-5]\d):([0-5]\d)(?:[.,](\d+))?$/u.exec(text);
   if (match === null) return undefined;

@@ -5,30 +5,33 @@ import type { Impairment } from '../../desired-state/desired-effect.ts';
 import type { FaultSpan } from '../fault.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
 
-/** One row of a trace: what a link does from `atNs` (after the trace begins) until the next row. */
+/** One row of a trace. It applies from `atNs`, relative to the start of the trace, until the next row. */
 export interface TraceRow {
   readonly atNs: number;
   readonly delayNs?: number;
   readonly jitterNs?: number;
-  /** 0..1 */
+  /** From 0 to 1. */
   readonly lossRatio?: number;
   readonly rateBitPerSec?: number;
 }
 
 export interface ImpairTrace {
-  /** as the scenario names it; once the plan has read it, without its folder: a run is the same wherever that is */
+  /**
+   * The path from the scenario. The planner reduces it to the base name, so that a run does not depend on the file's
+   * location.
+   */
   readonly file: string;
-  /** what comes after the last row; null: nothing is said, so no fault may last longer */
+  /** The behavior after the last row. If null, the fault must not outlast the trace. */
   readonly atEnd: 'hold' | 'loop' | null;
-  /** in order of time, the first at 0, all with the same columns; none before the plan has read the file */
+  /** Sorted by time, starting at 0, all with the same columns. Empty until the planner has read the file. */
   readonly rows: readonly TraceRow[];
-  /** columns of the file that a trace has no use for; absent: none */
+  /** The ignored columns of the file, if any. */
   readonly unused?: readonly string[];
 }
 
 export type TraceColumn = Exclude<keyof TraceRow, 'atNs'>;
 
-/** Each row is an edge of its own on every wire: so many of one fault are enough. */
+/** Limits a looping trace, because each row is a separate state change on every link. */
 const MAX_ROW_CHANGES = 20_000;
 
 const file = z.string().min(1);
@@ -49,14 +52,14 @@ export const traceSchema: z.ZodType<ImpairTrace> = textOrMap(
   return { file: input.file, atEnd: input['at-end'] ?? null, rows: [] };
 });
 
-/** The last row lasts as long as the one before it; a single row has no length of its own. */
+/** Returns the length of a trace. The last row lasts as long as the previous one, and a single row has length 0. */
 export function traceLengthNs({ rows }: ImpairTrace): number {
   const [last, before] = [rows.at(-1), rows.at(-2)];
   if (last === undefined || before === undefined) return 0;
   return 2 * last.atNs - before.atNs;
 }
 
-/** For how long a fault can follow it. */
+/** Returns the maximum time for which a fault can follow the trace. */
 export function maxTraceDurationNs(trace: ImpairTrace): number {
   if (trace.atEnd === 'hold') return Infinity;
   const lengthNs = traceLengthNs(trace);
@@ -67,11 +70,11 @@ export function maxTraceDurationNs(trace: ImpairTrace): number {
 
 export interface TraceSegment extends FaultSpan {
   readonly row: TraceRow;
-  /** from 1 */
+  /** The 1-based row number. */
   readonly number: number;
 }
 
-/** The rows as they follow each other while a fault is in force: it begins with the first, whenever that is. */
+/** Lays out the rows over a fault's active period. The first row starts when the fault starts. */
 export function getTraceSegments(
   trace: ImpairTrace,
   { fromNs, toNs }: FaultSpan,
@@ -89,7 +92,7 @@ export function getTraceSegments(
   return segments;
 }
 
-/** Each row counts for as long as it lasts. */
+/** Returns the mean of a value, with each row weighted by its duration. */
 export function timeWeightedMean(trace: ImpairTrace, value: (row: TraceRow) => number): number {
   const { rows } = trace;
   const lengthNs = traceLengthNs(trace);
@@ -102,14 +105,14 @@ export function timeWeightedMean(trace: ImpairTrace, value: (row: TraceRow) => n
   }, 0);
 }
 
-/** The columns that it has, in order. */
+/** Returns the columns that the trace has, in a fixed order. */
 export function getTraceColumns({ rows }: ImpairTrace): readonly TraceColumn[] {
   return (['delayNs', 'jitterNs', 'lossRatio', 'rateBitPerSec'] as const).filter(
     (column) => rows[0]?.[column] !== undefined,
   );
 }
 
-/** What a row asks of a wire. A loss of 0 is asked for too: what passes meanwhile is counted. */
+/** Converts a row to an impairment. A loss of 0 is kept, so that the frames that pass are still counted. */
 export function rowToImpairment(row: TraceRow): Impairment {
   const { delayNs = 0, jitterNs = 0, lossRatio, rateBitPerSec } = row;
   return {
@@ -128,7 +131,7 @@ const COLUMN_LABELS: Readonly<Record<TraceColumn, readonly [name: string, dimens
     rateBitPerSec: ['rate', 'bit-rate'],
   };
 
-/** 'trace lte-drive.csv (60 rows, 1m, then again from its start): delay 40ms to 100ms' */
+/** Returns a summary such as 'trace lte-drive.csv (60 rows, 1m, then repeats): delay 40ms to 100ms'. */
 export function describeTrace(trace: ImpairTrace): string {
   const { file: name, rows, atEnd } = trace;
   if (rows.length === 0) return `trace ${name}`;

@@ -17,7 +17,7 @@ import {
 } from '../node/process-runtime.ts';
 import { buildRestartActions } from './restart-actions-runtime.ts';
 
-/** Signals that daemons have handlers for, and end by all the same. */
+/** Signals on which a daemon exits even if it has a handler. */
 const TERMINATING_SIGNALS: readonly string[] = [
   'KILL',
   'TERM',
@@ -31,7 +31,7 @@ const TERMINATING_SIGNALS: readonly string[] = [
 export const injectKill: InjectNodeFault = injectInEachNode(async (node, context) => {
   const params = context.fault.params as KillParams;
   const service = params.service === undefined ? undefined : getNodeService(node, params.service);
-  // its children would hear of its end, and say goodbye to their neighbours
+  // SIGKILL includes the children. Otherwise they would notice the parent's exit and notify their neighbors.
   const processes = (params.signal === 'KILL' ? findProcessTrees : findMainProcesses)(node, params);
   const terminating = findTerminating(node, processes, params);
   const terminates = terminating.length > 0;
@@ -57,8 +57,8 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
 });
 
 /**
- * Those that will end.
- * @throws when one will not even notice: then nothing is tested
+ * Returns the processes that the signal will terminate.
+ * @throws if a process ignores the signal, because nothing would be tested
  */
 function findTerminating(
   node: StartedNode,
@@ -74,7 +74,7 @@ function findTerminating(
   });
 }
 
-/** Those of the daemons among them as well. */
+/** Returns the command names of the processes, and the service names of those that are daemons. */
 function listTerminated(
   node: StartedNode,
   processes: readonly ProcessInfo[],
@@ -106,7 +106,7 @@ async function signalProcesses(
     terminating.some(({ pid }) => pid === service.pid),
   );
   expectExit(node, terminating, `SIG${name}`);
-  // several as one: none may act on the end of another
+  // Stop all processes first, so that none can react to the exit of another.
   if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGSTOP');
   for (const target of processes) sendSignal(target, `SIG${name}`);
   if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGCONT');

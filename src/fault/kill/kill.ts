@@ -6,7 +6,7 @@ import {
   validateProcessTarget,
 } from '../node/process-target.ts';
 
-/** signal(7); the ones that a process may get from outside for a reason */
+/** The signals that a process may plausibly receive from outside. See signal(7). */
 const SIGNALS = [
   'KILL',
   'TERM',

@@ -13,8 +13,8 @@ import type { UndoAction } from '../../undo/undo-action.ts';
 import { COMM_CHARS, buildServiceRestartAction } from '../node/process-runtime.ts';
 
 /**
- * The undo acts that start running processes again after they have been killed. The main process of a service is started as that
- * service. A process whose ancestor is also killed is left to that ancestor.
+ * Returns the undo actions that restart processes after they are killed. The main process of a service is restarted as
+ * that service. A process whose ancestor is also killed is left for that ancestor to restart.
  */
 export function buildRestartActions(
   node: StartedNode,
@@ -59,7 +59,7 @@ export function buildRestartActions(
     : [...actions, { do: 'start-programs', node: toNodeRef(node), programs }];
 }
 
-/** The descendants of a service, and the orphans that are still in its session. */
+/** Returns the descendants of a service, and the orphans that are still in its session. */
 function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProgram['siblings']> {
   const all = listProcesses();
   const members = all
@@ -68,7 +68,7 @@ function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProg
   return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
 
-/** Only services that chaos has started count. In an attached lab, every process name is a service. */
+/** Considers only services that chaos started. In an existing lab, every process name is a service. */
 function findServiceAmong(
   node: StartedNode,
   processes: readonly ProcessInfo[],
@@ -78,7 +78,10 @@ function findServiceAmong(
   );
 }
 
-/** The `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs that program. */
+/**
+ * Returns the `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs
+ * that program.
+ */
 function findExecLine(
   { topology }: StartedNode,
   { command, unknown }: SavedProgram,

@@ -9,7 +9,7 @@ import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 export interface LoopParams {
   readonly join?: readonly [string, string];
   readonly deaf?: string;
-  /** what the plan has made of it */
+  /** The resolved form, set by the planner. */
   readonly inLab?: ResolvedLoop;
 }
 
@@ -50,7 +50,7 @@ const schema: z.ZodType<LoopParams> = z
     };
   });
 
-/** What makes a loop of a network of switches: a cable too many, or a port that does not hear of the others. */
+/** Creates a switching loop, with an extra cable or with a port that receives no BPDUs. */
 export const loop: WireFaultKind<LoopParams> = {
   name: 'loop',
   acts: 'wire',
@@ -86,9 +86,9 @@ export const loop: WireFaultKind<LoopParams> = {
 
 interface LoopPort {
   readonly link: TopologyLink;
-  /** what it sends */
+  /** The direction in which the port sends. */
   readonly out: WireDirection;
-  /** what it hears */
+  /** The direction in which the port receives. */
   readonly into: WireDirection;
 }
 

@@ -3,7 +3,7 @@ import { NeighborTracker, type NodeNeighborEntry } from '../wire/neighbor-tracke
 import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 import type { MacFlappingParams } from './mac-flapping.ts';
 
-/** Did the switch at the end of the wire learn the address there, having had it elsewhere or nowhere? */
+/** Checks whether the switch at the end of the link newly learned the address on that port. */
 export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
   { of: mac },
   direction,
@@ -18,7 +18,7 @@ export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
       each.node === port.node && each.address === null && each.mac === mac;
     const isOnPort = ({ index }: NodeNeighborEntry): boolean => portIndexes.includes(index);
     return neighbors.measureReaction(fromNs, (learned, present) => {
-      // in another VLAN it may be known elsewhere, and stay so
+      // The address may also be known on another port in another VLAN, and stay there.
       const isElsewhere = present.some((each) => isSpoofedEntry(each) && !isOnPort(each));
       return learned.some((each) => {
         if (!isSpoofedEntry(each) || !each.present || !isOnPort(each)) return false;

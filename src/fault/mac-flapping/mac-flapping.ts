@@ -8,7 +8,7 @@ import { ETHER_TYPE, buildEthernetFrame } from '../wire/frames/ethernet.ts';
 import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 export interface MacFlappingParams {
-  /** an address, or in the scenario the endpoint that has it */
+  /** A MAC address. In a scenario, it can also be the endpoint that has the address. */
   readonly of: string;
   readonly everyNs: number;
 }
@@ -24,7 +24,7 @@ const schema: z.ZodType<MacFlappingParams> = z
   })
   .transform(({ of, every }) => ({ of, everyNs: every }));
 
-/** Broadcast frames with somebody's source address from another place: every switch learns the address there. */
+/** Broadcasts frames with another host's source address, so that every switch learns the address on the wrong port. */
 export const macFlapping: WireFaultKind<MacFlappingParams> = {
   name: 'mac-flapping',
   acts: 'wire',

@@ -34,7 +34,7 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(
   },
 );
 
-/** What RLIMIT_AS counts: VmSize of /proc/<pid>/status, in kB */
+/** Returns the size that RLIMIT_AS limits: VmSize in /proc/<pid>/status, converted from kB. */
 function readVirtualSizeBytes({ pid }: ProcessInfo): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(/^VmSize:\s+(\d+) kB$/mu.exec(status)?.[1] ?? 0) * 1024;

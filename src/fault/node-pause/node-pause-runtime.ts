@@ -6,7 +6,7 @@ import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { freezeProcesses } from '../node/freezer-runtime.ts';
 
-/** The processes; that nothing passes its wires is wanted of the room. */
+/** Freezes the node's processes. Its links are cut separately, in the link namespace. */
 export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, context) => {
   if (node.container !== undefined) return pauseContainer(node, node.container, context);
   const processes = processesInNetns(node.netnsFd);
@@ -15,7 +15,10 @@ export const injectNodePause: InjectNodeFault = injectInEachNode(async (node, co
   return freezeProcesses(node, processes, context);
 });
 
-/** By Docker, which knows it then: all processes at once, and those that they are about to make. */
+/**
+ * Pauses a container through Docker, so that Docker knows its state. This freezes all processes at once, including new
+ * forks.
+ */
 async function pauseContainer(
   { name, netnsFd }: StartedNode,
   containerRef: ContainerRef,

@@ -13,7 +13,7 @@ export const nodePause: NodeFaultKind<Record<string, never>> = {
   example: 'node-pause: { node: r1 }',
   knownBy: 'chaos checks that the processes are frozen, and counts the dropped packets',
   describe: () => 'paused',
-  // its kernel would go on answering and forwarding: on its wires it is silent
+  // The node's kernel would keep answering and forwarding, so its links are cut.
   asks: () => [{ quantity: 'cut' }],
   wants: (_, { link, direction }, fault) => [{ kind: 'cut', link, direction, fault }],
   load: async () => (await import('./node-pause-runtime.ts')).injectNodePause,

@@ -8,12 +8,12 @@ import {
 import { NODE_COMMAND_TIMEOUT_MS } from '../../undo/node-actions.ts';
 import { findSocketInNode } from './daemon-socket-runtime.ts';
 
-/** The path of BIRD's control socket inside the node; undefined when BIRD is not running. */
+/** Returns the path of BIRD's control socket inside the node, or undefined if BIRD is not running. */
 export function findBirdSocket(node: StartedNode): string | undefined {
   return findSocketInNode(node, /\/bird[^/]*\.(?:ctl|sock)$/u);
 }
 
-/** @throws when BIRD does not answer */
+/** @throws if BIRD does not answer */
 export async function queryBird(node: StartedNode, command: string): Promise<BirdReply> {
   const control = BirdControl.open(node, { onClose: () => undefined });
   const timer = setTimeout(() => control?.close(), NODE_COMMAND_TIMEOUT_MS);
@@ -24,7 +24,7 @@ export async function queryBird(node: StartedNode, command: string): Promise<Bir
   throw new Error(`${node.name}: BIRD did not answer '${command}'`);
 }
 
-/** @throws when BIRD does not answer, or rejects the command */
+/** @throws if BIRD does not answer or rejects the command */
 export async function queryBirdOrThrow(node: StartedNode, command: string): Promise<string> {
   const { isError, text } = await queryBird(node, command);
   if (isError) throw new Error(`${node.name}: BIRD rejected '${command}': ${text}`);

@@ -3,7 +3,7 @@ import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { parseListeningPaths } from '../../observe/clients/listening-sockets-runtime.ts';
 
-/** The path, inside the node, of a listening Unix socket. This finds a daemon no matter who started it. */
+/** Returns the path, inside the node, of a listening Unix socket. This finds a daemon no matter how it was started. */
 export function findSocketInNode({ initPid }: StartedNode, pattern: RegExp): string | undefined {
   const sockets = readOrDefault('', () =>
     readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'),

@@ -1,7 +1,7 @@
 import type { StartedNode } from '../../lab/lab.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 
-/** A fault that does the same in each of its nodes, one after the other. `inject` gives what the node shows then. */
+/** Creates a fault that runs `inject` in each target node in turn, and joins the returned descriptions. */
 export function injectInEachNode(
   inject: (node: StartedNode, context: NodeFaultContext) => Promise<string>,
 ): InjectNodeFault {

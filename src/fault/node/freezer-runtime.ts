@@ -12,21 +12,21 @@ const CGROUP_ROOT = '/sys/fs/cgroup';
 const FREEZE_TIMEOUT_MS = 5000;
 const POLL_INTERVAL_MS = 1;
 
-/** Makes processes stand still. */
+/** Freezes and thaws a set of processes. */
 export interface Freezer {
-  /** 'cgroup freezer' or 'SIGSTOP' */
+  /** Either 'cgroup freezer' or 'SIGSTOP'. */
   readonly method: string;
-  /** what lets them go on, for good */
+  /** The action that thaws the processes permanently. */
   readonly undo: UndoActionOf<'go-on'>;
-  /** Resolves when none of them runs any more. */
+  /** Resolves when all processes are frozen. */
   freeze(): Promise<void>;
-  /** Between freeze and undo: let them go on for a while (false), or stand still again. */
+  /** Thaws (false) or refreezes (true) the processes, between `freeze` and the undo. */
   setFrozen(frozen: boolean): void;
 }
 
 /**
- * In the embedded kernel, whose cgroups are nobody else's, the freezer of cgroup v2: a frozen process cannot tell, and
- * neither can its parent. On the host's kernel a cgroup would outlive the sandbox when that is killed: SIGSTOP.
+ * Returns the cgroup v2 freezer in the embedded kernel, where chaos owns all cgroups. Neither a frozen process nor its
+ * parent can detect it. On the host kernel, a cgroup would outlive a killed sandbox, so SIGSTOP is used instead.
  */
 export function createFreezer(name: string, processes: readonly ProcessInfo[]): Freezer {
   return runsInEmbeddedKernel()
@@ -34,7 +34,7 @@ export function createFreezer(name: string, processes: readonly ProcessInfo[]): 
     : new SigstopFreezer(processes);
 }
 
-/** Processes of a node stand still until the fault ends; how long, is told then. */
+/** Freezes processes of a node until the fault ends, and then reports how long they were frozen. */
 export async function freezeProcesses(
   node: StartedNode,
   processes: readonly ProcessInfo[],
@@ -56,7 +56,6 @@ export async function freezeProcesses(
 
 let isEmbeddedCached: boolean | undefined;
 
-/** Are we in the embedded kernel? */
 export function runsInEmbeddedKernel(): boolean {
   isEmbeddedCached ??= /^vendor_id\s*:\s*User Mode Linux$/mu.test(
     readFileSync('/proc/cpuinfo', 'utf8'),
@@ -99,10 +98,10 @@ class CgroupFreezer implements Freezer {
   }
 }
 
-/** Its directory; the root for a process that has just ended. */
+/** Returns the cgroup directory of a process, or the root cgroup if the process has just exited. */
 function readCgroupDirectory(pid: number): string {
   try {
-    // cgroups(7): of version 2 there is one line
+    // cgroup v2 has exactly one line (cgroups(7)).
     const path = /^0::(.*)$/mu.exec(readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'))?.[1];
     return join(CGROUP_ROOT, path ?? '');
   } catch {
@@ -134,7 +133,7 @@ class SigstopFreezer implements Freezer {
   }
 }
 
-/** proc(5): T is stopped, t is stopped by a tracer, Z has ended */
+/** In proc(5), state T is stopped, t is stopped by a tracer, and Z has exited. */
 function isRunning({ pid }: ProcessInfo): boolean {
   return !['T', 't', 'Z', undefined].includes(readProcess(pid)?.state);
 }

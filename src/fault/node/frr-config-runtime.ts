@@ -3,18 +3,18 @@ import { toNodeRef } from '../../undo/refs.ts';
 import { NODE_COMMAND_TIMEOUT_MS, execOrThrow } from '../../undo/node-actions.ts';
 import type { NodeFaultContext } from '../inject.ts';
 
-/** A line of FRR's configuration with the blocks that it stands in: ['router bgp 1', 'address-family ipv4 unicast']. */
+/** A line of FRR's configuration with its enclosing blocks, such as ['router bgp 1', 'address-family ipv4 unicast']. */
 export interface FrrConfigLine {
   readonly blocks: readonly string[];
   readonly text: string;
 }
 
-/** `show running-config`, line by line. */
+/** Returns the parsed output of `show running-config`. */
 export async function readRunningConfig(node: StartedNode): Promise<readonly FrrConfigLine[]> {
   return parseFrrConfig(await showConfig(node));
 }
 
-/** It would write down in root's home what it was told. */
+/** Runs vtysh without saving its command history in root's home directory. */
 export const VTYSH: readonly string[] = ['env', 'VTYSH_HISTFILE=/dev/null', 'vtysh'];
 
 const SHOW_CONFIG = [...VTYSH, '-c', 'show running-config'];
@@ -23,7 +23,10 @@ async function showConfig(node: StartedNode): Promise<string> {
   return (await execOrThrow(node, SHOW_CONFIG)).stdout;
 }
 
-/** Blocks are indented by one space a level, and end with exit lines or the next line further out. */
+/**
+ * Parses an FRR configuration. Blocks are indented by one space per level, and end at an exit line or a less indented
+ * line.
+ */
 export function parseFrrConfig(text: string): readonly FrrConfigLine[] {
   const lines: FrrConfigLine[] = [];
   const openBlocks: string[] = [];
@@ -37,20 +40,20 @@ export function parseFrrConfig(text: string): readonly FrrConfigLine[] {
   return lines;
 }
 
-/** The words that give a line to vtysh, from the top. */
+/** Returns the vtysh commands that enter a line's blocks, apply the line, and return to the top level. */
 export function toVtyshCommands({ blocks, text }: FrrConfigLine): readonly string[] {
   return [...blocks, text, ...blocks.map(() => 'exit')];
 }
 
-/** What takes a line out again. */
+/** Returns the line that reverts `line`, by adding or removing `no`. */
 export function negateConfigLine({ blocks, text }: FrrConfigLine): FrrConfigLine {
   return { blocks, text: text.startsWith('no ') ? text.slice(3) : `no ${text}` };
 }
 
 /**
- * Give lines to a node's daemons as one step, and others to undo it. That it is undone is seen from the running
- * configuration, which must then say what it said before. Gives what the change made of it.
- * With `only`, just the lines that contain one of these words are compared.
+ * Applies lines to a node's FRR daemons as one journaled step, and returns the resulting configuration diff. The undo
+ * succeeds only if the running configuration then matches the original. With `only`, just the lines that contain one of
+ * these words are compared.
  */
 export async function changeFrrConfig(
   node: StartedNode,
@@ -72,7 +75,7 @@ export async function changeFrrConfig(
       do: 'run',
       node: toNodeRef(node),
       argv: buildVtyshArgv(undoLines),
-      // vtysh stops at a line that takes back what was never given
+      // Without --noerror, vtysh stops at a line that reverts something that was never applied.
       otherwise: buildVtyshArgv(undoLines, '--noerror'),
       rc: 0,
       shown: `${node.name}: the configuration is restored`,
@@ -90,13 +93,13 @@ export async function changeFrrConfig(
   return `${node.name}: ${change}`;
 }
 
-/** What vtysh would take from a file, without giving it to a daemon. */
+/** Checks the syntax of its arguments as a configuration file, without sending them to a daemon. */
 const DRY_RUN_SCRIPT = `printf '%s\\n' "$@" | ${VTYSH.join(' ')} --dryrun --inputfile /proc/self/fd/0`;
 
-/** Lines that vtysh takes, and not from a file. */
+/** Matches commands that vtysh accepts interactively, but not in a file. */
 const INTERACTIVE_ONLY = /^\s*(do|conf\w*)\s/u;
 
-/** @throws when FRR does not know one of the lines */
+/** @throws if FRR does not recognize one of the lines */
 export async function validateFrrCommands(
   node: StartedNode,
   commands: readonly string[],
@@ -105,7 +108,7 @@ export async function validateFrrCommands(
   if (lines.some((line) => INTERACTIVE_ONLY.test(line))) return;
   const argv = ['sh', '-c', DRY_RUN_SCRIPT, 'sh', ...lines];
   const { stdout, stderr } = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
-  // 'line 3: % Unknown command[17]: ip ospf kost 5'; lines of its own configuration are counted as well
+  // Example: 'line 3: % Unknown command[17]: ip ospf kost 5'. Skip errors that are about vtysh's configuration file.
   for (const [, lineNumber, reason = '', text] of `${stdout}\n${stderr}`.matchAll(
     /^line (\d+): (% [^:[]*)[^:]*: (.*)$/gmu,
   )) {
@@ -115,15 +118,16 @@ export async function validateFrrCommands(
 }
 
 /**
- * Daemons may refuse what vtysh knows; it stops there, and goes on after a warning.
- * @throws with the first line that was not taken
+ * Applies lines with vtysh. A daemon may reject a valid command. vtysh stops at an error, but continues after a
+ * warning.
+ * @throws with the first rejected line
  */
 async function applyCommands(node: StartedNode, lines: readonly string[]): Promise<void> {
   const argv = buildVtyshArgv(lines, '--echo');
   const result = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
   let lastCommand = '';
   for (const line of result.stdout.split('\n')) {
-    // 'r1(config-if)# ip ospf cost 5'
+    // Example: 'r1(config-if)# ip ospf cost 5'
     const echo = /^\S+# (.*)$/u.exec(line)?.[1];
     if (echo !== undefined) lastCommand = echo;
     else if (line.startsWith('% ')) throw new Error(formatRejection(node, lastCommand, line));
@@ -151,7 +155,7 @@ function buildVtyshArgv(
   return [...VTYSH, ...options, ...commands];
 }
 
-/** '+ router bgp 1 > network 10.9.0.0/24' */
+/** Returns the added and removed lines, such as '+ router bgp 1 > network 10.9.0.0/24'. */
 function diffConfig(before: readonly FrrConfigLine[], after: readonly FrrConfigLine[]): string {
   const formatLine = ({ blocks, text }: FrrConfigLine): string => [...blocks, text].join(' > ');
   const [oldLines, newLines] = [before.map(formatLine), after.map(formatLine)];

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A path of a node's own file system, as what it names: `..` would make two names for one place. */
+/** An absolute path in a node. It rejects `.` and `..`, which would give one file several names. */
 export const nodePathSchema: z.ZodType<string> = z
   .string()
   .regex(

@@ -15,20 +15,20 @@ import type { NodeService, StartedNode } from '../../lab/lab.ts';
 import type { UndoAction } from '../../undo/undo-action.ts';
 import type { ProcessTarget } from './process-target.ts';
 
-/** How long a process may take to follow a signal that ends it. */
+/** How long a process may take to exit after a terminating signal. */
 export const PROCESS_EXIT_TIMEOUT_MS = 10_000;
 /** A wrapper that exits later than this after the kill has failed for another reason. */
 const WRAPPER_EXIT_TIMEOUT_MS = PROCESS_EXIT_TIMEOUT_MS + 2000;
 const POLL_INTERVAL_MS = 2;
-/** TASK_COMM_LEN without its NUL, proc(5) */
+/** TASK_COMM_LEN without the trailing NUL (proc(5)). */
 export const COMM_CHARS = 15;
 
-/** '(pid 42)' */
+/** Returns a label such as '(pid 42)'. */
 export function formatServicePid({ pid }: NodeService): string {
   return pid === null ? '(no process)' : `(pid ${pid})`;
 }
 
-/** @throws when the node has no such daemon */
+/** @throws if the node has no such daemon */
 export function getNodeService(node: StartedNode, name: string): NodeService {
   const service = node.services.find((each) => each.name === name);
   if (service === undefined) throw new Error(`${node.name} has no service '${name}'`);
@@ -36,8 +36,8 @@ export function getNodeService(node: StartedNode, name: string): NodeService {
 }
 
 /**
- * The processes that are meant: a daemon's main process, or those of a name. By pid.
- * @throws when there is none: what hits nothing must not pass for done
+ * Returns a daemon's main process, or all processes with a given name, sorted by PID.
+ * @throws if no process matches, because the fault would have no effect
  */
 export function findMainProcesses(
   node: StartedNode,
@@ -69,7 +69,7 @@ function runsInPidNamespace({ initPid }: StartedNode, comm: string): boolean {
   );
 }
 
-/** The same with all that they have started. */
+/** Returns the target processes and all their descendants. */
 export function findProcessTrees(node: StartedNode, target: ProcessTarget): readonly ProcessInfo[] {
   const all = listProcesses();
   const trees = findMainProcesses(node, target).flatMap(({ pid }) => descendants(pid, all));
@@ -100,7 +100,7 @@ export function expectExit(
   }
 }
 
-/** True when it has ended within the time. */
+/** Waits for a process to exit. Returns false on timeout. */
 export async function waitForProcessExit(
   target: ProcessInfo,
   signal: AbortSignal,
@@ -113,12 +113,15 @@ export async function waitForProcessExit(
   return true;
 }
 
-/** What undoes the end of a daemon. */
+/** Returns the undo action that restarts a killed daemon. */
 export function buildServiceRestartAction({ name }: StartedNode, service: NodeService): UndoAction {
   return service.restartAction?.() ?? { do: 'start-service', node: name, service: service.name };
 }
 
-/** A daemon's handle learns of its end a moment after /proc does; a supervisor may have started it again by then. */
+/**
+ * Waits until the service handle has noticed the exit, which is slightly later than /proc shows it. A supervisor may
+ * have restarted the daemon by then.
+ */
 export async function waitForServiceExit(
   service: NodeService,
   killed: readonly ProcessInfo[],

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 
-/** Which processes of a node: of one of its daemons, or by name. */
+/** Selects processes in a node, by daemon or by process name. */
 export interface ProcessTarget {
   readonly service?: string | undefined;
   readonly process?: string | undefined;
 }
 
-/** The keys by which faults on processes name them. */
+/** The schema keys that select the target of a process fault. */
 export const processTargetKeys = {
   service: z
     .string()
@@ -21,7 +21,7 @@ export const processTargetKeys = {
     ),
 };
 
-/** What the schema cannot say. */
+/** Requires exactly one of `service` and `process`. */
 export function validateProcessTarget({
   service,
   process,

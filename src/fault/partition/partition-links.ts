@@ -3,13 +3,13 @@ import { getBridgeNames, getLanIndexByLink } from '../../observe/topology-querie
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { BlockedSenders } from './partition-sides.ts';
 
-/** What a partition makes of one direction of a wire. */
+/** The effect of a partition on one link direction. */
 export interface PartitionCut extends WireDirection {
-  /** the Ethernet addresses whose frames vanish; null: every frame does, for all of them come from one who is not heard */
+  /** The source MAC addresses to drop. If null, all frames are dropped, because they all come from a blocked node. */
   readonly from: readonly string[] | null;
 }
 
-/** A way around the partition that no rule on a wire can close. */
+/** A path around the partition that no link rule can block. */
 export interface PartitionBypass {
   readonly hearer: string;
   readonly sender: string;
@@ -17,10 +17,10 @@ export interface PartitionBypass {
 }
 
 /**
- * The wires on which nodes do not hear each other. Where two of them are neighbours, the wire between is cut. Where a
- * switch that takes no part stands between, frames of those who are not heard vanish before the hearer, by their source
- * address. Behind a router that takes no part frames have the router's address: that cannot be done on a wire. Any node
- * may be one that has wires to two networks; one with wires to a single network is a host.
+ * Returns the link directions that implement a partition. A direct link between two blocked nodes is cut. If a switch
+ * outside the partition is between them, frames are dropped by source MAC address on the receiver's link. A router
+ * outside the partition replaces the source address, so that path cannot be blocked and is returned as a bypass. Any
+ * node with links to two networks may be a router. A node with links to a single network is a host.
  */
 export function findPartitionCuts(
   blocked: BlockedSenders,
@@ -60,17 +60,16 @@ export function findPartitionCuts(
 interface PeerPort {
   readonly link: TopologyLink;
   readonly peer: string;
-  /** the one that leads to the node */
+  /** The direction toward the node. */
   readonly direction: WireDirection['direction'];
-  /** of the other end */
   readonly peerMac: string;
 }
 
-/** What is asked of a lab again and again, and labs have thousands of nodes and wires. */
+/** Caches frequent lookups, because a lab can have thousands of nodes and links. */
 interface PartitionTopologyIndex {
   readonly ports: ReadonlyMap<string, readonly PeerPort[]>;
   readonly switches: ReadonlySet<string>;
-  /** the number of each wire's network: switches join wires */
+  /** Maps each link to its network number. Links joined by switches share a network. */
   readonly networks: ReadonlyMap<string, number>;
 }
 
@@ -104,19 +103,19 @@ function indexPorts({ links }: Topology): ReadonlyMap<string, readonly PeerPort[
 
 interface ReachedMember {
   readonly node: string;
-  /** of the end by which it is reached */
+  /** The MAC address of the interface through which the member is reached. */
   readonly mac: string;
-  /** a node on the way that is no switch */
+  /** A node on the path that is not a switch. */
   readonly router: string | null;
 }
 
-/** A node on the way, and the wire by which it was come to. */
+/** A node on the path, and the link through which it was reached. */
 interface SearchHop {
   readonly node: string;
   readonly viaLink: TopologyLink;
 }
 
-/** The members that a hearer's frames come from over nodes that are none, the first of which is `start`. */
+/** Returns the partition members that can reach the receiver through non-members, searching from `start`. */
 function findMembersBehind(
   receiver: string,
   start: SearchHop,
@@ -137,7 +136,7 @@ function findMembersBehind(
     const forwardsInNetwork = isSwitch || isRouterOnAStick(hop.node, topology);
     for (const { link, peer, peerMac } of ports.get(hop.node) ?? []) {
       if (peer === receiver) continue;
-      // nobody sends by a host what its own network would bring there
+      // A host does not forward traffic back into the network that it came from.
       if (!forwardsInNetwork && networks.get(link.id) === from) continue;
       if (members.includes(peer)) found.push({ node: peer, mac: peerMac, router });
       else queue.push({ node: peer, viaLink: link, router });
@@ -146,10 +145,10 @@ function findMembersBehind(
   return found;
 }
 
-/** `ip address add 10.0.1.1/24 ... dev eth1`, up to the end of the command */
+/** Matches `ip address add 10.0.1.1/24 ... dev eth1`, up to the end of the command. */
 const ADDRESS_COMMAND = /\baddr(?:ess)?\s+(?:add|replace)\s+(\d+\.\d+\.\d+)\.\d+\/[^;&|\n]*/gu;
 
-/** A router on a stick: its commands give it VLANs, or addresses of several networks, on its one wire. */
+/** Returns whether a node's commands configure VLANs or several subnets, so that it may route on a single link. */
 function isRouterOnAStick(name: string, { nodes }: Topology): boolean {
   const text = (nodes.find((node) => node.name === name)?.exec ?? [])
     .map((argv) => argv.join(' '))

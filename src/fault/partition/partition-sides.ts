@@ -1,14 +1,14 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import { uniform } from '../random.ts';
 
-/** Who does not hear whom: node -> the nodes of which nothing reaches it. Pure; nothing here knows the lab. */
+/** Maps each node to the nodes whose traffic must not reach it. It is independent of the topology. */
 export type BlockedSenders = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** How a set of nodes is divided. */
+/** The ways to divide a set of nodes. */
 export const PARTITION_SHAPES = ['halves', 'majority', 'bridge', 'ring', 'singles'] as const;
 export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 
-/** The fewest nodes that can be divided so: with fewer everybody would still hear everybody. */
+/** The minimum number of nodes for each shape. With fewer, all nodes would still reach each other. */
 export const MIN_NODES_BY_SHAPE: Readonly<Record<PartitionShape, number>> = {
   halves: 2,
   majority: 3,
@@ -17,7 +17,7 @@ export const MIN_NODES_BY_SHAPE: Readonly<Record<PartitionShape, number>> = {
   singles: 2,
 };
 
-/** Sides of which none hears another. */
+/** Blocks all traffic between different sides. */
 export function isolateSides(sides: readonly (readonly string[])[]): BlockedSenders {
   return buildBlockedSenders(sides.flat(), (receiver, sender) => {
     const receiverSide = sides.find((side) => side.includes(receiver));
@@ -25,7 +25,7 @@ export function isolateSides(sides: readonly (readonly string[])[]): BlockedSend
   });
 }
 
-/** What is left when only these nodes do not hear: one way. */
+/** Makes a partition one-way, by keeping only the blocks toward these nodes. */
 export function restrictToReceivers(
   blocked: BlockedSenders,
   receivers: readonly string[],
@@ -34,9 +34,12 @@ export function restrictToReceivers(
 }
 
 /**
- * halves: the first half of the nodes, one more where they are odd, and the rest. majority: the largest minority is cut
- * off (of 4 nodes 3 and 1, of 5 nodes 3 and 2). bridge: `middle` hears both halves of the others. ring: each hears its
- * neighbours, as far as makes a majority with itself, so that no two see the same one. singles: nobody hears anybody.
+ * Divides nodes into a partition shape.
+ * - halves: the first half (rounded up), and the rest.
+ * - majority: the largest minority is cut off, so 4 nodes split 3:1 and 5 nodes split 3:2.
+ * - bridge: two halves, and `middle` reaches both.
+ * - ring: each node reaches just enough neighbors for a majority, and no two nodes see the same majority.
+ * - singles: every node is isolated.
  */
 export function divideNodes(
   nodes: readonly string[],
@@ -56,7 +59,7 @@ export function divideNodes(
       return new Map(nodes.map((node) => [node, halves.get(node) ?? new Set<string>()]));
     }
     case 'ring': {
-      // a majority is floor(n / 2) + 1 with itself in it: half of that to each side
+      // A majority is floor(n / 2) + 1 nodes, including the node itself. Half of the others are on each side.
       const reach = Math.ceil(Math.floor(n / 2) / 2);
       return buildBlockedSenders(nodes, (receiver, sender) => {
         const distance = Math.abs(nodes.indexOf(receiver) - nodes.indexOf(sender));
@@ -70,7 +73,7 @@ export function divideNodes(
   }
 }
 
-/** In an order that the generator chooses (Fisher and Yates). */
+/** Returns a shuffled copy (Fisher-Yates). */
 export function shuffleNodes(nodes: readonly string[], random: RandomGenerator): readonly string[] {
   const order = [...nodes];
   for (let last = order.length - 1; last > 0; last--) {

@@ -24,7 +24,7 @@ export interface PartitionParams {
   readonly middle?: string;
   readonly shuffle?: boolean;
   readonly toward?: string;
-  /** what the plan has made of it: who does not hear whom, and what that is on the wires */
+  /** The resolved form, set by the planner: the blocked senders of each node, and the resulting link cuts. */
   readonly inLab?: {
     readonly deaf: readonly (readonly [hearer: string, unheard: readonly string[]])[];
     readonly silences: readonly PartitionCut[];
@@ -93,7 +93,7 @@ const schema: z.ZodType<PartitionParams> = z
     ...(input.toward !== undefined && { toward: input.toward }),
   }));
 
-/** Groups of nodes that don't hear each other, whatever the shape of the network between them. */
+/** Isolates groups of nodes from each other, regardless of the topology between them. */
 export const partition: WireFaultKind<PartitionParams> = {
   name: 'partition',
   acts: 'wire',

@@ -17,7 +17,7 @@ export interface RefuseParams {
   readonly answer: RejectReply;
 }
 
-/** Packets from one host to another, whom somebody in the way can answer. */
+/** Unicast protocols, whose sender can be answered by a device on the path. */
 const REJECTABLE_PROTOCOLS: readonly ProtocolClass[] = [
   'tcp',
   'udp',

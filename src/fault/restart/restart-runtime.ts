@@ -34,7 +34,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
       startErrors.push(...(await tryStart(service)));
     },
     undo: buildServiceRestartAction(node, service),
-    // it was started by the fault itself
+    // There is nothing to report, because the fault itself has restarted the daemon.
     describeUndo: () => '',
   });
   const label = `${node.name}: ${before.map(formatProcessName).join(', ')}`;
@@ -44,7 +44,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
   return `${label} exited and failed to restart`;
 });
 
-/** Start a daemon. Gives how it ended; nothing: it runs, be it ready or not yet. */
+/** Starts a daemon. Returns the error if it exited, or an empty list if it is running, even if it is not ready yet. */
 async function tryStart(service: NodeService): Promise<readonly string[]> {
   try {
     await service.start();

@@ -8,23 +8,23 @@ import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { ReactionListener, StartReactionCheck } from '../reaction.ts';
 import type { VrrpAdvert } from '../wire/frames/vrrp.ts';
 
-/** An advert needs a moment to be read, and an address one to be taken away. */
+/** A router needs some time to read an advertisement and release the address. */
 const REACTION_TIME_NS = 0.5e9;
 
-/** Who held the virtual addresses that a rogue router claims on a link, in order of time. */
+/** Records, in time order, which nodes held the virtual addresses that a rogue router claims on a link. */
 type VirtualAddressChanges = {
   readonly tNs: number;
   readonly node: string;
   readonly holds: boolean;
 }[];
 
-/** The routers of the groups that rogue adverts speak to. */
+/** Tracks the routers of the VRRP groups that rogue advertisements target. */
 class VrrpRouters implements ReactionListener {
   readonly #groups = new Map<
     string,
     { readonly reducer: VrrpReducer; readonly holders: VirtualAddressChanges }
   >();
-  /** by group, which a LAN and a version of IP belong to: the priority of the last advert of each router */
+  /** The last advertised priority of each router, by LAN, VRID and IP version. */
   readonly #priorities = new Map<string, Map<string, number>>();
   readonly #lans: ReadonlyMap<string, number>;
   readonly #topology: Topology;
@@ -34,7 +34,9 @@ class VrrpRouters implements ReactionListener {
     this.#lans = getLanIndexByLink(topology);
   }
 
-  /** It has been heard from the start; of a lab that ran before nobody knows who is only silent. */
+  /**
+   * Whether all routers were observed since the lab started. In an existing lab, a silent router may have been missed.
+   */
   get isComplete(): boolean {
     return this.#topology.attached === undefined;
   }
@@ -78,9 +80,11 @@ class VrrpRouters implements ReactionListener {
 }
 
 /**
- * The masters that rogue adverts are to depose: those when it began, or nobody, where no router of the group was ever heard;
- * null: there was none that had to. That they fall silent says little: keepalived puts off its own adverts for every
- * foreign one, also for those that it throws away. A master that has lost gives the address up.
+ * Counts the routers that were master when the fault started, and how many of them stepped down. Both counts are 0 if
+ * no router of the group was ever seen. The result is null if no master had to step down.
+ *
+ * Silence proves little, because keepalived delays its advertisements after every foreign one, even one that it
+ * discards. So the check is whether the master released the address.
  */
 export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
   const vrrpRouters = getListener(VrrpRouters);

@@ -5,9 +5,9 @@ import type { WireFaultKind } from '../fault.ts';
 import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames/vrrp.ts';
 import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
-/** Above what routers have come to since they started. */
+/** Higher than any AH sequence number that the routers have reached since they started. */
 const FIRST_SEQUENCE = 2 ** 30;
-/** adverts of one step: each is made before it begins */
+/** The limit per step, because all signed advertisements are built before the step starts. */
 const MAX_SIGNED_ADVERTS = 10_000;
 
 const address = z.union([z.ipv4(), z.ipv6()]);
@@ -77,7 +77,7 @@ const schema: z.ZodType<VrrpAdvert> = z
     ...(input.authentication === 'ah' && { isSigned: true }),
   }));
 
-/** A router that nobody has ordered, with the highest priority: the real master backs off, and nobody forwards. */
+/** Simulates a rogue router with the highest priority. The real master steps down, and no router forwards traffic. */
 export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   name: 'rogue-vrrp',
   acts: 'wire',
@@ -111,7 +111,7 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   ],
   phases(params, at, fault, span) {
     if (params.isSigned !== true) return undefined;
-    // each has a number of its own; a later step begins above all of an earlier one
+    // Each advertisement has a new sequence number. A later step starts above all numbers of an earlier step.
     const first = FIRST_SEQUENCE + Math.floor(span.fromNs / 1e6);
     const count = Math.ceil((span.toNs - span.fromNs) / params.intervalNs) + 1;
     const frames = Array.from({ length: count }, (_, k) => buildVrrpAdvert(params, first + k));

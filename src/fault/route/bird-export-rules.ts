@@ -9,7 +9,7 @@ interface BirdConfigToken {
 /** Replaces the text from `start` to `end`. */
 type BirdConfigEdit = BirdConfigToken;
 
-/** Comments, strings, quoted names, words, and any other single character. */
+/** Matches comments, strings, quoted names, words, and any other single character. */
 const TOKEN = /#.*|\/\*[^]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/gu;
 
 /** The protocol types that announce routes to other routers. */
@@ -26,13 +26,16 @@ export function inlineIncludes(config: string, read: (pattern: string) => string
   return applyEdits(config, edits);
 }
 
-/** `config` has no includes. `rules` are filter statements; a route that they do not reject meets the original filter. */
+/**
+ * Inserts the filter statements `rules` before each export filter. Routes that they do not reject reach the original
+ * filter. `config` must have no includes.
+ */
 export function prependExportRules(config: string, rules: string): string {
   const tokens = tokenize(config);
   const blocks = splitStatements(tokens);
   const source = (part: readonly BirdConfigToken[]): string =>
     config.slice(part[0]?.start ?? 0, part.at(-1)?.end ?? 0);
-  /** `body`: optional variable declarations, followed by a block. */
+  /** `body` consists of optional variable declarations, followed by a block. */
   const withRules = (body: readonly BirdConfigToken[]): string => {
     const open = body.findIndex(({ text }) => text === '{') + 1;
     return `filter ${source(body.slice(0, open))}\n${rules}\n${source(body.slice(open))}`;
@@ -45,7 +48,7 @@ export function prependExportRules(config: string, rules: string): string {
     }
     if (keyword?.text !== 'filter') return undefined;
     if (rest.length > 1) return withRules(rest);
-    // one filter cannot call another, so a named filter is copied
+    // One filter cannot call another, so a named filter is copied.
     const named = blocks.find(
       ([word, name]) => word?.text === 'filter' && name?.text === rest[0]?.text,
     );
@@ -73,7 +76,7 @@ function splitStatements(
 ): readonly (readonly BirdConfigToken[])[] {
   const statements: (readonly BirdConfigToken[])[] = [];
   for (let position = 0; position < tokens.length;) {
-    // filters and functions may declare variables between their name and their block
+    // Filters and functions may declare variables between their name and their block.
     const needsBlock = ['filter', 'function'].includes(tokens[position]?.text ?? '');
     const end = findStatementEnd(tokens, position, needsBlock) + 1;
     statements.push(tokens.slice(position, end));
@@ -82,7 +85,7 @@ function splitStatements(
   return statements;
 }
 
-/** The position of the semicolon or closing brace that ends the statement. */
+/** Returns the position of the semicolon or closing brace that ends the statement. */
 function findStatementEnd(
   tokens: readonly BirdConfigToken[],
   from: number,
@@ -103,7 +106,7 @@ function isAnnouncingProtocol([keyword, type]: readonly BirdConfigToken[]): bool
   return isProtocol && ANNOUNCING_PROTOCOLS.includes(type?.text ?? '');
 }
 
-/** The tokens after `export`, without the final semicolon. */
+/** Returns the tokens after `export`, without the final semicolon. */
 function readExportFilter(
   tokens: readonly BirdConfigToken[],
   from: number,

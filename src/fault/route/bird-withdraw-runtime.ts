@@ -33,7 +33,7 @@ echo "$protocols" | while read -r name _ _ state _; do
 done
 [ -n "$copy" ] || rm -r ${DIRECTORY}`;
 
-/** The names of the protocols to which BIRD exports the prefix, in any table or VRF. */
+/** Returns the names of the protocols to which BIRD exports the prefix, in any table or VRF. */
 export async function listBirdExports(
   node: StartedNode,
   prefix: string,
@@ -65,7 +65,7 @@ export async function withdrawFromBird(
     about: `${node.name}: let BIRD export ${prefix} again`,
     apply: async () => {
       const directory = resolveNodePath(node, DIRECTORY);
-      // the copy may contain passwords, so only BIRD's user can read it
+      // The copy may contain passwords, so only BIRD's user can read it.
       const { uid, gid } = statSync(hostPath(node, socket));
       mkdirSync(directory, { recursive: true, mode: 0o700 });
       const copy = prependExportRules(config, `include "${DIRECTORY}/*.rule";`);
@@ -94,7 +94,7 @@ async function findConfigPath(node: StartedNode): Promise<string> {
   );
 }
 
-/** The file with all its includes. BIRD has just checked it, so it has no cycle. */
+/** Reads a file with all its includes. BIRD has just checked it, so the includes have no cycle. */
 function readConfig(node: StartedNode, path: string): string {
   return inlineIncludes(readFileSync(hostPath(node, path), 'utf8'), (pattern) =>
     expandGlob(node, posix.resolve(posix.dirname(path), pattern))
@@ -104,7 +104,7 @@ function readConfig(node: StartedNode, path: string): string {
   );
 }
 
-/** The existing paths that match a glob(7) pattern, sorted. */
+/** Returns the existing paths that match a glob(7) pattern, sorted. */
 function expandGlob(node: StartedNode, pattern: string): readonly string[] {
   if (pattern === '/') return ['/'];
   const namePattern = posix.basename(pattern);

@@ -4,7 +4,7 @@ import type { StartedNode } from '../../lab/lab.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
 import { VTYSH, type FrrConfigLine } from '../node/frr-config-runtime.ts';
 
-/** What one BGP instance of FRR has for a prefix. */
+/** The state of a prefix in one BGP instance of FRR. */
 export interface BgpAnnouncement {
   /** The configuration block: 'router bgp 65001 vrf red'. */
   readonly router: string;
@@ -31,12 +31,12 @@ const bgpPrefixSchema = z.object({
     .default([]),
 });
 
-/** The `router bgp` blocks of a configuration: one for each VRF or view. */
+/** Returns the `router bgp` blocks of a configuration, one for each VRF or view. */
 export function listBgpRouters(config: readonly FrrConfigLine[]): readonly string[] {
   return config.map(({ text }) => text).filter((text) => text.startsWith('router bgp '));
 }
 
-/** @throws when bgpd's answer cannot be understood */
+/** @throws if bgpd's answer cannot be parsed */
 export async function queryBgpAnnouncements(
   node: StartedNode,
   routers: readonly string[],
@@ -62,7 +62,10 @@ export async function queryBgpAnnouncements(
   return announcements;
 }
 
-/** The lines that originate exactly this prefix: `network` of any protocol, aggregates and static routes. */
+/**
+ * Returns the lines that originate exactly this prefix: `network` statements of any protocol, aggregates and static
+ * routes.
+ */
 export function findOriginatingLines(
   config: readonly FrrConfigLine[],
   prefix: string,
@@ -78,7 +81,7 @@ export function isStaticRoute({ text }: FrrConfigLine): boolean {
   return /^ip(?:v6)? route /u.test(text);
 }
 
-/** The `neighbor X default-originate` lines that announce this prefix. */
+/** Returns the `neighbor X default-originate` lines that announce this prefix. */
 export function findDefaultOriginateLines(
   config: readonly FrrConfigLine[],
   prefix: string,
@@ -90,7 +93,7 @@ export function findDefaultOriginateLines(
   );
 }
 
-/** Whether a static route for the prefix may cause an announcement that BGP's table does not show. */
+/** Returns whether a static route for the prefix may cause an announcement that the BGP table does not show. */
 export function mayAnnounceStaticRoute(config: readonly FrrConfigLine[], prefix: string): boolean {
   const announces = ({ blocks, text }: FrrConfigLine): boolean =>
     blocks[0]?.startsWith('router bgp ') === false &&

@@ -11,14 +11,19 @@ import { saveRoutes } from '../../undo/network-state/save.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import type { NodeFaultContext } from '../inject.ts';
 
-/** Redirects, the kernel, router advertisements, keepalived and FRR's staticd: no routing protocol taught these routes. */
+/**
+ * Route sources that are not routing protocols: redirects, the kernel, router advertisements, keepalived and FRR's
+ * staticd.
+ */
 const NON_LEARNED_PROTOCOLS: readonly number[] = [1, 2, 9, 18, 196];
 
 const RTN = { UNICAST: 1, LOCAL: 2 } as const;
 const LOCAL_TABLE = 255;
 const LOOPBACK_INDEX = 1;
 
-/** The node's own addresses in the prefix, unless the node also has a route that forwards a part of the prefix. */
+/**
+ * Returns the node's own addresses in the prefix, unless the node also has a route that forwards part of the prefix.
+ */
 export function findLocalOnlyAddresses(node: StartedNode, prefix: string): readonly string[] {
   const routes = withNodeNetlink(node, listRoutes);
   const local = routes
@@ -34,7 +39,7 @@ export function findLocalOnlyAddresses(node: StartedNode, prefix: string): reado
   return routes.some(forwards) ? [] : local.filter(isInside).map(toHostAddress);
 }
 
-/** The node's routes for exactly this prefix, in all tables. */
+/** Returns the node's routes for exactly this prefix, in all tables. */
 export function listRoutesTo(node: StartedNode, prefix: string): readonly RouteMessage[] {
   return withNodeNetlink(node, listRoutes).filter(
     (route) => route.prefix === prefix && !route.isForOwnAddress,
@@ -68,7 +73,7 @@ export async function deleteRoutes(
   return `${node.name}: no route to ${prefix} (deleted ${routes.length} from table ${tables})`;
 }
 
-/** The neighbors whose routing daemons route the prefix through this node. */
+/** Returns the neighbors whose routing daemons route the prefix through this node. */
 export function findNeighborsRoutingVia(
   lab: StartedLab,
   node: StartedNode,
@@ -84,7 +89,7 @@ export function findNeighborsRoutingVia(
   );
 }
 
-/** The running nodes at the far ends of the node's links, and behind any switch there. */
+/** Returns the running nodes that are linked to a node, directly or through switches. */
 function findNeighborNodes(lab: StartedLab, start: string): readonly string[] {
   const found = new Set<string>();
   const searched = new Set([start]);

@@ -21,7 +21,7 @@ import { findLocalOnlyAddresses } from './kernel-routes-runtime.ts';
 import type { RouteParams } from './route.ts';
 import { withdrawPrefix } from './withdraw-runtime.ts';
 
-/** Before every table but the local one: whatever routes come and go, this is first. */
+/** Precedes every table except the local one, so the rule wins however the routes change. */
 const RULE_PREFERENCE = '1';
 
 export const injectRoute: InjectNodeFault = injectInEachNode((node, context) => {
@@ -66,7 +66,7 @@ async function explainIneffectiveBlackHole(
 ): Promise<string | undefined> {
   const localAddresses = findLocalOnlyAddresses(node, prefix);
   if (localAddresses.length === 0) return undefined;
-  // labs with VRFs often move the local table behind the other rules
+  // Labs with VRFs often move the local table after the other rules.
   const { stdout } = await execOrThrow(node, [...ipCommand(prefix), 'rule', 'show']);
   if (!/^0:.* lookup (?:local|255)\b/mu.test(stdout)) return undefined;
   return `a black hole drops only routed packets, and ${node.name} receives ${localAddresses.join(', ')} locally. Put the black hole on a router in front of ${node.name}`;
@@ -91,7 +91,7 @@ async function leakPrefix(
   };
   if (findOriginatingLines(config, prefix).length > 0 || (await isAnnounced()))
     throw new Error(`${node.name} already announces ${prefix}`);
-  // without it only what is in the routing table is announced
+  // With the import check, bgpd announces only prefixes that are in the routing table.
   const disableImportCheck: FrrConfigLine = {
     blocks: [router],
     text: 'no bgp network import-check',
@@ -109,13 +109,13 @@ async function leakPrefix(
     node,
     context,
     lines.flatMap((line) => toVtyshCommands(line)),
-    // in the same order: vtysh stops at a line that is not there, as where we are killed before the last one was given
+    // Undo in the same order. vtysh stops at a line that was never applied, which happens if chaos is killed partway.
     lines.flatMap((line) => toVtyshCommands(negateConfigLine(line))),
     [prefix, ...(hasImportCheck ? ['import-check'] : [])],
   );
 }
 
-/** The spelling that the kernel and the daemons print. */
+/** Returns the prefix as the kernel and the daemons print it. */
 function canonicalPrefix(prefix: string): string {
   return prefix.replace(/^[^/]*/u, canonicalAddress);
 }

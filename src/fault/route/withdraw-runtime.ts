@@ -24,10 +24,10 @@ import {
   listRoutesTo,
 } from './kernel-routes-runtime.ts';
 
-/** A row of /proc/net/tcp with port 179 on either side, in state ESTABLISHED. */
+/** Matches a row of /proc/net/tcp with port 179 on either side, in state ESTABLISHED. */
 const BGP_CONNECTION = /^ *\d+: (?:\w+:00B3 \w+:\w+|\w+:\w+ \w+:00B3) 01 /mu;
 
-/** What the node had for the prefix when the fault began. */
+/** The node's routes and announcements for the prefix when the fault started. */
 interface PrefixSnapshot {
   readonly routes: readonly RouteMessage[];
   readonly bgp: readonly BgpAnnouncement[];
@@ -40,7 +40,7 @@ export async function withdrawPrefix(
   context: NodeFaultContext,
 ): Promise<string> {
   const config = runsFrrDaemon(node, 'zebra') ? await readRunningConfig(node) : [];
-  // with a route map, the default route depends on other routes, so a withdrawal may remove it
+  // With a route map, the default route depends on other routes, so a withdrawal may remove it.
   const unconditionalDefault = findDefaultOriginateLines(config, prefix).find(
     ({ text }) => !text.includes(' route-map '),
   );
@@ -63,7 +63,7 @@ export async function withdrawPrefix(
   }
 
   const lines = findOriginatingLines(config, prefix);
-  // a redistributed static route is withdrawn by removing the route itself
+  // A redistributed static route is withdrawn by removing the route itself.
   const hasStaticSource =
     lines.some(isStaticRoute) ||
     (lines.length === 0 && before.routes.some(({ protocol }) => isStaticProtocol(protocol)));
@@ -104,7 +104,10 @@ async function queryFrrAnnouncements(
   return runsFrrDaemon(node, 'bgpd') ? queryBgpAnnouncements(node, routers, prefix) : [];
 }
 
-/** Asks the node's daemons what they advertise, and the neighbors' kernels where they route the prefix. */
+/**
+ * Returns the reason why the prefix was not withdrawn, if any. Checks the daemons' advertisements and the neighbors'
+ * kernel routes.
+ */
 async function explainFailedWithdrawal(
   node: StartedNode,
   prefix: string,
@@ -129,7 +132,7 @@ async function explainFailedWithdrawal(
   if (advertised.some(({ isLocallyOriginated: isOwn }) => isOwn))
     return `${formatStillAnnounced(neighbors)} from another source`;
   if (advertised.length > 0) {
-    // with anycast, a router that has withdrawn its own path passes on the path of another site
+    // With anycast, a router that has withdrawn its own path passes on the path of another site.
     if (before.bgp.some(({ isLocallyOriginated: isOwn }) => isOwn)) return undefined;
     return `${formatStillAnnounced(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
   }

@@ -2,10 +2,10 @@ import type { StartReactionCheck } from '../reaction.ts';
 import { SwitchTracker } from '../wire/switch-tracker-runtime.ts';
 import type { StormParams } from './storm.ts';
 
-/** IFLA_BRPORT_STATE */
+/** A value of IFLA_BRPORT_STATE. */
 const FORWARDING = 3;
 
-/** A port that spanning tree has closed lets nothing in, all the time. */
+/** Reports no reaction if spanning tree blocked the ingress port for the whole fault. */
 export const verifyStorm: StartReactionCheck<StormParams> = (_, direction, getListener) => {
   const switches = getListener(SwitchTracker);
   return ({ fromNs }) => {

@@ -14,7 +14,7 @@ import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
-/** What a lab's wires and one thread can do; a real port's line rate is far beyond it. */
+/** The most that a lab's links and one thread can handle. The line rate of a real port is far higher. */
 const MAX_FRAMES_PER_SECOND = 50_000;
 
 const schema = z
@@ -48,7 +48,7 @@ const schema = z
 
 export type StormParams = Readonly<z.output<typeof schema>>;
 
-/** As from a port that has gone mad: its frames go toward one end, or with `link:` alone out of both. */
+/** Simulates a faulty port that floods frames toward one end of a link, or toward both if only `link:` is set. */
 export const storm: WireFaultKind<StormParams> = {
   name: 'storm',
   acts: 'wire',
@@ -90,19 +90,19 @@ export const storm: WireFaultKind<StormParams> = {
 };
 
 const SOURCE = `${STORM_SOURCE}:00:00:01`;
-/** of the target's IP address: a request for another host each time */
+/** The offset of the target IP address, which is incremented so that each request is for another host. */
 const ARP_TARGET_OFFSET = ETHERNET_HEADER_BYTES + 24;
 
 const DESTINATIONS: Readonly<Record<Exclude<StormParams['of'], 'arp'>, string>> = {
   broadcast: 'ff:ff:ff:ff:ff:ff',
-  // locally administered: no protocol has it
+  // A locally administered address, which no protocol uses.
   multicast: '03:ca:05:00:00:02',
   'unknown-unicast': '02:ca:05:ff:ff:ff',
 };
 
 function buildFrames({ of, bytes }: StormParams): readonly CraftedFrame[] {
   if (of === 'arp') {
-    // RFC 5227 2.1.1: a probe from 0.0.0.0 enters no cache
+    // A probe from 0.0.0.0 does not enter any ARP cache (RFC 5227 2.1.1).
     const senderIp = '0.0.0.0';
     return [
       buildArpFrame({

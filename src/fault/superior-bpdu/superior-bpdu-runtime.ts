@@ -7,10 +7,15 @@ import {
 } from '../wire/switch-tracker-runtime.ts';
 
 const REACTION_TIME_NS = 0.2e9;
-/** So many of its intervals without a word, and a speaker has fallen silent: it is heard before any fault. */
+/**
+ * A bridge counts as silent after this many hello intervals without a BPDU. Its interval is known from before the
+ * fault.
+ */
 const SILENT_INTERVALS = 1.5;
 
-/** A switch that has taken the sender for the root has a root port there, and is silent on it. */
+/**
+ * Checks whether the switch accepted the rogue as root. The port then becomes its root port, where it sends no BPDUs.
+ */
 export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = (
   { priority, mac },
   direction,

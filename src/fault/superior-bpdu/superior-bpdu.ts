@@ -42,7 +42,8 @@ const schema: z.ZodType<ConfigBpdu> = z
       ),
   })
   .transform((input, context) => {
-    // IEEE 802.1D-1998 8.10.2: else the root is forgotten between two hellos, or ports open before the tree is known
+    // IEEE 802.1D-1998 8.10.2. Outside these limits, the root expires between two hellos, or ports open before the tree
+    // has converged.
     const lowerLimit = 2 * (input.hello + 1e9);
     const upperLimit = 2 * (input['forward-delay'] - 1e9);
     const maxAge =
@@ -73,7 +74,7 @@ function formatTimer(ns: number): string {
   return formatQuantity({ dimension: 'duration', value: ns });
 }
 
-/** A root hijack: somebody plugs in a switch that thinks it is the best. */
+/** Simulates a root hijack by a rogue switch that claims the best bridge ID. */
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   name: 'superior-bpdu',
   acts: 'wire',

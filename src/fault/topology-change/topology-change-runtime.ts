@@ -6,7 +6,7 @@ import {
 } from '../wire/switch-tracker-runtime.ts';
 import type { TopologyChangeParams } from './topology-change.ts';
 
-/** A switch throws notifications away at a port that is not designated; else it acknowledges them. */
+/** Checks whether the switch acknowledged the notifications. It discards them on a port that is not designated. */
 export const verifyTopologyChange: StartReactionCheck<TopologyChangeParams> = (
   _,
   direction,

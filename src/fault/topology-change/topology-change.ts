@@ -19,7 +19,7 @@ const schema = z
 
 export type TopologyChangeParams = Readonly<z.output<typeof schema>>;
 
-/** A port that flaps somewhere below: each notification makes all switches forget quickly what they have learned. */
+/** Simulates a flapping downstream port. Each notification makes all switches age out their MAC tables quickly. */
 export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   name: 'topology-change',
   acts: 'wire',

@@ -52,7 +52,7 @@ const flow = z
     }),
   }));
 
-/** The keys of a class of frames, to be spread into a kind's own schema. */
+/** The keys that select a frame class. Spread them into a kind's schema. */
 export const frameClassKeys = {
   protocol: protocol.optional(),
   flow: flow.optional(),
@@ -89,7 +89,7 @@ export function isEmptyFrameClass(match: FrameClass): boolean {
   return Object.keys(match).length === 0;
 }
 
-/** `match: vrrp` or `match: {protocol: udp, flow: {...}, larger-than: 1400B}` */
+/** Parses `match: vrrp` or `match: {protocol: udp, flow: {...}, larger-than: 1400B}`. */
 export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(
   protocol,
   z.strictObject(frameClassKeys),
@@ -105,7 +105,7 @@ export const frameMatchSchema: z.ZodType<FrameClass> = textOrMap(
   return match;
 });
 
-/** 'vrrp, larger than 1400B' */
+/** Returns a label such as 'vrrp, larger than 1400B'. */
 export function describeFrameClass(match: FrameClass): string {
   const { source, destination, ipProtocol, sourcePort, destinationPort } = match.flow ?? {};
   const formatEnd = (host: string | undefined, portNumber: number | undefined): string =>
@@ -130,20 +130,22 @@ type FlowTransport = NonNullable<FlowClass['ipProtocol']>;
 interface FrameClassInfo {
   readonly about: string;
   readonly isIp: boolean;
-  /** where only one version of IP has it */
+  /** Set if the class exists in only one IP version. */
   readonly version?: 'IPv4' | 'IPv6';
-  /** what carries it; empty: IP itself, so that it has no ports; absent: anything */
+  /**
+   * The transports of the class. Empty if it runs directly on IP and has no ports. Absent if any transport is possible.
+   */
   readonly transports?: readonly FlowTransport[];
 }
 
 const NON_IP = { isIp: false, transports: [] } as const;
-/** IP with nothing but this in it */
+/** Describes an IP class that uses only these transports. */
 const overIp = (...transports: readonly FlowTransport[]): Omit<FrameClassInfo, 'about'> => ({
   isIp: true,
   transports,
 });
 
-/** What people read of each class, and what it has by its definition: flows and sizes that it cannot have are refused. */
+/** The description and properties of each class. Flow and size filters that contradict the properties are rejected. */
 export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   bpdu: {
     ...NON_IP,
@@ -205,7 +207,7 @@ export const FRAME_CLASSES: Readonly<Record<ProtocolClass, FrameClassInfo>> = {
   multicast: { isIp: true, about: 'frames to any Ethernet group address except broadcast' },
 };
 
-/** Why no frame can be in the class, or undefined. The path is that of `frameClassKeys`. */
+/** Rejects a class that no frame can match. The path of the result refers to `frameClassKeys`. */
 export function validateFrameClass(match: FrameClass): ParamRejection | undefined {
   const { protocol: protocolClass, flow: flowClass, largerThanBytes } = match;
   if (
@@ -225,7 +227,7 @@ export function validateFrameClass(match: FrameClass): ParamRejection | undefine
   return message === undefined ? undefined : { message, path: ['flow'] };
 }
 
-/** Are there segments of TCP among its frames? */
+/** Returns whether the class can contain TCP segments. */
 function includesTcp({ protocol: protocolClass, flow: flowClass }: FrameClass): boolean {
   if (flowClass?.ipProtocol !== undefined && flowClass.ipProtocol !== 'tcp') return false;
   if (protocolClass === undefined) return true;

@@ -4,31 +4,31 @@ import type { StartedLab } from '../../lab/lab.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { ReactionCounts, ReactionListener } from '../reaction.ts';
 
-/** Where a node takes an address to be. */
+/** An entry in a node's neighbor cache or MAC table. */
 export interface NodeNeighborEntry extends NeighborMessage {
   readonly node: string;
 }
 
 interface NeighborChange extends NodeNeighborEntry {
-  /** when it was read, and so not later than this; lab ns */
+  /** When the change was read, in lab ns. It happened no later than this. */
   readonly readNs: number;
-  /** undefined: it had it nowhere */
+  /** The previous entry, if there was one. */
   readonly before: NodeNeighborEntry | undefined;
 }
 
-/** The kernel does not say when it learned something: it is asked so often, whenever there is other news. */
+/** The kernel does not timestamp its updates, so they are read at this interval whenever another report arrives. */
 const READ_INTERVAL_NS = 50e6;
 
 /**
- * Who believes frames that lie about where an address is: hosts by what their ARP caches say, switches by the ports that
- * they have learned addresses at.
+ * Tracks the ARP and neighbor caches of hosts and the MAC tables of switches, to detect whether they accept spoofed
+ * frames.
  */
 export class NeighborTracker implements ReactionListener {
   readonly #listeners = new Map<string, NeighborListener>();
   readonly #learned: NeighborChange[] = [];
-  /** what is so now, by node and address */
+  /** The current entries, by node and address. */
   readonly #present = new Map<string, NodeNeighborEntry>();
-  /** reports come later than what they tell of */
+  /** The current lab time. Report timestamps cannot be used, because reports arrive late. */
   #now = (): number => 0;
   #isComplete = true;
   #readNs = 0;
@@ -54,7 +54,10 @@ export class NeighborTracker implements ReactionListener {
     if (isDue || type === 'edge') this.#read();
   }
 
-  /** @param isMisled by what was learned since `fromNs`, and by what is so now: does anybody believe the fault? */
+  /**
+   * @param hasReacted decides, from the changes since `fromNs` and the current entries, whether any node accepted the
+   * frames
+   */
   measureReaction(
     fromNs: number,
     hasReacted: (
@@ -66,7 +69,7 @@ export class NeighborTracker implements ReactionListener {
     this.#read();
     const learned = this.#learned.filter(({ readNs }) => readNs >= fromNs);
     const isHit = hasReacted(learned, [...this.#present.values()]);
-    // what was lost may have been that
+    // If updates were lost, the reaction may have been among them.
     return isHit || this.#isComplete ? { seen: 1, hit: isHit ? 1 : 0 } : null;
   }
 
@@ -81,7 +84,7 @@ export class NeighborTracker implements ReactionListener {
         const before = this.#present.get(key);
         if (each.present) this.#present.set(key, { ...each, node });
         else this.#present.delete(key);
-        // that a neighbour was heard of again is none
+        // A refreshed entry is not a change.
         if (before?.index === index && before.mac === mac && each.present) continue;
         this.#learned.push({ ...each, node, before, readNs: this.#readNs });
       }

@@ -8,13 +8,13 @@ import type {
   DesiredEffect,
 } from '../../desired-state/desired-effect.ts';
 
-/** Frames that a fault says over and over, all alike. */
+/** Identical frames that a fault sends repeatedly. */
 export interface RepeatedFrames {
   readonly frames: readonly CraftedFrame[];
   readonly everyNs: number;
 }
 
-/** Of a host or switch that is not there; unlike a storm's its frames are not counted as such. */
+/** The address of a simulated host or switch. Its frames are not counted as storm frames. */
 export const ROGUE_MAC = '02:ca:06:00:00:01';
 
 export function toSendDesiredState(
@@ -43,7 +43,9 @@ export function formatSendInterval(everyNs: number): string {
   return `every ${formatQuantity({ dimension: 'duration', value: everyNs })}`;
 }
 
-/** A MAC address to send from in any usual spelling; readMac gives the one that frames and reports have. */
+/**
+ * Accepts a unicast MAC address in any common notation. `normalizeMac` converts it to the notation of frames and reports.
+ */
 export function senderMacSchema(): z.ZodType<string, string> {
   return z
     .string()

@@ -2,10 +2,10 @@ import { isBridge, type Topology, type TopologyLink } from '../../lab/topology.t
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { formatQuantity } from '../../scenario/units.ts';
 
-/** Faster links of a loop keep the machine busy for ever: in the warp clock time stands still as long as it is. */
+/** A loop of faster links keeps the machine permanently busy, and the warp clock does not advance while it is busy. */
 const MAX_LOOP_BIT_PER_SEC = 10e6;
 
-/** Links that frames could go round on, if spanning tree failed: those of a ring of switches. */
+/** Returns the links that are part of a ring of switches. Frames could loop on them if spanning tree failed. */
 export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   const switches = new Set(topology.nodes.filter(isBridge).map(({ name }) => name));
   const switchLinks = topology.links.filter(
@@ -28,7 +28,7 @@ export function findRingLinks(topology: Topology): readonly TopologyLink[] {
   });
 }
 
-/** Why frames must not be let go round on these links, or undefined. */
+/** Rejects links that are too fast to carry a loop. */
 export function validateLoopRates(links: readonly TopologyLink[]): ParamRejection | undefined {
   const fast = links.find(({ rateBitPerSec }) => rateBitPerSec > MAX_LOOP_BIT_PER_SEC);
   if (fast === undefined) return undefined;

@@ -5,26 +5,26 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { ReactionCounts, ReactionListener } from '../reaction.ts';
 
-/** Frames are reported in batches, at most so late. */
+/** Frames are reported in batches, at most this late. */
 export const MAX_REPORT_DELAY_NS = 0.6e9;
 
-/** Spanning tree is run by no switch: there is none whom BPDUs are for. */
+/** The result when no switch runs spanning tree, so BPDUs have no receiver. */
 export const NO_STP_SWITCH: ReactionCounts = { seen: 0, hit: 0 };
 
-/** A switch as heard at the end of a wire where it sends. */
+/** The BPDUs that a switch has sent into one link direction. */
 interface BpduSenderState {
   readonly lastNs: number;
   readonly last: Extract<ControlFrame['body'], { readonly protocol: 'bpdu' }>;
-  /** when it last acknowledged a topology change */
+  /** When the switch last acknowledged a topology change. */
   readonly acknowledgedNs: number;
 }
 
 type SwitchPortState = Extract<LinkNamespaceReport, { readonly type: 'link' }> & {
-  /** since when its spanning tree is in that state */
+  /** When the port entered its current spanning tree state. */
   readonly sinceNs: number;
 };
 
-/** The ports of switches, and what these say of their spanning tree. */
+/** Tracks the state of switch ports and the BPDUs that they send. */
 export class SwitchTracker implements ReactionListener {
   readonly #topology: Topology;
   readonly #endsOf: ReturnType<typeof createLinkEndsLookup>;
@@ -54,25 +54,28 @@ export class SwitchTracker implements ReactionListener {
     this.#bridges.set(key, { lastNs: tNs, last: body, acknowledgedNs });
   }
 
-  /** Where frames of a direction come out. */
+  /** Returns the port that receives the frames of a link direction. */
   findIngressPort(target: WireDirection): SwitchPortState | undefined {
     const ends = this.#endsOf(target);
     return ends && this.#ports.get(endpointName(ends.to));
   }
 
-  /** By its index, and by those of the interfaces that stand on it (VLANs): a bridge has either. */
+  /** Returns the indexes of a port and of its VLAN interfaces. A bridge may contain either. */
   getInterfaceIndexes({ node, ifindex }: SwitchPortState): readonly number[] {
     return [...this.#ports.values()]
       .filter((each) => each.node === node && [each.ifindex, each.lower].includes(ifindex))
       .map((each) => each.ifindex);
   }
 
-  /** The switch that a fault speaks to: it answers against the direction of the fault. */
+  /** Returns the switch that receives a fault's frames. Its BPDUs travel in the opposite direction. */
   findReceivingBridge({ link, direction }: WireDirection): BpduSenderState | undefined {
     return this.#bridges.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
   }
 
-  /** No switch but the one that a fault plays has ever said anything: those of a lab do when it comes up. */
+  /**
+   * Returns whether no switch except the rogue has ever sent a BPDU. Switches with spanning tree send some when the lab
+   * starts.
+   */
   hasNoSpanningTree(rogueBridgeId = ''): boolean {
     const realBridges = [...this.#bridges.values()].filter(
       ({ last }) => last.bridgeId !== rogueBridgeId,

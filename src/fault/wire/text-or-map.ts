@@ -3,11 +3,11 @@ import { isMap } from '../../scenario/is-map.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
 /**
- * A value that is written either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). zod's own union would say
- * "invalid input" to a mistake in either; this one passes on what the form in use has to say.
+ * Accepts a value either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). A zod union would report only
+ * "invalid input". This schema reports the errors of the form that was used.
  */
 export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodType<T | M> {
-  // made when somebody asks for it: a run never does
+  // Computed lazily, because a run never needs the JSON schema.
   const meta = {
     get anyOf() {
       return [toJsonSchema(text), toJsonSchema(map)];
@@ -33,7 +33,7 @@ function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
   return rest;
 }
 
-/** A map of YAML, and not a quantity that the plan has made of an expression. */
+/** Distinguishes a YAML map from a quantity that the planner computed from an expression. */
 function isYamlMap(input: unknown): boolean {
   return isMap(input) && !('dimension' in input);
 }

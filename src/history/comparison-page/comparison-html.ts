@@ -29,7 +29,7 @@ import {
 } from '../comparison-summary.ts';
 import { renderDotPlot } from './dot-plot.ts';
 
-/** What was compared, for people, and where its runs are from the page: '../monday'. */
+/** One side of a comparison: its display name, and the path to its runs relative to the page, such as '../monday'. */
 export interface ComparedLocation {
   readonly name: string;
   readonly path: string;
@@ -42,7 +42,7 @@ export interface ComparisonPage {
   readonly style: string;
 }
 
-/** Side by side, as one file without a script. */
+/** Renders a comparison as a single HTML file without scripts. */
 export function renderComparisonHtml(page: ComparisonPage): string {
   const comparison = sanitizeStrings(page.comparison);
   const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [], renamed = [] } = comparison;
@@ -156,7 +156,7 @@ ${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'ot
 </section>`;
 }
 
-/** A link to each report, by its seed. */
+/** Renders a link to each report, labeled with its seed. */
 function renderRunLinks({ runs }: ComparedRuns, { path }: ComparedLocation): string {
   const links = runs.map(({ seed, outcome, directory, report }) => {
     const name = `seed ${String(seed)}: ${RESULT_LABELS[outcome] ?? outcome}`;

@@ -2,10 +2,13 @@ import { mean, min, max } from 'simple-statistics';
 import type { ComparedMeasure, ComparedValue } from '../comparison.ts';
 
 const [WIDTH, HEIGHT, PADDING] = [260, 38, 6];
-/** More dots than this are no picture any more, but slow. */
+/** More dots would only slow down the page. */
 const MAX_DOTS = 120;
 
-/** Every run a dot, the earlier ones above, on the same scale; the strokes are their means. '' where it is no number. */
+/**
+ * Draws each run as a dot, with the earlier runs above the later ones on the same scale. A line marks each mean.
+ * Returns '' for non-numeric values.
+ */
 export function renderDotPlot({ before, after }: ComparedMeasure): string {
   const sides = [before, after].map((values) =>
     values.filter((value) => typeof value === 'number'),
@@ -32,11 +35,11 @@ export function renderDotPlot({ before, after }: ComparedMeasure): string {
     return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${stroke}</g>`;
   });
   const box = `0 0 ${String(WIDTH)} ${String(HEIGHT)}`;
-  // its figures are beside it
+  // The table cells next to the plot contain its values.
   return `<svg class="spread" viewBox="${box}" aria-hidden="true">${rows.join('')}</svg>`;
 }
 
-/** Evenly over the sorted values: the least and the most are always there. */
+/** Picks evenly from the sorted values, always including the minimum and the maximum. */
 function downsample(values: readonly ComparedValue[]): readonly number[] {
   const sorted = values.filter((value) => typeof value === 'number').sort((a, b) => a - b);
   if (sorted.length <= MAX_DOTS) return sorted;

@@ -9,10 +9,10 @@ import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts
 import { describeBoardCell, rowHref } from './summary.tsx';
 import { formatBatchName, formatBatchDay, formatRowName, STATE_LABELS } from './labels.ts';
 
-/** Rows that are drawn at once; others follow when somebody asks for them. */
+/** The number of rows that are shown until the reader expands the list. */
 const INITIAL_ROWS = 60;
 const shownRows: Signal<number> = signal(INITIAL_ROWS);
-/** As many nights as the window has room for. */
+/** The number of batches that fit into the window. */
 const maxColumns: Signal<number> = signal(computeMaxColumns());
 window.addEventListener('resize', () => {
   maxColumns.value = computeMaxColumns();
@@ -24,12 +24,12 @@ function computeMaxColumns(): number {
   return Math.max(12, Math.floor((Math.min(width, 1800) - 64) * 0.4 / 15)); // prettier-ignore
 }
 
-/** Scenarios from night to night, those that fail first. */
+/** Shows each scenario across the batches, with the failing ones first. */
 export function ScenarioBoard() {
   const all = visibleRows.value;
   const columns = visibleBatches.value.slice(-maxColumns.value);
   if (dashboard.value.rows.length === 0) return null;
-  // what it says stands above already
+  // The page header already describes a single row.
   const isSingleRow = currentFilter.value.scenario !== '' && all.length === 1;
   return (
     <section aria-labelledby="scenarios">
@@ -70,7 +70,7 @@ function BoardLegend() {
   );
 }
 
-/** A day above each seventh night or so: the others are said by their cells. */
+/** Labels every fifth batch with its day. The other dates are in the tooltips of the cells. */
 function DayLabels({ columns }: { readonly columns: readonly number[] }) {
   const step = 5;
   return (
@@ -124,11 +124,11 @@ function BoardRow({ row, columns }: BoardRowProps) {
 interface BatchTileProps {
   readonly cell: BoardCell;
   readonly row: VisibleRow;
-  /** Tab stops once in each row; arrows go on from there */
+  /** Tab stops once in each row, and the arrow keys move on from there. */
   readonly isFirstStop: boolean;
 }
 
-/** A night of a row: of one run its report, of several their list. */
+/** Shows one batch of a row. It links to the report of a single run, or to the list of several runs. */
 function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
   const { night: batch, runs, notRun } = cell;
   const [only] = runs;

@@ -12,7 +12,7 @@ import { unpackRuns, type DashboardRun } from '../packed-history.ts';
 
 const element = document.getElementById('data');
 const packed: Signal<DashboardData> = signal(parseEmbeddedData());
-// `chaos serve` writes it anew when there are other runs, and says so by this event
+// `chaos serve` rewrites the data when the runs change, and then dispatches this event.
 element?.addEventListener('change', () => {
   packed.value = parseEmbeddedData();
 });
@@ -25,7 +25,7 @@ export const dashboard: ReadonlySignal<DashboardData> = packed;
 export const dashboardRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() =>
   unpackRuns(packed.value),
 );
-/** Row -> its cells, the oldest first. */
+/** The cells of each row, oldest first. */
 export const boardCells: ReadonlySignal<ReadonlyMap<number, readonly BoardCell[]>> = computed(() =>
   buildBoard(dashboardRuns.value, packed.value),
 );
@@ -33,7 +33,7 @@ export const boardCells: ReadonlySignal<ReadonlyMap<number, readonly BoardCell[]
 export const latestCellByRow: ReadonlySignal<ReadonlyMap<number, BoardCell>> = computed(() =>
   latestCells(packed.value, dashboardRuns.value),
 );
-/** Those that there are: what nobody has met needs no explanation. */
+/** The states that occur in the data. The others need no legend entry. */
 export const presentStates: ReadonlySignal<readonly BoardState[]> = computed(() => {
   const found = new Set(dashboardRuns.value.map(getRunState));
   if (packed.value.notRun.length > 0) found.add('not-run');

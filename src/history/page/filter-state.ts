@@ -1,18 +1,20 @@
 import { signal, type Signal } from '@preact/signals';
 import { BOARD_STATES, type BoardState } from '../board.ts';
 
-/** What is shown of all runs. It lives in the address, so that a link shows the same, and back and forward work. */
+/** The dashboard's filter. It is stored in the URL, so that links and the Back and Forward buttons work. */
 export interface DashboardFilter {
-  /** '' : all */
+  /** An empty string selects all scenarios. */
   readonly scenario: string;
-  /** a parameter, name=value; NO_PARAMETERS: only runs without any; '': all */
+  /**
+   * A parameter as name=value. `NO_PARAMETERS` selects the runs without parameters, and an empty string selects all.
+   */
   readonly variant: string;
-  /** none: all */
+  /** An empty list selects all states. */
   readonly states: readonly BoardState[];
   readonly text: string;
-  /** when it began, as the data has it; '': all */
+  /** The start time of a batch, exactly as stored in the data. An empty string selects all batches. */
   readonly night: string;
-  /** only the newest so many nights; 0: all */
+  /** The number of newest batches to show. 0 selects all. */
   readonly last: number;
 }
 
@@ -44,7 +46,7 @@ export function parseFilterHash(hash: string): DashboardFilter {
   };
 }
 
-/** The address that shows this; '#' is everything. */
+/** Returns the URL fragment for a filter. '#' shows everything. */
 export function formatFilterHash(fields: Partial<DashboardFilter>): string {
   const { states = [], last = 0, ...texts } = fields;
   const params = new URLSearchParams();
@@ -57,12 +59,12 @@ export function formatFilterHash(fields: Partial<DashboardFilter>): string {
   return `#${params.toString()}`;
 }
 
-/** A step that `back` undoes. */
+/** Changes the filter and creates a history entry. */
 export function applyFilter(change: Partial<DashboardFilter>): void {
   location.hash = formatFilterHash({ ...currentFilter.value, ...change });
 }
 
-/** While somebody types there is no step for each letter. */
+/** Changes the filter without a history entry, for use while typing. */
 export function replaceFilter(change: Partial<DashboardFilter>): void {
   location.replace(formatFilterHash({ ...currentFilter.value, ...change }));
 }

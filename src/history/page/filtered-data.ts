@@ -4,7 +4,7 @@ import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, NO_PARAMETERS, type DashboardFilter } from './filter-state.ts';
 import { boardCells, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
 
-/** The nights that the filter lets through, the oldest first. */
+/** The batches that match the filter, oldest first. */
 export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
   const { night, last } = currentFilter.value;
   const all = dashboard.value.nights.map((_, index) => index);
@@ -18,7 +18,7 @@ export interface VisibleRow extends DashboardRow {
   readonly newest: BoardCell;
 }
 
-/** Rows that the filter lets through, those first that somebody has to look at. */
+/** The rows that match the filter, most severe first. */
 export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() => {
   const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const found = dashboard.value.rows.flatMap((row, index) => {
@@ -77,7 +77,7 @@ function runMatchesSearch(
   return matchesSearch([`seed ${String(seed)}`, answer, judgement, failedChecks], row);
 }
 
-/** Single runs, the newest night first and in it those that somebody has to look at. */
+/** The runs that match the filter, sorted by newest batch and then by severity. */
 export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => {
   const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const { states, text } = currentFilter.value;

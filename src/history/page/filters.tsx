@@ -11,7 +11,7 @@ import { formatBatchName, STATE_LABELS } from './labels.ts';
 
 const RANGES = [7, 30, 100];
 
-/** What is shown; all of it is in the address. */
+/** Shows the filter controls. Their state is stored in the URL. */
 export function FilterBar() {
   const selected = currentFilter.value;
   const { rows, nights: batches, runs, notRun } = dashboard.value;

@@ -12,7 +12,7 @@ export const STATE_LABELS: Readonly<Record<BoardState, string>> = {
   pass: 'Pass',
 };
 
-/** 'flaky-wan, loss=30%' */
+/** Returns, for example, 'flaky-wan, loss=30%'. */
 export function formatRowName({ scenario, variant }: DashboardRow): string {
   return [scenario, ...variant].join(', ');
 }
@@ -26,12 +26,12 @@ const SHORT_DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {
   ...{ day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' },
 });
 
-/** '21 Dec', as the reader's clock has it */
+/** Returns, for example, '21 Dec', in the reader's time zone. */
 export function formatBatchDay(batch: number): string {
   return formatDate(DAY_FORMAT, dashboard.value.nights[batch]);
 }
 
-/** The day of a batch. The time is added if a neighboring batch is on the same day. */
+/** Returns the day of a batch. The time is added if a neighboring batch is on the same day. */
 export function formatBatchName(batch: number): string {
   const { nights: batches } = dashboard.value;
   const day = formatBatchDay(batch);
@@ -41,17 +41,17 @@ export function formatBatchName(batch: number): string {
   return isShared ? formatDate(SHORT_DATE_TIME_FORMAT, batches[batch]) : day;
 }
 
-/** 'Monday, 21 December 2026 at 02:00' */
+/** Returns, for example, 'Monday, 21 December 2026 at 02:00'. */
 export function formatBatchDateTime(batch: number): string {
   return formatDate(DATE_TIME_FORMAT, dashboard.value.nights[batch]);
 }
 
-/** '21 Dec, 02:14' */
+/** Returns, for example, '21 Dec, 02:14'. */
 export function formatShortDateTime(ms: number): string {
   return formatDate(SHORT_DATE_TIME_FORMAT, ms);
 }
 
-/** A date that was changed by hand is none, and no reason to show nothing. */
+/** Tolerates an invalid date, so that a hand-edited file does not break the page. */
 function formatDate(format: Intl.DateTimeFormat, at: string | number | undefined): string {
   const date = new Date(at ?? NaN);
   return Number.isNaN(date.getTime()) ? 'unknown date' : format.format(date);

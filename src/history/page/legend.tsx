@@ -1,5 +1,5 @@
 interface DashboardLegendProps {
-  /** the CSS classes of each symbol, and its meaning */
+  /** The CSS classes of each symbol, and its meaning. */
   readonly items: readonly (readonly [classes: string, label: string])[];
   readonly children?: string;
 }

@@ -13,7 +13,7 @@ import { TrendTable } from './trend-table.tsx';
 import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
 import { formatBatchName, formatRowName } from './labels.ts';
 
-/** Sets of parameters whose figures are drawn at once. */
+/** The number of parameter combinations whose measures are shown at a time. */
 const ROWS_PER_PAGE = 3;
 const shownRows: Signal<number> = signal(ROWS_PER_PAGE);
 
@@ -30,7 +30,9 @@ function TrendLegend() {
   );
 }
 
-/** How the figures of a scenario went; of all of them, those that took another level lately. */
+/**
+ * Shows the trends of the selected scenario. Without a selection, shows the measures that recently had a step change.
+ */
 export function TrendsSection() {
   if (currentFilter.value.scenario === '') return <RecentChanges />;
   const rowsWithMeasures = visibleRows.value.filter(({ measures }) => measures.length > 0);
@@ -59,7 +61,7 @@ export function TrendsSection() {
 }
 
 const MAX_RECENT_CHANGES = 8;
-/** What is older has been seen on other mornings. */
+/** Older changes are no longer news. */
 const RECENT_BATCHES = 14;
 
 function RecentChanges() {
@@ -137,11 +139,11 @@ function formatValue(value: number | undefined, unit: string): string {
 
 interface TrendCardProps {
   readonly trend: MeasureTrend;
-  /** with its scenario */
+  /** True to show the scenario name too. */
   readonly isNamed?: boolean;
 }
 
-/** Older ones have been read. */
+/** Only the newest changes are listed. */
 const MAX_CHANGES = 3;
 
 function TrendCard({ trend, isNamed = false }: TrendCardProps) {

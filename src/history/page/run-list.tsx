@@ -15,7 +15,7 @@ const INITIAL_ROWS = 40;
 const rowLimit: Signal<number> = signal(INITIAL_ROWS);
 const INITIAL_SEEDS = 12;
 
-/** Every run that the filter lets through, each a link to its report. */
+/** Lists the runs that match the filter, with links to their reports. */
 export function RunList() {
   const all = visibleRuns.value;
   if (dashboardRuns.value.length === 0) return null;
@@ -142,7 +142,7 @@ function SeedLink({ run, name }: { readonly run: DashboardRun; readonly name: st
   );
 }
 
-/** Shows the summary of the first seed. Summaries that differ from it, usually only in their values, are folded. */
+/** Shows the summary of the first seed. Summaries that differ from it, usually only in their values, are collapsed. */
 function GroupSummary({ group }: RunGroupProps) {
   const isOpen = useSignal(false);
   const [first = '', ...others] = [...groupBy(group, describeDashboardRun)].map(
@@ -181,7 +181,7 @@ function UnrepeatableNote({ index }: { readonly index: number }) {
   );
 }
 
-/** Loops write their runs side by side. */
+/** Links to the table that compares the runs of the newest visible batch. */
 function RunTableLink() {
   const { scenario } = currentFilter.value;
   if (scenario === '') return null;

@@ -13,7 +13,7 @@ import { boardCells, dashboard, latestCellByRow, dashboardRuns as allRuns } from
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, formatRowName, STATE_LABELS } from './labels.ts';
 
-/** What somebody wants to know first: of a night, or of the scenario that was chosen. */
+/** Shows the headline results of a batch, or of the selected scenario. */
 export function DashboardSummary() {
   const { scenario } = currentFilter.value;
   return scenario === '' ? <BatchSummary /> : <ScenarioSummary name={scenario} />;
@@ -76,7 +76,7 @@ function BatchSummary() {
           <StatusList
             key={kind}
             title={title}
-            // what does not repeat has a place of its own
+            // Unrepeatable runs have a separate section.
             news={all.filter(
               (status) => status.kind === kind && status.cell.state !== 'not-repeatable',
             )}
@@ -110,14 +110,14 @@ function latestStatuses(newestBatch: number): readonly RowStatus[] {
     );
     const status = getRowStatus([...earlier, cell], cell.night);
     if (status === undefined) return [];
-    // A fix is news only until the next batch.
+    // A fix is listed only until the next batch.
     return status.kind === 'fixed' && cell.night < newestBatch
       ? { ...status, kind: 'good' }
       : status;
   });
 }
 
-/** More of them are in the list of scenarios. */
+/** The scenario list has the remaining items. */
 const MAX_STATUS_ITEMS = 8;
 
 function StatusList({
@@ -160,13 +160,13 @@ function StatusItem({ news: { kind, cell, since } }: { readonly news: RowStatus 
   );
 }
 
-/** 'flaky-wan' with these parameters, and no others */
+/** Returns the link that filters for the row's scenario and parameters. */
 export function rowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
   const hasVariants = dashboard.value.rows.filter((row) => row.scenario === scenario).length > 1;
   return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
 }
 
-/** What a night says of a row: of the gravest run, and how many are like it. */
+/** Describes the most severe run of a cell, and counts the runs with the same state. */
 export function describeBoardCell({ state, runs, notRun }: BoardCell): string {
   const [first] = runs;
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
@@ -175,7 +175,7 @@ export function describeBoardCell({ state, runs, notRun }: BoardCell): string {
   return seedCount + describeDashboardRun(first);
 }
 
-/** The answer, and what the checks made of it where that is no matter of course. */
+/** Returns the answer. If the run did not pass, the reason comes first. */
 export function describeDashboardRun({ answer, judgement, outcome }: DashboardRun): string {
   if (answer === '') return toSentence(judgement);
   return outcome === 'pass' ? toSentence(answer) : `${toSentence(judgement)} ${toSentence(answer)}`;
@@ -202,7 +202,7 @@ function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {
   );
 }
 
-/** Said apart, whatever else there is: no user can do anything about it but tell us. */
+/** Lists unrepeatable runs separately, because they are a bug in chaos that users can only report. */
 function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) {
   const found = runs.filter(({ differsFrom }) => differsFrom >= 0);
   if (found.length === 0) return null;

@@ -30,7 +30,7 @@ interface TrendChartProps {
   readonly changes: readonly TrendChange[];
 }
 
-/** A measure from night to night. */
+/** Plots a measure across batches. */
 export function TrendChart({ trend, changes }: TrendChartProps) {
   const { name, unit, points } = trend;
   if (points.length < 2) return <p class="no-trend dim">A trend needs at least two batches.</p>;
@@ -112,7 +112,7 @@ interface SeedSpreadProps {
   readonly points: readonly TrendPoint[];
 }
 
-/** Each seed of a night as a dot, on the scale of the trend beside it. */
+/** Shows each seed of a batch as a dot, on the scale of the adjacent trend chart. */
 export function SeedSpread({ point, points }: SeedSpreadProps) {
   const { y } = createAxis(points);
   const [width, middle] = [26, 13];

@@ -5,7 +5,7 @@ import { formatBatchName } from './labels.ts';
 
 const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
 
-/** The values of a trend chart, newest first. The rows are created only when the table is opened. */
+/** Shows the values of a trend chart, newest first. The rows are created only when the table is opened. */
 export function TrendTable({ trend: { unit, points } }: { readonly trend: MeasureTrend }) {
   const isOpen = useSignal(false);
   return (

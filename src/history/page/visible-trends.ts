@@ -3,7 +3,7 @@ import { detectTrendChanges, buildTrend, type TrendChange, type TrendPoint } fro
 import { runsByRow } from './data.ts';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 
-/** Further back nobody sees a night in a picture of this size. */
+/** A chart of this size cannot show more batches. */
 const MAX_BATCHES = 200;
 
 export interface MeasureTrend {
@@ -13,7 +13,7 @@ export interface MeasureTrend {
   readonly points: readonly TrendPoint[];
 }
 
-/** Of each measure of a row, in the nights that are shown. */
+/** Returns the trend of each measure of a row, over the visible batches. */
 export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
   const shown = visibleBatches.value.slice(-MAX_BATCHES);
   const [first = 0, last = -1] = [shown[0], shown.at(-1)];
@@ -27,19 +27,19 @@ export interface DetectedTrendChanges {
   readonly changes: readonly TrendChange[];
 }
 
-/** By `keyOf`: looked for one after the other, while the page is there already. */
+/** The step changes by `trendKey`. They are detected in the background after the page has rendered. */
 export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
 
 export function trendKey({ row, name, points }: MeasureTrend): string {
   return [row.index, name, points[0]?.night, points.at(-1)?.night].join('\0');
 }
 
-/** So long at a time: who scrolls or types meanwhile does not notice. */
+/** Short enough not to disturb scrolling or typing. */
 const SLICE_MS = 12;
 
 let timer = 0;
 effect(() => {
-  // both, for another set of runs may have the same rows
+  // Depend on both signals, because different runs may have the same rows.
   const pendingRows = runsByRow.value.size === 0 ? [].values() : visibleRows.value.values();
   clearTimeout(timer);
   const known = new Map(detectedChanges.peek());
@@ -61,6 +61,6 @@ effect(() => {
     }
     timer = window.setTimeout(detectNextSlice);
   };
-  // the page comes first
+  // Let the page render first.
   timer = window.setTimeout(detectNextSlice, 50);
 });

@@ -1,6 +1,6 @@
 import type { LabDriver } from '../lab.ts';
 
-/** A lab of containerlab that runs already: what attaching takes is loaded with the first. */
+/** The driver for an existing containerlab lab. Its implementation is loaded on first use. */
 export const attachDriver: LabDriver = {
   name: 'attach',
   about: 'an existing containerlab lab (lab: {attach: NAME}); faults are injected inside its nodes',

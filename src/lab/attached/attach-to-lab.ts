@@ -13,10 +13,10 @@ import { TREE_HANDLE } from '../../wire/queue/qdisc-tree.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import { AttachedService } from './attached-service.ts';
 
-/** The lab's links have no rate: the queue of a fault must not give them one. */
+/** The links of an existing lab have no rate limit, and a fault's qdisc must not add one. */
 const UNLIMITED_BIT_PER_SEC = 100e9;
 
-/** Nothing is deployed: its nodes are entered, and their links are the room's to act on where frames leave a node. */
+/** Attaches to an existing lab without deploying anything. Link faults act on the nodes' outgoing interfaces. */
 export async function attachToLab(topology: Topology, context: LabContext): Promise<StartedLab> {
   const { attached } = topology;
   if (attached === undefined) {
@@ -47,7 +47,7 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
       return node;
     },
     stop(): Promise<void> {
-      // everything goes on as it was; the nodes are still needed to undo what the journal has of the lab
+      // The lab keeps running. The nodes stay open because the journaled undo actions still need them.
       events.close();
       return Promise.resolve();
     },
@@ -55,8 +55,8 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
 }
 
 /**
- * The queueing trees that faults may plant where frames leave a node, written down before any does. (Our rules end with
- * the process that made them: the kernel sees to that.)
+ * Journals the removal of the qdiscs that faults may add to a node's interfaces, before any fault runs. The nftables
+ * rules need no entry, because the kernel removes them when their owner process exits.
  */
 async function journalFaultQdiscs(
   node: ContainerNode,
@@ -78,7 +78,7 @@ async function journalFaultQdiscs(
   }
 }
 
-/** The programs that run in it, the first of each name. */
+/** Returns a service for each program that runs in the node. If names repeat, the first process is used. */
 function findRunningServices(node: ContainerNode): readonly AttachedService[] {
   const firstByName = new Map(
     processesInNetns(node.netnsFd)
@@ -105,7 +105,7 @@ async function connectAttachedNodes(
         context.linkNamespace.setNodeAlive(node.name, false);
         context.onEvent({ type: 'node-down', node: node.name, end });
       },
-      // without its links, which containerlab made: it stays down for this run
+      // A restarted container has lost its containerlab links, so it counts as down for the rest of the run.
       started: () => undefined,
     });
   }

@@ -9,8 +9,8 @@ import type { ContainerNode } from '../containerlab/container-node.ts';
 const RESTART_TIMEOUT_S = 5;
 
 /**
- * Waits until the program `$1` runs again, which is its supervisor's business (watchfrr, an init); where nobody starts it
- * for so long, the rest of the arguments does. A zombie does not run.
+ * Waits for a supervisor (watchfrr, an init) to restart the program `$1`. After the timeout, it runs the remaining
+ * arguments to start the program. A zombie does not count as running.
  */
 const START_UNLESS_RUNNING_SCRIPT = `name=$1; shift; tries=$((${String(RESTART_TIMEOUT_S)} * 10))
 while [ $tries -gt 0 ]; do
@@ -28,11 +28,11 @@ exec "$@"
 
 const FAIL_SCRIPT = 'echo "$1" >&2; exit 1';
 
-/** A program that the node's own init, or somebody, has started: known by its name, and how it was called. */
+/** A program that chaos did not start, identified by its name and command line. */
 export class AttachedService implements NodeService {
   readonly name: string;
   readonly #node: ContainerNode;
-  /** how it was started, read while it runs */
+  /** How the program was started. It is read while the program runs. */
   #program: SavedProgram | undefined;
 
   constructor(node: ContainerNode, { command }: ProcessInfo) {
@@ -40,7 +40,7 @@ export class AttachedService implements NodeService {
     this.name = command;
   }
 
-  /** of several of that name the first */
+  /** The PID of the first running process with this name. */
   get pid(): number | null {
     const found = processesInNetns(this.#node.netnsFd).find(
       ({ command, state }) => command === this.name && state !== 'Z',

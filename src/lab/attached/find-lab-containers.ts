@@ -2,28 +2,27 @@ import type Docker from 'dockerode';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { RUN_LABEL } from '../containerlab/docker-location.ts';
 
-/** A container of a lab, as its labels tell. */
+/** A lab container, as described by its labels. */
 export interface LabContainer {
   readonly id: string;
-  /** 'clab-flaky-r1' */
+  /** The container name, such as 'clab-flaky-r1'. */
   readonly name: string;
   readonly node: string;
-  /** Docker's word: 'running', 'exited', 'paused', ... */
+  /** The Docker state: 'running', 'exited', 'paused' and so on. */
   readonly state: string;
-  /** the topology file that it was deployed from, an absolute path */
+  /** The absolute path of the topology file that it was deployed from. */
   readonly file: string;
 }
 
-/** containerlab's labels of its containers. */
+/** The labels that containerlab puts on its containers. */
 const LABEL = { lab: 'containerlab', node: 'clab-node-name', file: 'clab-topo-file' } as const;
 
-/** What Docker says of a container. */
 type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'State'>;
 
 /**
- * The containers of the lab of that name, by the names of their nodes.
- * @param held the file of a lab of that name that `chaos lab up` holds
- * @throws ChaosError 'cannot-run-here' when there is no such lab, not all of it runs, or it is one of ours
+ * Returns the containers of the named lab, sorted by node name.
+ * @param heldLabFile The lab file, if `chaos lab up` holds a lab with this name.
+ * @throws ChaosError 'cannot-run-here' if the lab does not exist, is only partly running, or was started by chaos
  */
 export async function findLabContainers(
   docker: Docker,
@@ -34,7 +33,7 @@ export async function findLabContainers(
   return selectLabContainers(all, lab, heldLabFile);
 }
 
-/** See findLab. */
+/** Does the work of `findLabContainers` on a given container list. */
 export function selectLabContainers(
   all: readonly ListedContainer[],
   lab: string,
@@ -71,13 +70,13 @@ export function selectLabContainers(
   );
 }
 
-/** Of a run, or of `chaos lab up`: containerlab knows it as 'chaos-<lab>-<run>' (start-lab.ts). */
+/** Checks whether a run or `chaos lab up` started the container. Such a lab is deployed as 'chaos-<lab>-<run>'. */
 function isStartedByChaos({ Labels }: ListedContainer, lab: string): boolean {
   const { [RUN_LABEL]: run, [LABEL.lab]: deployedName } = Labels;
   return run !== undefined && (deployedName === lab || deployedName === `chaos-${lab}-${run}`);
 }
 
-/** Its links end in the wire room of whoever has raised it, where another run has no part. */
+/** The links of such a lab end in the link namespace of the process that started it, which another run cannot use. */
 export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): ChaosError {
   const message = `cannot attach to lab '${lab}': it was started by chaos, and only labs deployed with containerlab are supported`;
   return new ChaosError('cannot-run-here', message, {
@@ -85,7 +84,7 @@ export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): Chao
   });
 }
 
-/** A container of containerlab that starts again has lost its links. */
+/** Suggests a redeployment instead of a restart, because a restarted containerlab container loses its links. */
 function restartHint(container: string, state: string): string {
   return state === 'paused'
     ? `docker unpause ${container}`

@@ -8,19 +8,19 @@ import { lookUpNsid } from '../../linux/rtnetlink/nsid.ts';
 import { NODE_RULES } from '../../wire/rules/rule-location.ts';
 import { endpointName, type EndLimit, type Topology, type TopologyLink } from '../topology.ts';
 
-/** The first processes of the nodes that are containers; others (bridges of the host) are not in it. */
+/** The init process of each container node. Other nodes, such as host bridges, are not included. */
 export type NodePids = ReadonlyMap<string, number>;
 
 interface NetworkSnapshot {
   readonly links: readonly VethInfo[];
   readonly qdiscs: readonly QdiscState[];
-  /** it has the table of a run that is there already */
+  /** Whether the node has the nftables table of another run. */
   readonly hasAttachedRun: boolean;
 }
 
 /**
- * What really stands of the links of a lab: each should be a veth pair from one of its nodes to the other. Nothing is
- * changed by looking. Needs CAP_SYS_ADMIN over the containers.
+ * Checks that each link is a veth pair between its two nodes, and returns the ends on which faults are restricted. It
+ * changes nothing. It needs CAP_SYS_ADMIN over the containers.
  */
 export function inspectLinks({ links }: Topology, pids: NodePids): readonly EndLimit[] {
   const nodes = new Map([...pids].map(([name, pid]) => [name, new ContainerNetwork(pid)]));
@@ -106,13 +106,13 @@ class ContainerNetwork {
     return this.snapshot.links.find((each) => each.name === name);
   }
 
-  /** Is the far end of this pair in that node? */
+  /** Checks whether the veth peer of interface `name` is in the `other` node. */
   isConnectedTo(name: string, other: ContainerNetwork): boolean {
     const nsid = this.link(name)?.peerNsid;
     return nsid !== undefined && nsid === lookUpNsid(this.#socket, other.#netnsFd);
   }
 
-  /** One that somebody has put there: the kernel's own has no handle. */
+  /** Returns the configured root qdisc, if any. The kernel's default qdisc has no handle. */
   rootQdisc(name: string): QdiscState | undefined {
     const index = this.link(name)?.index;
     return this.snapshot.qdiscs.find(

@@ -5,7 +5,7 @@ import type { AttachedLab, Topology, TopologyNode } from '../topology.ts';
 import type { LabContainer } from './find-lab-containers.ts';
 import { inspectLinks } from './inspect-links.ts';
 
-/** Kinds of containerlab that are no containers of its own. */
+/** The node kinds for which containerlab creates no container. */
 const KINDS_WITHOUT_CONTAINER: readonly string[] = [
   'bridge',
   'ovs-bridge',
@@ -14,7 +14,7 @@ const KINDS_WITHOUT_CONTAINER: readonly string[] = [
 ];
 
 export interface RunningLab {
-  /** containerlab's name of it */
+  /** The lab's name in containerlab. */
   readonly lab: string;
   readonly containers: readonly LabContainer[];
   readonly docker: Docker;
@@ -22,8 +22,9 @@ export interface RunningLab {
 }
 
 /**
- * The lab of a topology file as it runs: its containers, what runs in them, and what stands of its links. Only looks.
- * @throws ChaosError 'cannot-run-here' when what runs is not what the file says
+ * Adds the state of the running lab to a topology: its containers, their programs and its links. It changes nothing in
+ * the lab.
+ * @throws ChaosError 'cannot-run-here' if the running lab does not match the file
  */
 export async function readRunningNodes(topology: Topology, running: RunningLab): Promise<Topology> {
   const { lab, containers, docker, socket } = running;
@@ -50,13 +51,12 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   const nodes = [...pids].map(([name, pid]) => ({
     name,
     container: byNode.get(name)?.id ?? '',
-    // by their names, each once
     programs: [...new Set(processesSharingNetns(pid).map(({ command }) => command))].sort(),
   }));
   const attached: AttachedLab = { lab, socket, nodes, limits };
   return {
     ...topology,
-    // what it binds is in its containers already
+    // The bound files are already in the containers.
     nodes: topology.nodes.map((node) => ({
       ...node,
       binds: [],
@@ -66,7 +66,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
   };
 }
 
-/** What an image is called says less than what runs. */
+/** Detects the built-in image from the running programs, which are more reliable than the image name. */
 function detectImage(node: TopologyNode, programs: readonly string[]): string {
   if (programs.includes('zebra')) return 'frr';
   return programs.includes('keepalived') ? 'keepalived' : node.mappedImage;

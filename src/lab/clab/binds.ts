@@ -4,15 +4,15 @@ import type { LabFile } from './lab-file.ts';
 import type { TopologyBind } from '../topology.ts';
 
 export interface BindContext {
-  /** absolute: relative sources start here */
+  /** The absolute directory against which relative sources are resolved. */
   readonly directory: string;
-  /** what `~` stands for; undefined where nobody is at home */
+  /** The expansion of `~`, or undefined if HOME is not set. */
   readonly home: string | undefined;
   readonly exists: ((path: string) => boolean) | undefined;
   readonly expand: (text: string) => string;
 }
 
-/** The machine's own trees: a node of namespaces has them already, and a run must not copy them. */
+/** Host system directories. A namespace node already has them, and a run must not copy them. */
 const HOST_SYSTEM_PATHS = [
   '/dev',
   '/proc',
@@ -24,8 +24,8 @@ const HOST_SYSTEM_PATHS = [
 ];
 
 /**
- * The binds of a node, keyed by where they end (a more specific level replaces a more general one), in the order of
- * their targets. A bind of the machine's own files is handed to `leaveOut`.
+ * Returns a node's binds, sorted by target. For the same target, a more specific level replaces a more general one.
+ * Binds of host system paths are skipped and passed to `reportIgnored`.
  */
 export function readNodeBinds(
   file: LabFile,
@@ -68,7 +68,7 @@ export function readNodeBinds(
   return kept;
 }
 
-/** What a lab may bind before there is any: containerlab makes them in the lab's directory (core/config.go). */
+/** Files that a lab may bind before they exist. containerlab generates them in the lab directory (core/config.go). */
 const GENERATED_FILES = ['ansible-inventory.yml', 'topology-data.json', '.tls/ca'];
 
 function isGenerated(source: string, { expand }: BindContext): boolean {
@@ -104,7 +104,10 @@ function readBind(
   };
 }
 
-/** A path of the lab file as containerlab finds it: beside the file, or below `~`; undefined: nobody is at home */
+/**
+ * Resolves a path as containerlab does: relative to the lab file, or to `~`. Returns undefined if it needs HOME and
+ * HOME is not set.
+ */
 export function resolveHostPath(
   source: string,
   { directory, home }: Pick<BindContext, 'directory' | 'home'>,

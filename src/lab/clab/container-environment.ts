@@ -1,12 +1,11 @@
 import type { Topology, TopologyNode } from '../topology.ts';
 
-/** Never asked through a proxy. */
 const NO_PROXY_HOSTS = ['localhost', '127.0.0.1', '::1', '*.local'];
 
 /**
- * The environment of nodes as containerlab gives it to containers (core/config.go, nodes/default_node.go): `env`, its labels as
- * CLAB_LABEL_<KEY>, how many interfaces to wait for, and the nodes as hosts without a proxy. What would differ from machine
- * to machine (paths, owners, commits) is left out.
+ * Returns a function that builds a node's environment as containerlab does (core/config.go, nodes/default_node.go). The
+ * environment has `env`, the labels as CLAB_LABEL_<KEY>, the number of interfaces to wait for, and all nodes in
+ * NO_PROXY. Values that differ between machines (paths, owners, commits) are omitted.
  */
 export function createEnvironmentBuilder(
   topology: Topology,

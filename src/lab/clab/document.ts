@@ -4,7 +4,10 @@ import { labFields } from './lab-fields.ts';
 import { getElementShape, getShapeFields } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
-/** A number where containerlab takes any value (`vars`): its text, because 1 and 1.0 are two things to it. */
+/**
+ * A number in a place where containerlab accepts any value (`vars`). It keeps its source text, because containerlab
+ * distinguishes 1 from 1.0.
+ */
 export class NumberLiteral {
   readonly text: string;
 
@@ -23,13 +26,13 @@ export type DocumentValue =
   | { readonly [key: string]: DocumentValue };
 
 /**
- * A lab file as containerlab understands it, before inheritance: variables replaced, `<<` and aliases resolved, every
- * value of the type that its field has (`memory: 010` is '010', `startup-delay: 0x10` is 16), nulls left out; a node of
- * null is {}. Two files of the same document are the same lab.
+ * A lab file as containerlab understands it, before inheritance. Variables are substituted, and `<<` and aliases are
+ * resolved. Each value has the type of its field (`memory: 010` is '010', `startup-delay: 0x10` is 16). Null fields are
+ * omitted, and a null node is {}. Two files with the same document describe the same lab.
  */
 export type LabDocument = Readonly<Record<string, DocumentValue>>;
 
-/** Of a tree that `checkStrictly` has nothing to say about. */
+/** Converts a YAML tree that has passed `checkStrictly`. */
 export function toLabDocument(root: YamlNode): LabDocument {
   return root.type === 'mapping' ? toStructValue(root, labFields) : {};
 }
@@ -54,7 +57,7 @@ function toDocumentValue(node: YamlNode, shape: ValueShape): DocumentValue {
   }
 }
 
-/** Of a Go struct: a field of null is one that is not there. */
+/** Converts a mapping like a Go struct, in which a null field counts as absent. */
 function toStructValue(node: YamlMapping, fields: FieldShapes): Record<string, DocumentValue> {
   const values: Record<string, DocumentValue> = {};
   for (const [key, entry] of node.entries) {

@@ -9,18 +9,18 @@ import { endpointFields } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
 export interface LinkNodes {
-  /** every node of the file, also those that are wrong in themselves */
+  /** All nodes in the file, including invalid ones. */
   readonly names: readonly string[];
-  /** nodes that may have a link end called eth0 */
+  /** The nodes that may use eth0 as a link endpoint. */
   readonly withoutManagement: ReadonlySet<string>;
 }
 
-/** Reads the ends of links and sees to it that each interface is used once. */
+/** Reads link endpoints and checks that each interface is used only once. */
 export class EndpointReader {
   readonly #file: LabFile;
   readonly #nodes: LinkNodes;
   readonly #names: ReadonlySet<string>;
-  /** `node:interface` -> line where it was used first */
+  /** The line on which each `node:interface` was first used. */
   readonly #used = new Map<string, number>();
 
   constructor(file: LabFile, nodes: LinkNodes) {
@@ -82,7 +82,7 @@ export class EndpointReader {
     mac: string | undefined,
   ): TopologyEndpoint | undefined {
     if (!this.#names.has(node)) {
-      // a lab without nodes has one mistake, and not one for each end
+      // Report a lab without nodes once, not once per endpoint.
       if (this.#names.size === 0) return undefined;
       const near = suggestName(node, this.#nodes.names);
       const message = `the link refers to the unknown node '${node}'`;

@@ -4,14 +4,14 @@ export interface EnvFile {
 }
 
 export interface EnvFileProblem {
-  /** both 1-based */
+  /** The line and column are 1-based. */
   readonly line: number;
   readonly column: number;
   readonly message: string;
   readonly expected?: string;
 }
 
-/** Between words of a line; a line feed ends a statement. */
+/** Whitespace within a line. A line feed ends a statement. */
 const BLANK = '[\\t\\v\\f \\u0085\\u00A0]';
 const IS_BLANK = new RegExp(BLANK, 'u');
 const STATEMENT = new RegExp(
@@ -22,9 +22,9 @@ const IGNORED = /(?:\s|#[^\n]*(?:\n|$))*/uy;
 const TO_END_OF_LINE = /[^\n]*/uy;
 
 /**
- * The variables of an env file as containerlab reads it (joho/godotenv 1.5): `NAME=value` or `export NAME=value`, `#`
- * comments, single or double quotes over several lines, `$NAME` of the lines before. What is no statement ends the file
- * there, and containerlab refuses the lab.
+ * Parses an env file as containerlab does (joho/godotenv 1.5). It supports `NAME=value`, `export NAME=value`, `#`
+ * comments, multi-line single or double quotes, and `$NAME` references to earlier lines. Parsing stops at the first
+ * invalid statement, for which containerlab rejects the lab.
  */
 export function parseEnvFile(source: string): EnvFile {
   const text = source.replaceAll(/\r\n?/gu, '\n');
@@ -67,7 +67,7 @@ function matchAt(pattern: RegExp, text: string, offset: number): string {
   return pattern.exec(text)?.[0] ?? '';
 }
 
-/** Where the quote that opens at `from` is closed; a backslash before it keeps it open. */
+/** Returns the index of the quote that closes the one at `from`, skipping escaped quotes. */
 function findClosingQuote(text: string, from: number): number | undefined {
   for (let offset = from + 1; offset < text.length; offset++) {
     if (text[offset] === text[from] && text[offset - 1] !== '\\') return offset;
@@ -75,7 +75,7 @@ function findClosingQuote(text: string, from: number): number | undefined {
   return undefined;
 }
 
-/** The last `#` after a blank begins a comment; one that begins the value does not. */
+/** The last `#` that follows whitespace starts a comment. A `#` at the start of the value does not. */
 function stripComment(line: string): string {
   const found = new RegExp(`^(.*${BLANK})#.*$`, 'su').exec(line)?.[1] ?? line;
   let [start, end] = [0, found.length];
@@ -84,7 +84,7 @@ function stripComment(line: string): string {
   return found.slice(start, end);
 }
 
-/** @param text with the quote that opens it */
+/** @param text The value, including its opening quote. */
 function unquote(text: string, quote: string, variables: ReadonlyMap<string, string>): string {
   const inner = text.replace(new RegExp(`^${quote}+|${quote}+$`, 'gu'), '');
   if (quote === "'") return inner;
@@ -95,7 +95,7 @@ function unquote(text: string, quote: string, variables: ReadonlyMap<string, str
   return expandVariables(escaped, variables);
 }
 
-/** `$NAME` and `${NAME}` in capitals; one that is not set is empty, and a backslash keeps the dollar sign. */
+/** Expands uppercase `$NAME` and `${NAME}`. An unset variable is empty, and a backslash escapes the dollar sign. */
 function expandVariables(text: string, variables: ReadonlyMap<string, string>): string {
   return text.replaceAll(
     /(\\)?\$\(?\{?([A-Z0-9_]+)?\}?/gu,

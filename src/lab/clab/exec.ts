@@ -5,7 +5,7 @@ import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 
 type ReportIgnoredKey = (key: string, written: LocatedString, message: string) => void;
 
-/** In the order in which containerlab runs them (core/clab.go): the node's `exec` stands after `configure`. */
+/** The stages in containerlab's order (core/clab.go). The node's `exec` runs after `configure`. */
 const STAGES_BEFORE_EXEC = [
   ['create', 'on-exit'],
   ['create-links', 'on-enter'],
@@ -19,12 +19,12 @@ const STAGES_AFTER_EXEC = [
 ] as const;
 const STAGES = ['create', 'create-links', 'configure', 'healthy', 'exit'];
 
-/** `echo 1 > /proc/sys/…` succeeds, and sets nothing. */
+/** Without a shell, `echo 1 > /proc/sys/…` succeeds but sets nothing. */
 const SHELL_OPERATORS: readonly string[] = ['>', '>>', '<', '|', '&&', '||'];
 
 /**
- * The commands of a node: its `exec` and those of its stages that run in the container, split as containerlab does.
- * What waits for another node is in settings.ts.
+ * Returns a node's `exec` commands and the stage commands that run in the container, split into arguments as
+ * containerlab does. `readSettings` handles `wait-for`.
  */
 export function readExec(
   file: LabFile,
@@ -38,7 +38,7 @@ export function readExec(
       const operator = words.find((word) => SHELL_OPERATORS.includes(word));
       if (operator !== undefined) {
         const message = `exec lines run without a shell, so '${operator}' is passed to '${words[0] ?? ''}' as an argument; to use a shell, write sh -c '…'`;
-        // not 'exec': under that key stands what failed
+        // The key is not 'exec', because that key is used for failed commands.
         reportIgnored('no shell', line, message);
       }
       return words.length === 0 ? [] : [words];
@@ -75,7 +75,7 @@ function readStageCommands(
   });
 }
 
-/** The entries of a list of a stage, from the general to the special. */
+/** Returns the paths of the entries in a stage's list, from the most general level to the most specific. */
 function listStageEntries(
   file: LabFile,
   node: InheritedNode,
@@ -89,7 +89,7 @@ function listStageEntries(
   });
 }
 
-/** containerlab makes the links of a node between those two (core/clab.go). */
+/** containerlab creates a node's links between the two phases of `create-links` (core/clab.go). */
 function isBeforeLinks(stage: string, phase = 'on-enter'): boolean {
   return stage === 'create' ? phase === 'on-exit' : stage === 'create-links' && phase !== 'on-exit';
 }

@@ -3,7 +3,7 @@ import type { InheritedNode } from './inherited-node.ts';
 
 const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
 
-/** Of a node whose image runs as it is these keys are containerlab's to read. */
+/** Returns the keys that are passed on to containerlab for a node whose image is not replaced by a built-in image. */
 export function readForeignImage(node: InheritedNode): ForeignImageSettings {
   const entries = FOREIGN_IMAGE_KEYS.flatMap((key) => {
     const text = node.text(key)?.text;

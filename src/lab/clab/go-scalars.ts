@@ -1,6 +1,6 @@
 /**
- * The integer that yaml.v2 reads for a plain scalar: strconv.ParseInt with base 0 ('0x10', '0b11', '0o17', '017' are 16, 3,
- * 15, 15), underscores left out. undefined for what is none.
+ * Parses a plain scalar as an integer like yaml.v2: `strconv.ParseInt` with base 0, ignoring underscores. '0x10',
+ * '0b11', '0o17' and '017' are 16, 3, 15 and 15. Returns undefined if it is not an integer.
  */
 export function parseGoInteger(text: string): bigint | undefined {
   const plain = text.replaceAll('_', '');
@@ -15,7 +15,7 @@ export function parseGoInteger(text: string): bigint | undefined {
 
 const FLOAT_PATTERN = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
-/** The number that yaml.v2 reads for a plain scalar; undefined for what is none. */
+/** Parses a plain scalar as a number like yaml.v2. Returns undefined if it is not a number. */
 export function parseGoNumber(text: string): number | undefined {
   const integer = parseGoInteger(text);
   if (integer !== undefined) return Number(integer);
@@ -31,7 +31,7 @@ export function parseGoBoolean(text: string): boolean | undefined {
   return undefined;
 }
 
-/** time.ParseDuration: '1.5h', '10h30m', '-2us', '0'. */
+/** Checks the syntax of `time.ParseDuration`: '1.5h', '10h30m', '-2us', '0'. */
 export function isGoDuration(text: string): boolean {
   return /^[-+]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.test(text);
 }

@@ -4,13 +4,13 @@ import type { LabFile } from './lab-file.ts';
 import { nodeKeys, LAB_FILE_DRIVERS } from './node-keys.ts';
 import { hasVendorConfig } from './packages.ts';
 
-/** The keys of a node that a driver, or none, honours: said once where it is the same for all. */
+/** Returns the node's keys that a driver ignores. A key that all drivers ignore is reported once. */
 export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly IgnoredSetting[] {
   return node.keys().flatMap((key) => {
     const known = nodeKeys[key];
     const definition = node.findDefinition(key);
     if (known === undefined || definition === undefined) return [];
-    // what is for us is not lost
+    // chaos does use its own settings under `config`.
     if (key === 'config' && !hasVendorConfig(file, node)) return [];
     const losses = LAB_FILE_DRIVERS.flatMap((driver) => {
       const support = known[driver];

@@ -4,16 +4,16 @@ import { parseGoBoolean, parseGoNumber } from './go-scalars.ts';
 import type { LabFile } from './lab-file.ts';
 
 /**
- * A node with what it inherits. `levels` are its definitions, most specific first: node, group, kind, defaults
- * (containerlab 0.79, types/topology.go). Kinds and groups are looked up as they are written, capitals and all.
+ * A node with its inherited settings. `levels` are its definitions, most specific first: node, group, kind, defaults
+ * (containerlab 0.79, types/topology.go). Kind and group lookups are case-sensitive.
  */
 export class InheritedNode {
   readonly name: string;
   readonly kind: LocatedString | undefined;
-  /** a mere label where no group is defined by that name */
+  /** Only a label if no group with this name is defined. */
   readonly group: LocatedString | undefined;
   readonly levels: readonly NodeDefinition[];
-  /** `r1:` with nothing below it, which inherits less than one with something */
+  /** Whether the node has no keys (`r1:`). Such a node inherits less than other nodes. */
   readonly #isEmpty: boolean;
 
   constructor(file: LabFile, name: string) {
@@ -37,18 +37,18 @@ export class InheritedNode {
     this.levels = levels.filter((level) => level !== undefined);
   }
 
-  /** Scalars: the most specific wins. */
+  /** Returns the scalar of the most specific level. */
   text(key: string): LocatedString | undefined {
     return this.#findFirst(key, () => true);
   }
 
-  /** Numbers: to Go 0 is one that nobody has set. */
+  /** Returns a number. As in Go, 0 counts as unset. */
   number(key: string): number | undefined {
     const found = this.#findFirst(key, ({ text }) => parseGoNumber(text) !== 0);
     return found && parseGoNumber(found.text);
   }
 
-  /** true and false: a node without any key has those of `defaults` alone. */
+  /** Returns a boolean. A node without keys inherits booleans only from `defaults`. */
   flag(key: string): boolean | undefined {
     const found = this.#isEmpty ? this.levels.at(-1)?.text(key) : this.text(key);
     return found && parseGoBoolean(found.text);
@@ -62,7 +62,7 @@ export class InheritedNode {
     return undefined;
   }
 
-  /** Lists: put together, the general ones first; of equal entries the first is kept. */
+  /** Concatenates the lists of all levels, most general first, and removes later duplicates. */
   list(key: string): readonly LocatedString[] {
     const entries = new Map<string, LocatedString>();
     for (const written of this.levels.toReversed().flatMap((level) => level.list(key))) {
@@ -71,7 +71,7 @@ export class InheritedNode {
     return [...entries.values()];
   }
 
-  /** Maps: key by key, the most specific wins; in the order defaults, kind, group, node. */
+  /** Merges the maps of all levels in the order defaults, kind, group, node. The most specific value wins. */
   map(key: string): ReadonlyMap<string, LocatedString> {
     const merged = new Map<string, LocatedString>();
     for (const level of this.levels.toReversed()) {
@@ -80,7 +80,7 @@ export class InheritedNode {
     return merged;
   }
 
-  /** The most specific level that has the key, whatever its shape. */
+  /** Returns the most specific level that has the key, regardless of the value's type. */
   findDefinition(key: string): NodeDefinition | undefined {
     return this.levels.find((level) => level.keys().includes(key));
   }

@@ -2,14 +2,14 @@ import { createHash } from 'node:crypto';
 import type { TopologyEndpoint } from '../topology.ts';
 import type { LabFileProblem } from './lab-file.ts';
 
-/** IFNAMSIZ without the NUL at its end; the kernel counts bytes */
+/** IFNAMSIZ without the trailing NUL. */
 const MAX_NAME_BYTES = 15;
-/** ALTIFNAMSIZ, likewise */
+/** ALTIFNAMSIZ without the trailing NUL. */
 const MAX_ALT_NAME_BYTES = 127;
 
 /**
- * Why nothing can be called so: neither an interface (dev_valid_name in net/core/dev.c) nor, where a name is too long for
- * one or has a blank or a slash, an alternative name.
+ * Returns a problem if the name is valid neither as an interface name (`dev_valid_name` in net/core/dev.c) nor as an
+ * alternative name. A name that is too long or contains a space or slash becomes an alternative name.
  */
 export function validateInterfaceName(name: string): LabFileProblem | undefined {
   const bytes = Buffer.byteLength(name);
@@ -21,7 +21,7 @@ export function validateInterfaceName(name: string): LabFileProblem | undefined 
     const message = `'${name}' is not a valid interface name: the kernel replaces %d with a number`;
     return { message, expected: "a name without '%'" };
   }
-  // a byte of it is a blank to the kernel
+  // The kernel treats the byte 0xa0 as whitespace, even inside a UTF-8 sequence.
   if (name.includes(':') || name === '.' || name === '..' || hasNonBreakingSpaceByte(name)) {
     const message = `'${name}' is not a valid interface name`;
     return { message, expected: "a name without spaces or ':'" };
@@ -42,8 +42,8 @@ function hasNonBreakingSpaceByte(name: string): boolean {
 }
 
 /**
- * What an interface is called. One with too long a name, a blank or a slash gets another, and its own as an alternative
- * name with hyphens, as under containerlab: `ip` finds it by both.
+ * Returns the kernel name of an interface. As in containerlab, a name that is too long or contains a space or slash is
+ * replaced by a generated one. The original, with hyphens, becomes the alternative name, so `ip` accepts both.
  */
 export function resolveInterfaceName(
   node: string,
@@ -54,7 +54,7 @@ export function resolveInterfaceName(
   return { interface: `clab-${digest.slice(0, 8)}`, altName: name.replaceAll(/[ /]/gu, '-') };
 }
 
-/** The commands that give an interface its alternative name. */
+/** Returns the commands that set an interface's alternative name. */
 export function altNameCommands({
   interface: device,
   altName,

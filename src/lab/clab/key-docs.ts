@@ -1,7 +1,7 @@
 import { linkTypeDescriptions } from './link-uses.ts';
 import { nodeKeys, LAB_FILE_DRIVERS, type KeySupport } from './node-keys.ts';
 
-/** What docs/reference/lab-keys.md says: every key of a node, by driver, and every type of link, from the tables. Markdown. */
+/** Generates docs/reference/lab-keys.md from the tables of node keys and link types. */
 export function renderLabKeyDocs(): string {
   const rows = Object.entries(nodeKeys).map(([key, support]) => {
     const [netns = '', containers = ''] = LAB_FILE_DRIVERS.map((driver) =>

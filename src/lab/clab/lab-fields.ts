@@ -2,7 +2,7 @@ import { nodeKeys } from './node-keys.ts';
 import { textMap } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
-/** A node definition: of a node, a kind, a group, or `defaults`. */
+/** The shape of a node, a kind, a group or `defaults`. */
 export const nodeShape: ValueShape = {
   fields: Object.fromEntries(Object.entries(nodeKeys).map(([key, { shape }]) => [key, shape])),
 };
@@ -25,7 +25,7 @@ const mgmt: ValueShape = {
     'ipv6-subnet': 'text',
     'ipv6-gw': 'text',
     'ipv6-range': 'text',
-    // deprecated, and still read
+    // containerlab still accepts these deprecated keys.
     ipv4_subnet: 'text',
     ipv6_subnet: 'text',
     mtu: 'whole',
@@ -43,7 +43,7 @@ const settings: ValueShape = {
   },
 };
 
-/** A whole lab file (core/config.go). */
+/** The fields of a lab file (core/config.go). */
 export const labFields: FieldShapes = {
   name: 'text',
   prefix: 'text',

@@ -19,23 +19,23 @@ export type LabFileProblem = Omit<Problem, 'position'>;
 
 export interface LabFileOptions {
   readonly environment: Environment;
-  /** what the lab's variables files say; undefined where there are none */
+  /** The content of the lab's variables files, or undefined if there are none. */
   readonly variables?: TemplateValue;
 }
 
 interface LabFileParts {
   readonly document: YamlDocument;
-  /** of the YAML text -> of the file as it was written */
+  /** Maps a position in the expanded YAML to the position in the original file. */
   readonly placeOf: (position: SourcePosition) => SourcePosition;
   readonly warnings: readonly Problem[];
 }
 
 /**
- * A lab file as YAML, read as containerlab reads it: as a Go template, then its variables, then yaml.v2 in strict mode.
- * It collects what is wrong, at positions in the file as it was written.
+ * A lab file, read as containerlab reads it: Go template expansion, variable substitution, and then yaml.v2 in strict
+ * mode. It collects problems with their positions in the original file.
  */
 export class LabFile {
-  /** what containerlab reads otherwise than its author may have meant */
+  /** Places that containerlab may read differently than the author intended. */
   readonly warnings: readonly Problem[];
   readonly #document: YamlDocument;
   readonly #toSourcePosition: LabFileParts['placeOf'];
@@ -47,7 +47,7 @@ export class LabFile {
     this.warnings = warnings;
   }
 
-  /** @throws ChaosError 'invalid' where it is not YAML */
+  /** @throws ChaosError 'invalid' if the file is not valid YAML */
   static read(source: string, file: string, options: LabFileOptions): LabFile {
     const original = source.startsWith('\uFEFF') ? source.slice(1) : source;
     const rendered = original.includes('{{')
@@ -94,7 +94,7 @@ export class LabFile {
     return this.#document.file;
   }
 
-  /** Of a file that nothing strict is wrong with. */
+  /** Returns the document. The file must have passed the strict check. */
   document(): LabDocument {
     return toLabDocument(this.#document.root.node);
   }
@@ -109,13 +109,13 @@ export class LabFile {
     return value;
   }
 
-  /** The keys of the map at `path`, in the order of the file; empty where there is no map. */
+  /** Returns the keys of the map at `path` in file order, or an empty list if there is no map. */
   keysAt(path: YamlPath): readonly string[] {
     const value = this.valueAt(path);
     return isMap(value) ? Object.keys(value) : [];
   }
 
-  /** The scalar at `path` as it is written, as YAML libraries of Go give it to a field of type string; null is ''. */
+  /** Returns the source text of the scalar at `path`, as Go's YAML libraries do for a string field. Null becomes ''. */
   textAt(path: YamlPath): string | undefined {
     return this.valueAt(path) === null ? '' : this.#document.textOf(path);
   }
@@ -133,14 +133,14 @@ export class LabFile {
     this.#add(this.positionOf(path, part), hint === undefined ? problem : { ...problem, hint });
   }
 
-  /** About the character `index` of the text at `path`. */
+  /** Reports a problem at character `index` of the string at `path`. */
   reportInside(path: YamlPath, index: number, problem: LabFileProblem): void {
     this.#add(this.#toSourcePosition(this.#document.positionInside(path, index)), problem);
   }
 
   /**
-   * What `read` gives, null for undefined; undefined where the file that is named at `path` can't be read, which is
-   * complained about.
+   * Calls `read` for the file that is named at `path`. Returns null if `read` returns undefined. If the file is
+   * unreadable, it reports the problem and returns undefined.
    */
   tryRead(path: YamlPath, read: () => string | undefined): string | null | undefined {
     try {
@@ -153,7 +153,7 @@ export class LabFile {
     }
   }
 
-  /** About another file that this one names. */
+  /** Reports a problem in another file that the lab file refers to. */
   reportAt(position: SourcePosition, problem: LabFileProblem): void {
     this.#add(position, problem);
   }
@@ -171,10 +171,10 @@ export class LabFile {
     this.#problems.push({ position, ...problem });
   }
 
-  /** @throws ChaosError 'invalid' with all complaints, in the order of the file */
+  /** @throws ChaosError 'invalid' with all problems, in file order */
   throwIfInvalid(): void {
     if (this.#problems.length === 0) return;
-    // what a node inherits is wrong in all that inherit it
+    // A problem in an inherited value is reported once per node, so remove duplicates.
     const unique = new Map(this.#problems.map((problem) => [JSON.stringify(problem), problem]));
     const problems = [...unique.values()].sort(
       ({ position: a }, { position: b }) =>
@@ -187,10 +187,10 @@ export class LabFile {
   }
 }
 
-/** What a shell in the node may replace in its turn. */
+/** Keys whose values may contain variables for a shell in the node. */
 const COMMAND_KEYS: readonly string[] = ['exec', 'cmd', 'entrypoint', 'healthcheck'];
 
-/** Where texts are written that nobody but containerlab looks into for variables; comments are none. */
+/** Returns the scalars in which only containerlab substitutes variables. Comments are not included. */
 function findScalarsOutsideCommands({ node }: YamlNodeRef): readonly YamlScalar[] {
   switch (node.type) {
     case 'scalar':
@@ -206,7 +206,7 @@ function findScalarsOutsideCommands({ node }: YamlNodeRef): readonly YamlScalar[
   }
 }
 
-/** Runs `body`; its problems get their places in the file as it was written. */
+/** Runs `body` and maps the positions of the problems that it throws to the original file. */
 function withSourcePositions<T>(
   lines: TextLines,
   mapOffset: (offset: number) => SourcePosition,

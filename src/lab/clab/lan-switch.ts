@@ -5,13 +5,13 @@ import type { ParsedLinks } from './links.ts';
 import { deriveMac } from './mac.ts';
 import type { ExternalLan } from './one-ended-link.ts';
 
-/** The switch that stands in for what several nodes share out of the lab, and the links to it. */
+/** Creates the switch that replaces an external network shared by several nodes, and the links to it. */
 export function createLanSwitch(
   file: LabFile,
   { name: preferredName, ends }: ExternalLan,
   names: readonly string[],
 ): { readonly node: TopologyNode; readonly links: ParsedLinks['links'] } {
-  // a node of the lab may have that name
+  // A node in the lab may already have this name.
   let name = preferredName;
   while (names.includes(name)) name += '-lan';
   const position = file.positionOf(ends[0]?.path ?? ['topology', 'links']);

@@ -3,7 +3,7 @@ import type { LinkType } from './shape.ts';
 const NO_PEER_DESCRIPTION =
   'the node gets a dummy interface that is up and has no peer. chaos prints a note that suggests adding a node';
 
-/** What becomes of each type of link. Sentences for docs/reference/lab-keys.md. */
+/** The behavior of each link type, for docs/reference/lab-keys.md. */
 export const linkTypeDescriptions: Readonly<Record<LinkType, string>> = {
   brief:
     'a link that you can inject faults into; if one endpoint is `host:`, `macvlan:` or `mgmt-net:`, see that type below',

@@ -5,12 +5,12 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LabFile } from './lab-file.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
-/** What `vars: {chaos: {…}}` of a link says; stock containerlab carries `vars` along and ignores them. */
+/** The settings in a link's `vars: {chaos: {…}}`. containerlab accepts `vars` and ignores them. */
 export interface ChaosVars {
   readonly name: string | undefined;
   readonly rateBitPerSec: number;
   readonly queueLimitPackets: number;
-  /** of the node ends, bytes */
+  /** The MTU of the node interfaces, in bytes. */
   readonly mtu: number | undefined;
 }
 

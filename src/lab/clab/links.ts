@@ -11,18 +11,18 @@ import type { ExternalLan, ParsedLooseEnd, OneEndedLink } from './one-ended-link
 import { parseLinkType, linkTypes } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
-/** containerlab's default for links between nodes */
+/** containerlab's default for links between nodes. */
 export const DEFAULT_MTU = 9500;
 
 export interface ParsedLinks {
-  /** with `name` where `vars.chaos` gives one; ids are given when all links are known */
+  /** `name` is set if `vars.chaos` gives one. IDs are assigned once all links are known. */
   readonly links: readonly (Omit<TopologyLink, 'id'> & {
     readonly name: string | undefined;
     readonly path: YamlPath;
   })[];
-  /** interfaces that lead nowhere: dummies, and those whose other end is out of the lab */
+  /** Interfaces without a peer: dummies, and those whose other end is outside the lab. */
   readonly looseEnds: readonly ParsedLooseEnd[];
-  /** several ends at one thing out of the lab: a switch stands in for it */
+  /** External networks shared by several endpoints. A switch replaces each of them. */
   readonly lans: readonly ExternalLan[];
   readonly notHonoured: readonly IgnoredSetting[];
 }
@@ -130,7 +130,10 @@ class LinkReader {
     return a === undefined || b === undefined ? undefined : [a, b];
   }
 
-  /** `ipv4: [10.0.0.1/31, 10.0.0.2/31]`: data for the kinds that take it (not linux); wrong ones are refused by all. */
+  /**
+   * Validates `ipv4: [10.0.0.1/31, 10.0.0.2/31]`. Linux nodes do not use these addresses, but invalid ones are rejected
+   * for all kinds.
+   */
   #checkAddresses(path: YamlPath): void {
     for (const family of ['ipv4', 'ipv6'] as const) {
       const list = this.#file.valueAt([...path, family]);
@@ -162,7 +165,7 @@ class LinkReader {
   }
 }
 
-/** As far as a misspelt one is noticed: netip.ParsePrefix is stricter about IPv6. */
+/** A rough check that catches typos. `netip.ParsePrefix` is stricter about IPv6. */
 function isPrefix(text: string, family: 'ipv4' | 'ipv6'): boolean {
   const byte = '(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)';
   const pattern =

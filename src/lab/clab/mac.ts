@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 
 /**
- * The MAC address of a link end: containerlab's OUI aa:c1:ab and three bytes of SHA-256 of `node:interface`, so that it
- * is the same in every run (STP roots and VRRP ties depend on it).
+ * Returns the MAC address of a link endpoint: containerlab's OUI aa:c1:ab and three bytes of the SHA-256 of
+ * `node:interface`. It must be the same in every run, because STP roots and VRRP ties depend on it.
  */
 export function deriveMac(node: string, interfaceName: string): string {
   const digest = createHash('sha256').update(`${node}:${interfaceName}`).digest();

@@ -3,17 +3,20 @@ import type { LabFile } from './lab-file.ts';
 import { deriveMac } from './mac.ts';
 import type { ParsedNode } from './read-node.ts';
 
-/** containerlab's own; the first address is the bridge's */
+/** containerlab's default. The first address belongs to the bridge. */
 const DEFAULT_SUBNET = '172.20.20.0/24';
 
-/** The management address of each node, in the order of the file where it names none: `mgmt.ipv4-subnet`, `mgmt-ipv4`. */
+/**
+ * Returns each node's management address. Nodes without `mgmt-ipv4` get addresses from `mgmt.ipv4-subnet` in file
+ * order.
+ */
 export function readManagement(
   lab: LabFile,
   nodes: readonly Pick<ParsedNode, 'node'>[],
   { isRunning }: { readonly isRunning: boolean },
 ): ReadonlyMap<string, ManagementInterface> {
   const configuredSubnet = lab.textAt(['mgmt', 'ipv4-subnet']) ?? '';
-  // Docker has taken what a running lab says
+  // Docker has already accepted the settings of a running lab.
   const subnet =
     isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
   const [base = '', prefix = ''] = subnet.split('/');
@@ -24,7 +27,7 @@ export function readManagement(
     lab.report(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
     return new Map();
   }
-  // containerlab ends where a subnet is full; a large lab gets a larger one instead
+  // containerlab fails if the subnet is full. chaos enlarges the subnet instead.
   const maxPrefixLength = 32 - Math.ceil(Math.log2(nodes.length + 3));
   const configured = isRunning ? new Map<string, string>() : readConfiguredAddresses(lab, nodes);
   const taken = new Set(configured.values());
@@ -45,7 +48,10 @@ export function readManagement(
   );
 }
 
-/** `mgmt-ipv4` by node: nobody inherits it. Routers may take it for their id, so it is one, and one node's. */
+/**
+ * Returns `mgmt-ipv4` by node. The key is not inherited. It must be valid and unique, because routers may use it as
+ * their router ID.
+ */
 function readConfiguredAddresses(
   lab: LabFile,
   nodes: readonly Pick<ParsedNode, 'node'>[],

@@ -1,26 +1,26 @@
 import type { SourcePosition } from '../../errors/chaos-error.ts';
 
-/** A text that was made from another one, and where each of its characters came from. */
+/** A text derived from a source text, with a map back to the source offsets. */
 export interface MappedText {
   readonly text: string;
-  /** the offset in the text that it was made from */
+  /** Maps an offset to the source text. */
   readonly originalOffset: (offset: number) => number;
 }
 
-/** A run of the new text: copied as it was, or put in the place of something. */
+/** A part of the derived text, either copied from the source or substituted. */
 interface TextSegment {
   readonly start: number;
   readonly sourceStart: number;
   readonly copied: boolean;
 }
 
-/** Puts a mapped text together, from left to right. */
+/** Builds a `MappedText` from left to right. */
 export class MappedTextBuilder {
   readonly #parts: string[] = [];
   #length = 0;
   readonly #segments: TextSegment[] = [];
 
-  /** `copied`: the text stands in the source as it is, from `sourceStart` on */
+  /** Appends text. `copied` means that it appears unchanged in the source at `sourceStart`. */
   add(text: string, sourceStart: number, copied: boolean): void {
     if (text === '') return;
     this.#segments.push({ start: this.#length, sourceStart, copied });
@@ -28,7 +28,6 @@ export class MappedTextBuilder {
     this.#length += text.length;
   }
 
-  /** of what has been put together so far */
   get length(): number {
     return this.#length;
   }
@@ -54,7 +53,7 @@ function originalOffset(segments: readonly TextSegment[], offset: number): numbe
   return segment.copied ? segment.sourceStart + offset - segment.start : segment.sourceStart;
 }
 
-/** Offsets and positions of one text; lines end as YAML's do. */
+/** Converts between offsets and positions in a text, using YAML's line endings. */
 export class TextLines {
   readonly #starts: readonly number[];
   readonly #file: string;

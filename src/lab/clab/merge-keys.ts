@@ -4,17 +4,16 @@ import { getElementShape, getShapeFields, linkTypes } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
- * Resolve `<<` as yaml.v2 does in strict mode, which is not what YAML 1.1 says: a merge is decoded into what is there
- * already, in the order of the file. So the keys of a node definition replace those that came in through `<<`, its maps
- * (`env`, `labels`) are merged key by key, its lists are replaced; and a key of a *map* that was merged in can't be given
- * again ("already set in map").
- * @throws YamlRefusal for such a key
+ * Resolves `<<` as yaml.v2 does in strict mode, which differs from YAML 1.1. A merge is decoded into the existing
+ * value, in file order. So a node definition's scalars and lists replace those from `<<`, and its maps (`env`,
+ * `labels`) are merged key by key. In a Go map, a merged key cannot be set again ("already set in map").
+ * @throws YamlParseError if such a key is set again
  */
 export function resolveMergeKeys(root: YamlNodeRef, shape: ValueShape): YamlNodeRef {
   return { ...root, node: decode(undefined, root.node, shape) };
 }
 
-/** Links of all types at once: only what lies below their keys matters here. */
+/** The fields of all link types combined. Only the shapes of their values matter here. */
 const allLinkFields: FieldShapes = Object.assign({}, ...Object.values(linkTypes)) as FieldShapes;
 
 function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): YamlNode {
@@ -47,7 +46,7 @@ function decodeMapping(
   let entries = new Map(into?.type === 'mapping' ? into.entries : []);
   const merge = (after: number): void => {
     for (const { use } of (node.merges ?? []).filter((m) => m.after === after)) {
-      // of a list the first wins, so the last is decoded first
+      // In a list of merges the first wins, so decode the last one first.
       const sources = use.node.type === 'sequence' ? use.node.items.toReversed() : [use];
       for (const source of sources) {
         const before: YamlMapping = { type: 'mapping', entries, inFlow: node.inFlow };

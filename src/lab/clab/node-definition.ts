@@ -1,13 +1,13 @@
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LabFile } from './lab-file.ts';
 
-/** A text of the lab file and where it is written. */
+/** A string from the lab file, with its location. */
 export interface LocatedString {
   readonly text: string;
   readonly path: YamlPath;
 }
 
-/** A node definition as one place of the file gives it: a node, a group, a kind, or `defaults`. */
+/** One level of a node's definition: the node itself, a group, a kind, or `defaults`. */
 export class NodeDefinition {
   readonly path: YamlPath;
   readonly #file: LabFile;
@@ -17,14 +17,14 @@ export class NodeDefinition {
     this.path = path;
   }
 
-  /** Those that have a value: null is "nothing" to Go. */
+  /** Returns the keys that have a value. Go treats null as unset. */
   keys(): readonly string[] {
     return this.#file
       .keysAt(this.path)
       .filter((key) => this.#file.valueAt([...this.path, key]) !== null);
   }
 
-  /** undefined where it is absent or empty, which is the same to containerlab */
+  /** Returns undefined if the value is absent or empty. containerlab treats both the same. */
   text(key: string): LocatedString | undefined {
     const path = [...this.path, key];
     const text = this.#file.textAt(path);
@@ -49,7 +49,7 @@ export class NodeDefinition {
     );
   }
 
-  /** undefined: a list or a map, which strict.ts complains about */
+  /** Returns undefined for a list or a map, which the strict check reports. */
   #locatedString(path: YamlPath): LocatedString | undefined {
     const text = this.#file.textAt(path);
     return text === undefined ? undefined : { text, path };

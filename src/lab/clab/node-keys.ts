@@ -1,13 +1,13 @@
 import { nestedShapes, textMap, textList } from './shape.ts';
 import type { ValueShape } from './shape.ts';
 
-/** What becomes of a key under a driver. Sentences for docs/reference/lab-keys.md. */
+/** How a driver handles a key. The sentences appear in docs/reference/lab-keys.md. */
 export type KeySupport =
-  /** it is honoured, or nothing is lost without it */
+  /** The key works, or ignoring it changes nothing. */
   | { readonly does: string }
   /**
-   * said by node and key when a lab has it: why not, and what to do; not for the value `unless`, which loses nothing, nor for the
-   * part of it that `but` is about
+   * The key is ignored, and chaos prints this note for each node that uses it. The value `unless` is supported, and
+   * `but` describes a part of the key that works.
    */
   | { readonly lost: string; readonly unless?: string; readonly but?: string };
 
@@ -17,7 +17,7 @@ export interface NodeKey {
   readonly containerlab: KeySupport;
 }
 
-/** The drivers that raise lab files, as they are called in the table. */
+/** The drivers that start labs from lab files. */
 export const LAB_FILE_DRIVERS = ['netns', 'containerlab'] as const;
 
 const supported = (shape: ValueShape, does: string): NodeKey => ({
@@ -45,7 +45,7 @@ const VENDOR_ONLY =
 const NO_EFFECT = 'no effect on a running lab';
 const SAME_AS_DOCKER = { does: 'same as in Docker' };
 
-/** Every key that containerlab 0.79 takes in a node, a kind, a group and in `defaults` (types/node_definition.go). */
+/** All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   kind: supported(
     'text',

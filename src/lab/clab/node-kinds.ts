@@ -1,4 +1,4 @@
-/** What each kind of node becomes; a kind that containerlab has and we can't raise is 'vendor' or has its reason. */
+/** How each node kind is implemented, or why it is rejected. The other containerlab kinds are in `vendorKinds`. */
 export const nodeKinds: Readonly<
   Record<string, 'image' | 'bridge' | { readonly refused: string }>
 > = {
@@ -16,7 +16,7 @@ export const nodeKinds: Readonly<
   },
 };
 
-/** Kinds of containerlab that are somebody's network operating system: they need that vendor's image and Docker. */
+/** The containerlab kinds for vendor network operating systems. They need the vendor's image and Docker. */
 export const vendorKinds: readonly string[] = [
   'nokia_srlinux',
   'srl',

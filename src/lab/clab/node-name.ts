@@ -1,10 +1,10 @@
 import type { LabFile } from './lab-file.ts';
 
 const RESERVED_NAMES = ['host', 'mgmt-net', 'macvlan'];
-/** sethostname(2) takes 64 bytes; names also become file and directory names */
+/** sethostname(2) accepts 64 bytes. Node names are also used as file and directory names. */
 const MAX_NAME_LENGTH = 63;
 
-/** What containerlab, its links and the kernel take for a name. */
+/** Checks that containerlab, the link syntax and the kernel all accept the name. */
 export function checkNodeName(file: LabFile, name: string): void {
   const reject = (message: string, expected?: string): void => {
     file.report(['topology', 'nodes', name], { message, ...(expected && { expected }) }, 'key');

@@ -5,14 +5,14 @@ import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 
-/** Given on to Docker as they are. */
+/** These keys are passed to Docker unchanged. */
 const CONTAINER_STRING_KEYS = ['memory', 'cpu-set', 'cgroupns-mode'] as const;
 const CONTAINER_LIST_KEYS = ['cap-add', 'security-opts', 'devices'] as const;
 
-/** Docker's defaults, where a check says nothing (moby, daemon/health.go). */
+/** Docker's defaults (moby, daemon/health.go). */
 const HEALTH_CHECK_DEFAULTS = { interval: 30, timeout: 30, retries: 3, 'start-period': 0 } as const;
 
-/** What the end of a stage is for us. */
+/** The state that a node reaches at the end of each stage. */
 const STATE_AFTER_STAGE: Readonly<Record<string, WaitFor['until']>> = {
   create: 'created',
   'create-links': 'linked',
@@ -21,14 +21,14 @@ const STATE_AFTER_STAGE: Readonly<Record<string, WaitFor['until']>> = {
   exit: 'exited',
 };
 
-/** Stages in which a node may wait, in order. */
+/** The stages in which a node can wait, in order. */
 const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before']])[] = [
   ['create', 'created'],
   ['create-links', 'linked'],
   ['configure', undefined],
 ];
 
-/** Reads what a node says of how it runs; undefined where it says nothing. */
+/** Reads the settings that control how a node runs. Returns undefined if there are none. */
 export function readNodeSettings(
   file: LabFile,
   node: InheritedNode,
@@ -36,7 +36,7 @@ export function readNodeSettings(
 ): NodeSettings | undefined {
   const reader = new NodeSettingsReader(file, node);
   const { command, ...others } = reader.read();
-  // an image that runs as it is gets them from containerlab
+  // For a foreign image, containerlab applies `entrypoint` and `cmd`.
   const settings = command === undefined || isForeign ? others : { ...others, command };
   return Object.keys(settings).length === 0 ? undefined : settings;
 }
@@ -50,7 +50,7 @@ class NodeSettingsReader {
     this.#node = node;
   }
 
-  /** Go cuts off what an integer has no room for. */
+  /** Go truncates the fraction when it decodes an integer. */
   #integer(key: string): number | undefined {
     const value = this.#node.number(key);
     return value === undefined ? undefined : Math.trunc(value);
@@ -65,7 +65,7 @@ class NodeSettingsReader {
     const dns = this.#dns();
     const tmpfs = this.#tmpfs();
     const shmBytes = this.#bytes('shm-size');
-    // read for its complaint: what is no size is refused here, and not by Docker
+    // Read only for validation, so that an invalid size is rejected here and not by Docker.
     this.#bytes('memory');
     const container = this.#container();
     const waitFor = this.#waitFor();
@@ -95,7 +95,7 @@ class NodeSettingsReader {
     }
   }
 
-  /** '64mb', '1Gb', '512 KiB', '67108864': as go-humanize reads it. */
+  /** Reads a size as go-humanize does: '64mb', '1Gb', '512 KiB', '67108864'. */
   #bytes(key: string): number | undefined {
     const written = this.#node.text(key);
     if (written === undefined) return undefined;
@@ -240,7 +240,7 @@ const UNITS: Readonly<Record<string, number>> = {
   tib: 2 ** 40,
 };
 
-/** go-humanize, ParseBytes: powers of ten but for those with an i. */
+/** Implements go-humanize's `ParseBytes`. Units are decimal unless they contain an `i`. */
 export function parseByteSize(text: string): number | undefined {
   const [, digits, unit = ''] = /^([\d.,]+)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
   const factor = UNITS[unit.toLowerCase()];

@@ -6,21 +6,21 @@ import type { EndpointReader } from './endpoint-reader.ts';
 import type { ChaosVars } from './link-vars.ts';
 import type { LinkType } from './shape.ts';
 
-/** An interface of a node that no wire leads away from. */
+/** A node interface that has no peer. */
 export interface ParsedLooseEnd {
   readonly end: TopologyEndpoint;
-  /** bytes */
+  /** In bytes. */
   readonly mtu: number;
 }
 
-/** What a link of one end says of itself. */
+/** The settings of a link with one endpoint. */
 export type OneEndedLink = Pick<ChaosVars, 'name' | 'rateBitPerSec' | 'queueLimitPackets'> & {
   readonly mtu: number;
 };
 
-/** Ends at one and the same thing out of the lab, that reach each other through it. */
+/** Endpoints that reach each other through the same external network. */
 export interface ExternalLan {
-  /** of the switch that stands in for it: 'macvlan-eth0', 'mgmt-lan' */
+  /** The name of the switch that replaces it, such as 'macvlan-eth0' or 'mgmt-lan'. */
   readonly name: string;
   readonly ends: readonly (OneEndedLink & {
     readonly end: TopologyEndpoint;
@@ -38,17 +38,19 @@ const EXTERNAL_LINK_TYPES: Readonly<Record<string, OneEndedType>> = {
 
 type OneEndedEntry = ExternalLan['ends'][number] & {
   readonly type: OneEndedType;
-  /** undefined: nobody of the lab can be met there */
+  /** Undefined if no other lab node can be reached through this endpoint. */
   readonly lan: string | undefined;
 };
 
 const MACVLAN_MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
 
 /**
- * Links of one end in the lab. A `dummy` is one by design. What leads out of the lab (`host`, `mgmt-net`, `macvlan`,
- * `vxlan`) can't be honoured without a way around every fault: the node gets the interface, so that what it configures
- * works, and nobody answers there but other nodes of the lab. Those are reached by `mgmt-net` and by `macvlan` of mode bridge
- * with the same parent: a switch stands in, and faults act on the wires to it.
+ * Collects the links that have only one endpoint in the lab: `dummy` links and external links (`host`, `mgmt-net`,
+ * `macvlan`, `vxlan`). A real external link would let traffic bypass every fault. So the node gets the interface, and
+ * its configuration works, but only other lab nodes answer there.
+ *
+ * Nodes reach each other through `mgmt-net`, and through `macvlan` in bridge mode with the same parent. A switch
+ * replaces that network, and faults act on the links to it.
  */
 export class OneEndedLinks {
   readonly #file: LabFile;
@@ -60,7 +62,7 @@ export class OneEndedLinks {
     this.#ends = ends;
   }
 
-  /** A link of an explicit type. */
+  /** Reads a link with an explicit type. */
   read(path: YamlPath, type: OneEndedType, link: OneEndedLink): void {
     const keyPath = [...path, 'endpoint'];
     if (!isMap(this.#file.valueAt(keyPath))) {
@@ -76,7 +78,10 @@ export class OneEndedLinks {
       this.#entries.push({ ...link, path, type, end, lan: this.#readLanName(path, type) });
   }
 
-  /** `host:veth1`, `mgmt-net:veth1`, `macvlan:eth0` as an end of a link without a type: true where there is one. */
+  /**
+   * Reads a link without a type if one endpoint is external (`host:veth1`, `mgmt-net:veth1`, `macvlan:eth0`). Returns
+   * whether it is such a link.
+   */
   readBrief(path: YamlPath, link: OneEndedLink): boolean {
     for (const index of [0, 1]) {
       const keyPath = [...path, 'endpoints', index];
@@ -98,7 +103,7 @@ export class OneEndedLinks {
     return false;
   }
 
-  /** The lans that nodes of this lab share. */
+  /** The external networks that several endpoints share. */
   get lans(): readonly ExternalLan[] {
     const names = new Set(this.#entries.flatMap(({ lan }) => lan ?? []));
     return [...names]
@@ -161,7 +166,10 @@ export class OneEndedLinks {
   }
 }
 
-/** Interfaces of mode bridge with one parent reach each other (ip-link(8)), as do those at containerlab's own bridge. */
+/**
+ * Bridge-mode macvlan interfaces with the same parent reach each other (ip-link(8)). So do interfaces on containerlab's
+ * management bridge.
+ */
 function lanName(type: OneEndedType, hostInterface: string, mode: string): string | undefined {
   if (type === 'mgmt-net') return 'mgmt-lan';
   const isShared = type === 'macvlan' && (mode === '' || mode === 'bridge');

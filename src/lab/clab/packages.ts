@@ -4,22 +4,22 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 
-/** Names of Debian's packages; undefined where nobody has read the archive's lists. */
+/** The names of Debian's packages, or undefined if the package lists have not been read yet. */
 export type PackageNames = ReadonlySet<string> | undefined;
 
-/** deb-control(5) */
+/** See deb-control(5). */
 const PACKAGE_NAME_PATTERN = /^[a-z\d][a-z\d+.-]+$/;
 const CHAOS_VAR_KEYS = ['packages'];
 const EXPECTED = 'config: {vars: {chaos: {packages: [haproxy]}}}';
 
-/** Where `config: {vars: {chaos: {…}}}` of a node is, at each place that defines it, the most specific first. */
+/** Returns the path of `config: {vars: {chaos: {…}}}` at each level that defines it, most specific first. */
 function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPath[] {
   return node.levels
     .map(({ path }) => [...path, 'config', 'vars', 'chaos'])
     .filter((path) => file.valueAt(path) !== undefined);
 }
 
-/** Does `config` say something that is for a vendor's kind? */
+/** Checks whether `config` has settings for a vendor kind. */
 export function hasVendorConfig(file: LabFile, node: InheritedNode): boolean {
   return node.levels.some(({ path }) =>
     file.keysAt([...path, 'config', 'vars']).some((name) => name !== 'chaos'),
@@ -27,10 +27,11 @@ export function hasVendorConfig(file: LabFile, node: InheritedNode): boolean {
 }
 
 /**
- * The Debian packages that a node has beside its image, sorted. containerlab carries `config.vars` along for its configuration
- * engine. It merges the maps in there key by key, and of a list takes the most specific one whole (types/topology.go,
- * utils/env.go): so [] takes away what is inherited.
- * @param where of `packages`; undefined: nothing says it
+ * Returns the sorted Debian packages that a node adds to its image, and the path of the `packages` key. Returns
+ * undefined if no level sets it.
+ *
+ * containerlab keeps `config.vars` for its configuration engine. It merges maps key by key, but takes the most specific
+ * list as a whole (types/topology.go, utils/env.go). So [] removes inherited packages.
  */
 export function readPackages(
   file: LabFile,
@@ -70,7 +71,7 @@ function checkVars(file: LabFile, path: YamlPath): void {
   }
 }
 
-/** Complains about those that the archive does not have. */
+/** Reports packages that are not in the Debian archive. */
 export function checkPackageNames(file: LabFile, where: YamlPath, known: PackageNames): void {
   const list = file.valueAt(where);
   if (known === undefined || !Array.isArray(list)) return;

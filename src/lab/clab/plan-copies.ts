@@ -2,15 +2,15 @@ import { basename } from 'node:path';
 import type { Topology } from '../topology.ts';
 
 export interface PlannedCopies {
-  /** the same lab with bind sources relative to the run directory */
+  /** The same lab, with bind sources relative to the run directory. */
   readonly topology: Topology;
-  /** `from`: absolute path of a file or directory; `to`: relative to the run directory. Each source once */
+  /** One entry per source file or directory. `from` is absolute, and `to` is relative to the run directory. */
   readonly copies: readonly { readonly from: string; readonly to: string }[];
 }
 
 /**
- * Plan how the files that a lab binds come into a run directory (`lab/<n>/<basename>`), so that a run holds all that it
- * was made from. Pure: the caller copies.
+ * Plans the copies of a lab's bound files into the run directory (`lab/<n>/<basename>`), so that a run contains all its
+ * inputs. The caller does the copying.
  */
 export function planCopies(topology: Topology): PlannedCopies {
   const destinations = new Map<string, string>();
@@ -24,7 +24,6 @@ export function planCopies(topology: Topology): PlannedCopies {
   };
 }
 
-/** The same lab with what it binds in other places. */
 export function mapBindSources(
   topology: Topology,
   mapSource: (source: string) => string,

@@ -1,17 +1,16 @@
 import { isMap } from '../../scenario/is-map.ts';
 import type { LabDrawing } from '../topology.ts';
 
-/** Further away is no place in a picture. */
 const MAX_COORDINATE = 1e7;
 
-/** The file beside a lab file in which containerlab's editors (VS Code, web, desktop) keep where its nodes stand. */
+/** Returns the file in which containerlab's editors (VS Code, web, desktop) store the node positions. */
 export function annotationsPath(labFile: string): string {
   return `${labFile}.annotations.json`;
 }
 
 /**
- * Where an editor has put the nodes of a lab. Nodes that the lab does not have any more are passed over, as is everything that
- * is no place. A file that cannot be read says why: a lab needs no picture to work.
+ * Reads the node positions saved by an editor, skipping unknown nodes and invalid positions. An unreadable file results
+ * in a `problem` instead of an error, because a lab works without positions.
  */
 export function readDrawing(text: string, file: string, nodes: readonly string[]): LabDrawing {
   const names = new Set(nodes);
@@ -23,7 +22,7 @@ export function readDrawing(text: string, file: string, nodes: readonly string[]
     return unusableDrawing(file, 'it is not valid JSON');
   }
   if (!isMap(annotations)) return unusableDrawing(file, 'it is not a JSON object');
-  // a bridge of the machine is a network there, and a node in the lab file
+  // The editors store a host bridge as a network, although it is a node in the lab file.
   const lists = [annotations['networkNodeAnnotations'], annotations['nodeAnnotations']];
   const entries = lists.flatMap((list): readonly unknown[] => (Array.isArray(list) ? list : []));
   const positions = entries.flatMap((entry) => {

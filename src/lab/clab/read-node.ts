@@ -26,15 +26,15 @@ import { EXPECTED_IMAGES, unknownImageProblem, findUnknownRelease } from './unkn
 export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
   readonly lab: string;
   readonly readFile: ((path: string) => string | undefined) | undefined;
-  /** variables by the path of their file, as far as they have been read */
+  /** The variables of the env files read so far, by path. */
   readonly envFiles: Map<string, Readonly<Record<string, string>>>;
-  /** containerlab runs it: any kind and image will do */
+  /** Whether containerlab already runs the lab. If so, any kind and image is accepted. */
   readonly isRunning: boolean;
   readonly foreignImages: boolean;
   readonly mapImage: (image: string) => string;
   readonly isPulled: (image: string) => boolean;
   readonly packageNames: (node: Pick<TopologyNode, 'image' | 'mappedImage'>) => PackageNames;
-  /** complained about already: once for all nodes that have it */
+  /** The images that were already reported, so that each is reported once for all nodes. */
   readonly unknownImages: Set<string>;
 }
 
@@ -45,14 +45,14 @@ export interface ParsedNode {
 }
 
 const IMAGE_LABEL = 'chaos.image';
-/** One node with everything that it inherits; undefined (and complaints) where it can't be raised. */
+/** Reads a node with its inherited settings. If it cannot be started, reports the problems and returns undefined. */
 export function readNode(
   file: LabFile,
   name: string,
   context: ReadNodeContext,
 ): ParsedNode | undefined {
   const value = file.valueAt(['topology', 'nodes', name]);
-  // `r1:` alone inherits everything; what is neither empty nor a map has been complained about
+  // An empty node (`r1:`) inherits everything. Any other value that is not a map has already been reported.
   if (value !== null && !isMap(value)) return undefined;
   return new NodeReader(file, name, context).read();
 }
@@ -117,7 +117,7 @@ class NodeReader {
     return { node, image, notHonoured: this.#notHonoured };
   }
 
-  /** Beside those of the image; undefined where there are none. */
+  /** Returns the packages to add to the image, or undefined if there are none. */
   #readPackages(image: ImageDefinition): readonly string[] | undefined {
     if (this.#context.isRunning) return undefined;
     const read = readPackages(this.#file, this.#node);
@@ -141,7 +141,7 @@ class NodeReader {
     return names;
   }
 
-  /** Daemons that somebody has asked for, by their packages or their configurations. */
+  /** Reports daemons that have a package but no configuration, or a configuration but no package. */
   #reportUnstartedDaemons(
     image: ImageDefinition,
     { packages = [], binds, exec, settings }: TopologyNode,
@@ -190,7 +190,7 @@ class NodeReader {
     this.#file.report(written.path, {
       message,
       expected: 'linux or bridge',
-      // frr: a kind of newer labs, which containerlab 0.79 has not
+      // Newer labs use the kind `frr`, which containerlab 0.79 does not have.
       ...((vendorKinds.includes(kind) || kind === 'frr') && {
         hint: 'you may be able to use FRRouting instead: kind: linux, image: quay.io/frrouting/frr',
       }),
@@ -199,7 +199,7 @@ class NodeReader {
     return undefined;
   }
 
-  /** containerlab knows a kind in any case, and its entry of `kinds` as it is written only. */
+  /** containerlab accepts a kind in any case, but its lookup in `kinds` is case-sensitive. */
   #reportKindCaseMismatch(written: LocatedString): void {
     const kinds = this.#file.keysAt(['topology', 'kinds']);
     if (kinds.includes(written.text)) return;
@@ -209,7 +209,7 @@ class NodeReader {
     this.#reportIgnored('kind', written, message);
   }
 
-  /** A group may be a mere label; one that sounds like a group of the file is mostly meant to be it. */
+  /** A group may be only a label, but a name similar to a defined group is probably a typo. */
   #reportMisspelledGroup(): void {
     const { group } = this.#node;
     const groups = this.#file.keysAt(['topology', 'groups']);
@@ -220,7 +220,7 @@ class NodeReader {
     this.#reportIgnored('group', group, message);
   }
 
-  /** What the lab file says, or what it is to mean. */
+  /** Returns the image in the lab file, after applying the image mapping. */
   #requestedImage(): LocatedString | undefined {
     const written = this.#node.text('image');
     return written && { ...written, text: this.#context.mapImage(written.text) };
@@ -237,7 +237,7 @@ class NodeReader {
     }
     if (written === undefined) {
       const message = `node '${this.#node.name}' has no image and does not inherit one`;
-      // what would have given it one, had it been written as it is called
+      // A misspelled kind or group may be the reason why the node inherits no image.
       const cause = this.#notHonoured.findLast(({ key }) => key === 'kind' || key === 'group');
       this.#file.report(
         this.#path,
@@ -250,7 +250,7 @@ class NodeReader {
       );
       return undefined;
     }
-    // a label that containerlab carries along: which of ours stands for an image that only its author knows
+    // This label, which containerlab ignores, selects the built-in image that replaces a custom image.
     const imageLabel = this.#node.map('labels').get(IMAGE_LABEL);
     if (imageLabel === undefined && this.#context.isPulled(written.text)) return foreignImage;
     const { text, path } = imageLabel ?? written;
@@ -261,7 +261,7 @@ class NodeReader {
     if (this.#context.unknownImages.has(text)) return undefined;
     this.#context.unknownImages.add(text);
     const { hint, ...problem } = releaseProblem ?? unknownImageProblem(text, this.#node.name);
-    // whoever chose one of ours by its label has only mistyped it
+    // If the label selects the image, the name is only a typo and the hint does not apply.
     const showHint = imageLabel === undefined && hint !== undefined;
     this.#file.report(path, showHint ? { ...problem, hint } : problem);
     return undefined;
@@ -269,7 +269,7 @@ class NodeReader {
 
   #checkNetworkMode(): void {
     const mode = this.#node.text('network-mode');
-    // none: without a management network, every node is like this
+    // `none` needs no handling, because no node is connected to a management network.
     if (
       this.#context.isRunning ||
       mode === undefined ||
@@ -288,7 +288,7 @@ class NodeReader {
     this.#notHonoured.push({ node: this.#node.name, key, message, position });
   }
 
-  /** `env` over the variables of the `env-files`. */
+  /** Returns the variables of the `env-files`, overridden by `env`. */
   #readEnvironment(): Readonly<Record<string, string>> {
     const variables: Record<string, string> = {};
     for (const written of this.#node.list('env-files')) {
@@ -307,7 +307,7 @@ class NodeReader {
     return { ...variables, ...Object.fromEntries(entries) };
   }
 
-  /** An env file is read once, however many nodes have it, and what is wrong in it is said once. */
+  /** Reads each env file once, so its problems are reported once even if several nodes use it. */
   #loadEnvFile(written: LocatedString): Readonly<Record<string, string>> {
     const { readFile, envFiles } = this.#context;
     const path = resolveHostPath(written.text, this.#context);
@@ -330,7 +330,7 @@ class NodeReader {
     return variables;
   }
 
-  /** containerlab's magic variables. */
+  /** Expands containerlab's magic variables. */
   readonly #expand = (text: string): string => {
     const { directory, lab } = this.#context;
     const { name } = this.#node;
@@ -342,7 +342,6 @@ class NodeReader {
   };
 }
 
-/** 'frrouting/fr:8' is nearer to 'frrouting/frr' than to 'frr': a name with a slash is compared with such names. */
 function toStringRecord(map: ReadonlyMap<string, LocatedString>): Readonly<Record<string, string>> {
   return Object.fromEntries([...map].map(([name, { text }]) => [name, text]));
 }

@@ -20,32 +20,32 @@ import type { Environment } from './substitute.ts';
 import type { TemplateValue } from './template-functions.ts';
 
 export interface ReadTopologyOptions {
-  /** what `${VAR}` in the file stands for; HOME is what `~` stands for */
+  /** The values for `${VAR}` in the file. HOME also expands `~`. */
   readonly environment: Environment;
-  /** what the lab's variables files say, where the lab is a Go template */
+  /** The content of the variables files, if the lab is a Go template. */
   readonly variables?: TemplateValue;
-  /** the text of a file (env-files), undefined where there is none */
+  /** Reads an env file. Returns undefined if it does not exist. */
   readonly readFile?: (path: string) => string | undefined;
-  /** whether a bound file or directory is there; left out: not checked */
+  /** Checks whether a bound file or directory exists. If omitted, binds are not checked. */
   readonly exists?: (path: string) => boolean;
-  /** whether an image that none of ours stands for is taken as it is (containers) or refused; default: refused */
+  /** Whether to accept images that no built-in image replaces, as the container driver can. Default: false. */
   readonly foreignImages?: boolean;
-  /** which image is meant by one that the file names; default: that one */
+  /** Maps an image in the file to the image to use. Default: no mapping. */
   readonly mapImage?: (image: string) => string;
-  /** whether an image is here as it is; default: none is */
+  /** Checks whether an image has been pulled. Default: none has. */
   readonly isPulled?: (image: string) => boolean;
-  /** which packages the archive has for a node's image of ours; default: nobody knows */
+  /** Returns the packages that are available for a node's built-in image. Default: unknown. */
   readonly packageNames?: (node: Pick<TopologyNode, 'image' | 'mappedImage'>) => PackageNames;
-  /** absolute; relative paths of the file start here. Default: where the file is */
+  /** The absolute base directory for relative paths. Default: the file's directory. */
   readonly directory?: string;
-  /** containerlab has deployed it: kinds and images of any vendor are good, and all of it is honoured */
+  /** Whether containerlab has deployed the lab. If so, all kinds, images and keys are accepted. */
   readonly isRunning?: boolean;
 }
 
 /**
- * Read a containerlab topology file: substitution, inheritance, nodes, links, as containerlab 0.79 does it.
- * @param file as the user named it: errors and `Topology.file` carry it
- * @throws ChaosError 'invalid' with every problem at its position
+ * Reads a containerlab topology file as containerlab 0.79 does, including substitution and inheritance.
+ * @param file The path as the user gave it. It appears in errors and in `Topology.file`.
+ * @throws ChaosError 'invalid' with the position of every problem
  */
 export function readTopology(text: string, file: string, options: ReadTopologyOptions): Topology {
   const lab = openLabFile(text, file, options);
@@ -96,7 +96,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
     ...parsedLinks.notHonoured,
   ];
   const linkEnds = isRunning ? [] : links.flatMap(({ a, b }) => [a, b]);
-  // labs have thousands of nodes: nobody may look for his own among all
+  // Group by node once, because a search per node is too slow for labs with thousands of nodes.
   const ends = groupBy(
     [...parsedLinks.looseEnds.map(({ end }) => end), ...linkEnds],
     ({ node }) => node,
@@ -105,7 +105,7 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
   const topologyNodes = [
     ...nodes.map(({ node }) => ({
       ...withLooseEnds(node, looseEnds.get(node.name) ?? [], managementByNode.get(node.name)),
-      // an interface may be called by a name that is too long for one
+      // Set the alternative names first, because `exec` lines may use them.
       exec: [...(ends.get(node.name) ?? []).flatMap(altNameCommands), ...node.exec],
     })),
     ...switches.map(({ node }) => node),
@@ -114,8 +114,8 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
 }
 
 /**
- * The lab file as containerlab understands it, before anything is resolved: what `writeDocument` writes.
- * @throws ChaosError 'invalid' with every problem of its form
+ * Reads a lab file without resolving inheritance. The result can be passed to `writeDocument`.
+ * @throws ChaosError 'invalid' with every structural problem
  */
 export function readDocument(
   text: string,
@@ -151,7 +151,7 @@ function openLabFile(
   return lab;
 }
 
-/** With the interfaces that lead nowhere. */
+/** Adds the management interface and the interfaces without a peer to a node. */
 function withLooseEnds(
   node: TopologyNode,
   ends: ParsedLinks['looseEnds'],
@@ -195,7 +195,9 @@ function checkNodes(lab: LabFile): void {
   }
 }
 
-/** `vars.chaos.name`, else `a~b` where one link joins the two nodes, else `a:eth1~b:eth1`. */
+/**
+ * Assigns link IDs: `vars.chaos.name` if set, `a~b` for the only link between two nodes, and otherwise `a:eth1~b:eth1`.
+ */
 function nameLinks(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
   const pairs = new Map<string, number>();
   for (const link of links) pairs.set(nodePairKey(link), (pairs.get(nodePairKey(link)) ?? 0) + 1);
@@ -217,7 +219,7 @@ function nodePairKey(link: Pick<TopologyLink, 'a' | 'b'>): string {
   return [link.a.node, link.b.node].sort().join('~');
 }
 
-/** What the image of a node says about the node's environment. */
+/** Lets each node's image validate the node's environment variables. */
 function checkImages(
   lab: LabFile,
   nodes: readonly ParsedNode[],
@@ -239,7 +241,7 @@ function checkImages(
   }
 }
 
-/** Nodes that wait for each other would wait for ever. */
+/** Rejects `wait-for` entries that would block forever. */
 function checkWaits(lab: LabFile, nodes: readonly ParsedNode[]): void {
   const waits = new Map(nodes.map(({ node }) => [node.name, node.settings?.waitFor ?? []]));
   for (const [name] of waits) {

@@ -5,8 +5,8 @@ import { parseGoNumber } from './go-scalars.ts';
 import type { TemplateValue } from './template-functions.ts';
 
 /**
- * What a file of variables for lab templates says, with the values that yaml.v2 gives them: `010` is 8. undefined: nothing,
- * as of a file with comments alone.
+ * Reads a variables file for lab templates, with the values that yaml.v2 produces (`010` is 8). Returns undefined if
+ * the file has no content except comments.
  * @throws ChaosError 'invalid'
  */
 export function readVariables(text: string, file: string): TemplateValue {
@@ -27,7 +27,7 @@ export function readVariables(text: string, file: string): TemplateValue {
   });
 }
 
-/** A key without a value is Go's nil, as one that nobody gives. */
+/** A key without a value becomes Go's nil, like a missing key. */
 function toTemplateValue(node: YamlNode): TemplateValue {
   switch (node.type) {
     case 'scalar':

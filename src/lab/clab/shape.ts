@@ -1,7 +1,7 @@
 /**
- * What a value of a lab file looks like, as the Go type behind it reads it (containerlab 0.79 through yaml.v2).
- * text: string; whole: an integer; unsigned: one of 0 or more; number: float64; flag: bool; duration: time.Duration; any: interface{};
- * link: one of the link definitions, by its `type`.
+ * The shape of a value in a lab file, after the Go type that decodes it (containerlab 0.79 with yaml.v2).
+ * text: string; whole: integer; unsigned: non-negative integer; number: float64; flag: bool; duration: time.Duration;
+ * any: interface{}; link: the link definition selected by `type`.
  */
 export type ValueShape =
   | 'text'
@@ -13,9 +13,9 @@ export type ValueShape =
   | 'any'
   | 'link'
   | { readonly list: ValueShape }
-  /** a Go map: its keys are the user's */
+  /** A Go map, with arbitrary keys. */
   | { readonly map: ValueShape }
-  /** a Go struct: other keys are refused */
+  /** A Go struct. Unknown keys are rejected. */
   | { readonly fields: FieldShapes };
 
 export type FieldShapes = Readonly<Record<string, ValueShape>>;
@@ -41,7 +41,7 @@ type NestedKey =
   | 'extras'
   | 'components';
 
-/** types/types.go, types/stages.go, types/component.go */
+/** See types/types.go, types/stages.go and types/component.go. */
 export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
   stages: {
     fields: { create: stage, 'create-links': stage, configure: stage, healthy: stage, exit: stage },
@@ -90,7 +90,7 @@ const commonLinkFields: FieldShapes = {
   ipv4: textList,
   ipv6: textList,
   vars: anyMap,
-  // written by containerlab itself into what it exports
+  // containerlab writes this key into the files that it exports.
   deploymentstate: 'unsigned',
 };
 
@@ -129,7 +129,7 @@ export type LinkType =
   | 'vxlan-stitch'
   | 'dummy';
 
-/** links/*.go: what each type of link takes. `brief` is what a link without a type is. */
+/** The fields of each link type (links/*.go). A link without a type is `brief`. */
 export const linkTypes: Readonly<Record<LinkType, FieldShapes>> = {
   brief: { ...commonLinkFields, endpoints: textList },
   veth: vethFields,
@@ -142,14 +142,16 @@ export const linkTypes: Readonly<Record<LinkType, FieldShapes>> = {
   dummy: { ...commonLinkFields, endpoint },
 };
 
-/** As containerlab takes it: in any case, with blanks around it; undefined for what is none. */
+/**
+ * Parses a link type as containerlab does, ignoring case and surrounding spaces. Returns undefined for an unknown type.
+ */
 export function parseLinkType(text: string | undefined): LinkType | undefined {
   if (text === undefined || text === '') return 'brief';
   const type = text.trim().toLowerCase();
   return Object.hasOwn(linkTypes, type) ? (type as LinkType) : undefined;
 }
 
-/** The fields of a map of this shape; undefined where keys are the user's. `type` is that of a link. */
+/** Returns the fields of a struct shape, or undefined for any other shape. `type` selects the link type. */
 export function getShapeFields(shape: ValueShape, type?: string): FieldShapes | undefined {
   if (shape === 'link') return linkTypes[parseLinkType(type) ?? 'brief'];
   return typeof shape === 'object' && 'fields' in shape ? shape.fields : undefined;

@@ -1,8 +1,8 @@
 /**
- * Split a command as containerlab does (github.com/google/shlex): blanks separate; `"` quotes and knows `\`, `'` quotes
- * and knows nothing; `\` takes the next character as it is; `#` at the start of a word comments out the rest of the line.
- * There is no shell: no variables, no globs, no pipes.
- * @throws OpenQuote for a quote or a backslash that is left open
+ * Splits a command into arguments as containerlab does (github.com/google/shlex). Whitespace separates words, and `\`
+ * escapes the next character except inside single quotes. A `#` at the start of a word starts a comment. There is no
+ * shell, so there are no variables, globs or pipes.
+ * @throws UnclosedQuoteError for an unclosed quote or a trailing backslash
  */
 export function splitCommand(command: string): readonly string[] {
   const words: string[] = [];
@@ -35,7 +35,7 @@ export function splitCommand(command: string): readonly string[] {
 }
 
 export class UnclosedQuoteError extends SyntaxError {
-  /** of the quote or the backslash, in the command */
+  /** The index of the quote or backslash in the command. */
   readonly index: number;
 
   constructor(message: string, index: number) {

@@ -7,8 +7,9 @@ import { getElementShape, getShapeFields, parseLinkType } from './shape.ts';
 import type { FieldShapes, ValueShape } from './shape.ts';
 
 /**
- * Complain about everything at `path` that yaml.v2 in strict mode would not decode: unknown keys, values of another
- * shape. `what` names the thing: "node 'a'". null stands for "nothing" anywhere, as in Go.
+ * Reports everything at `path` that yaml.v2 rejects in strict mode: unknown keys and values of the wrong shape. As in
+ * Go, null is valid anywhere.
+ * @param subject The name of the value in messages, such as "node 'a'".
  */
 export function checkStrictly(
   file: LabFile,
@@ -53,7 +54,7 @@ export function checkStrictly(
   }
 }
 
-/** A whole lab file but for its links, whose reader says what is wrong with them. */
+/** Checks a lab file except for its links, which `readLinks` checks. */
 export function checkLabShape(file: LabFile): void {
   checkFields(file, [], { ...labFields, topology: 'any' }, 'a lab file');
   const anyFields = Object.keys(topologyFields).map((key) => [key, 'any'] as const);
@@ -77,7 +78,7 @@ export function checkLabShape(file: LabFile): void {
   }
 }
 
-/** What is written of a link, its ends included; what they lead to is not asked. */
+/** Checks the shape of a link and its endpoints, without resolving them. */
 export function checkLinkShape(file: LabFile, path: YamlPath): void {
   const type = file.textAt([...path, 'type']);
   const fields = parseLinkType(type) === undefined ? undefined : getShapeFields('link', type);
@@ -100,14 +101,14 @@ function checkFields(
   }
 }
 
-/** The reader of links has words of its own for these. */
+/** The link reader has better messages for these keys. */
 const ENDPOINT_KEYS = ['endpoints', 'endpoint'];
 
 function checkElement(file: LabFile, path: YamlPath, shape: ValueShape, subject: string): void {
   checkStrictly(file, path, shape, typeof shape === 'object' ? `an entry of ${subject}` : subject);
 }
 
-/** A quoted number is a text, and no number. */
+/** A quoted number is a string, not a number. */
 function isValidScalar(text: string, plain: boolean, shape: ValueShape): boolean {
   const number = plain ? parseGoNumber(text) : undefined;
   switch (shape) {

@@ -1,6 +1,6 @@
 /**
- * The words of github.com/hellt/envsubst (parse/lex.go): what containerlab replaces variables with. Its oddities are the
- * format's: only the first name after '${' is a variable without a dollar sign, a name '_' is none, ...
+ * A token of github.com/hellt/envsubst (parse/lex.go), which containerlab uses to substitute variables. The lexer keeps
+ * its quirks. For example, only the first name after '${' is a variable without a dollar sign, and '_' is not a name.
  */
 export interface SubstitutionToken {
   readonly type: SubstitutionTokenType;

@@ -8,17 +8,18 @@ import type { SubstitutionToken, SubstitutionOperator } from './substitute-lexer
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface SubstitutedText extends MappedText {
-  /** what containerlab drops without a word: `%.*` of `${x%.*}`, a shell's operator that it does not know */
+  /** Shell operators that containerlab does not know and silently drops, such as `%.*` in `${x%.*}`. */
   readonly dropped: readonly { readonly offset: number; readonly text: string }[];
-  /** variables that nobody has set, and where they stayed: `offset` is of the new text */
+  /** Unset variables that were left in the text. `offset` refers to the substituted text. */
   readonly unset: readonly { readonly offset: number; readonly name: string }[];
 }
 
 /**
- * containerlab's own substitution (github.com/hellt/envsubst 0.2, "no digit, no replace"): `$v ${v} ${v-d} ${v:-d} ${v=d}
- * ${v:=d} ${v+o} ${v:+o}`, where d is a text or one variable; `$$` is a dollar sign. A variable that is unset or empty
- * and has no default stays as `$v` (braces are lost), and what begins with a digit stays as it is written.
- * @throws ChaosError 'invalid' where a closing brace is missing
+ * Substitutes variables as containerlab does (github.com/hellt/envsubst 0.2, "no digit, no replace"). It supports `$v
+ * ${v} ${v-d} ${v:-d} ${v=d} ${v:=d} ${v+o} ${v:+o}`, where d is a string or one variable. `$$` is a dollar sign. An
+ * unset or empty variable without a default stays as `$v`, without braces. A name that starts with a digit is left
+ * unchanged.
+ * @throws ChaosError 'invalid' if a closing brace is missing
  */
 export function substitute(
   source: string,
@@ -90,7 +91,7 @@ class SubstitutionParser {
     return value === '' ? `$${name}` : value;
   }
 
-  /** From the name after `${` to the closing brace. */
+  /** Parses from the name after `${` to the closing brace. */
   #parseBraced(left: SubstitutionToken): string {
     const name = this.#take()?.text ?? '';
     let operator: SubstitutionOperator | undefined;
@@ -117,7 +118,7 @@ class SubstitutionParser {
     return this.#applyOperator(name, operator, operand);
   }
 
-  /** A text goes on to the closing brace, whatever stands in it. */
+  /** Text continues to the closing brace, regardless of the tokens in it. */
   #restOfText(): string {
     let text = '';
     for (;;) {

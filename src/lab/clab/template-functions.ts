@@ -1,4 +1,4 @@
-/** A value in a template; undefined is Go's nil: a variable that no file gives. */
+/** A value in a template. Undefined represents Go's nil, the value of a variable that no file defines. */
 export type TemplateValue =
   | string
   | number
@@ -7,10 +7,10 @@ export type TemplateValue =
   | readonly TemplateValue[]
   | { readonly [key: string]: TemplateValue };
 
-/** @throws RangeError with what is wrong */
+/** @throws RangeError if the arguments are invalid */
 type TemplateFunction = (...values: readonly TemplateValue[]) => TemplateValue;
 
-/** Of text/template's own functions and of containerlab's (utils/template.go) those that are rendered here. */
+/** The supported functions from text/template and from containerlab (utils/template.go). */
 export const templateFunctions: Readonly<Record<string, TemplateFunction>> = {
   and: (...values) => values.find((value) => !isTruthy(value)) ?? values.at(-1),
   or: (...values) => values.find(isTruthy) ?? values.at(-1),
@@ -47,7 +47,7 @@ export class MissingValueError extends RangeError {
   }
 }
 
-/** As `%v` prints it. */
+/** Formats a value like Go's `%v`. */
 export function formatTemplateValue(value: TemplateValue): string {
   if (value === undefined) throw new MissingValueError();
   if (Array.isArray(value)) return `[${value.map(formatTemplateValue).join(' ')}]`;
@@ -74,7 +74,10 @@ function toDivisor(value: TemplateValue): number {
 
 const MAX_SEQUENCE_LENGTH = 10_000;
 
-/** gomplate's: `seq end`, `seq start end`, `seq start end step`; the sign of the step follows from the others. */
+/**
+ * Implements gomplate's `seq end`, `seq start end` and `seq start end step`. The sign of the step follows from start
+ * and end.
+ */
 function sequence(values: readonly number[]): readonly number[] {
   if (values.length < 1 || values.length > 3) throw new RangeError('seq takes 1 to 3 numbers');
   const [start = 1, end = 0, step = 1] = values.length === 1 ? [1, ...values] : values;
@@ -90,7 +93,7 @@ function sequence(values: readonly number[]): readonly number[] {
 
 const TYPE_MISMATCH_MESSAGE = 'cannot compare these types; compare two numbers or two strings';
 
-/** A number is never equal to its text: Go refuses to compare the two. */
+/** Go rejects comparisons between different types, such as a number and a string. */
 function isEqual(a: TemplateValue, b: TemplateValue): boolean {
   if (a !== undefined && b !== undefined && typeof a !== typeof b)
     throw new RangeError(TYPE_MISMATCH_MESSAGE);

@@ -1,4 +1,4 @@
-/** Something in a template that can't be rendered here; `offset` is where in the file. */
+/** An invalid or unsupported construct in a template. `offset` is its position in the file. */
 export class TemplateError extends Error {
   readonly offset: number;
 
@@ -8,7 +8,7 @@ export class TemplateError extends Error {
   }
 }
 
-/** A piece of a Go template (text/template/parse/lex.go): text as it stands, or what is between `{{` and `}}`. */
+/** A part of a Go template (text/template/parse/lex.go): literal text, or an action between `{{` and `}}`. */
 export type TemplateChunk =
   | { readonly type: 'text'; readonly offset: number; readonly text: string }
   | { readonly type: 'action'; readonly offset: number; readonly words: readonly TemplateToken[] };
@@ -16,9 +16,9 @@ export type TemplateChunk =
 export interface TemplateToken {
   readonly type: 'name' | 'variable' | 'field' | 'text' | 'number' | 'mark';
   readonly offset: number;
-  /** a text is without its quotes, a field without its dot, a variable without its dollar sign */
+  /** Without the quotes of a string, the dot of a field, or the dollar sign of a variable. */
   readonly text: string;
-  /** a blank stands before it: `.a.b` is one value, `.a .b` are two */
+  /** Whether whitespace precedes the token. `.a.b` is one value, but `.a .b` is two. */
   readonly spaced: boolean;
 }
 
@@ -51,7 +51,7 @@ export function lexTemplate(source: string): readonly TemplateChunk[] {
 const TOKEN_PATTERN =
   /(?<variable>\$\w*)|(?<field>\.[\p{L}_][\p{L}\p{Nd}_]*)|(?<number>[-+]?(?:0[xXbBoO][\da-fA-F_]+|\d[\d_]*(?:\.\d*)?(?:[eE][-+]?\d+)?|\.\d+))|(?<name>[\p{L}_][\p{L}\p{Nd}_]*)|(?<quoted>"(?:[^"\\\n]|\\.)*")|(?<raw>`[^`]*`)|(?<mark>:=|[|(),=.])/uy;
 
-/** Reads one action; returns where it ends, after `}}`. */
+/** Reads one action and returns the offset after its `}}`. */
 function readAction(source: string, open: number, trims: boolean, chunks: TemplateChunk[]): number {
   const tokens: TemplateToken[] = [];
   let position = open + (trims ? 3 : 2);

@@ -1,7 +1,7 @@
 import { lexTemplate, TemplateError } from './template-lexer.ts';
 import type { TemplateChunk, TemplateToken } from './template-lexer.ts';
 
-/** text/template/parse/node.go, as far as it is rendered here. */
+/** The supported subset of text/template/parse/node.go. */
 export type TemplateNode =
   | { readonly type: 'text'; readonly offset: number; readonly text: string }
   | { readonly type: 'output'; readonly offset: number; readonly pipe: TemplatePipeline }
@@ -14,7 +14,7 @@ export type TemplateNode =
     }
   | { readonly type: 'break' | 'continue'; readonly offset: number };
 
-/** `$a, $b := command | command` */
+/** A pipeline, such as `$a, $b := command | command`. */
 export interface TemplatePipeline {
   readonly offset: number;
   readonly variables: readonly string[];
@@ -22,7 +22,7 @@ export interface TemplatePipeline {
   readonly commands: readonly TemplateCommand[];
 }
 
-/** A function with its arguments, or one value. */
+/** A function with its arguments, or a single value. */
 export type TemplateCommand = readonly TemplateOperand[];
 
 export interface TemplateOperand {
@@ -38,7 +38,7 @@ export interface TemplateOperand {
 
 const UNSUPPORTED_KEYWORDS = ['define', 'template', 'block'];
 
-/** @throws TemplateRefusal */
+/** @throws TemplateError if the template is invalid or unsupported */
 export function parseTemplate(source: string): readonly TemplateNode[] {
   return new TemplateParser(lexTemplate(source)).run();
 }
@@ -61,7 +61,7 @@ class TemplateParser {
     return nodes;
   }
 
-  /** Up to `end` or `else`, whose action has then been begun. */
+  /** Parses nodes up to `end` or `else`, and consumes that keyword. */
   #nodes(): { nodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
     const nodes: TemplateNode[] = [];
     for (;;) {
@@ -108,7 +108,7 @@ class TemplateParser {
       const next = this.#peek();
       if (next?.type === 'name' && (next.text === 'if' || next.text === 'with')) {
         this.#tokenIndex += 1;
-        // `else if` shares the `end`
+        // `else if` shares the `end` of the first `if`.
         otherwise = [this.#control(next.text, this.#offset)];
       } else {
         this.#expectEnd();

@@ -18,9 +18,9 @@ import type {
 import { TemplateError } from './template-lexer.ts';
 
 /**
- * Render a lab file as the Go template that containerlab takes every file for: variables, fields of the variables file,
- * if, with, range, pipelines, comments, trimming, and the functions of `templateFunctions`. `define`, `template` and
- * other functions are refused by name, and so is a value that no variables file gives (Go would print `<no value>`).
+ * Renders a lab file as a Go template, as containerlab does with every file. It supports variables, fields of the
+ * variables file, `if`, `with`, `range`, pipelines, comments, trimming and `templateFunctions`. It rejects `define`,
+ * `template`, other functions, and undefined values (for which Go would print `<no value>`).
  * @throws ChaosError 'invalid' with a position
  */
 export function renderTemplate(source: string, data: TemplateValue, file: string): MappedText {
@@ -182,7 +182,7 @@ class TemplateRenderer {
   #operand({ offset, base, fields }: TemplateOperand): TemplateValue {
     let value = this.#base(base, offset);
     for (const field of fields) {
-      // of what nobody gives, Go takes nothing: `if .a.b` is false without a variables file
+      // In Go, a field of nil is nil, so `if .a.b` is false without a variables file.
       if (value === undefined) return undefined;
       if (typeof value !== 'object' || Array.isArray(value)) {
         const error = new MissingValueError(`: cannot read its field '.${field}'`);

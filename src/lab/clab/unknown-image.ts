@@ -8,7 +8,7 @@ type ImageProblem = Omit<Problem, 'position'>;
 
 export const EXPECTED_IMAGES = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
 
-/** What is wrong with an image that is not here and that none of ours stands for, and what to do. */
+/** Describes an image that is neither pulled nor replaced by a built-in image, and suggests a fix. */
 export function unknownImageProblem(image: string, node: string): ImageProblem {
   const near = suggestImage(image);
   const options = `--image '${image}=${near ?? 'linux'}', or lab: {images: …} in a scenario, or the label chaos.image`;
@@ -22,7 +22,9 @@ export function unknownImageProblem(image: string, node: string): ImageProblem {
   };
 }
 
-/** What is wrong with `frr@sid`; undefined: the image has a release that we know, or a digest, or nothing. */
+/**
+ * Returns the problem with a reference such as `frr@sid`, or undefined if it has a known release, a digest or neither.
+ */
 export function findUnknownRelease(image: string): ImageProblem | undefined {
   const [name = '', release, ...rest] = image.split('@');
   if (release === undefined || release.includes(':')) return undefined;
@@ -35,7 +37,7 @@ export function findUnknownRelease(image: string): ImageProblem | undefined {
   };
 }
 
-/** People call their own builds after the program: `acme/clab-frr`, `frr-ssh`. */
+/** Custom images are often named after their program, such as `acme/clab-frr` or `frr-ssh`. */
 function suggestImage(reference: string): string | undefined {
   const repository = getRepository(reference).toLowerCase();
   const builtInNames = Object.keys(images);

@@ -3,8 +3,8 @@ import { NumberLiteral } from './document.ts';
 import type { DocumentValue, LabDocument } from './document.ts';
 
 /**
- * A lab file that containerlab reads as exactly this document: no anchors, and `$` and `{{` written so that neither its
- * substitution nor its templates touch them.
+ * Returns a lab file that containerlab reads as exactly this document. It has no anchors, and `$` and `{{` are escaped
+ * from substitution and template expansion.
  */
 export function writeDocument(document: LabDocument): string {
   return formatMap(document, '')
@@ -61,7 +61,7 @@ function formatInline(value: DocumentValue): string {
   return String(value);
 }
 
-/** Texts that need no quotes anywhere, whatever reads them. */
+/** Matches strings that need no quotes in any YAML parser. */
 const PLAIN_SCALAR_PATTERN =
   /^[A-Za-z/_][\w./+@%-]*(?::[\w./+@%-]+)*(?: [\w./+@%=-]+(?::[\w./+@%-]+)*)*$/;
 
@@ -75,19 +75,19 @@ function formatScalar(text: string): string {
   return isPlain ? text : escapeExpansion(quote(text));
 }
 
-/** Double quotes; what a YAML reader would refuse, fold or strip is escaped. */
+/** Double-quotes a string, and escapes characters that a YAML parser would reject, fold or strip. */
 function quote(text: string): string {
   const unsafe = /[\u007f-\u009f\u00ad\u2028\u2029\ufeff\ufffe\uffff]/g;
   const escape = (c: string): string => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return JSON.stringify(text).replace(unsafe, escape);
 }
 
-/** `$$` is a dollar sign to containerlab's substitution; `{{"{{"}}` is two braces to a Go template. */
+/** Escapes `$` from containerlab's substitution and `{{` from Go templates. */
 function escapeExpansion(text: string): string {
   return text.replaceAll('$', '$$$$').replaceAll('{{', '{{"{{"}}');
 }
 
-/** A text of several lines as a literal block, where that is the same text. */
+/** Formats a multi-line string as a literal block. Returns undefined if a block would change the string. */
 function formatLiteralBlock(
   text: string,
   indent: string,

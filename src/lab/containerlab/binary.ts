@@ -14,25 +14,25 @@ import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { userCacheDirectory } from '../../linux/paths/cache-directory.ts';
 
-/** XDG_CACHE_HOME, and what Go itself wants (PATH, HOME, GOPROXY, ...). */
+/** Provides XDG_CACHE_HOME and the variables that Go needs (PATH, HOME, GOPROXY and so on). */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 const PACKAGE = 'github.com/srl-labs/containerlab';
 const MODULE_FILES = ['go.mod', 'go.sum'];
 
-/** src/lab/containerlab and dist/lab/containerlab are both three below the package. */
+/** Both src/lab/containerlab and dist/lab/containerlab are three levels below the package root. */
 const moduleDirectory = join(
   dirname(fileURLToPath(import.meta.url)),
   ...['..', '..', '..', 'labs', 'containerlab'],
 );
 
-/** The stock containerlab of the version that labs are checked against, where it has been built; else undefined. */
+/** Returns the path of the pinned, unmodified containerlab, or undefined if it has not been built. */
 export function findContainerlab(environment: Environment): string | undefined {
   const path = binaryPath(environment);
   return existsSync(path) ? path : undefined;
 }
 
-/** @throws ChaosError 'cannot-run-here' when it has not been built */
+/** @throws ChaosError 'cannot-run-here' if containerlab has not been built */
 export function requireContainerlab(environment: Environment): string {
   const path = findContainerlab(environment);
   if (path !== undefined) return path;
@@ -41,17 +41,17 @@ export function requireContainerlab(environment: Environment): string {
   });
 }
 
-/** Of the version that go.mod asks for. */
+/** Checks for the Go version that go.mod requires. */
 function hasGo(env: Environment): boolean {
   const { stdout, status } = spawnSync('go', ['env', 'GOVERSION'], { encoding: 'utf8', env });
   return status === 0 && Number(/^go1\.(\d+)/.exec(stdout)?.[1]) >= 26;
 }
 
 /**
- * Build it from the Go module proxy: the digests of every module are in go.sum, so the same source gives the same
- * program. It lies in ${XDG_CACHE_HOME:-~/.cache}/chaos/containerlab/<digest of go.mod and go.sum>; about 1 minute on 2 cores
- * from nothing, 43 MB.
- * @throws ChaosError 'cannot-run-here' without Go, or when go build fails
+ * Builds containerlab from the Go module proxy. go.sum pins every module, so the same source gives the same binary. The
+ * 43 MB result is cached in ${XDG_CACHE_HOME:-~/.cache}/chaos/containerlab/<digest of go.mod and go.sum>. A clean build
+ * takes about 1 minute on 2 cores.
+ * @throws ChaosError 'cannot-run-here' if Go is missing or the build fails
  */
 export async function buildContainerlab(
   environment: Environment,
@@ -72,7 +72,7 @@ export async function buildContainerlab(
       copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
     await runGoBuild(workDirectory, environment, progress);
     mkdirSync(dirname(path), { recursive: true });
-    // whole or not at all, also when two build at once
+    // The rename is atomic, so concurrent builds are safe.
     renameSync(join(workDirectory, 'containerlab'), path);
   } finally {
     rmSync(workDirectory, { recursive: true, force: true });

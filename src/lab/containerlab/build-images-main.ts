@@ -10,21 +10,21 @@ import { loadImages } from './load-images.ts';
 import { startPrivateDocker } from './private-docker.ts';
 
 /**
- * The program inside the sandbox of src/runner/docker/container-images.ts: `node build-images-main.js <order>`. A line of standard
- * output for each part; what the parts say goes to standard error.
+ * This program builds container images in a sandbox: `node build-images-main.js <request as JSON>`. It prints one line
+ * per step to standard output. The output of the steps goes to standard error.
  */
 
 const WORK_DIRECTORY = '/run/chaos-images';
-/** What dockerd's data root is needed of to start with its images. */
+/** The parts of the data root that dockerd needs to start with its images. */
 const IMAGE_DIRECTORIES = ['image', 'overlay2'];
 
 async function main({ archive, disk, work, images }: ContainerImagesRequest): Promise<void> {
   printProgress(`writing an archive of ${images.map(({ tag }) => tag).join(', ')}`);
   await writeImageArchive(archive, work, images);
-  // in memory: overlay2 does not work on every file system that a cache may be on
+  // Work in memory, because overlay2 does not support every file system that the cache may be on.
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
   mkdirSync(WORK_DIRECTORY);
-  // Docker would write its key to the one, containerd would make a directory in the other
+  // Docker would write its key to /etc, and containerd would create a directory in /opt.
   coverWithOverlay(['/etc'], WORK_DIRECTORY);
   isolateNewEntries('/opt');
   const dataRoot = join(WORK_DIRECTORY, 'docker');
@@ -38,7 +38,7 @@ async function main({ archive, disk, work, images }: ContainerImagesRequest): Pr
   });
   await loadImages(daemon.docker, { archive });
   await daemon.stop();
-  // it is in no namespace of ours
+  // The cgroup is not in a namespace, so it would outlive the sandbox.
   await removeCgroup(cgroupParent);
   printProgress('disk');
   await makeDisk(dataRoot, disk);
@@ -53,13 +53,13 @@ async function makeDisk(dataRoot: string, path: string): Promise<void> {
     if (!IMAGE_DIRECTORIES.includes(name)) rmSync(join(dataRoot, name), { recursive: true });
   }
   const { stdout } = await execa('du', ['--summarize', '--block-size=1M', dataRoot]);
-  // inodes and the last block of each file come on top; holes cost nothing
+  // Add room for inodes and partly used blocks. The file is sparse, so unused space costs nothing.
   const megabytes = Math.ceil(Number.parseInt(stdout, 10) * 1.3) + 64;
   const options = ['-q', '-O', '^has_journal', '-m', '0', '-d', dataRoot];
   await execa('mkfs.ext4', [...options, path, `${String(megabytes)}M`]);
 }
 
-// what root makes is for every user
+// The files that root creates must be readable by all users.
 process.umask(0o022);
 main(JSON.parse(process.argv[2] ?? '') as ContainerImagesRequest).catch((error: unknown) => {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);

@@ -12,13 +12,13 @@ const PACKAGE_BY_PROGRAM = {
   unshare: 'util-linux',
 };
 
-/** For setpriv(1). Its own mounts and processes: all of it is gone when it ends. */
+/** Arguments for setpriv(1). The private mounts and processes disappear when the sandbox exits. */
 const SANDBOX_ARGS = [
   ...['--pdeathsig', 'KILL', 'unshare', '--mount', '--pid', '--fork', '--mount-proc'],
   ...['--ipc', '--uts', '--propagation', 'private', '--kill-child=KILL'],
 ];
 
-/** Has a sandbox make them. @throws ChaosError 'cannot-run-here' */
+/** @throws ChaosError 'cannot-run-here' if the build fails */
 export async function buildImagesInSandbox(
   request: ContainerImagesRequest,
   progress: (line: string) => void,
@@ -36,7 +36,7 @@ export async function buildImagesInSandbox(
   throw new ChaosError('cannot-run-here', 'the images could not be built', { hint });
 }
 
-/** @throws ChaosError 'cannot-run-here' with the packages that are missing */
+/** @throws ChaosError 'cannot-run-here' with the missing packages */
 export async function requireImageBuildPrograms(): Promise<void> {
   const missing: string[] = [];
   for (const [program, packageName] of Object.entries(PACKAGE_BY_PROGRAM)) {

@@ -6,8 +6,8 @@ import type { LabDocker } from './lab-docker.ts';
 import { dockerImageName } from './deploy-document.ts';
 
 /**
- * Before anything is deployed: what the daemon has not is never pulled, but where the lab file asks for it.
- * @throws ChaosError 'lab-failed' with every node whose image is missing, and what to do
+ * Checks before the deployment that Docker has all images. A missing image is pulled only if the lab file asks for it.
+ * @throws ChaosError 'lab-failed' with every node whose image is missing
  */
 export async function checkDockerImages(
   { docker, run }: LabDocker,
@@ -28,13 +28,13 @@ export async function checkDockerImages(
   );
 }
 
-/** containerlab's own key (nodes/config.go); its default would pull what is missing. */
+/** Reads containerlab's `image-pull-policy` (nodes/config.go). Unlike in containerlab, the default is not to pull. */
 function allowsPull({ foreign }: TopologyNode): boolean {
   const policy = foreign?.['image-pull-policy']?.toLowerCase();
   return policy !== undefined && policy !== 'never';
 }
 
-/** The daemon knows every way in which a name may be written. */
+/** Queries the daemon, because it knows all equivalent spellings of an image name. */
 async function hasImage(docker: Docker, image: string): Promise<boolean> {
   try {
     await docker.getImage(image).inspect();

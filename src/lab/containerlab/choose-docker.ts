@@ -7,14 +7,14 @@ export interface DockerRequest {
   readonly clock: 'real' | 'warp' | 'auto';
 }
 
-/** Whether a lab of containers can be had there. */
+/** Whether a container lab can run in a given Docker. */
 export type DockerAvailability =
   | { readonly works: true; readonly detail: string }
   | {
       readonly works: false;
-      /** why not */
+      /** The reason. */
       readonly detail: string;
-      /** argv that repairs it, where one does */
+      /** The command that fixes the problem, if there is one. */
       readonly fix?: readonly string[];
     };
 
@@ -22,11 +22,10 @@ export type DockerAvailabilities = Readonly<Record<DockerLocationName, DockerAva
 
 export interface DockerChoice {
   readonly place: DockerLocationName;
-  /** one line for people: what was chosen, and why */
+  /** One line for the user that explains the choice. */
   readonly why: string;
 }
 
-/** What each place is, for people. */
 export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>> = {
   host: "the host's Docker",
   own: 'a private Docker in a sandbox on the host kernel',
@@ -34,17 +33,17 @@ export const DOCKER_LOCATION_LABELS: Readonly<Record<DockerLocationName, string>
 };
 
 /**
- * Where the Docker of a lab runs: the machine's where one answers, since people's images are in it; else one of the run's
- * own, on the host's kernel where that can have it, or in the embedded kernel. What was asked for by name is taken or
- * refused, never replaced.
- * @throws ChaosError 'cannot-run-here' with every place that was possible, and what it lacks
+ * Chooses where a lab's Docker runs. The host's daemon is preferred because it has the user's images. Next is a private
+ * daemon on the host kernel, and then one in the embedded kernel. An explicit choice is used or rejected, but never
+ * replaced.
+ * @throws ChaosError 'cannot-run-here' with every candidate and the reason why it is unusable
  */
 export function chooseDocker(
   request: DockerRequest,
   availabilities: DockerAvailabilities,
 ): DockerChoice {
   if (request.clock === 'warp') {
-    // its start-up waits in loops that no time passes in (tried on 7.3: containerd's shim stood still)
+    // Docker's startup waits in busy loops, during which no lab time passes (on 7.3, containerd's shim hung).
     throw new ChaosError('cannot-run-here', 'Docker cannot run with the warp clock', {
       hint: 'use --clock real or --driver netns',
     });
@@ -79,7 +78,7 @@ export function chooseDocker(
   );
 }
 
-/** Best first. */
+/** Returns the candidates in order of preference. */
 function candidateLocations({ docker, kernel }: DockerRequest): readonly DockerLocationName[] {
   if (docker === 'host') {
     if (kernel !== 'embedded') return ['host'];

@@ -18,17 +18,17 @@ import type { ContainerNode } from './container-node.ts';
 import { ContainerPower } from './container-power.ts';
 import { hostDeviceName, containerSysctls } from './deploy-document.ts';
 
-/** What of a deployed lab is to be connected. */
+/** A deployed lab whose links are not connected yet. */
 export interface DeployedNodes {
   readonly nodes: readonly ContainerNode[];
   readonly events: ContainerEvents;
-  /** of the run: copies of what the lab binds are in it */
+  /** The directory that holds this run's copies of the bound files. */
   readonly directory: string;
-  /** where containerlab has made the far ends of links */
+  /** The namespace in which containerlab created the outer ends of the links. */
   readonly hostNetnsFd: number;
 }
 
-/** The wire room takes all links, and knows the nodes, whatever becomes of their containers. */
+/** Moves all links into the link namespace, registers the nodes there, and gives each node its power control. */
 export async function connectNodes(
   topology: Topology,
   deployed: DeployedNodes,
@@ -85,7 +85,7 @@ function createPowerControl(
       linkNamespace.setNodeAlive(name, true);
       await linkNamespace.addWires(wires);
     },
-    // the end of a run is when nodes are turned on again: it must not stop that
+    // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
     serve: () => {
       const start = prepareContainerFiles(node, topology, context);
       return startNodeServices(node, start, { ...context, signal: new AbortController().signal });

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import type Docker from 'dockerode';
 import type { NodeInitExit } from '../lab.ts';
 
-/** An HTTP answer that goes on until it is ended. */
+/** An HTTP response that streams until it is destroyed. */
 type EventStream = NodeJS.ReadableStream & { destroy(): void };
 
 interface DockerEvent {
@@ -10,22 +10,21 @@ interface DockerEvent {
   readonly Actor: { readonly ID: string; readonly Attributes: Readonly<Record<string, string>> };
 }
 
-/** What becomes of a container as a whole. */
 export interface ContainerLifecycleListener {
-  /** its first process ended, and with it all others */
+  /** The container's init process exited, which ended all its processes. */
   died(end: NodeInitExit): void;
-  /** it runs again, in another network namespace */
+  /** The container runs again, in a new network namespace. */
   started(): void;
 }
 
-/** What Docker says of the containers of one lab: one stream for all of them. */
+/** Dispatches the Docker events of all containers in a lab from a single stream. */
 export class ContainerEvents {
   readonly #stream: EventStream;
   readonly #execListeners = new Map<string, (code: number) => void>();
   readonly #lifecycleListeners = new Map<string, ContainerLifecycleListener>();
-  /** of execs that ended before anybody asked */
+  /** The exit codes of execs that ended before a listener was registered. */
   readonly #execExitCodes = new Map<string, number>();
-  /** containers that the kernel has killed a process of, for want of memory, since they started */
+  /** The containers in which the OOM killer has killed a process since they started. */
   readonly #outOfMemory = new Set<string>();
   #partialLine = '';
 
@@ -35,7 +34,7 @@ export class ContainerEvents {
     stream.on('data', (chunk: string) => {
       this.#handleChunk(chunk);
     });
-    // a daemon that ends takes the stream with it
+    // The stream fails when the daemon exits.
     stream.on('error', () => undefined);
   }
 
@@ -46,14 +45,14 @@ export class ContainerEvents {
     return new ContainerEvents(stream as EventStream);
   }
 
-  /** `listener` gets the exit code, once; at once where the exec has ended already. */
+  /** Calls `listener` once with the exit code, immediately if the exec has already ended. */
   onExecEnd(exec: string, listener: (code: number) => void): void {
     const code = this.#execExitCodes.get(exec);
     if (code === undefined) this.#execListeners.set(exec, listener);
     else listener(code);
   }
 
-  /** @param container its whole id */
+  /** @param container The full container ID. */
   onLifecycle(container: string, listener: ContainerLifecycleListener): void {
     this.#lifecycleListeners.set(container, listener);
   }
@@ -62,7 +61,7 @@ export class ContainerEvents {
     this.#stream.destroy();
   }
 
-  /** A JSON object per line; a chunk may hold several, or a part of one. */
+  /** The stream has one JSON object per line. A chunk may hold several lines or part of one. */
   #handleChunk(chunk: string): void {
     const lines = (this.#partialLine + chunk).split('\n');
     this.#partialLine = lines.pop() ?? '';
@@ -99,7 +98,7 @@ export class ContainerEvents {
   }
 }
 
-/** The program itself was started: what is a shell's way to say "by a signal" is Docker's too. */
+/** Docker, like a shell, reports death by signal N as exit code 128 + N. */
 export function decodeDockerExitCode(code: number): {
   readonly code: number | null;
   readonly signal: string | null;

@@ -9,10 +9,10 @@ import { decodeDockerExitCode, type ContainerEvents } from './container-events.t
 
 const POLL_MS = 20;
 
-/** What runc says on standard output when it could not start the program: the exit code is then 126 or 127. */
+/** The message that runc prints to standard output if it cannot start the program. The exit code is then 126 or 127. */
 const EXEC_FAILED_PATTERN = /^OCI runtime exec failed: .*/s;
 
-/** Run a command in a container to its end, as `docker exec` does. */
+/** Runs a command in a container and waits for it, like `docker exec`. */
 export async function execInContainer(
   container: Docker.Container,
   argv: readonly string[],
@@ -41,7 +41,7 @@ export async function execInContainer(
   return { argv, code, signal: null, stdout: stdout.text(), stderr: stderr.text() };
 }
 
-/** Start a daemon in a container; its output goes to a file of the run. */
+/** Starts a daemon in a container and appends its output to a log file. */
 export async function startInContainer(
   container: Docker.Container,
   events: ContainerEvents,
@@ -50,7 +50,7 @@ export async function startInContainer(
   onEnd: (end: DaemonEnd) => void,
 ): Promise<DaemonProcess> {
   const exec = await container.exec(execOptions(argv, env, user));
-  // what it leaves behind may hold its output open: its end is what Docker says of it
+  // A child process may keep the output open, so rely on Docker's event to detect the exit.
   events.onExecEnd(exec.id, (code) => {
     onEnd(decodeDockerExitCode(code));
   });
@@ -61,7 +61,7 @@ export async function startInContainer(
   return { pid: await waitForPid(exec) };
 }
 
-/** Docker's stream holds both outputs, each piece with a head of eight bytes. */
+/** Splits Docker's stream, which multiplexes stdout and stderr in chunks with an 8-byte header. */
 function demux(
   container: Docker.Container,
   stream: NodeJS.ReadableStream,
@@ -88,7 +88,7 @@ function execOptions(
   };
 }
 
-/** The stream ends when nobody holds its far end any more: not before, and not by itself. */
+/** The stream ends only when every process has closed its output. */
 function waitForStreamEnd(stream: NodeJS.ReadableStream): Promise<void> {
   return new Promise((resolve) => {
     for (const event of ['end', 'close', 'error']) stream.once(event, () => resolve());
@@ -103,7 +103,7 @@ async function waitForExitCode(exec: Docker.Exec): Promise<number> {
   }
 }
 
-/** null: it has ended already. */
+/** Returns null if the process has already exited. */
 async function waitForPid(exec: Docker.Exec): Promise<number | null> {
   for (;;) {
     const { Running, Pid, ExitCode } = await exec.inspect();
@@ -113,13 +113,13 @@ async function waitForPid(exec: Docker.Exec): Promise<number | null> {
   }
 }
 
-/** Closing the stream would leave the command running. Docker starts each command in a session of its own. */
+/** Closing the stream would leave the command running. Docker starts each command in a separate session. */
 function killExec(exec: Docker.Exec): void {
   waitForPid(exec)
     .then((pid) => {
       if (pid !== null) killTree(pid);
     })
-    // it has ended by itself, or with its container: the stream says so
+    // The command or its container has already exited, and the stream reports that.
     .catch(() => undefined);
 }
 

@@ -11,12 +11,12 @@ import type { Topology, TopologyNode } from '../topology.ts';
 import type { ContainerNode } from './container-node.ts';
 import { bindCopyPath } from './deploy-document.ts';
 
-/** Beside the logs of its services. */
+/** The log is next to those of the node's services. */
 export function containerLogPath({ name }: ContainerNode, { runDirectory }: LabContext): string {
   return join(runDirectory, 'logs', name, 'container.log');
 }
 
-/** What a container writes to what it binds must not reach the run's record of what was bound. */
+/** Copies the bound files again, so that a container cannot change the run's record of them. */
 export function copyBinds(node: TopologyNode, directory: string, runDirectory: string): void {
   node.binds.forEach(({ source }, index) => {
     const copy = bindCopyPath(directory, node.name, index);
@@ -25,7 +25,7 @@ export function copyBinds(node: TopologyNode, directory: string, runDirectory: s
   });
 }
 
-/** The same definitions as under every driver: files are written here, what the node runs is given back. */
+/** Writes the files that the node's image defines, as under every driver. Returns the image's start plan. */
 export function prepareContainerFiles(
   node: ContainerNode,
   topology: Topology,
@@ -47,7 +47,7 @@ export function prepareContainerFiles(
   return start;
 }
 
-/** What is on them is there again when the node's power is. */
+/** Returns the directories whose files survive a power loss. */
 export function persistentDirectories(node: TopologyNode): readonly string[] {
   const { privateDirectories } = getImageDefinition(node);
   return privateDirectories.filter(({ outlivesPower }) => outlivesPower).map(({ path }) => path);

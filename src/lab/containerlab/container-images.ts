@@ -1,25 +1,25 @@
 import type { ImageConfig } from '../../image/manifest.ts';
 
-/** Images as a Docker has them: ours as chaos/<name>:latest, those of other people under their own names. */
+/** Images in Docker's formats. Built-in images are tagged chaos/<name>:latest, and foreign images keep their names. */
 export interface ContainerImages {
-  /** the data root of a Docker, as a file system that the embedded kernel mounts */
+  /** A Docker data root, as a file system image for the embedded kernel to mount. */
   readonly disk: string;
-  /** the same images as `docker save` writes them, for every other Docker */
+  /** The same images in `docker save` format, for all other Docker daemons. */
   readonly archive: string;
 }
 
-/** What build-images-main.ts is to make of the file trees of our images. */
+/** Tells build-images-main.ts which images to build from which layers. */
 export interface ContainerImagesRequest extends ContainerImages {
-  /** a directory on a disk, for what is made on the way */
+  /** An on-disk directory for temporary files. */
   readonly work: string;
   readonly images: readonly ContainerImageLayers[];
 }
 
 export interface ContainerImageLayers {
-  /** as a Docker is to call it */
+  /** The Docker tag. */
   readonly tag: string;
-  /** of other people's: how it is run; ours do nothing by themselves */
+  /** How a foreign image runs. Built-in images have no configuration, because they start nothing. */
   readonly config?: ImageConfig;
-  /** directories, the lowest first */
+  /** The layer directories, lowest first. */
   readonly layers: readonly string[];
 }

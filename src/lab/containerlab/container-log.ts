@@ -3,14 +3,14 @@ import { dirname } from 'node:path';
 import type Docker from 'dockerode';
 
 /**
- * What a container's first process says, appended to a file of the run until the container ends; no file where it says
- * nothing. To be asked again when it starts again.
+ * Appends the output of a container's init process to a file until the container stops. The file is created only if
+ * there is output. Call this again after a restart.
  */
 export async function streamContainerLog(container: Docker.Container, path: string): Promise<void> {
   const { Config, State } = await container.inspect();
   const stream = await container.logs({
     ...{ follow: true, stdout: true, stderr: true },
-    // what it said in an earlier life is in the file already
+    // Output from before the last restart is already in the file.
     since: Date.parse(State.StartedAt) / 1000,
   });
   const decoder = new LogFrameDecoder();
@@ -26,11 +26,11 @@ export async function streamContainerLog(container: Docker.Container, path: stri
     for (const payload of Config.Tty ? [chunk] : decoder.decode(chunk)) write(payload);
   });
   stream.once('end', () => file?.end());
-  // a daemon that ends takes the stream with it
+  // The stream fails when the daemon exits.
   stream.once('error', () => file?.end());
 }
 
-/** Without a terminal both outputs are in one stream, each piece with a head: stream, 0, 0, 0, u32 length. */
+/** Without a terminal, stdout and stderr share one stream. Each frame has the header: stream, 0, 0, 0, u32 length. */
 class LogFrameDecoder {
   #rest = Buffer.alloc(0);
 

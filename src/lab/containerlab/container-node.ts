@@ -28,20 +28,22 @@ import type { TopologyNode } from '../topology.ts';
 import type { ContainerEvents } from './container-events.ts';
 import { execInContainer, startInContainer } from './container-exec.ts';
 
-/** Where containers of a lab are. */
+/** The Docker daemon that runs a lab's containers. */
 export interface DockerConnection {
   readonly docker: Docker;
-  /** for DOCKER_HOST */
+  /** The value for DOCKER_HOST. */
   readonly address: string;
   readonly events: ContainerEvents;
 }
 
-/** A node that is a container: Docker runs its commands, its namespaces are entered for sockets and watchers. */
+/**
+ * A container node. Docker runs its commands, and the engine enters its namespaces to open sockets and watch its state.
+ */
 export class ContainerNode implements StartedNode, ServiceNode {
   readonly name: string;
   readonly topology: TopologyNode;
   readonly level = 'pid';
-  /** given by the driver, once its links are there */
+  /** The driver sets this once the node's links exist. */
   power: NodePower | null = null;
   services: readonly NodeService[] = [];
   readonly container: ContainerRef;
@@ -66,7 +68,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
     this.#fds = { net: openNamespace(pid, 'net'), ...openOtherNamespaces(pid) };
   }
 
-  /** @param container of a Docker whose processes this process sees, by name or id */
+  /** @param container The name or ID of a container whose processes are visible to this process. */
   static async open(
     topology: TopologyNode,
     container: string,
@@ -82,16 +84,16 @@ export class ContainerNode implements StartedNode, ServiceNode {
         `node '${topology.name}': the container exited (${reason})`,
       );
     }
-    // events name containers by their whole id
+    // Events identify containers by their full ID.
     return new ContainerNode(topology, State.Pid, docker.getContainer(Id), connection);
   }
 
-  /** of the container that runs, or of the last one that did */
+  /** The init PID of the running container, or of the last one that ran. */
   get initPid(): number {
     return this.#initPid;
   }
 
-  /** The number stays the same, whatever namespace is behind it. */
+  /** The descriptor number stays the same when the namespace is replaced. */
   get netnsFd(): number {
     return this.#fds.net;
   }
@@ -110,7 +112,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
     this.#fds = { net };
   }
 
-  /** It runs again, as another process in other namespaces. */
+  /** Switches to the process and namespaces of the restarted container. */
   enter(pid: number): void {
     this.leave();
     replaceDescriptor(this.#fds.net, openNamespace(pid, 'net'));
@@ -123,7 +125,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
     return inNetns(this.#fds.net, body);
   }
 
-  /** all namespaces of the node; synchronous */
+  /** Runs `body` synchronously in all namespaces of the node. */
   inside<T>(body: () => T): T {
     return inNamespaces(this.#fds, body);
   }
@@ -139,7 +141,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
       return await execInContainer(this.handle, argv, options);
     } catch (error) {
       if (!isPaused(error)) throw error;
-      // Docker starts nothing in a container that is paused; what undoes a fault there must run all the same
+      // Docker cannot exec in a paused container, but commands that undo a fault must still run.
       return collectCommandResult(this.spawn(argv, options), argv, options);
     }
   }
@@ -152,7 +154,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
     return startInContainer(this.handle, this.#events, argv, options, onEnd);
   }
 
-  /** Let go of its namespaces. */
+  /** Closes the node's namespaces. */
   release(): void {
     closeNamespaces(this.#fds);
   }

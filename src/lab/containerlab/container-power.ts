@@ -9,25 +9,25 @@ import { emptyNamespace, moveWires, setWiresUp, recordLinks, resetLinks } from '
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
-/** What the driver does around it. */
+/** The driver's part in powering a container off and on. */
 export interface ContainerPowerHooks {
-  /** interfaces of the node that are ends of wires */
+  /** The node's interfaces that are link endpoints. */
   readonly wired: readonly string[];
-  /** directories whose files are there again when the power is */
+  /** The directories whose files survive a power loss. */
   readonly disks: readonly string[];
-  /** the wires' far ends have carrier, or not */
+  /** Sets whether the peers of the node's links have carrier. */
   setAlive(alive: boolean): void;
-  /** while it is off, before it starts by our hand: what it binds is as the lab has it */
+  /** Restores the bound files before chaos restarts the container. */
   restoreBinds(): void;
-  /** sysctls, before the interfaces exist */
+  /** Sets the sysctls, before the interfaces exist. */
   prepare(): void;
-  /** the wire room knows the node by its new network namespace; resolves when its links have carrier */
+  /** Registers the node's new network namespace with the link namespace. Resolves when its links have carrier. */
   connect(): Promise<void>;
-  /** files, daemons, `exec` lines */
+  /** Writes the files, starts the daemons and runs the `exec` lines. */
   serve(): Promise<void>;
-  /** for the log; `end`: what it died of, where we did not turn it off */
+  /** Logs a power change. `end` is the cause if chaos did not turn the node off. */
   changed(isOn: boolean, end?: NodeInitExit): void;
-  /** somebody started it, and it did not come back whole */
+  /** Reports that a restart from outside chaos did not fully restore the node. */
   failed(message: string): void;
 }
 
@@ -38,9 +38,9 @@ interface PowerWaiter {
 }
 
 /**
- * The mains switch of a container. Whoever stops it and starts it again (a fault, `docker restart` by hand, its own
- * death), Docker's events say so, and the same is done: its links are parked while it is off, and are put into the
- * new network namespace that Docker has made for it. Their peers stay in the wire room, without carrier meanwhile.
+ * The power switch of a container. It reacts to Docker's events, so a fault, a manual `docker restart` and a crash are
+ * handled the same way. The container's interfaces are parked while it is off, and then moved to its new network
+ * namespace. Their peers stay in the link namespace, without carrier.
  */
 export class ContainerPower implements NodePower {
   readonly #node: ContainerNode;
@@ -52,7 +52,7 @@ export class ContainerPower implements NodePower {
   #released = false;
   #parking: number | null = null;
   #waiting: readonly PowerWaiter[] = [];
-  /** parking and restoring take turns: a container may be started before all is parked */
+  /** Serializes parking and restoring, because a container can start again before parking is complete. */
   #queue: Promise<void> = Promise.resolve();
 
   constructor(
@@ -95,7 +95,7 @@ export class ContainerPower implements NodePower {
     await Promise.all([this.#waitForState(true), this.#container.start()]);
   }
 
-  /** The lab ends: what becomes of the container is no business of ours any more. */
+  /** Stops following the container when the lab ends. */
   release(): void {
     this.#released = true;
     if (this.#parking !== null) closeNamespaces({ net: this.#parking });
@@ -105,7 +105,7 @@ export class ContainerPower implements NodePower {
   #handleDeath(end: NodeInitExit): void {
     if (this.#released) return;
     this.#isOn = false;
-    // open files on its namespace keep its interfaces up: its neighbours must lose carrier by our hand
+    // Open descriptors keep the namespace's interfaces up, so remove the neighbors' carrier explicitly.
     this.#hooks.setAlive(false);
     this.#hooks.changed(false, this.#isTurningOff ? undefined : end);
     this.#isTurningOff = false;
@@ -128,7 +128,7 @@ export class ContainerPower implements NodePower {
   async #restore(): Promise<void> {
     const { State } = await this.#container.inspect();
     const parking = this.#parking;
-    // it may have ended again: its death has its turn as well
+    // The container may have stopped again. That event is also queued.
     if (!State.Running || parking === null) return;
     this.#node.enter(State.Pid);
     this.#node.inNet(() => {
@@ -145,7 +145,7 @@ export class ContainerPower implements NodePower {
     });
     this.#isOn = true;
     await this.#hooks.connect();
-    // the interfaces can have other indexes in the new namespace
+    // The interfaces can have different indexes in the new namespace.
     this.#links = this.#node.inNet(() => recordLinks(this.#hooks.wired));
     this.#hooks.changed(true);
     await this.#hooks.serve();
@@ -179,7 +179,7 @@ export class ContainerPower implements NodePower {
   }
 }
 
-/** A container that is on its way down by itself needs no kill. */
+/** A container that is already stopping needs no kill. */
 async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
   try {
     await kill;
@@ -189,8 +189,8 @@ async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
 }
 
 /**
- * What a container wrote to its own layer outlives its end; a node that boots has the files of its image, and of its
- * disks. Nothing is mounted there while it is stopped. A store of another kind than overlay2 keeps all of them.
+ * Clears a stopped container's writable layer, so that the node boots with only the files of its image and disks. The
+ * layer is not mounted while the container is stopped. Storage drivers other than overlay2 keep all files.
  */
 function clearWritableLayer(
   upper: string | undefined,

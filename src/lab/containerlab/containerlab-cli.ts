@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
-/** Where the stock program is and what it talks to. */
+/** The containerlab binary and the environment in which it runs. */
 export interface ContainerlabCli {
   readonly program: string;
-  /** DOCKER_HOST */
+  /** The value for DOCKER_HOST. */
   readonly docker: string;
-  /** its lab directory is made under it */
+  /** The parent of containerlab's lab directory. */
   readonly directory: string;
-  /** what is "the host" to it: far ends of `host` links are made in its network */
+  /** The namespaces that containerlab sees as the host. It creates the outer ends of `host` links there. */
   readonly host: NamespaceFds;
 }
 
@@ -20,20 +20,20 @@ const containerSchema = z.object({
   state: z.string(),
 });
 
-/** `--format json` of 0.68 and later is a map of labs; before it was one list (and had no `state` of its own then). */
+/** Since 0.68, `--format json` prints a map of labs. Earlier versions print a single list. */
 const outputSchema = z.union([
   z.object({ containers: z.array(containerSchema) }).transform(({ containers }) => containers),
   z.record(z.string(), z.array(containerSchema)).transform((labs) => Object.values(labs).flat()),
 ]);
 
 export interface DeployedContainer {
-  /** 'clab-<lab>-<node>' */
+  /** The container name: 'clab-<lab>-<node>'. */
   readonly name: string;
   readonly id: string;
   readonly state: string;
 }
 
-/** What deploy and inspect write with `--format json`. */
+/** Parses the `--format json` output of `deploy` and `inspect`. */
 export function parseContainerList(json: string, lab: string): readonly DeployedContainer[] {
   const parsed = outputSchema.parse(JSON.parse(json));
   return parsed
@@ -41,7 +41,7 @@ export function parseContainerList(json: string, lab: string): readonly Deployed
     .map((each) => ({ name: each.name, id: each.container_id, state: each.state }));
 }
 
-/** @throws ChaosError 'lab-failed' with what containerlab said */
+/** @throws ChaosError 'lab-failed' with containerlab's error message */
 export async function containerlabDeploy(
   cli: ContainerlabCli,
   file: string,
@@ -61,9 +61,9 @@ async function runContainerlab(
   argv: readonly string[],
   cancelSignal?: AbortSignal,
 ): Promise<string> {
-  // loaded with the driver's first use, as dockerode is (own-docker.ts)
+  // Loaded on first use, like dockerode.
   const { execa } = await import('execa');
-  // it must not go on when nobody is left who would remove what it makes
+  // containerlab must not outlive the process that would remove its containers.
   const dieWithParent = ['--pdeathsig', 'KILL', '--', program];
   const child = inNamespaces(host, () =>
     execa('setpriv', [...dieWithParent, ...argv], {
@@ -82,7 +82,7 @@ async function runContainerlab(
   throw new ChaosError('lab-failed', `containerlab ${argv[0] ?? ''}: ${reason}`);
 }
 
-/** Its log lines begin with the time; what it failed with is the last ERROR box, wrapped at 120 columns. */
+/** Extracts the final ERROR box, which is wrapped at 120 columns, from containerlab's log. */
 function extractErrorMessage(stderr: string): string {
   const plain = stderr.replaceAll(/\u001b\[[\d;]*m/g, '');
   const box = /\n\s*ERROR\s*\n(?<text>.*)$/s.exec(plain)?.groups?.['text'] ?? plain.slice(-2000);

@@ -1,6 +1,6 @@
 import type { LabDriver } from '../lab.ts';
 
-/** The lab by the stock containerlab: real containers, in a Docker of the run's own or the machine's. */
+/** Deploys real containers with an unmodified containerlab, in a private Docker or the host's. */
 export const containerlabDriver: LabDriver = {
   name: 'containerlab',
   about: 'Docker containers, deployed by an unmodified containerlab 0.79 (see --docker)',

@@ -5,11 +5,11 @@ import { coverWithTmpfs, coverWithOverlay } from './cover-mounts.ts';
 const OVERLAY_DIRECTORY = '/run/chaos-covers';
 
 /**
- * What is "the host" to containerlab: neither the room's namespace nor any node's, and a machine whose files it cannot
- * write. Far ends of links are there for a moment before the room takes them; they must say nothing of themselves (MLD).
- * It writes to /etc/hosts and /etc/ssh, makes links in /run/netns and a directory in /tmp.
- * @param keep what it needs below /run and /tmp
- * @param options `etc`: false where /etc is the sandbox's own already
+ * Creates the namespaces that containerlab sees as the host. They keep it from changing the real host, because it
+ * writes to /etc/hosts, /etc/ssh, /run/netns and /tmp. The outer ends of links are briefly there before they move to
+ * the link namespace. IPv6 is disabled so that they send no MLD reports.
+ * @param keep The paths below /run and /tmp that containerlab needs.
+ * @param options `etc` is false if the sandbox already has a private /etc.
  */
 export function createContainerlabHost(
   keep: readonly string[],

@@ -12,8 +12,8 @@ import { libc, O } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 
 /**
- * In a mount namespace of ours: an empty directory in memory over `path`, in which only `keep` is what it was, where it
- * was. What somebody writes there is gone with the namespace.
+ * Mounts an empty tmpfs over `path`, in which only the `keep` paths stay visible. Call it in a private mount namespace.
+ * Anything written to the tmpfs disappears with the namespace.
  */
 export function coverWithTmpfs(path: string, keep: readonly string[]): void {
   if (!existsSync(path)) return;
@@ -22,7 +22,7 @@ export function coverWithTmpfs(path: string, keep: readonly string[]): void {
     .map((each) => ({
       path: each,
       isDirectory: statSync(each).isDirectory(),
-      // only a name for mounting it elsewhere
+      // O_PATH only provides a handle for the bind mount.
       fd: openSync(each, O.PATH),
     }));
   const mode = (statSync(path).mode & 0o7777).toString(8);
@@ -35,7 +35,7 @@ export function coverWithTmpfs(path: string, keep: readonly string[]): void {
   }
 }
 
-/** As coverWithMemory; all that is in it stays, and what is new does not reach the machine (containerd: /opt/containerd). */
+/** Like `coverWithTmpfs`, but keeps all existing entries. New ones, such as /opt/containerd, do not reach the host. */
 export function isolateNewEntries(path: string): void {
   if (!existsSync(path)) return;
   const entries = readdirSync(path).map((name) => join(path, name));
@@ -45,7 +45,7 @@ export function isolateNewEntries(path: string): void {
   );
 }
 
-/** In a mount namespace of ours: what is written to these directories stays in `memory`, a directory of a tmpfs. */
+/** Mounts overlays that redirect writes to `paths` into `tmpfsDirectory`. Call it in a private mount namespace. */
 export function coverWithOverlay(paths: readonly string[], tmpfsDirectory: string): void {
   for (const path of paths.filter((each) => existsSync(each))) {
     const [upper = '', work = ''] = ['upper', 'work'].map((name) =>

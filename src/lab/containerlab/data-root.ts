@@ -4,10 +4,11 @@ import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 
 /**
- * A data root of dockerd in memory whose images are those of another one that nobody writes to: its few small files are
- * copied, each layer's files are bound where dockerd looks for them. So any number of daemons may share them, and what
- * containers write is gone with the mounts. dockerd binds a data root that is no mount point onto itself, and would hide
- * the layers by that.
+ * Mounts an in-memory dockerd data root with the images of the read-only data root `source`. It copies the small
+ * metadata files and bind-mounts the layers. Any number of daemons can share the images, and container writes disappear
+ * with the mounts.
+ *
+ * The data root must be a mount point. Otherwise dockerd binds it onto itself, which hides the layers.
  */
 export function mountDataRoot(source: string, dataRoot: string): void {
   mountTmpfs(dataRoot);
@@ -17,7 +18,7 @@ export function mountDataRoot(source: string, dataRoot: string): void {
   for (const name of readdirSync(join(source, 'overlay2'))) {
     const from = join(source, 'overlay2', name);
     const to = join(layers, name);
-    // l holds symbolic links only: short names of the layers
+    // The directory `l` contains only symbolic links, the short names of the layers.
     cpSync(from, to, {
       recursive: true,
       verbatimSymlinks: true,

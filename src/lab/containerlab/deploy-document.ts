@@ -6,47 +6,49 @@ import type { DocumentValue, LabDocument } from '../clab/document.ts';
 import type { Topology, TopologyEndpoint, TopologyLink, TopologyNode } from '../topology.ts';
 import { RUN_LABEL } from './docker-location.ts';
 
-/** In memory, as on every machine and under every driver: empty when a node boots, and each a file system of its own. */
+/** As under every driver, these directories are separate in-memory file systems that are empty at boot. */
 const DEFAULT_TMPFS = { '/run': 'exec,mode=755', '/tmp': 'exec,mode=1777' };
 
-/** What each image of ours does until it is told what to start; it reaps what is orphaned (see netns-node.ts). */
+/** The init process of a built-in image. It only sleeps and reaps orphaned processes. */
 const IDLE_COMMAND = 'env --ignore-signal=CHLD sleep infinity';
 
 export interface DeployOptions {
-  /** the lab's name for containerlab: nobody else's on this Docker */
+  /** The lab's name in containerlab, unique in this Docker daemon. */
   readonly name: string;
-  /** the run's id, which its containers bear in a Docker that is not the run's own */
+  /** The run's ID for container labels, or null in a private Docker. */
   readonly run: string | null;
-  /** of a node's bind, by its index: a copy that belongs to the run */
+  /** Returns the path of the run's copy of a node's bind. */
   bindSource(node: string, index: number): string;
 }
 
-/** The image that stands for an image of ours (`chaos lab images build` makes it), or one as it is. */
+/** Returns the node's foreign image, or the Docker version of its built-in image (from `chaos lab images build`). */
 export function dockerImageName(node: TopologyNode): string {
   if (node.foreign !== undefined) return node.image;
   return builtInDockerTag(node.mappedImage, parseImageRelease(node.image));
 }
 
-/** What a Docker calls one of ours: 'chaos/frr:latest', of another release than the usual one 'chaos/frr:trixie'. */
+/** Returns 'chaos/frr:latest' for the default release, and a tag such as 'chaos/frr:trixie' for others. */
 export function builtInDockerTag(name: string, release: DebianRelease = DEFAULT_RELEASE): string {
   return `chaos/${name}:${release === DEFAULT_RELEASE ? 'latest' : release}`;
 }
 
-/** The far end of a node's interface in containerlab's namespace; at most 15 characters (IFNAMSIZ). */
+/** Returns the name of a link's outer end in containerlab's namespace. It has at most 15 characters (IFNAMSIZ). */
 export function hostDeviceName(link: number, side: 'a' | 'b'): string {
   return `chaos${String(link)}${side}`;
 }
 
 /**
- * What stock containerlab is to deploy: every link as two `host` links, whose far ends the wire room takes. There is no
- * management network, because it would be a path around every fault; what restarts by itself would come back without
- * its links; and `exec` lines wait for the daemons, which are started as under every driver.
+ * Returns the topology for containerlab to deploy. Each link becomes two `host` links, whose outer ends move to the
+ * link namespace. Three features are left out:
+ * - The management network, because it would bypass every fault.
+ * - Automatic restarts, because a node would come back without its links.
+ * - `exec` lines, because they must wait for the daemons, which chaos starts.
  */
 export function createDeployDocument(topology: Topology, options: DeployOptions): LabDocument {
   const nodes = topology.nodes.map((node) => [node.name, nodeDocument(node, options)] as const);
   return {
     name: options.name,
-    // it would make its network and the network's bridge all the same
+    // Otherwise containerlab would still create its management network and bridge.
     mgmt: { 'skip-when-unused': true },
     topology: {
       nodes: Object.fromEntries(nodes),
@@ -67,13 +69,13 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
   return {
     kind: 'linux',
     image: dockerImageName(node),
-    // nothing is pulled unless the lab file says so
+    // Pull only if the lab file asks for it.
     'image-pull-policy': 'Never',
     'network-mode': 'none',
     'restart-policy': 'no',
     ...(node.foreign ?? { cmd: IDLE_COMMAND }),
     sysctls: earlySysctls(node),
-    // what an image of others has in there is its own
+    // A foreign image keeps its own /run and /tmp.
     tmpfs: { ...(node.foreign === undefined && DEFAULT_TMPFS), ...tmpfs },
     ...container,
     ...(hostname !== undefined && { hostname }),
@@ -84,12 +86,15 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
   };
 }
 
-/** What a node is set to, in order: the baseline of every node, its image's, its own. */
+/** Returns a node's sysctls: the baseline, overridden by the image, overridden by the node. */
 export function containerSysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return { ...sysctlBaseline, ...images[node.mappedImage]?.sysctls, ...node.sysctls };
 }
 
-/** Interfaces inherit some of them, so they are set before there are any. Docker knows them by their dots only. */
+/**
+ * Returns the sysctls for Docker to set before interfaces exist, because interfaces inherit some of them. Docker
+ * accepts only dotted names.
+ */
 function earlySysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(containerSysctls(node)).filter(([key]) => !key.includes('/')),
@@ -105,7 +110,7 @@ function hostLink(link: TopologyLink, end: TopologyEndpoint, device: string): Do
   };
 }
 
-/** Where a run's own copy of a bound file is. */
+/** Returns the path of the run's copy of a bound file. */
 export function bindCopyPath(directory: string, node: string, index: number): string {
   return join(directory, 'binds', node, String(index));
 }

@@ -1,38 +1,42 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Where the Docker of a lab of containers runs. */
+/** Where a container lab's Docker daemon runs. */
 export type DockerLocationName = DockerLocation['place'];
 
 /**
- * What the engine must know of it: docker.json in the run directory, which the starter of the sandbox writes. `guest`: a
- * daemon of the run's own in the embedded kernel, from a disk of images. `own`: a daemon of the run's own in a sandbox on
- * the host's kernel. `host`: the daemon of the machine; the run's containers bear its id.
+ * The content of docker.json in the run directory, which the runner writes for the engine.
+ * - `guest`: a private daemon in the embedded kernel, with a disk of images.
+ * - `own`: a private daemon in a sandbox on the host kernel.
+ * - `host`: the host's daemon. The run's containers are labeled with its ID.
  */
 export type DockerLocation =
   | { readonly place: 'guest' }
   | {
       readonly place: 'own';
-      /** the stock program */
+      /** The path of the containerlab binary. */
       readonly containerlab: string;
-      /** what `docker save` has written of the images of ours */
+      /** The built-in images in `docker save` format. */
       readonly archive: string;
-      /** the daemon's, in every hierarchy: they are in no namespace, and whoever started the sandbox removes them */
+      /**
+       * The daemon's cgroup in every hierarchy. Cgroups outlive the sandbox, so the process that started it removes
+       * them.
+       */
       readonly controlGroup: string;
     }
   | {
       readonly place: 'host';
       readonly containerlab: string;
-      /** of the daemon: an absolute path */
+      /** The absolute path of the daemon's socket. */
       readonly socket: string;
-      /** nobody else's on this machine: in names of containers, and their label `chaos-run` */
+      /** The run's ID, unique on this machine. It is used in container names and in the label `chaos-run`. */
       readonly run: string;
     };
 
-/** The label by which containers of ours are known; its value is the run's id. */
+/** The label that marks containers started by chaos. Its value is the run's ID. */
 export const RUN_LABEL = 'chaos-run';
 
-/** The directory in the run directory that containers of the machine's daemon bind from. */
+/** The subdirectory of the run directory that holds the bind sources for the host's daemon. */
 export const HOST_DIRECTORY = 'chaos-lab';
 
 const LOCATION_FILE = 'docker.json';
@@ -43,7 +47,7 @@ export function writeDockerLocation(runDirectory: string, location: DockerLocati
   });
 }
 
-/** A program in the embedded kernel that nobody told anything has its Docker there. */
+/** Without docker.json, Docker runs in the embedded kernel. */
 export function readDockerLocation(runDirectory: string): DockerLocation {
   const path = join(runDirectory, LOCATION_FILE);
   if (!existsSync(path)) return { place: 'guest' };

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 
 /**
- * Until what Docker does is done (building, loading, importing an image). It says at the end of its answer, not by a
- * status, that a step has failed.
+ * Waits for a Docker build, load or import. Docker reports a failure at the end of the response, not in the HTTP
+ * status.
  */
 export function waitForDockerOperation(
   docker: Docker,

@@ -7,14 +7,14 @@ import type { LabDocker } from './lab-docker.ts';
 import { PRIVATE_DOCKER_DIRECTORY, startPrivateDocker } from './private-docker.ts';
 import { createContainerlabHost } from './containerlab-host.ts';
 
-/** Where guest-init.sh mounts the disk with images, and the programs that come in from outside. */
+/** The mount points at which guest-init.sh provides the image disk and the programs from the host. */
 const IMAGE_DISK = '/chaos/images';
 const PROGRAMS_DIRECTORY = '/chaos/programs';
 
 const DATA_ROOT = '/var/lib/docker';
 const LAB_DIRECTORY = '/run/chaos-lab';
 
-/** A Docker of the embedded kernel's own, which starts with the images of its disk. */
+/** Starts a private Docker daemon in the embedded kernel, with the images from its disk. */
 export async function openGuestDocker(context: LabContext): Promise<LabDocker> {
   if (!existsSync(join(IMAGE_DISK, 'overlay2'))) {
     throw new ChaosError('bug', 'the embedded kernel was started without an image disk');

@@ -8,15 +8,15 @@ import type { LabDocker } from './lab-docker.ts';
 import { createContainerlabHost } from './containerlab-host.ts';
 
 /**
- * The daemon of the machine. What is ours in it are containers with the run's id in their names and labels; the machine
- * itself gets nothing: containerlab works in namespaces of its own, and binds are copies in the run directory.
+ * Connects to the host's Docker daemon. The run adds only containers, with its ID in their names and labels. The host
+ * stays unchanged, because containerlab runs in private namespaces and binds are copies in the run directory.
  */
 export async function openHostDocker(
   location: Extract<DockerLocation, { readonly place: 'host' }>,
   context: LabContext,
 ): Promise<LabDocker> {
   const { containerlab, run } = location;
-  // /var/run is a link: what is kept must be where it really is
+  // /var/run is a symbolic link, and the paths to keep must be real paths.
   const socket = realpathSync(location.socket);
   const directory = join(context.runDirectory, HOST_DIRECTORY);
   const address = `unix://${socket}`;
@@ -27,7 +27,7 @@ export async function openHostDocker(
     ...{ do: 'remove-containers', docker: address, label: `${RUN_LABEL}=${run}` },
   });
   mkdirSync(directory, { recursive: true });
-  // daemons of other users read in there
+  // Daemons that run as other users must be able to read it.
   chmodSync(directory, 0o755);
   const host = createContainerlabHost([socket, directory, containerlab]);
   return {

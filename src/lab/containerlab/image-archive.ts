@@ -9,16 +9,16 @@ import { formatLowerdirOption, makeAttributeLayer } from '../../image/attribute-
 import type { ImageConfig } from '../../image/manifest.ts';
 import type { ContainerImageLayers } from './container-images.ts';
 
-/** Programs are found there, as in nodes of every other driver (commands.ts). */
+/** The same PATH as in the nodes of the other drivers. */
 const DEFAULT_ENVIRONMENT = [
   'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   'LANG=C.UTF-8',
 ];
-/** It does nothing until it is told to, and reaps what is orphaned. */
+/** Only sleeps and reaps orphaned processes. */
 const IDLE_COMMAND = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
 const ARCHITECTURES: Readonly<Partial<Record<NodeJS.Architecture, string>>> = { x64: 'amd64' };
 
-/** Owners by number; capabilities of files are the only attributes of a layer. */
+/** Owners are numeric. File capabilities are the only extended attributes in a layer. */
 const TAR_OPTIONS = [
   '--numeric-owner',
   '--sort=name',
@@ -26,7 +26,7 @@ const TAR_OPTIONS = [
   '--xattrs-include=security.capability',
 ];
 
-/** Writes images into an archive as `docker save` does (image-spec v1.2 of Docker); each layer is in it once. */
+/** Writes an archive in `docker save` format (Docker image spec v1.2). Shared layers are stored once. */
 export async function writeImageArchive(
   path: string,
   work: string,
@@ -65,7 +65,7 @@ export async function writeImageArchive(
   await execa('tar', ['--create', '--force-local', '--file', path, '-C', directory, '.']);
 }
 
-/** As the image itself had it. */
+/** Converts the original configuration of a foreign image. */
 function toDockerConfig({
   env = {},
   entrypoint,
@@ -82,7 +82,7 @@ function toDockerConfig({
   };
 }
 
-/** What an overlay hides of the layers below is a device in a directory, and a file called .wh.NAME in an archive. */
+/** A whiteout is a character device in an overlay directory, but a file called .wh.NAME in an archive. */
 async function writeLayer(file: string, layer: string, whiteoutDirectory: string): Promise<void> {
   const { stdout } = await execa('find', [layer, '-type', 'c', '-print0']);
   const whiteouts = stdout.split('\0').filter((path) => path !== '');
@@ -124,7 +124,7 @@ async function writeLayer(file: string, layer: string, whiteoutDirectory: string
   }
 }
 
-/** On the disk all files are the store's owner's. */
+/** Mounts a layer with its real owners and modes. On disk, all files belong to the owner of the image store. */
 function mountWithImageAttributes(layer: string, work: string): string {
   const attributes = join(work, 'attributes');
   const files = join(work, 'files');

@@ -3,7 +3,7 @@ import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE } from '../../service/release.ts';
 import type { Topology } from '../topology.ts';
 
-/** What one Docker starts with: all images of ours but those that few labs ask for. */
+/** Returns the default image set of a private Docker: all built-in images except the rarely used ones. */
 function defaultImages(): readonly string[] {
   return Object.values(images)
     .filter(({ lockedAlone }) => lockedAlone !== true)
@@ -11,8 +11,7 @@ function defaultImages(): readonly string[] {
 }
 
 /**
- * The images that the containers of a lab are made of in a Docker of its own: 'frr', 'frr@trixie', and those of other people
- * as their references are written.
+ * Returns the images that a lab needs in a private Docker: 'frr', 'frr@trixie', or the reference of a foreign image.
  */
 export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonly string[] {
   return nodes.map(({ foreign, image, mappedImage }) => {
@@ -23,21 +22,21 @@ export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonl
 }
 
 /**
- * What `chaos lab images build` is told for a lab of these images: nothing where the usual ones will do, otherwise what a
- * set of its own has, which is these alone.
+ * Returns the arguments for `chaos lab images build`: none if the default set is enough, and otherwise exactly the
+ * needed images.
  */
 export function namesToBuild(needed: readonly string[]): readonly string[] {
   const defaults = defaultImages();
   return needed.every((name) => defaults.includes(name)) ? [] : [...new Set(needed)].sort();
 }
 
-/** The images of the set that a lab of these needs. */
+/** Returns the image set that contains the needed images. */
 export function imageSetFor(needed: readonly string[]): readonly string[] {
   const names = namesToBuild(needed);
   return names.length === 0 ? defaultImages() : names;
 }
 
-/** Makes that set. */
+/** Returns the command that builds the image set for the needed images. */
 export function imageSetBuildCommand(needed: readonly string[]): readonly string[] {
   return ['chaos', 'lab', 'images', 'build', ...namesToBuild(needed)];
 }

@@ -1,19 +1,19 @@
 import type Docker from 'dockerode';
 import type { NamespaceFds } from '../../linux/syscall/namespaces.ts';
 
-/** The Docker that a lab's containers run in, whoever's it is. */
+/** The Docker daemon that runs a lab's containers, either private or the host's. */
 export interface LabDocker {
   readonly docker: Docker;
-  /** for DOCKER_HOST */
+  /** The value for DOCKER_HOST. */
   readonly address: string;
-  /** the run's id in names and labels; null in a Docker that nobody else uses */
+  /** The run's ID for names and labels, or null in a private Docker. */
   readonly run: string | null;
-  /** the stock program */
+  /** The path of the containerlab binary. */
   readonly containerlab: string;
-  /** what is "the host" to it (stock-host.ts) */
+  /** The namespaces that containerlab sees as the host. See `createContainerlabHost`. */
   readonly host: NamespaceFds;
-  /** what containerlab writes, and copies of what nodes bind: the daemon sees it by the same path */
+  /** Holds containerlab's output and the copies of bound files. The daemon sees it at the same path. */
   readonly directory: string;
-  /** End it, where it is the run's own. */
+  /** Stops the daemon if it is private. */
   stop(): Promise<void>;
 }

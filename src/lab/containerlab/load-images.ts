@@ -6,7 +6,7 @@ import { waitForDockerOperation } from './docker-progress.ts';
 import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
-/** `docker load`: no registry has a part in it. */
+/** Does a `docker load`, without any registry. */
 export async function loadImages(
   docker: Docker,
   { archive }: Pick<ContainerImages, 'archive'>,
@@ -15,8 +15,8 @@ export async function loadImages(
 }
 
 /**
- * The images of ours into the machine's Docker, under their names (chaos/frr:latest). Gives those that it has now.
- * @throws ChaosError 'cannot-run-here' when no daemon answers
+ * Loads the images into the host's Docker. Returns the built-in tags that it now has, such as chaos/frr:latest.
+ * @throws ChaosError 'cannot-run-here' if no daemon answers
  */
 export async function loadIntoHostDocker(
   environment: Environment,

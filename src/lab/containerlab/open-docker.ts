@@ -2,7 +2,7 @@ import type { LabContext } from '../lab.ts';
 import type { DockerLocation } from './docker-location.ts';
 import type { LabDocker } from './lab-docker.ts';
 
-/** One of three, by where it is. */
+/** Starts or connects to the Docker daemon at the given location. */
 export async function openDocker(
   location: DockerLocation,
   context: LabContext,

@@ -8,17 +8,17 @@ import { libc } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { createDockerClient } from '../../undo/docker.ts';
 
-/** Its socket, and what it keeps while it runs. */
+/** Holds the daemon's socket and runtime state. */
 export const PRIVATE_DOCKER_DIRECTORY = '/run/chaos-docker';
 const ADDRESS = `unix://${PRIVATE_DOCKER_DIRECTORY}/docker.sock`;
 const CONFIG_DIRECTORY = '/etc/docker';
 const READY_TIMEOUT_MS = 60_000;
 const READY_POLL_MS = 50;
 
-/** A Docker daemon of a sandbox's own: nothing of the machine's Docker is used or touched, and it dies with the sandbox. */
+/** A Docker daemon that belongs to a sandbox and dies with it. It is independent of the host's Docker. */
 export interface PrivateDocker {
   readonly docker: Docker;
-  /** for DOCKER_HOST */
+  /** The value for DOCKER_HOST. */
   readonly address: string;
   stop(): Promise<void>;
 }
@@ -28,15 +28,15 @@ export interface PrivateDockerOptions {
   readonly logPath: string;
   /** The namespace for dockerd, which turns on `net.ipv4.ip_forward` there even with `--ip-forward=false`. */
   readonly netnsFd: number;
-  /** default: docker */
+  /** Default: docker. */
   readonly cgroupParent?: string;
   readonly signal: AbortSignal;
 }
 
 /**
- * Start dockerd (which starts containerd) in the other namespaces that we are in; our mounts must be nobody else's. It
- * makes no bridge and no firewall rule: links are the wire room's.
- * @throws ChaosError 'lab-failed' with the end of its log
+ * Starts dockerd, which starts containerd. Apart from the network namespace, it runs in the caller's namespaces, and
+ * the mount namespace must be private. It creates no bridge and no firewall rules.
+ * @throws ChaosError 'lab-failed' with the end of the daemon's log
  */
 export async function startPrivateDocker(options: PrivateDockerOptions): Promise<PrivateDocker> {
   const { logPath, netnsFd, signal } = options;
@@ -69,7 +69,7 @@ export async function startPrivateDocker(options: PrivateDockerOptions): Promise
   return { docker, address: ADDRESS, stop: () => stopDaemon(daemon, exited) };
 }
 
-/** What the machine has set for its own daemon (registries, hosts, a key that only root may read) is not for this one. */
+/** Hides the configuration of the host's daemon (registries, hosts, a key that only root can read). */
 function hideHostConfig(): void {
   mkdirSync(CONFIG_DIRECTORY, { recursive: true });
   libc.mount('chaos', CONFIG_DIRECTORY, 'tmpfs', 0, 'mode=700');
@@ -90,7 +90,7 @@ function daemonArguments({ dataRoot, cgroupParent }: PrivateDockerOptions): read
     '--userland-proxy=false',
     '--bridge=none',
     ...(cgroupParent === undefined ? [] : [`--cgroup-parent=/${cgroupParent}`]),
-    // chaos creates all links itself, so dockerd needs no firewall rules.
+    // chaos creates all links, so dockerd needs no firewall rules.
     '--iptables=false',
     '--ip6tables=false',
     '--ip-forward=false',

@@ -7,18 +7,18 @@ import type { Environment } from './binary.ts';
 const DEFAULT_SOCKET = '/var/run/docker.sock';
 const QUERY_TIMEOUT_MS = 5000;
 
-/** What the machine's Docker says of itself. */
+/** The host's Docker daemon, or the reason why it is unusable. */
 export type HostDockerStatus =
   | { readonly socket: string; readonly docker: Docker; readonly version: string }
   | { readonly lacks: string };
 
-/** The socket that the docker command would use, where that is one: DOCKER_HOST, or /var/run/docker.sock. */
+/** Returns the socket that the docker command would use, or undefined if DOCKER_HOST is not a local socket. */
 export function dockerSocket(environment: Environment): string | undefined {
   const address = environment['DOCKER_HOST'] ?? '';
   return address === '' ? DEFAULT_SOCKET : parseDockerSocketPath(address);
 }
 
-/** Ask the machine's Docker; a daemon of another machine has no processes here. */
+/** Queries the host's Docker. A remote daemon is unusable, because its processes are not on this machine. */
 export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
   const socket = dockerSocket(environment);
   if (socket === undefined) {
@@ -26,7 +26,7 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
       lacks: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
     };
   }
-  // its client takes time to load, and gigabytes of address space
+  // Avoid loading the Docker client, which is slow and takes gigabytes of address space.
   if (!existsSync(socket))
     return { lacks: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
   const address = `unix://${socket}`;

@@ -15,15 +15,16 @@ const OVERLAY_DIRECTORY = '/run/chaos-covers';
 const CGROUP_ROOT = '/sys/fs/cgroup';
 
 /**
- * A Docker in a sandbox on the host's kernel: in its namespaces (of a user too, where it needs one), with files of its
- * own where it writes. It starts without an image, and gets those of ours from what `chaos lab images build` has written.
+ * Starts a private Docker in a sandbox on the host kernel. It runs in the sandbox's namespaces, including a user
+ * namespace if needed, and writes only to private mounts. It loads its images from the archive of
+ * `chaos lab images build`.
  */
 export async function openSandboxDocker(
   location: Extract<DockerLocation, { readonly place: 'own' }>,
   context: LabContext,
 ): Promise<LabDocker> {
   const { containerlab, archive, controlGroup } = location;
-  // it is in no namespace: all the rest ends with the sandbox
+  // The cgroup is the only resource that outlives the sandbox.
   await context.journal?.(`remove cgroup ${controlGroup}`, {
     ...{ do: 'remove-control-group', name: controlGroup },
   });
@@ -47,7 +48,10 @@ export async function openSandboxDocker(
   return { ...daemon, run: null, containerlab, host, directory: LAB_DIRECTORY };
 }
 
-/** Containers may mount /sys only where we have one of our own network; control groups are the machine's. */
+/**
+ * Containers can mount /sys only if the sandbox has a sysfs for its own network namespace. The cgroups remain the
+ * host's.
+ */
 function mountPrivateSysfs(): void {
   const temporaryMount = '/run/chaos-cgroup';
   mkdirSync(temporaryMount);

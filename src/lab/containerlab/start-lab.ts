@@ -22,19 +22,18 @@ import {
   type ContainerlabCli,
 } from './containerlab-cli.ts';
 
-/** containerlab's own prefix of container names. */
+/** containerlab's prefix for container names. */
 const CONTAINER_PREFIX = 'clab';
 
 interface DeployedLab {
   readonly place: LabDocker;
   readonly stock: ContainerlabCli;
   readonly events: ContainerEvents;
-  /** the deployed topology file */
   readonly file: string;
   readonly nodes: readonly ContainerNode[];
 }
 
-/** Deployed by the stock containerlab, wherever its Docker is; its links end in the wire room. */
+/** Deploys a lab with containerlab and connects its links to the link namespace. */
 export async function startContainerLab(
   topology: Topology,
   context: LabContext,
@@ -70,7 +69,7 @@ async function deployLab(
   const name = ['chaos', topology.name, ...(run === null ? [] : [run])].join('-');
   const bindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
   const text = writeDocument(createDeployDocument(topology, { name, run, bindSource }));
-  // the environment of nodes is in it
+  // The file contains the nodes' environment variables.
   writeFileSync(file, text, { mode: 0o600 });
   const events = await ContainerEvents.watch(docker, name);
   const containerlab = {
@@ -91,7 +90,7 @@ async function deployLab(
   return { place: labDocker, stock: containerlab, events, file, nodes };
 }
 
-/** Docker leaves out a limit that the kernel does not know, and says so to nobody who would read it. */
+/** Docker drops a limit that the kernel does not support, with a warning that users never see. */
 function reportMissingCpuset({ name, settings }: TopologyNode, context: LabContext): void {
   const controllers = '/sys/fs/cgroup/cgroup.controllers';
   const available = existsSync(controllers) ? readFileSync(controllers, 'utf8').split(/\s/) : [];

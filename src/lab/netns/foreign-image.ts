@@ -5,7 +5,7 @@ import { splitCommand } from '../clab/shlex.ts';
 import { COMMAND_SERVICE } from '../node-command.ts';
 import type { ForeignImageSettings } from '../topology.ts';
 
-/** An image of other people: its node starts what the image says, or the lab file in its place, as Docker has it. */
+/** Defines a foreign image. As in Docker, its node runs the image's command unless the lab file overrides it. */
 export function createForeignImage(
   foreign: ForeignImageSettings,
   config: ImageConfig,
@@ -26,7 +26,7 @@ export function createForeignImage(
   };
 }
 
-/** Another entrypoint forgets the image's command; another command keeps its entrypoint. */
+/** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */
 function resolveCommand(foreign: ForeignImageSettings, config: ImageConfig): readonly string[] {
   const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
@@ -34,7 +34,7 @@ function resolveCommand(foreign: ForeignImageSettings, config: ImageConfig): rea
   return [...(config.entrypoint ?? []), ...(cmd || (config.cmd ?? []))];
 }
 
-/** A shell keeps a container alive for whoever types; here a node lives without. */
+/** A bare shell only keeps a container alive. A node does not need that. */
 function isInteractiveShell([program, ...rest]: readonly string[]): boolean {
   return program === undefined || (rest.length === 0 && /(?:^|\/)(?:ba|a|da|z)?sh$/.test(program));
 }

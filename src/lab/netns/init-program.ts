@@ -1,17 +1,20 @@
 import { openSync, writeFileSync } from 'node:fs';
 
 /**
- * The first process of a node, as a program that needs nothing of the node's image: no shell, no library. It leaves its
- * orphans to the kernel (SIGCHLD is ignored), takes away the root directory that lies over the node's (node-root.ts), mounts
- * /proc of the pid namespace that it is the first process of, says so by eight bytes on descriptor 1, and waits. One small program is also what makes a node cheap: a shell that does the
- * same starts three.
+ * This file builds a node's init process, a static program that needs no shell or library from the image. It:
+ * 1. ignores SIGCHLD, so that the kernel reaps orphans,
+ * 2. unmounts the old root, which is stacked on the node's root (node-root.ts),
+ * 3. mounts /proc for its PID namespace,
+ * 4. writes eight bytes to descriptor 1 to signal readiness, and sleeps.
+ *
+ * A single small program also keeps nodes cheap. A shell script would start three.
  */
 const ELF_HEADER_BYTES = 64 + 56;
 
 interface InitMachineCode {
-  /** e_machine of elf(5) */
+  /** The `e_machine` value of elf(5). */
   readonly machine: number;
-  /** instructions, up to DATA; addresses in them are relative */
+  /** The instructions in hex, with relative addresses. `DATA` follows them. */
   readonly code: string;
 }
 
@@ -38,10 +41,10 @@ const CODE_BY_ARCHITECTURE: Readonly<Partial<Record<NodeJS.Architecture, InitMac
   },
 };
 
-/** struct sigaction with SIG_IGN (1) as its handler, then the strings. */
+/** A `struct sigaction` with SIG_IGN (1) as its handler, followed by the strings. */
 const DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/proc\0init\0.\0')]);
 
-/** An executable of one segment (elf(5)). */
+/** Returns an executable with one segment (elf(5)). */
 export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   const target = CODE_BY_ARCHITECTURE[architecture];
   if (target === undefined)
@@ -51,17 +54,17 @@ export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   const base = 0x400000n;
   const header = Buffer.alloc(ELF_HEADER_BYTES);
   header.write('\x7fELF\x02\x01\x01', 'latin1');
-  header.writeUInt16LE(2, 16); // an executable
+  header.writeUInt16LE(2, 16); // ET_EXEC
   header.writeUInt16LE(target.machine, 18);
   header.writeUInt32LE(1, 20);
-  header.writeBigUInt64LE(base + BigInt(ELF_HEADER_BYTES), 24); // entry
-  header.writeBigUInt64LE(64n, 32); // program headers
+  header.writeBigUInt64LE(base + BigInt(ELF_HEADER_BYTES), 24); // e_entry
+  header.writeBigUInt64LE(64n, 32); // e_phoff
   header.writeUInt16LE(64, 52);
   header.writeUInt16LE(56, 54);
   header.writeUInt16LE(1, 56);
   const total = BigInt(header.length + body.length);
-  header.writeUInt32LE(1, 64); // to be loaded
-  header.writeUInt32LE(5, 68); // read, execute
+  header.writeUInt32LE(1, 64); // PT_LOAD
+  header.writeUInt32LE(5, 68); // PF_R | PF_X
   header.writeBigUInt64LE(base, 80);
   header.writeBigUInt64LE(base, 88);
   header.writeBigUInt64LE(total, 96);
@@ -72,7 +75,7 @@ export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
 
 let cachedPath: string | undefined;
 
-/** What exec(3) takes for it, in whatever mount namespace: it is held open by us. */
+/** Returns a path for exec(3) that works in any mount namespace, because it refers to an open descriptor. */
 export function getInitPath(): string {
   if (cachedPath === undefined) {
     const path = '/run/node-init';

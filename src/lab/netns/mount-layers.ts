@@ -8,22 +8,22 @@ import {
   type AttributeLayerMode,
 } from '../../image/attribute-layer.ts';
 
-/** Where the engine has what lies over the layers of images, in memory. */
+/** The engine's in-memory directory for attribute layers. */
 const ATTRIBUTES_DIRECTORY = '/run/attributes';
 
-/** In a user namespace overlayfs may only use user.* attributes, and contents are not looked for in other layers. */
+/** In a user namespace, overlayfs can only use user.* attributes, and cannot take file contents from a lower layer. */
 const OVERLAY_OPTIONS = {
   'layer below': 'metacopy=on',
   copy: 'userxattr',
 } as const satisfies Record<AttributeLayerMode, string>;
 
 let detectedContents: AttributeLayerMode | undefined;
-/** By layer: its own directory, under the one that says whose its files are. Nodes only read them, so one is made for all. */
+/** Each layer's attribute directory, if any, and its own directory. Nodes only read them, so all nodes share them. */
 const directoriesByLayer = new Map<string, readonly string[]>();
 
 /**
- * Mounts layers of an image (the uppermost first) as a node's root, whose files are there as the image has them. What the node
- * writes goes to `upper` in the directory `site`.
+ * Mounts an image's layers (topmost first) as a node's root, with the image's owners and modes. The node's writes go to
+ * `upper` in `stagingDirectory`.
  */
 export function mountLayers(
   layers: readonly string[],

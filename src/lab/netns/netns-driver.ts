@@ -15,7 +15,10 @@ import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '.
 import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 
-/** Linux namespaces: every node raised only as far as it needs, every link through the wire room. */
+/**
+ * Runs a lab in Linux namespaces. Each node gets only the namespaces that it needs, and all links pass through the link
+ * namespace.
+ */
 export const netnsDriver: LabDriver = {
   name: 'netns',
   about: 'Linux namespaces and veth pairs, managed by one process without Docker',
@@ -48,7 +51,7 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   return toStartedLab(topology, createdNodes);
 }
 
-/** The wire room follows an interface only in the node's own network namespace. */
+/** The link namespace can follow an interface only while it is in the node's network namespace. */
 function reportMissingWires({ name, power, topology }: NetnsNode, context: LabContext): void {
   if (topology.exec.length === 0 || !(power instanceof NetnsNodePower) || !power.isOn) return;
   for (const wire of power.missingWires()) {
@@ -83,7 +86,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       for (const [key, value] of Object.entries(sysctls))
         setSysctl(key, value, configured, context);
     },
-    // the end of a run is when nodes are turned on again: it must not stop that
+    // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
     serve: () => {
       const start = prepareFiles(created);
       return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
@@ -126,7 +129,7 @@ function createNode(
   node.inNet(() => {
     setInitialSysctls(mergeSysctls(topology, image), toSysctlNode(topology, image), context);
   });
-  // whether its command is there is looked up in its root
+  // A node with a command needs its root file system now, because the command is looked up there.
   if (image.level === 'pid' || topology.settings?.command !== undefined) node.boot();
   context.onEvent({ type: 'node-up', node: node.name, level: node.level });
   return { node, image, files };
@@ -162,7 +165,7 @@ async function connectLinks(
   for (const { node } of createdNodes) {
     node.onDeath((end) => {
       if (context.signal.aborted) return;
-      // an open fd on its namespace keeps a dead node's interfaces up: its neighbours must lose carrier by our hand
+      // An open descriptor keeps a dead node's interfaces up, so remove the neighbors' carrier explicitly.
       context.linkNamespace.setNodeAlive(node.name, false);
       if (end !== undefined) context.onEvent({ type: 'node-down', node: node.name, end });
     });
@@ -170,11 +173,11 @@ async function connectLinks(
   await context.linkNamespace.addWires(toWireSpecs(topology, { netnsFds: fds }));
 }
 
-/** Everything that the node's daemons read is there; what they are. */
+/** Writes all files that the node's daemons read. Returns the image's start plan. */
 function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPlan {
   const start = image.start(node.topology, links, toBoundFiles(files));
   const generated = { ...start.files, ...createDnsFiles(node.topology.settings?.dns) };
-  // bound files come last: what the lab gives wins over what the image writes
+  // Bound files come last, so that they override the image's files.
   const all = [...toNodeFiles(generated), ...files];
   if (all.length > 0) {
     node.inside(() => {

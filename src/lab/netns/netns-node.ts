@@ -41,26 +41,26 @@ import {
   type NodeDisk,
 } from './node-root.ts';
 
-/** What a node's root directory is made of. */
+/** The parts of a node's root file system. */
 export interface NodeRootFiles {
-  /** directories, the uppermost first */
+  /** The layer directories, topmost first. */
   readonly layers: readonly string[];
-  /** in memory, beside those of every node */
+  /** In-memory directories, in addition to those that every node has. */
   readonly inMemory: readonly PrivateDirectory[];
-  /** of the image; the lab file's win */
+  /** The image's environment. The lab file overrides it. */
   readonly env: Readonly<Record<string, string>>;
-  /** no user namespace is between its root and the machine's */
+  /** Whether root in the node is the host's root, without a user namespace in between. */
   readonly isHostRoot: boolean;
 }
 
 /**
- * A node is a network namespace; its root directory and its init come with the first command in it, so that a node that
- * runs none (a host that only answers, a bridge's far end) costs next to nothing.
+ * A node starts as only a network namespace. It gets its root file system and init process with its first command. A
+ * node without commands, such as a host that only answers pings, therefore costs almost nothing.
  */
 export class NetnsNode implements StartedNode, ServiceNode {
   readonly name: string;
   readonly topology: TopologyNode;
-  /** given by the driver, once it has started them */
+  /** The driver sets this once it has started the services. */
   services: readonly NodeService[] = [];
   power: NodePower | null = null;
   readonly #files: NodeRootFiles;
@@ -68,14 +68,14 @@ export class NetnsNode implements StartedNode, ServiceNode {
   readonly #deathListeners: ((end: NodeInitExit | undefined) => void)[] = [];
   #fds: NamespaceFds;
   #init: VforkProcess | null = null;
-  /** eventfd(2) that its init writes to when /proc is there; null: it has */
+  /** The eventfd(2) to which init writes once /proc is mounted. Null after that. */
   #readyFd: number | null = null;
   #memoryFd: number | null = null;
   #disks: readonly NodeDisk[] | undefined;
-  /** its init ends by our hand */
+  /** Whether chaos is killing the init process. */
   #isKilling = false;
 
-  /** @param env of everything that it runs: the lab's, over the image's */
+  /** @param env The lab's environment for all programs in the node. It overrides the image's. */
   constructor(topology: TopologyNode, files: NodeRootFiles, env: TopologyNode['env']) {
     this.name = topology.name;
     this.#env = env;
@@ -91,7 +91,10 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return this.#init === null ? 'net' : 'pid';
   }
 
-  /** Synchronous: its root is there, and its init runs. Again after a crash, as at the start. */
+  /**
+   * Synchronously creates the root file system and starts init, unless that is already done. It also works after a
+   * crash.
+   */
   boot(): void {
     if (this.#fds.mnt !== undefined) return;
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
@@ -114,7 +117,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     makeLooseEnds(topology, this.#fds.net);
   }
 
-  /** Its init runs and has mounted /proc: nobody waits for that before there is something to run. */
+  /** Boots the node and waits until init has mounted /proc. The wait is deferred until something needs to run. */
   #ensureBooted(): void {
     this.boot();
     if (this.#readyFd === null) return;
@@ -135,8 +138,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   /**
-   * The init ended, and with it every process of the node: it is dead, though its namespaces are still held. `end`:
-   * what it died of, where it was not we who ended it.
+   * Calls `listener` when init exits, which ends all processes in the node. Its namespaces are still open then. `end`
+   * is the cause, or undefined if chaos killed it.
    */
   onDeath(listener: (end: NodeInitExit | undefined) => void): void {
     this.#deathListeners.push(listener);
@@ -145,7 +148,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
   #notifyOnDeath(init: VforkProcess, listener: (end: NodeInitExit | undefined) => void): void {
     init.onEnd(({ code, signal }) => {
-      // whom the kernel kills for want of memory is told nobody but the kernel's log
+      // OOM kills are visible only in the kernel log.
       listener(this.#isKilling ? undefined : { code, signal, outOfMemory: false });
     });
   }
@@ -154,7 +157,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return this.#fds.net;
   }
 
-  /** of the init that runs, or of the last one that did */
+  /** The PID of the running init, or of the last one that ran. */
   get initPid(): number | null {
     return this.#init?.pid ?? null;
   }
@@ -163,7 +166,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return inNetns(this.#fds.net, body);
   }
 
-  /** all namespaces of the node; synchronous */
+  /** Runs `body` synchronously in all namespaces of the node. */
   inside<T>(body: () => T): T {
     this.#ensureBooted();
     return inNamespaces(this.#fds, body);
@@ -207,7 +210,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return this.#memoryFd;
   }
 
-  /** Every process ends, and what it has written is gone; its network namespace stays. */
+  /** Kills all processes and discards the node's writes. The network namespace stays. */
   async crash(): Promise<void> {
     await this.#killInit();
     this.#closeMemoryFd();
@@ -216,11 +219,11 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.#fds = { net };
   }
 
-  /** End every process of the node and let go of its namespaces. */
+  /** Kills all processes and closes the node's namespaces. */
   async stop(): Promise<void> {
     const exited = this.#killInit();
     this.#closeMemoryFd();
-    // before it is gone: whoever lets go of the mounts last waits until they are taken apart
+    // Close them before init exits, because the last holder of the mounts must wait until they are torn down.
     closeNamespaces(this.#fds);
     await exited;
   }
@@ -245,17 +248,16 @@ export class NetnsNode implements StartedNode, ServiceNode {
 
 let cachedNullFd: number | undefined;
 
-/** /dev/null of the engine, for processes that read and write nothing. */
+/** Returns the engine's /dev/null, for processes without input or output. */
 function nullFd(): number {
   cachedNullFd ??= openSync('/dev/null', 'r+');
   return cachedNullFd;
 }
 
-/** An init that does not answer so soon is none. */
 const INIT_TIMEOUT_MS = 10_000;
 const POLLIN = 1;
 
-/** Until the init has written to the eventfd(2). */
+/** Waits until init writes to the eventfd(2). */
 function waitForInit(ready: number, node: string): void {
   const fds = Buffer.alloc(8);
   fds.writeInt32LE(ready, 0);
@@ -270,7 +272,7 @@ function waitForInit(ready: number, node: string): void {
 }
 
 function setLoopbackUp(): void {
-  // it is there, and the first, in every network namespace
+  // The loopback interface has index 1 in every network namespace.
   withNetlink((socket) => {
     socket.request([setLinkUp(1, true, 'lo')]);
   });

@@ -18,19 +18,19 @@ import {
 import type { NetnsNode } from './netns-node.ts';
 import { resetSysctls } from './reset-sysctls.ts';
 
-/** What the driver does around it. */
+/** The driver's part in powering a node off and on. */
 export interface NetnsPowerHooks {
-  /** interfaces of the node that are ends of wires */
+  /** The node's interfaces that are link endpoints. */
   readonly wired: readonly string[];
-  /** the wires' far ends have carrier, or not */
+  /** Sets whether the peers of the node's links have carrier. */
   setAlive(alive: boolean): void;
-  /** sysctls, before the interfaces exist */
+  /** Sets the sysctls, before the interfaces exist. */
   prepare(): void;
-  /** files, daemons, `exec` lines */
+  /** Writes the files, starts the daemons and runs the `exec` lines. */
   serve(): Promise<void>;
-  /** The node boots in another state than at the start of the lab. */
+  /** Reports that the node boots in a different state than at the start of the lab. */
   notRestored(problems: readonly string[]): void;
-  /** for the log */
+  /** Logs a power change. */
   changed(isOn: boolean): void;
 }
 
@@ -48,11 +48,14 @@ const ADDRESS_LABELS = {
   '3ffe::/16': 12,
 };
 
-/** Commands for ip(8) that leave the rules of a new network namespace. A rule that is still there is not added twice. */
+/**
+ * Returns the ip(8) commands that restore the routes and rules of a new network namespace. A rule that still exists is
+ * not added twice.
+ */
 function buildResetCommands(family: '-4' | '-6', hadVrf: boolean): readonly string[] {
   const rules = [
     'lookup local pref 0',
-    // the kernel adds this rule only for the first VRF that a namespace ever has
+    // The kernel adds this rule only for the first VRF that a namespace ever has.
     ...(hadVrf ? ['l3mdev pref 1000'] : []),
     'lookup main pref 32766',
     ...(family === '-4' ? ['lookup default pref 32767'] : []),
@@ -75,9 +78,8 @@ function buildResetCommands(family: '-4' | '-6', hadVrf: boolean): readonly stri
 }
 
 /**
- * A node's mains switch. Its network namespace is kept, because sockets of probes and watchers are in there, and the
- * links with it; everything in it goes: the wires' ends are parked elsewhere meanwhile, which takes from them all that
- * an operator or a daemon gave them.
+ * The power switch of a node. The network namespace is kept, because probes and observers have sockets in it, but it is
+ * emptied. The link interfaces are parked in another namespace, which removes all their configuration.
  */
 export class NetnsNodePower implements NodePower {
   readonly #node: NetnsNode;
@@ -143,14 +145,14 @@ export class NetnsNodePower implements NodePower {
     await this.#hooks.serve();
   }
 
-  /** The lab ends. */
+  /** Frees the parking namespace when the lab ends. */
   release(): void {
     if (this.#parking !== null) closeNamespaces({ net: this.#parking });
     this.#parking = null;
   }
 }
 
-/** Those that no init took with it: a node without one may run commands in the background. */
+/** Kills the processes that did not die with an init. A node without an init can have background commands. */
 async function killProcesses(netnsFd: number): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
     const remaining = processesInNetns(netnsFd);

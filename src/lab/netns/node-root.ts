@@ -7,26 +7,26 @@ import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../topology.ts';
 import { mountLayers } from './mount-layers.ts';
 
-/** Where a node's root is put together, in its own mount namespace: a directory that all of them may cover. */
+/** The directory in which a node's root is assembled. All nodes use it, each in its own mount namespace. */
 const STAGING_DIRECTORY = '/run/node';
 
-/** Once in the engine, before any node: a /run that nobody else sees. */
+/** Mounts a private /run. The engine calls this once, before it creates any node. */
 export function prepareStagingDirectory(): void {
   libc.mount('chaos', '/run', 'tmpfs', 0, 'mode=755');
   mkdirSync(STAGING_DIRECTORY);
 }
 
-/** Where the engine has the disks of nodes: what is on them outlives a node's root. */
+/** The engine's directory for node disks, whose contents outlive a node's root. */
 const DISKS_DIRECTORY = '/run/disks';
 
-/** A directory of a node that is there again when its power is. */
+/** A node directory that survives a power loss. */
 export interface NodeDisk {
   readonly directory: PrivateDirectory;
-  /** where the engine has it */
+  /** The path in the engine's mount namespace. */
   readonly source: string;
 }
 
-/** Empty ones, in memory: once for each node, in the engine's own mount namespace. */
+/** Creates empty in-memory disks. Call it once per node, in the engine's mount namespace. */
 export function makeDisks(
   node: string,
   directories: readonly PrivateDirectory[],
@@ -42,7 +42,7 @@ export function makeDisks(
     });
 }
 
-/** Character devices of a container, by major and minor number (Documentation/admin-guide/devices.txt). */
+/** The character devices of a container, with major and minor numbers (Documentation/admin-guide/devices.txt). */
 const DEVICES: readonly (readonly [string, number, number])[] = [
   ['null', 1, 3],
   ['zero', 1, 5],
@@ -62,7 +62,7 @@ const DEVICE_LINKS = {
   ptmx: 'pts/ptmx',
 } as const;
 
-/** In memory in every node, as in every container. */
+/** The in-memory directories of every node, as in a container. */
 const DEFAULT_TMPFS: readonly PrivateDirectory[] = [
   { path: '/dev/shm', mode: 0o1777 },
   { path: '/run', mode: 0o755 },
@@ -70,10 +70,9 @@ const DEFAULT_TMPFS: readonly PrivateDirectory[] = [
 ];
 
 /**
- * Synchronous, in the node's new mount namespace: its root becomes the layers of its image (the uppermost first) under a
- * layer in memory, which takes whatever it writes and is gone with it. Nothing of the machine is left in sight when its
- * init (init-program.ts) has started in it. Gives a descriptor of that memory's root directory: it is the only way to it
- * from now on.
+ * Replaces the root with an overlay of the image's layers (topmost first) and a writable tmpfs. Call it in the node's
+ * new mount namespace. Once init has started (init-program.ts), no host files are visible. Returns a descriptor for the
+ * root of the tmpfs, which is the only remaining way to reach it.
  */
 export function makeNodeRoot(
   layers: readonly string[],
@@ -87,7 +86,8 @@ export function makeNodeRoot(
   const memoryFd = openSync(STAGING_DIRECTORY, 'r');
   for (const name of ['root', 'upper', 'work']) mkdirSync(`${STAGING_DIRECTORY}/${name}`);
   mountLayers(layers, root, STAGING_DIRECTORY);
-  // its init mounts the node's own over it; a user namespace is refused a new one where there is none (mount_namespaces(7))
+  // Init mounts the node's /proc over this one. A user namespace can mount proc only if one is already visible
+  // (mount_namespaces(7)).
   libc.mount('/proc', `${root}/proc`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
   libc.mount('/sys', `${root}/sys`, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);
   makeDevices(`${root}/dev`);
@@ -96,10 +96,10 @@ export function makeNodeRoot(
     libc.mount(source, join(root, directory.path), null, MOUNT_FLAG.BIND, null);
   }
   libc.chdir(root);
-  // the old root is put on top of the new one; that takes some milliseconds to go away, in which its init does it
+  // This stacks the old root on top of the new one. Unmounting it takes milliseconds, so that is left to init.
   libc.pivot_root('.', '.');
   libc.chdir('/');
-  // shows the interfaces of this node, not of the engine
+  // A new sysfs shows the node's interfaces instead of the engine's.
   libc.mount('sysfs', '/sys', 'sysfs', 0, null);
   for (const { directory } of disks) setDirectoryOwner(directory);
   const inMemory = directories.filter(({ outlivesPower }) => outlivesPower !== true);
@@ -113,7 +113,7 @@ export function makeNodeRoot(
   return memoryFd;
 }
 
-/** In the node, whose image is Debian's: another program is called `sh` from now on. */
+/** Makes BusyBox the `sh` of a Debian-based node. Call it inside the node. */
 export function useBusyboxShell(): void {
   if (!existsSync('/usr/bin/busybox')) return;
   symlinkSync('busybox', '/usr/bin/sh.new');
@@ -125,7 +125,7 @@ function makeDevices(dev: string): void {
   mkdirSync(`${dev}/net`);
   const umask = process.umask(0);
   for (const [name, major, minor] of DEVICES) {
-    // tun and ppp are not in every kernel
+    // Not every kernel has tun and ppp.
     if (existsSync(`/dev/${name}`))
       makeDevice(`${dev}/${name}`, `/dev/${name}`, major * 256 + minor);
   }
@@ -139,22 +139,22 @@ function makeDevice(path: string, hostPath: string, deviceNumber: number): void 
   try {
     libc.mknod(path, CHARACTER_DEVICE, deviceNumber);
   } catch (error) {
-    // a user namespace makes none, but may show those that are there
+    // A user namespace cannot create devices, but it can bind existing ones.
     if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
     writeFileSync(path, '');
     libc.mount(hostPath, path, null, MOUNT_FLAG.BIND, null);
   }
 }
 
-/** S_IFCHR of inode(7), for everybody to read and write */
+/** S_IFCHR (inode(7)) with mode 0666. */
 const CHARACTER_DEVICE = 0o20666;
 
-/** Those that the lab file asks for. */
+/** Returns the in-memory directories that the lab file defines. */
 export function configuredTmpfsDirectories({
   settings,
 }: TopologyNode): readonly PrivateDirectory[] {
   const mounts = Object.entries(settings?.tmpfs ?? {}).map(([path, options]): PrivateDirectory => {
-    // what stands there for all nodes has its mode for a reason: /tmp is everybody's
+    // Keep the mode of a default directory. For example, /tmp must be world-writable.
     const mode = DEFAULT_TMPFS.find((each) => each.path === path)?.mode;
     return { path, options, ...(mode !== undefined && { mode }) };
   });
@@ -163,7 +163,7 @@ export function configuredTmpfsDirectories({
   return [...mounts, { path: '/dev/shm', mode: 0o1777, options: `size=${bytes}` }];
 }
 
-/** Words of mount(8) that are flags of mount(2), and those that say what is so anyway. */
+/** The mount(8) options that are mount(2) flags. Options that restate a default are 0. */
 const MOUNT_FLAGS: Readonly<Record<string, number>> = {
   ro: MOUNT_FLAG.RDONLY,
   nosuid: MOUNT_FLAG.NOSUID,

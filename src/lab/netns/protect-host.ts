@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 
-/** Set for the whole machine, and written to by what was made for a machine or a container of its own. */
+/** Host-wide kernel settings, which software written for a dedicated machine or container may write to. */
 const HOST_WIDE_PATHS = [
   ...['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'],
   ...[
@@ -15,12 +15,12 @@ const HOST_WIDE_PATHS = [
   ],
 ];
 
-/** A node has its own. */
+/** Each network namespace has a separate copy of these settings. */
 const PER_NODE_PATH = '/proc/sys/net';
 
 /**
- * In a node whose root is the machine's: what is the machine's is read-only. It keeps labs from changing it in passing, and
- * does not hold somebody who means to: root may mount it anew.
+ * Makes the host-wide settings read-only in a node whose root is the host's root. This prevents accidental changes
+ * only, because root can remount them.
  */
 export function protectHostSettings(): void {
   for (const path of HOST_WIDE_PATHS.filter((each) => existsSync(each))) {

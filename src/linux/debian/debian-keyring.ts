@@ -4,21 +4,22 @@ import { fileURLToPath } from 'node:url';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
 
-/** The keys by which Debian's archive is known, as the package that has them installs them. */
+/** The keyring of the Debian archive, and the package that installs it. */
 export const DEBIAN_KEYRING = {
   path: '/usr/share/keyrings/debian-archive-keyring.gpg',
   package: 'debian-archive-keyring',
 } as const;
 
-/** What to do when Debian signs with a key that is newer than this version of chaos. */
+/** The hint for an archive that is signed with a key newer than this version of chaos. */
 export const NEWER_KEYS_HINT = `upgrade chaos to get Debian's new signing keys, or run: apt-get install --no-install-recommends ${DEBIAN_KEYRING.package}`;
 
-/** The same of the releases that we take packages of; scripts/lock-images.mjs writes it. */
+/** The keys of the Debian releases that chaos takes packages from. scripts/lock-images.mjs writes this file. */
 const BUNDLED_KEYRING = fileURLToPath(new URL('debian-archive.gpg', import.meta.url));
 
 /**
- * Makes a directory for Dir::Etc::TrustedParts of apt.conf(5) with every key of Debian's that there is here. Ubuntu does not install
- * the package by itself, or has one that is older than a release of Debian; a machine that is newer than we are may know more.
+ * Creates a directory for Dir::Etc::TrustedParts (apt.conf(5)) with all available Debian keys. The bundled keys are
+ * needed because Ubuntu's keyring package is not installed by default and can be outdated. The machine's keys are added
+ * because they can be newer than chaos.
  */
 export function createTrustedKeysDirectory(
   directory: string,

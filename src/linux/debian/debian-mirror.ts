@@ -30,7 +30,10 @@ export function resolveDebianMirror(environment: Environment): DebianMirror {
   };
 }
 
-/** The snapshot server, or undefined without the opt-in. @throws ChaosError 'invalid' */
+/**
+ * Returns the snapshot server, or undefined if the user has not opted in.
+ * @throws ChaosError 'invalid'
+ */
 export function snapshotServer(environment: Environment): string | undefined {
   const value = environment[SNAPSHOT];
   if (value === '0') return undefined;
@@ -56,8 +59,8 @@ function readUrlVariable(
 }
 
 /**
- * The sources.list(5) line of a suite ('bookworm', 'bookworm-security', 'trixie-backports').
- * @param time take the archive as it was at this time ('20250520T000000Z'), if the user has opted in to snapshots
+ * Returns the sources.list(5) line for a suite, such as 'bookworm', 'bookworm-security' or 'trixie-backports'.
+ * @param time selects the snapshot of this time ('20250520T000000Z'), if the user has opted in to snapshots
  */
 export function formatAptSource(mirror: DebianMirror, suite: string, time?: string): string {
   const isSecurity = suite.endsWith('-security');

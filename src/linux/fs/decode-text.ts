@@ -1,10 +1,10 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 
 /**
- * The text in the bytes of a file: UTF-8, and UTF-16 as Windows saves it, with or without a byte-order mark, which is no
- * part of the text. What could be one of several code pages is refused: to guess would be to misread.
- * @param file as the user named it
- * @throws ChaosError 'invalid' at the first byte that is no text
+ * Decodes a file as UTF-8, or as UTF-16 as saved by Windows, and strips any byte-order mark. Legacy code pages are
+ * rejected, because a wrong guess would corrupt the text.
+ * @param file the name that the user gave
+ * @throws ChaosError 'invalid' with the position of the first invalid byte
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
   const marked = BYTE_ORDER_MARKS.find(({ mark }) =>
@@ -31,7 +31,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
 
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** The longest first: a mark of UTF-32 begins like one of UTF-16. */
+/** Longest first, because a UTF-32 mark starts like a UTF-16 mark. */
 const BYTE_ORDER_MARKS: readonly {
   readonly mark: readonly number[];
   readonly encoding: TextEncoding | 'utf-32';
@@ -43,7 +43,10 @@ const BYTE_ORDER_MARKS: readonly {
   { mark: [0xfe, 0xff], encoding: 'utf-16be' },
 ];
 
-/** Without a mark: our files are mostly ASCII, of which every second byte is 0 then, and never one of the others. */
+/**
+ * Detects UTF-16 without a byte-order mark. Input files are mostly ASCII, so zero bytes are frequent and occur only at
+ * odd or only at even offsets.
+ */
 function detectUtf16(bytes: Uint8Array): TextEncoding | undefined {
   const start = bytes.subarray(0, 4096);
   const zeros = [0, 0];
@@ -55,7 +58,7 @@ function detectUtf16(bytes: Uint8Array): TextEncoding | undefined {
   return even > start.length / 8 && odd === 0 ? 'utf-16be' : undefined;
 }
 
-/** The decoder leaves the mark out. */
+/** Returns undefined for invalid data. The decoder strips the byte-order mark. */
 function tryDecode(bytes: Uint8Array, encoding: TextEncoding): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
@@ -91,10 +94,13 @@ function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncodin
   );
 }
 
-/** Bytes 0x80 to 0x9F of Windows-1252, which are control characters in Latin-1; a blank where there is none. */
+/**
+ * The Windows-1252 characters for bytes 0x80 to 0x9F, which are control characters in Latin-1. A space marks an
+ * unassigned byte.
+ */
 const HIGH_CONTROLS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ';
 
-/** The text before the first byte that is not UTF-8, and that byte. */
+/** Returns the first byte that is not valid UTF-8, and the text before it. */
 function findFirstInvalidByte(
   bytes: Uint8Array,
   lossy: string,
@@ -106,7 +112,7 @@ function findFirstInvalidByte(
   for (;;) {
     const at = lossy.indexOf('\uFFFD', from);
     offset += encoder.encode(lossy.slice(from, Math.max(from, at))).length;
-    // the character itself may stand in the file
+    // The file may contain a literal U+FFFD.
     const isLiteral = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
     if (at < 0 || !isLiteral) {
       return { before: lossy.slice(0, Math.max(0, at)), byte: bytes[offset] ?? 0 };

@@ -1,19 +1,18 @@
 import { libcUnchecked, libc, O } from '../syscall/libc.ts';
 
-/** inotify(7); struct inotify_event: watch, mask, cookie, length of the name, name */
+/** The fixed part of struct inotify_event (inotify(7)): watch, mask, cookie and name length. The name follows. */
 const HEADER_BYTES = 16;
 const BUFFER_BYTES = 64 * 1024;
 const IN_Q_OVERFLOW = 0x4000;
 
-/** Where something happened. */
 export interface DirectoryEvent {
-  /** the number that `add` gave; -1: so much happened that some of it was not kept */
+  /** The watch descriptor that `add` returned, or -1 if the queue overflowed and events were lost. */
   readonly watch: number;
-  /** the entry of the directory */
+  /** The name of the directory entry. */
   readonly name: string;
 }
 
-/** Files that grow, and entries that appear, in directories that are watched: to be waited for with epoll(7). */
+/** Watches directories for modified and created files. Its descriptor can be polled with epoll(7). */
 export class DirectoryWatch {
   static readonly modified = 0x2;
   static readonly created = 0x100;
@@ -25,7 +24,7 @@ export class DirectoryWatch {
     return libc.inotify_add_watch(this.fd, directory, events);
   }
 
-  /** All that has happened since the last call. */
+  /** Reports all events since the last call. */
   take(onEvent: (event: DirectoryEvent) => void): void {
     for (;;) {
       const length = libcUnchecked.read(this.fd, this.#buffer, BUFFER_BYTES);
@@ -44,7 +43,7 @@ export class DirectoryWatch {
         });
         at += HEADER_BYTES + nameBytes;
       }
-      // what is left did not fit: there is no need to ask for less than a whole buffer again
+      // A short read means that the queue is empty, so another read is not needed.
       if (length < BUFFER_BYTES / 2) return;
     }
   }

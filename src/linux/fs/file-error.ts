@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../errors/chaos-error.ts';
 
 interface FileErrorReason {
   readonly says: string;
-  /** of a file that is read, and of one that is written */
+  /** The error codes for a failed read and a failed write. */
   readonly read: ErrorCode;
   readonly write: ErrorCode;
   readonly hint?: string;
@@ -16,7 +16,7 @@ const sameCode = (code: ErrorCode, description: string, hint?: string): FileErro
   ...(hint !== undefined && { hint }),
 });
 
-/** What the kernel says of files that users name, and of their machine: none of it is a bug of ours. */
+/** Errors caused by the user's files or machine. None of them is an internal error. */
 const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENOENT: sameCode('not-found', 'does not exist'),
   ENOTDIR: sameCode('not-found', 'does not exist: part of its path is a file, not a directory'),
@@ -62,18 +62,21 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENOMEM: sameCode('cannot-run-here', 'out of memory'),
 };
 
-/** Sentences of their own: their subject is not the file. */
+/** The messages for these codes stand alone, because they are not about the file. */
 const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
 
 export interface FileErrorContext {
   readonly operation: 'read' | 'write';
-  /** what was looked for: 'the lab file' */
+  /** A description of the file, such as 'the lab file'. */
   readonly what?: string;
-  /** where the error itself names none: reads and writes of open files don't */
+  /** Used if the error has no path, as with reads and writes of an open file. */
   readonly path?: string | undefined;
 }
 
-/** An error of the file system as one sentence; undefined for what is none, or can only be a mistake of ours. */
+/**
+ * Converts a file system error to a one-sentence `ChaosError`. Returns undefined for other errors, and for errors that
+ * can only be a bug in chaos.
+ */
 export function toFileError(cause: unknown, context: FileErrorContext): ChaosError | undefined {
   if (!(cause instanceof Error)) return undefined;
   const { code = '', path = context.path } = cause as NodeJS.ErrnoException;
@@ -87,7 +90,7 @@ export function toFileError(cause: unknown, context: FileErrorContext): ChaosErr
   return new ChaosError(reason[context.operation], message, { hint: reason.hint, cause });
 }
 
-/** What the kernel says of a path by another name is still about that path. */
+/** Handles error codes that are not in `REASONS` but still refer to a path. */
 function toGenericFileError(cause: NodeJS.ErrnoException): ChaosError | undefined {
   const { code, errno, syscall, path } = cause;
   if (code === undefined || errno === undefined || syscall === undefined) return undefined;

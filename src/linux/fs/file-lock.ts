@@ -1,18 +1,18 @@
 import { closeSync, existsSync, fstatSync, openSync, statSync } from 'node:fs';
 import { libcUnchecked, errnoName, lastErrno } from '../syscall/libc.ts';
 
-/** flock(2) */
+/** Operations of flock(2). */
 const LOCK = { SHARED: 1, EXCLUSIVE: 2, NO_WAIT: 4 } as const;
 
 /**
- * Lock an open file for its descriptor alone, without waiting; the kernel lets go of that with the last copy of it.
- * Gives 'ours', 'taken' where somebody else has it, or the errno where it cannot be had ('EOPNOTSUPP').
+ * Takes an exclusive lock on an open file without blocking. The kernel releases it when the last copy of the descriptor
+ * is closed. Returns 'ours' on success, 'taken' if the lock is held elsewhere, or an errno name such as 'EOPNOTSUPP'.
  */
 export function tryLock(fd: number): string {
   return lock(fd, LOCK.EXCLUSIVE);
 }
 
-/** The same lock for any number of holders, while nobody has it alone. */
+/** Like `tryLock`, but takes a shared lock. */
 export function trySharedLock(fd: number): string {
   return lock(fd, LOCK.SHARED);
 }
@@ -23,7 +23,7 @@ function lock(fd: number, kind: number): string {
   return code === 'EWOULDBLOCK' || code === 'EAGAIN' ? 'taken' : code;
 }
 
-/** Make a file and lock it. Gives the descriptor; undefined where somebody has it. */
+/** Creates a file and locks it. Returns the descriptor, or undefined if the lock is held elsewhere. */
 export function acquireLockFile(path: string): number | undefined {
   for (;;) {
     const fd = openSync(path, 'a');
@@ -31,7 +31,7 @@ export function acquireLockFile(path: string): number | undefined {
       closeSync(fd);
       return undefined;
     }
-    // whoever had it may have removed it meanwhile
+    // The previous holder may have deleted the file in the meantime.
     if (statSync(path, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return fd;
     closeSync(fd);
   }

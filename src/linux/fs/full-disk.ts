@@ -1,12 +1,12 @@
 import { writeFileSync, writeSync, type WriteFileOptions } from 'node:fs';
 
-/** Is it the disk, or the share of it that the user may have, that is full? */
+/** Returns true if the disk is full or the user's quota is exceeded. */
 export function isDiskFull(error: unknown): boolean {
   const { code } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ENOSPC' || code === 'EDQUOT';
 }
 
-/** Of a file that is open already the kernel does not say the name when it cannot be written on. */
+/** Writes a file and adds its path to any error. Write errors on an open file do not include the path. */
 export function writeFileWithPathInError(
   path: string,
   text: string,
@@ -19,7 +19,7 @@ export function writeFileWithPathInError(
   }
 }
 
-/** All of it: near the end of a disk a single write(2) takes a part, and is no error. */
+/** Writes the whole text. On a nearly full disk, a single write(2) can be partial without an error. */
 export function writeAll(file: number, text: string): void {
   const bytes = Buffer.from(text);
   for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);

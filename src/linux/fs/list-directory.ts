@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { readOrDefault } from './read-or-default.ts';
 
-/** What is in a directory, in order of name; nothing where there is none, or none that we may read. */
+/** Returns the sorted entry names of a directory, or an empty list if it is missing or not readable. */
 export function listDirectory(directory: string): string[] {
   return readOrDefault([], () => readdirSync(directory).sort());
 }

@@ -3,10 +3,8 @@ import { dirname, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 
 /**
- * A directory that a user named, with its parents; one that is there already is fine.
- *
- * Level by level: Node's `recursive` never returns where a file system answers ENOENT although the parent is there, as
- * /proc does.
+ * Creates a user-specified directory and its parents, unless it exists. It works level by level, because Node's
+ * `recursive` option hangs on file systems such as /proc that return ENOENT although the parent exists.
  * @throws ChaosError 'usage' | 'cannot-run-here'
  */
 export function makeDirectory(path: string, mode?: number): void {
@@ -17,13 +15,13 @@ export function makeDirectory(path: string, mode?: number): void {
     try {
       mkdirSync(level, mode === undefined ? {} : { mode });
     } catch (cause) {
-      // somebody else may have been faster
+      // Another process may have created it first.
       if (!isDirectory(level)) throw mkdirError(path, level, cause);
     }
   }
 }
 
-/** @throws ChaosError where something else stands in the way */
+/** @throws ChaosError if the path exists but is not a directory, or cannot be examined */
 function isDirectory(path: string): boolean {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });

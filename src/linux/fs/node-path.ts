@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { resolveInRoot } from './resolve-in-root.ts';
 
 /**
- * Where we see a path of a node; only if what is there is the node's own. Otherwise a change would reach other nodes,
- * and on the host's kernel the host.
- * @throws when it is not
+ * Returns the path through which this process reaches a file in a node.
+ * @throws if the file is not on the node's private file system, because a change would then affect other nodes, or the
+ * host when the lab runs on the host kernel
  */
 export function resolveNodePath(
   node: { readonly name: string; readonly initPid: number | null },

@@ -19,16 +19,17 @@ const OTHERS_WRITE = 0o022;
 const STICKY = 0o1000;
 
 /**
- * Whatever is read from there is obeyed (processes are ended, files removed), so nobody else may have put it there: what
- * is in places that several users write to is asked for its owner first, and links there are not followed.
+ * chaos acts on the content of some files, for example by killing processes or deleting files. No other user must be
+ * able to plant such a file. In shared directories, chaos therefore checks the owner first and does not follow links.
  */
 function isOwnedByUser({ uid }: Stats): boolean {
   return uid === process.geteuid?.();
 }
 
 /**
- * Make a directory that only this user can write to, and read; one that is there already has to be one.
- * @throws ChaosError 'cannot-run-here' that names the owner
+ * Creates a directory that only this user can read and write. An existing directory must belong to this user and must
+ * not be writable by others.
+ * @throws ChaosError 'cannot-run-here' with the owner's name
  */
 export function makePrivateDirectory(path: string): void {
   makeDirectory(dirname(path));
@@ -44,9 +45,9 @@ export function makePrivateDirectory(path: string): void {
 }
 
 /**
- * Names of what this user has put into such a directory. Nothing where there is none; in somebody else's there is nothing
- * of ours.
- * @throws ChaosError 'cannot-run-here' where others may write to ours
+ * Lists this user's entries in a private directory. The list is empty if the directory is missing or belongs to another
+ * user.
+ * @throws ChaosError 'cannot-run-here' if other users can write to the directory
  */
 export function listOwnedEntries(directory: string): readonly string[] {
   const stats = readOrDefault(undefined, () => lstatSync(directory));
@@ -59,16 +60,16 @@ export function listOwnedEntries(directory: string): readonly string[] {
   );
 }
 
-/** Is it there, no link, and this user's? */
+/** Returns true if the path exists, belongs to this user and is not a symlink. */
 export function isOwnedEntry(path: string): boolean {
   const stats = readOrDefault(undefined, () => lstatSync(path));
   return stats !== undefined && isOwnedByUser(stats) && !stats.isSymbolicLink();
 }
 
 /**
- * Open a file that this user has written, and nothing that stands in its place: no link, no second name of another file.
- * @param flags of open(2); what it makes is for this user alone
- * @throws ChaosError 'cannot-run-here' that names the owner
+ * Opens a regular file that belongs to this user. Rejects symlinks and hard links.
+ * @param flags the flags of open(2). A new file gets mode 0600.
+ * @throws ChaosError 'cannot-run-here' with the owner's name
  */
 export function openOwnedFile(path: string, flags: number): number {
   const { O_NOFOLLOW, O_NONBLOCK } = constants;
@@ -86,9 +87,9 @@ export function openOwnedFile(path: string, flags: number): number {
 }
 
 /**
- * May what this user puts into a directory be replaced by nobody else? Each level belongs to him, to root, or to whoever
- * has the root of the file system (in a user namespace root bears another number), and others write to it only where
- * they can remove nothing but their own.
+ * Returns true if no other user can replace this user's files in the directory. Each level of the path must belong to
+ * this user, to root, or to the owner of / (root has another UID in a user namespace). A level that others can write to
+ * must have the sticky bit.
  */
 export function isTrustedDirectory(directory: string): boolean {
   const trusted = [process.geteuid?.(), 0, statSync('/').uid];
@@ -101,7 +102,7 @@ export function isTrustedDirectory(directory: string): boolean {
   }
 }
 
-/** 'user ann'; a number where nobody has a name for it. */
+/** Returns a label such as 'user ann', with the UID if the user has no name. */
 export function describeFileOwner(uid: number): string {
   const { stdout } = spawnSync('getent', ['passwd', String(uid)], { encoding: 'utf8' });
   const name = (stdout as string | null)?.split(':')[0] ?? '';

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 
-/** What says that something is not there (a process: any more), or is not for us to see. */
+/** Error codes which mean that a file or process is missing or not accessible. */
 const UNAVAILABLE_CODES: readonly string[] = ['ENOENT', 'ENOTDIR', 'ESRCH', 'EACCES', 'EPERM'];
 
 /**
- * What `read` gives; `otherwise` where there is nothing to read. Too many open files, no memory or a damaged disk say
- * nothing of what is there: such errors are thrown.
+ * Returns the result of `read`, or `fallback` if the file or process is missing or not accessible. Other errors, such
+ * as too many open files or an I/O error, do not prove that it is missing, so they are thrown.
  */
 export function readOrDefault<T, O>(fallback: O, read: () => T): T | O {
   try {
@@ -16,17 +16,20 @@ export function readOrDefault<T, O>(fallback: O, read: () => T): T | O {
   }
 }
 
-/** Says it that the machine, or its limits for us, have no more to give? */
+/** Returns true if the error means that file descriptors or memory have run out. */
 export function isResourceExhausted(error: unknown): boolean {
   return ['EMFILE', 'ENFILE', 'ENOMEM'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
-/** Is there a file or a directory? @throws what keeps us from knowing: links in a circle, a directory that is closed to us */
+/**
+ * Returns true if the path exists.
+ * @throws if that cannot be determined, for example because of a symlink loop or an inaccessible directory
+ */
 export function exists(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
-    // a part of the path is a file
+    // A component of the path is a file.
     if ((error as NodeJS.ErrnoException).code === 'ENOTDIR') return false;
     throw error;
   }

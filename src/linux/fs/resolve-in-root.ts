@@ -1,13 +1,13 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { posix } from 'node:path';
 
-/** linux/namei.c: MAXSYMLINKS */
+/** MAXSYMLINKS in linux/namei.c. */
 const MAX_SYMLINKS = 40;
 
 /**
- * Where we see a path of another root directory (`/proc/<pid>/root`). The kernel would follow absolute symbolic links,
- * and `..`, out of it and into our own files: here they lead to where they lead for those who live there. What does not
- * exist is as it is written.
+ * Resolves a path inside another root directory, such as `/proc/<pid>/root`, as a process in that root would. The
+ * kernel would follow absolute symlinks and `..` out of that root and into this process's files. Components that do not
+ * exist are kept unchanged.
  */
 export function resolveInRoot(root: string, path: string): string {
   let resolved = '/';
@@ -28,7 +28,7 @@ function splitPath(path: string): readonly string[] {
   return path.split('/').filter((part) => part !== '' && part !== '.');
 }
 
-/** Where it leads; null when it is no symbolic link, or is not there. */
+/** Returns the target of a symlink, or null if the path is missing or not a symlink. */
 function readSymlink(path: string): string | null {
   const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
   return isLink ? readlinkSync(path) : null;

@@ -4,22 +4,22 @@ import { exists } from './read-or-default.ts';
 import { decodeText } from './decode-text.ts';
 import { toFileError } from './file-error.ts';
 
-/** Of a file that people write: scenarios, labs, traces, settings. */
+/** The size limit for handwritten files, such as scenarios, labs, traces and settings. */
 export const MAX_TEXT_BYTES = 16 * 2 ** 20;
 
 export interface TextFileOptions {
-  /** what was looked for, for the error: 'the lab file' */
+  /** A description of the file for error messages, such as 'the lab file'. */
   readonly what?: string;
   readonly maxBytes?: number;
 }
 
-/** Standard input, or a pipe that a shell has opened for us: `<(command)`. Somebody writes into it. */
+/** Matches standard input and pipes that a shell has opened, as in `<(command)`. These already have a writer. */
 const INHERITED_DESCRIPTOR = /^(?:\/dev\/stdin|\/dev\/fd\/\d+|\/proc\/self\/fd\/\d+)$/u;
 
 /**
- * The text of a file that a user named, in whatever encoding it says. A directory, a device or a pipe that nobody feeds is
- * refused, and never waited for.
- * @param path `-` is standard input
+ * Reads and decodes a user-specified text file. Rejects directories, devices and named pipes instead of blocking on
+ * them.
+ * @param path the file, or `-` for standard input
  * @throws ChaosError 'not-found' | 'invalid' | 'cannot-run-here'
  */
 export function readTextFile(path: string, options: TextFileOptions = {}): string {
@@ -34,7 +34,7 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
   }
 }
 
-/** The same; undefined where there is no such file. */
+/** Like `readTextFile`, but returns undefined if the file does not exist. */
 export function readTextFileIfExists(
   path: string,
   options: TextFileOptions = {},
@@ -52,12 +52,12 @@ function fileExists(path: string, what: string | undefined): boolean {
   }
 }
 
-/** It can be read once, and may be asked for again. */
+/** Cached, because standard input can be read only once. */
 let standardInput: Uint8Array | undefined;
 
 function readBytes(path: string, name: string, maxBytes: number): Uint8Array {
   if (path === '-') return (standardInput ??= readAll(0, name, maxBytes));
-  // to open a named pipe waits for its writer, unless it is told not to
+  // Without O_NONBLOCK, opening a named pipe blocks until it has a writer.
   const flags = INHERITED_DESCRIPTOR.test(path) ? constants.O_RDONLY : constants.O_NONBLOCK;
   const file = openSync(path, flags);
   try {
@@ -91,7 +91,7 @@ function readAll(file: number, name: string, maxBytes: number): Uint8Array {
   throw new ChaosError('not-found', `${name} is larger than ${limit}`);
 }
 
-/** A terminal or a pipe that its owner has set to not waiting says EAGAIN while there is nothing yet. */
+/** Retries on EAGAIN, which a non-blocking terminal or pipe returns while it has no data. */
 function readSome(file: number, chunk: Buffer): number {
   for (;;) {
     try {

@@ -2,8 +2,9 @@ import { readFileSync, statSync, utimesSync } from 'node:fs';
 import { readOrDefault } from './read-or-default.ts';
 
 /**
- * Notices whether a file is read from now on, by its time of access: it is set back, and Linux sets it again with the first
- * read, also where it does so rarely (mount(8), relatime). undefined where the file system keeps no such time.
+ * Returns a function that tells whether the file has been read since this call. It resets the access time, which Linux
+ * updates on the next read even with relatime (mount(8)). Returns undefined if the file system does not record access
+ * times.
  */
 export function watchReads(path: string): (() => boolean) | undefined {
   const resetAccessTime = (): void => {

@@ -4,23 +4,23 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { createGunzipSlots, SLOT_STATE, SLOT_BYTES, SLOT_COUNT } from './gunzip-slots.ts';
 import { startWorker } from '../process/start-worker.ts';
 
-/** What was compressed is not whole: cut off, changed, or no such file. What came before the damage has been given. */
+/** The file is truncated, corrupt or not gzip. The data before the damage has already been yielded. */
 export class CorruptGzipError extends Error {}
 
-/** A disk that sleeps, a machine with too much to do; not a thread that died without a word. */
+/** Long enough for a sleeping disk or an overloaded machine. It detects a worker that died silently. */
 const WORKER_TIMEOUT_MS = 300_000;
 
-/** So much text may come of few bytes. Beyond it, more than this times the file is no log of anybody's. */
+/** Any file may expand to this size. Beyond it, a file that exceeds `MAX_EXPANSION_RATIO` cannot be a real log. */
 const ALWAYS_ALLOWED_BYTES = 256 * 1024 * 1024;
 const MAX_EXPANSION_RATIO = 200;
 
-/** Files up to here are read at once: a thread takes longer to start. */
+/** Small files are decompressed in one call, which is faster than starting a thread. */
 const IN_MEMORY_LIMITS = { fileBytes: 4 * 1024 * 1024, textBytes: 64 * 1024 * 1024 } as const;
 
 /**
- * The content of a gzip file piece by piece, by bounded memory, for who cannot wait for a promise: Node has streams for that, and
- * functions that want all of it at once. A piece holds until the next one is asked for.
- * @throws GzipDamage, and what the file system says
+ * Decompresses a gzip file synchronously, chunk by chunk, in bounded memory. Node offers only asynchronous streams and
+ * functions that hold the whole content. A chunk is valid until the next one is requested.
+ * @throws CorruptGzipError, or a file system error
  */
 export function* gunzipChunks(path: string): Generator<Buffer, undefined> {
   const { size } = statSync(path);
@@ -33,7 +33,7 @@ export function* gunzipChunks(path: string): Generator<Buffer, undefined> {
   const slots = createGunzipSlots(path);
   const { states, bytes } = slots;
   const worker = startWorker('./gunzip-worker', import.meta.url, { workerData: slots });
-  // who reads decides how long the process lasts
+  // The worker must not keep the process alive.
   worker.unref();
   try {
     let totalBytes = 0;
@@ -61,7 +61,7 @@ export function* gunzipChunks(path: string): Generator<Buffer, undefined> {
   }
 }
 
-/** undefined: it is damaged, and only a stream gives what comes before that, or there is too much of it */
+/** Returns undefined if the content is too large or corrupt. Only a stream can return the data before the damage. */
 function gunzipInMemory(path: string): Buffer | undefined {
   const bytes = readFileSync(path);
   try {
@@ -76,7 +76,7 @@ function decodeWorkerError(payload: Buffer, path: string): Error {
     message: string;
     code?: string;
   };
-  // of zlib, as opposed to those of the file system
+  // zlib's codes start with Z_. All others come from the file system.
   if (code.startsWith('Z_')) return new CorruptGzipError(message);
   return Object.assign(new Error(message), { code, path });
 }

@@ -1,7 +1,7 @@
-/** What the thread that decompresses a file and the one that reads it have in common: slots, filled and emptied in turn. */
+/** A ring of buffers that the decompressing thread shares with the reading thread. */
 export interface GunzipSlots {
   readonly path: string;
-  /** of each slot one of `SLOT`, and how many of its bytes count */
+  /** Two values per slot: its `SLOT_STATE` and the number of valid bytes. */
   readonly states: Int32Array;
   readonly bytes: Uint8Array;
 }
@@ -9,7 +9,7 @@ export interface GunzipSlots {
 export const SLOT_COUNT = 4;
 export const SLOT_BYTES = 1024 * 1024;
 
-/** `failed`: the bytes are JSON of the error's message and code */
+/** A `failed` slot holds the error's message and code as JSON. */
 export const SLOT_STATE = { empty: 0, full: 1, ended: 2, failed: 3 } as const;
 
 export function createGunzipSlots(path: string): GunzipSlots {

@@ -6,7 +6,9 @@ import { SLOT_STATE, SLOT_BYTES, SLOT_COUNT, type GunzipSlots } from './gunzip-s
 const { path, states, bytes } = workerData as GunzipSlots;
 let next = 0;
 
-/** Waits until the reader has taken what is in the slot: a file of any size needs no more memory than the slots. */
+/**
+ * Fills the next slot, after waiting until the reader has emptied it. This bounds memory use for a file of any size.
+ */
 function put(state: number, chunk: Uint8Array): void {
   const slot = next % SLOT_COUNT;
   next += 1;
@@ -22,7 +24,7 @@ function fail({ message, code }: NodeJS.ErrnoException): void {
 }
 
 const gunzip = createGunzip({ chunkSize: SLOT_BYTES });
-// not by an iterator, which forgets what came right before an error
+// An async iterator would drop the data that arrived just before an error.
 gunzip.on('data', (chunk: Uint8Array) => put(SLOT_STATE.full, chunk));
 gunzip.on('end', () => put(SLOT_STATE.ended, new Uint8Array()));
 gunzip.on('error', fail);

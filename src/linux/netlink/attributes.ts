@@ -19,7 +19,7 @@ export class NetlinkAttributes {
     return this.#all.get(type) ?? NONE;
   }
 
-  /** An unsigned integer of 8, 16 or 32 bits. */
+  /** Reads an unsigned integer of 8, 16 or 32 bits. */
   number(type: number): number {
     const bytes = this.bytes(type);
     return bytes.length === 0 ? 0 : bytes.readUIntLE(0, Math.min(4, bytes.length));
@@ -34,7 +34,7 @@ export class NetlinkAttributes {
   }
 }
 
-/** Every attribute of one type, for lists that repeat the type. */
+/** Returns every attribute of one type, for lists that repeat the type. */
 export function repeatedAttribute(
   body: Buffer,
   type: number,

@@ -10,11 +10,11 @@ import {
 import { formatIpBytes } from '../rtnetlink/address.ts';
 
 /**
- * Tracked connections of the network namespace that the thread is in: linux/netfilter/nfnetlink_conntrack.h. Numbers are in
- * network order.
+ * Connection tracking in the calling thread's network namespace. See linux/netfilter/nfnetlink_conntrack.h. Numbers are
+ * in network byte order.
  */
 
-/** with the subsystem, 1, in the high byte */
+/** The high byte is the subsystem ID (1). */
 const IPCTNL_MSG = { GET: 0x101, DELETE: 0x102, GET_STATS_CPU: 0x104 } as const;
 const NFNLGRP_CONNTRACK = { NEW: 1, UPDATE: 2, DESTROY: 3 } as const;
 const CTA = {
@@ -35,22 +35,22 @@ const CTA_PROTOINFO_TCP = 1;
 const CTA_PROTOINFO_TCP_STATE = 1;
 const CTA_COUNTERS_PACKETS = 1;
 const CTA_STATS_INVALID = 4;
-/** struct nfgenmsg; all zero: every family */
+/** The size of struct nfgenmsg. An all-zero header selects every address family. */
 const HEADER_BYTES = 4;
 
 export interface ConnectionMessage {
-  /** its zone and original tuple, as bytes: the same in every node that tracks it */
+  /** The zone and the original tuple, as bytes. It is the same in every node that tracks the connection. */
   readonly key: string;
-  /** the addresses that really speak, whatever NAT makes of them */
+  /** The real endpoint addresses, regardless of NAT. */
   readonly client: string;
   readonly server: string;
-  /** how the packets of the client and of the server look when they leave this node */
+  /** The flows of the client's and the server's packets as they leave this node. */
   readonly flows: readonly [string, string];
-  /** enum tcp_conntrack; null: it is no TCP, or the message does not say */
+  /** A value of enum tcp_conntrack. Null if the connection is not TCP or the message omits the state. */
   readonly tcpState: number | null;
-  /** from the client and from the server; null: they are not counted, or the message does not say */
+  /** The packet counts from the client and from the server. Null if accounting is off or the message omits them. */
   readonly packets: readonly [number, number] | null;
-  /** a packet caused the message, and no program */
+  /** True if a packet caused the message, false if a program did. */
   readonly isByPacket: boolean;
   readonly present: boolean;
 }
@@ -59,7 +59,7 @@ export function subscribeToConnections(): number {
   return subscribeToNetlinkGroups(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
 }
 
-/** The kernel removes the entries that have timed out as it lists the others. */
+/** Lists the tracked connections. The kernel removes expired entries during the dump. */
 export function listConnections(): readonly ConnectionMessage[] {
   return dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
 }
@@ -95,13 +95,13 @@ export function deleteRedirectedUdp(port: number): void {
         socket.request([deletion]);
       }, NETLINK_FAMILY.NETFILTER);
     } catch (error) {
-      // it has timed out since the dump
+      // ENOENT means that the entry has expired since the dump.
       if (!(error instanceof NetlinkError) || error.code !== 'ENOENT') throw error;
     }
   }
 }
 
-/** Packets that fitted no connection and could begin none, since the namespace was made. */
+/** Returns how many packets neither matched nor could start a connection since the namespace was created. */
 export function countInvalidPackets(): number {
   const byCpu = dump(
     buildRequest('read the statistics of connection tracking', IPCTNL_MSG.GET_STATS_CPU),

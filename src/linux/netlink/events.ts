@@ -3,21 +3,21 @@ import { NETLINK_OPTION, openNetlink, setNetlinkOption } from './socket.ts';
 import { AF, MSG, setReceiveBuffer } from '../socket/socket-options.ts';
 
 const BUFFER_BYTES = 8 << 20;
-/** More than the buffer holds: whoever has read so many is not keeping up. */
+/** More than the socket buffer holds. A reader that reaches this limit is not keeping up. */
 const MAX_DATAGRAMS_PER_READ = 50_000;
 const receiveBuffer = Buffer.alloc(32_768);
 
 export interface NetlinkEvents {
-  /** netlink messages, one after the other */
+  /** The concatenated netlink messages. */
   readonly bytes: Buffer;
-  /** none were lost for want of room */
+  /** False if messages were lost because the socket buffer overflowed. */
   readonly isWhole: boolean;
 }
 
-/** A socket that hears multicast groups of the network namespace that the thread is in. */
+/** Opens a socket that receives multicast groups of the calling thread's network namespace. */
 export function subscribeToNetlinkGroups(family: number, groups: readonly number[]): number {
   const fd = openNetlink(family);
-  // struct sockaddr_nl; one without an address of its own hears nothing
+  // An unbound socket receives no multicast messages, so bind it to a struct sockaddr_nl.
   const address = Buffer.alloc(12);
   address.writeUInt16LE(AF.NETLINK, 0);
   libc.bind(fd, address, address.length);
@@ -26,7 +26,7 @@ export function subscribeToNetlinkGroups(family: number, groups: readonly number
   return fd;
 }
 
-/** What waits in such a socket. */
+/** Reads the messages that are queued in a subscribed socket. */
 export function readNetlinkEvents(fd: number): NetlinkEvents {
   const datagrams: Buffer[] = [];
   let isWhole = true;

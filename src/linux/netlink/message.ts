@@ -1,6 +1,6 @@
 /**
- * The netlink wire format, netlink(7): messages of a 16-byte header and attributes of a 4-byte header, all in host
- * byte order. Node runs on little-endian machines only (x86-64, arm64), so that is what is written here.
+ * The netlink wire format (netlink(7)). Messages have a 16-byte header and attributes a 4-byte header, in host byte
+ * order. chaos runs only on little-endian machines (x86-64, arm64), so that order is hard-coded.
  */
 
 /** Flags of a message header, linux/netlink.h. */
@@ -8,29 +8,29 @@ export const NLM_F = {
   REQUEST: 0x1,
   ACK: 0x4,
   ECHO: 0x8,
-  /** GET: all objects */
+  /** With GET: return all objects. */
   DUMP: 0x300,
-  /** NEW: replace an object that exists */
+  /** With NEW: replace an existing object. */
   REPLACE: 0x100,
-  /** NEW: fail when it exists */
+  /** With NEW: fail if the object exists. */
   EXCL: 0x200,
-  /** NEW: make it when it does not exist */
+  /** With NEW: create the object if it does not exist. */
   CREATE: 0x400,
 } as const;
 
 /** Message types that every netlink family shares. */
 export const NLMSG = { ERROR: 2, DONE: 3 } as const;
 
-/** Without the nested and byte-order flags. */
+/** Masks out the nested and byte-order flags. */
 const ATTRIBUTE_TYPE_MASK = 0x3fff;
 const HEADER_BYTES = 16;
 
-/** What is asked of the kernel. `about` names it in errors: 'create w1a'. */
+/** A request to the kernel. `about` describes it in error messages, for example 'create w1a'. */
 export interface NetlinkRequest {
   readonly about: string;
   readonly type: number;
   readonly flags: number;
-  /** the family's fixed header and the attributes */
+  /** The family's fixed header, followed by the attributes. */
   readonly body: Buffer;
 }
 
@@ -39,7 +39,7 @@ export interface NetlinkMessage {
   readonly type: number;
   readonly flags: number;
   readonly sequence: number;
-  /** of the socket whose request caused it; 0: the kernel by itself */
+  /** The port of the socket whose request caused the message, or 0 if the kernel did. */
   readonly port: number;
   readonly body: Buffer;
 }
@@ -48,7 +48,7 @@ export function align4(length: number): number {
   return (length + 3) & ~3;
 }
 
-/** One attribute, padded to four bytes. */
+/** Encodes one attribute, padded to four bytes. */
 export function attribute(type: number, payload: Uint8Array): Buffer {
   const out = Buffer.alloc(align4(4 + payload.length));
   out.writeUInt16LE(4 + payload.length, 0);
@@ -57,7 +57,7 @@ export function attribute(type: number, payload: Uint8Array): Buffer {
   return out;
 }
 
-/** An attribute whose payload is attributes. */
+/** Encodes an attribute that contains other attributes. */
 export function nestedAttribute(type: number, children: readonly Buffer[]): Buffer {
   return attribute(type, Buffer.concat(children));
 }
@@ -76,12 +76,11 @@ export function encodeI32(value: number): Buffer {
   return out;
 }
 
-/** A string with its terminating zero. */
 export function encodeCString(text: string): Buffer {
   return Buffer.from(`${text}\0`);
 }
 
-/** A whole message with its header; `sequence` comes back in the answer. */
+/** Encodes a message with its header. The reply repeats `sequence`. */
 export function encodeMessage(request: NetlinkRequest, sequence: number): Buffer {
   const out = Buffer.alloc(align4(HEADER_BYTES + request.body.length));
   out.writeUInt32LE(HEADER_BYTES + request.body.length, 0);
@@ -92,7 +91,7 @@ export function encodeMessage(request: NetlinkRequest, sequence: number): Buffer
   return out;
 }
 
-/** The messages in the first `length` bytes of what one recv(2) gave. */
+/** Yields the messages in the first `length` bytes of a buffer that recv(2) has filled. */
 export function* decodeMessages(buffer: Buffer, length: number): Generator<NetlinkMessage> {
   let at = 0;
   while (at + HEADER_BYTES <= length) {
@@ -109,7 +108,7 @@ export function* decodeMessages(buffer: Buffer, length: number): Generator<Netli
   }
 }
 
-/** Attributes by type, from `start` on; a type that comes twice keeps its last value. */
+/** Returns the attributes from offset `start`, by type. If a type repeats, the last value wins. */
 export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
   const found = new Map<number, Buffer>();
   let at = start;
@@ -122,7 +121,6 @@ export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
   return found;
 }
 
-/** The text of a string attribute, without its terminating zero. */
 export function decodeCString(payload: Buffer): string {
   const end = payload.indexOf(0);
   return payload.toString('utf8', 0, end < 0 ? payload.length : end);

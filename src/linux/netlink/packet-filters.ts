@@ -6,7 +6,7 @@ import { NetlinkAttributes, repeatedAttribute } from './attributes.ts';
 import { NETLINK_FAMILY, NetlinkError, withNetlink, type NetlinkSocket } from './socket.ts';
 import { NFNL_SUBSYS_NFTABLES } from '../nftables/message.ts';
 
-/** Finds the filters that may change the fate of a packet: linux/netfilter/nf_tables.h, linux/xfrm.h. */
+/** Finds the filters that may drop or redirect a packet. See linux/netfilter/nf_tables.h and linux/xfrm.h. */
 
 type NodeFilters = NodeNetworkSettings['filters'];
 type FilterLayer = keyof NodeFilters;
@@ -46,8 +46,8 @@ const XFRM_MSG_GETPOLICY = 21;
 const POLICY = { DIRECTION_AT: 160, DIRECTIONS: 3 } as const;
 
 /**
- * The filters in the thread's network namespace.
- * @param ownTable the netdev table that holds the faults of chaos itself
+ * Finds the filters in the thread's network namespace.
+ * @param faultTable the netdev table that holds the fault rules of chaos
  */
 export function readPacketFilters(faultTable: string): NodeFilters {
   const found = [
@@ -61,10 +61,10 @@ export function readPacketFilters(faultTable: string): NodeFilters {
   );
 }
 
-/** Whether the error means that the kernel was built without a netlink family or subsystem. */
+/** Returns true if the error means that the kernel was built without a netlink family or subsystem. */
 export function isMissingFromKernel(error: unknown): boolean {
   if (error instanceof SystemCallError) return error.code === 'EPROTONOSUPPORT';
-  // nfnetlink answers EINVAL for a subsystem that it does not have.
+  // A missing nfnetlink subsystem causes EINVAL.
   return error instanceof NetlinkError && error.code === 'EINVAL';
 }
 
@@ -133,7 +133,7 @@ function isHarmless(family: number, rule: NetlinkAttributes): boolean {
   });
 }
 
-/** Whether a rule starts with `ip daddr 127.x.x.x`. Docker adds such rules to containers for its DNS server. */
+/** Returns true if a rule starts with `ip daddr 127.x.x.x`. Docker adds such rules to containers for its DNS server. */
 function isForLoopback([load, compare]: readonly {
   name: string;
   data: NetlinkAttributes;

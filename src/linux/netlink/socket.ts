@@ -12,7 +12,7 @@ import {
 } from './message.ts';
 import { AF, setSendBuffer, SO, SOCK, SOL } from '../socket/socket-options.ts';
 
-/** The kernel answers within the call that asks. An answer that does not come is a mistake of ours, not a wait. */
+/** The kernel replies during the send call, so a missing reply is a bug in chaos. The timeout prevents a hang. */
 const REPLY_TIMEOUT_S = 10;
 /** Families, linux/netlink.h. */
 export const NETLINK_FAMILY = { ROUTE: 0, NETFILTER: 12 } as const;
@@ -32,7 +32,7 @@ const NFNL_MSG_BATCH = { BEGIN: 0x10, END: 0x11 } as const;
 /** Each acknowledgement takes about 1 kB of the socket's receive buffer (208 kB by default). */
 const REQUESTS_PER_SEND = 64;
 
-/** The kernel refused a request. */
+/** The kernel rejected a request. */
 export class NetlinkError extends Error {
   readonly errno: number;
   readonly code: string;
@@ -62,8 +62,8 @@ export function setNetlinkOption(fd: number, option: number, value: number): voi
 }
 
 /**
- * errno (positive) and the kernel's own words from an NLMSG_ERROR message, where 0 is an acknowledgement, or from the
- * NLMSG_DONE of a dump, where 0 is its success.
+ * Returns the positive errno and the kernel's error text from an NLMSG_ERROR message or from the NLMSG_DONE of a dump.
+ * An errno of 0 means success.
  */
 export function decodeNetlinkError(message: NetlinkMessage): { errno: number; kernelSays: string } {
   const errno = -message.body.readInt32LE(0);
@@ -73,7 +73,7 @@ export function decodeNetlinkError(message: NetlinkMessage): { errno: number; ke
   return { errno, kernelSays: text === undefined ? '' : decodeCString(text) };
 }
 
-/** A socket for as long as `body` runs, of the network namespace that the thread is in; synchronous. */
+/** Runs the synchronous `body` with a temporary socket in the calling thread's network namespace. */
 export function withNetlink<T>(body: (socket: NetlinkSocket) => T, family?: number): T {
   const socket = new NetlinkSocket(family);
   try {
@@ -84,8 +84,8 @@ export function withNetlink<T>(body: (socket: NetlinkSocket) => T, family?: numb
 }
 
 /**
- * Requests and their answers, synchronously. It acts in the network namespace that the thread was in when it was
- * made. Multicast groups are another matter: see the room's listener.
+ * A synchronous netlink socket for requests and replies. It acts in the network namespace where it was created. It does
+ * not handle multicast groups.
  */
 export class NetlinkSocket {
   readonly fd: number;
@@ -99,7 +99,10 @@ export class NetlinkSocket {
     libc.setsockopt(this.fd, SOL.SOCKET, SO.RCVTIMEO, limit, limit.length);
   }
 
-  /** Do all of it, in order, with as few system calls as may be. Requests after a failed one are done all the same. */
+  /**
+   * Executes the requests in order, with as few system calls as possible. A failed request does not stop the later ones
+   * in its batch.
+   */
   request(requests: readonly NetlinkRequest[]): void {
     for (let at = 0; at < requests.length; at += REQUESTS_PER_SEND) {
       this.#sendBatch(requests.slice(at, at + REQUESTS_PER_SEND));
@@ -113,8 +116,9 @@ export class NetlinkSocket {
   }
 
   /**
-   * All of it or nothing, in one transaction of a subsystem of nfnetlink, linux/netfilter/nfnetlink.h. Only the last
-   * request is acknowledged (a failure speaks for itself), so that the answers to a large one fit the receive buffer.
+   * Executes the requests atomically, in one nfnetlink transaction (linux/netfilter/nfnetlink.h). Only the last request
+   * asks for an acknowledgement, so that the replies to a large transaction fit the receive buffer. Failures are always
+   * reported.
    */
   transaction(subsystem: number, requests: readonly NetlinkRequest[]): void {
     const last = requests.length - 1;
@@ -124,7 +128,7 @@ export class NetlinkSocket {
     this.#awaitReplies(first, all, 1);
   }
 
-  /** The sequence number of the first. */
+  /** Sends the requests and returns the sequence number of the first. */
   #send(requests: readonly NetlinkRequest[]): number {
     const first = this.#sequence + 1;
     this.#sequence += requests.length;
@@ -134,7 +138,7 @@ export class NetlinkSocket {
     return first;
   }
 
-  /** The kernel takes nothing of a message that is longer than the send buffer. */
+  /** The kernel rejects a message that is larger than the send buffer. */
   #retryWithLargerBuffer(data: Buffer, errno: number): void {
     if (errno === ERRNO.EMSGSIZE) {
       setSendBuffer(this.fd, data.length);
@@ -165,7 +169,7 @@ export class NetlinkSocket {
     if (failed !== undefined) throw failed;
   }
 
-  /** The objects that GET requests give, one answer each: `read` is called while the message is valid. */
+  /** Sends GET requests and decodes one reply for each. A message is valid only during the call to `read`. */
   get<T>(requests: readonly NetlinkRequest[], read: (message: NetlinkMessage) => T): T[] {
     if (requests.length === 0) return [];
     const first = this.#send(requests);
@@ -184,7 +188,7 @@ export class NetlinkSocket {
     return found;
   }
 
-  /** Everything that a DUMP request gives. */
+  /** Sends a DUMP request and decodes all replies. */
   dump<T>(request: NetlinkRequest, read: (message: NetlinkMessage) => T): T[] {
     const sequence = ++this.#sequence;
     const data = encodeMessage({ ...request, flags: request.flags | NLM_F.DUMP }, sequence);
@@ -219,6 +223,6 @@ export class NetlinkSocket {
 }
 
 function batchDelimiter(type: number, subsystem: number): NetlinkRequest {
-  // family, version, and the subsystem in network order
+  // The body holds the family, the version, and the subsystem in network byte order.
   return { about: 'transaction', type, flags: 0, body: Buffer.of(0, 0, subsystem >> 8, subsystem) };
 }

@@ -3,14 +3,17 @@ import type { NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 import { encodeU32BigEndian, nftMessage } from './message.ts';
 
-/** Named counters of nftables by raw netlink, linux/netfilter/nf_tables.h: libnftables takes 100 times as long. */
+/**
+ * Reads named nftables counters over raw netlink (linux/netfilter/nf_tables.h), because libnftables takes 100 times as
+ * long.
+ */
 
 const NFT_MSG_GETOBJ = 19;
 const NFTA_OBJ = { TABLE: 1, NAME: 2, TYPE: 3, DATA: 4 } as const;
 const NFTA_COUNTER_PACKETS = 2;
 const NFT_OBJECT_COUNTER = 1;
 
-/** The packets that each of these counters of a netdev table has counted. `socket` is of family NETFILTER. */
+/** Returns the packet counts of these counters in a netdev table. `socket` must have the NETFILTER family. */
 export function readNftCounters(
   socket: NetlinkSocket,
   table: string,

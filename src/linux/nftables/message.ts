@@ -1,6 +1,6 @@
 import { encodeU32, type NetlinkRequest } from '../netlink/message.ts';
 
-/** Messages of nftables for tables of the netdev family, linux/netfilter/nf_tables.h. */
+/** Builds nftables messages for tables of the netdev family. See linux/netfilter/nf_tables.h. */
 
 export const NFNL_SUBSYS_NFTABLES = 10;
 const NFPROTO_NETDEV = 5;
@@ -19,7 +19,7 @@ export function nftMessage(
   };
 }
 
-/** nfnetlink speaks network order. */
+/** nfnetlink uses network byte order. */
 export function encodeU32BigEndian(value: number): Buffer {
   return encodeU32(value).swap32();
 }

@@ -11,7 +11,7 @@ import { NETLINK_FAMILY, NetlinkSocket } from '../netlink/socket.ts';
 import { insertVlanTag } from '../packet/packet-capture.ts';
 import { setReceiveBuffer } from '../socket/socket-options.ts';
 
-/** Frames that rules of nftables hand out (`log group N`): linux/netfilter/nfnetlink_log.h. */
+/** Receives the frames that nftables rules log with `log group N`. See linux/netfilter/nfnetlink_log.h. */
 
 const SUBSYS_ULOG = 4;
 const NFULNL_MSG = { PACKET: 0, CONFIG: 1 } as const;
@@ -32,18 +32,18 @@ const BUFFER_BYTES = 4 << 20;
 const BATCH = 16;
 const MESSAGE_BYTES = 4096;
 
-/** A frame on its way out of an interface, or into one; `bytes`: from the Ethernet header on; who keeps them past the call makes a copy. */
+/** An outgoing or incoming frame. `bytes` starts at the Ethernet header. Copy it to keep it after the call. */
 export interface LoggedFrame {
-  /** lab ns */
+  /** Lab time. */
   readonly tNs: number;
-  /** where it leaves, or comes in */
+  /** The interface on which the frame leaves or arrives. */
   readonly ifindex: number;
-  /** what the rule says of it; '' for nothing */
+  /** The rule's log prefix, or '' if it has none. */
   readonly prefix: string;
   readonly bytes: Buffer;
 }
 
-/** Hears one group of the network namespace that the thread is in when it is made. */
+/** Listens to one log group in the network namespace where it was created. */
 export class NflogSocket {
   readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   readonly #clock: TimestampConverter;
@@ -53,13 +53,13 @@ export class NflogSocket {
   readonly #timespec = Buffer.alloc(16);
   #lost = 0;
 
-  /** @throws NetlinkError EBUSY when somebody else in there hears this group */
+  /** @throws NetlinkError EBUSY if another socket in the namespace listens to this group */
   constructor(clock: TimestampConverter, group: number, copyBytes: number) {
     this.#clock = clock;
     const mode = Buffer.alloc(6);
     mode.writeUInt32BE(copyBytes);
     mode.writeUInt8(COPY_PACKET, 4);
-    // each frame at once
+    // Deliver each frame immediately.
     const threshold = Buffer.of(0, 0, 0, 1);
     setReceiveBuffer(this.#socket.fd, BUFFER_BYTES);
     this.#socket.request([
@@ -75,7 +75,7 @@ export class NflogSocket {
     return this.#socket.fd;
   }
 
-  /** Every frame that waits in the socket. `nowNs` is for kernels that don't say when it was (before 6.1). */
+  /** Reports all queued frames. `nowNs` is the fallback for kernels before 6.1, which send no timestamp. */
   drain(nowNs: number, onFrame: (frame: LoggedFrame) => void): void {
     for (;;) {
       const count = this.#receiver.receive(this.fd);
@@ -100,7 +100,7 @@ export class NflogSocket {
       const device = out ?? attributes.get(NFULA.IFINDEX_INDEV);
       if (payload === undefined || device === undefined) continue;
       const tNs = this.#toLabNs(attributes.get(NFULA.TIMESTAMP)) ?? nowNs;
-      // where it comes in, the Ethernet header is already taken off
+      // For an incoming frame, the Ethernet header is not part of the payload.
       const header = out === undefined ? attributes.get(NFULA.L2HDR) : undefined;
       const frame = header === undefined ? payload : Buffer.concat([header, payload]);
       const bytes = restoreVlanTag(frame, attributes.get(NFULA.VLAN));
@@ -109,7 +109,7 @@ export class NflogSocket {
     }
   }
 
-  /** Of two big-endian u64, s and us of CLOCK_REALTIME. */
+  /** The timestamp consists of two big-endian u64 values: seconds and microseconds of CLOCK_REALTIME. */
   #toLabNs(stamp: Buffer | undefined): number | undefined {
     if (stamp === undefined) return undefined;
     this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(0), 0);
@@ -117,7 +117,7 @@ export class NflogSocket {
     return this.#clock.toLabNs(this.#timespec, 0);
   }
 
-  /** How often there was no room since the last call. */
+  /** Returns how often the socket buffer overflowed since the last call. */
   takeLosses(): number {
     const lost = this.#lost;
     this.#lost = 0;

@@ -2,8 +2,8 @@ import koffi from 'koffi';
 import { setCloseOnExecForAll } from '../process/close-on-exec.ts';
 
 /**
- * nftables in this process, libnftables(3): a transaction costs 20-150 us, a forked nft 10 ms. Commands act in the
- * network namespace that the thread was in when the context was made.
+ * Runs nftables commands in-process with libnftables(3). A transaction takes 20-150 us, while a forked nft takes 10 ms.
+ * Commands act in the network namespace where the context was created.
  */
 
 interface NftLibrary {
@@ -21,7 +21,7 @@ const NFT_CTX_OUTPUT_JSON = 1 << 4;
 
 let loaded: NftLibrary | undefined;
 
-/** @throws when libnftables.so.1 (Debian: libnftables1) is not there */
+/** @throws if libnftables.so.1 (Debian package libnftables1) is not installed */
 function loadLibrary(): NftLibrary {
   if (loaded !== undefined) return loaded;
   const so = koffi.load('libnftables.so.1');
@@ -39,10 +39,10 @@ function loadLibrary(): NftLibrary {
 }
 
 export class NftError extends Error {
-  /** the commands that were refused, all of them: nothing was changed */
+  /** All commands of the rejected transaction. None of them took effect. */
   readonly commands: string;
 
-  /** more than a message of this user may have: EMSGSIZE */
+  /** True if the transaction exceeded this user's maximum message size (EMSGSIZE). */
   get isTooLong(): boolean {
     return this.message.includes('Message too long');
   }
@@ -60,21 +60,22 @@ export class Nftables {
 
   constructor() {
     this.#context = this.#library.contextNew(0);
-    // its socket: what a node runs would inherit it, and could change the rules of this namespace
+    // Commands in a node would otherwise inherit the library's socket, and could change this namespace's rules.
     setCloseOnExecForAll();
     this.#library.bufferOutput(this.#context);
     this.#library.bufferError(this.#context);
   }
 
-  /** All commands as one transaction; what they print. */
+  /** Runs the commands as one transaction and returns their output. */
   run(commands: string): string {
     this.#library.outputFlags(this.#context, 0);
     return this.#run(commands);
   }
 
   /**
-   * Commands that need not be one transaction, in as few as may be. A transaction is one message, and no longer than the
-   * socket's send buffer: libnftables makes that larger, which only root of the machine may (socket(7), SO_SNDBUFFORCE).
+   * Runs commands that need not be atomic, in as few transactions as possible. A transaction is one message and must
+   * fit the socket's send buffer. libnftables can enlarge the buffer only as the machine's root (SO_SNDBUFFORCE in
+   * socket(7)).
    */
   runInParts(parts: readonly string[]): void {
     if (parts.length === 0) return;
@@ -88,7 +89,7 @@ export class Nftables {
     }
   }
 
-  /** The answer of a `list` command in the form of libnftables-json(5). */
+  /** Returns the output of a `list` command in the libnftables-json(5) format. */
   list(command: string): NftObject[] {
     this.#library.outputFlags(this.#context, NFT_CTX_OUTPUT_JSON);
     return (JSON.parse(this.#run(command)) as { nftables: NftObject[] }).nftables;
@@ -100,7 +101,7 @@ export class Nftables {
 
   #run(commands: string): string {
     const result = this.#library.run(this.#context, commands);
-    // reading a buffer also empties it
+    // Reading a buffer also empties it.
     const output = this.#library.output(this.#context);
     const error = this.#library.error(this.#context);
     if (result !== 0) throw new NftError(commands, error);
@@ -108,7 +109,10 @@ export class Nftables {
   }
 }
 
-/** One member of the array: `{counter: {...}}`, `{chain: {...}}`, ... Only what is used here is typed. */
+/**
+ * One element of the JSON output, such as `{counter: {...}}` or `{chain: {...}}`. Only the fields that chaos uses are
+ * typed.
+ */
 export interface NftObject {
   readonly counter?: {
     readonly table: string;

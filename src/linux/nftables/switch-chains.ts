@@ -3,8 +3,8 @@ import type { NetlinkSocket } from '../netlink/socket.ts';
 import { NFNL_SUBSYS_NFTABLES, encodeU32BigEndian, nftMessage } from './message.ts';
 
 /**
- * Which chain a chain jumps to, by raw netlink, linux/netfilter/nf_tables.h: libnftables reads the whole ruleset anew for
- * every transaction (30 to 50 system calls), this is two.
+ * Changes the jump target of chains over raw netlink (linux/netfilter/nf_tables.h). This takes two system calls.
+ * libnftables takes 30 to 50, because it rereads the whole ruleset for every transaction.
  */
 
 const NFT_MSG = { NEWRULE: 6, DELRULE: 8 } as const;
@@ -17,15 +17,16 @@ const NFTA_VERDICT = { CODE: 1, CHAIN: 2 } as const;
 const NFT_REG_VERDICT = 0;
 const NFT_JUMP = -3;
 
-/** `from` has no other rules: afterwards its only rule is a jump to `to`, or none where that is null. */
+/** Replaces all rules of the chain `from` with a jump to `to`, or empties the chain if `to` is null. */
 export interface ChainSwitch {
   readonly from: string;
   readonly to: string | null;
 }
 
 /**
- * All of them in one transaction; the chains exist, in one table of the netdev family. `socket` is of family NETFILTER.
- * @throws NetlinkError: nothing was changed
+ * Applies all switches in one transaction. The chains must exist in one netdev table, and `socket` must have the
+ * NETFILTER family.
+ * @throws NetlinkError, in which case nothing was changed
  */
 export function switchChains(
   socket: NetlinkSocket,

@@ -1,7 +1,7 @@
 import { bufferAddress, libc } from '../syscall/libc.ts';
 import { SO, SOL } from '../socket/socket-options.ts';
 
-/** Classic BPF, Documentation/networking/filter.rst: the socket filters that every packet socket understands. */
+/** Classic BPF socket filters, which every packet socket supports. See Documentation/networking/filter.rst. */
 
 const PROGRAM_OFFSET = 16;
 
@@ -11,7 +11,7 @@ export const BPF = {
   LOAD_WORD: 0x20,
   LOAD_HALF: 0x28,
   LOAD_BYTE: 0x30,
-  /** A = the length of the packet */
+  /** A = packet length */
   LOAD_LENGTH: 0x80,
   /** A = 32, 16, 8 bits at X + k */
   LOAD_WORD_INDEXED: 0x40,
@@ -31,19 +31,22 @@ export const BPF = {
   RETURN: 0x06,
 } as const;
 
-/** What LOAD_WORD finds of the packet instead of in it (linux/filter.h, SKF_AD_*). */
+/** Offsets at which LOAD_WORD reads packet metadata instead of packet data (SKF_AD_* in linux/filter.h). */
 export const BPF_ANCILLARY = {
-  /** PACKET_OUTGOING and the like */
+  /** For example PACKET_OUTGOING. */
   PACKET_TYPE: 0xfffff004,
   INTERFACE: 0xfffff008,
 } as const;
 
-/** An instruction; jumps name labels ('' is the next instruction), which are other entries of the program. */
+/** An instruction or a label. Jumps refer to labels, and '' means the next instruction. */
 export type BpfStep =
   | { readonly label: string }
   | { readonly code: number; readonly k: number; readonly yes?: string; readonly no?: string };
 
-/** struct sock_filter for each step. @throws on a label that is unknown, behind, or more than 255 steps ahead */
+/**
+ * Encodes each instruction as a struct sock_filter.
+ * @throws if a jump's label is unknown, behind it, or more than 255 instructions ahead
+ */
 export function assembleBpf(steps: readonly BpfStep[]): Buffer {
   const labels = new Map<string, number>();
   let count = 0;
@@ -70,9 +73,9 @@ export function assembleBpf(steps: readonly BpfStep[]): Buffer {
   return out;
 }
 
-/** From now on the socket receives only what the program returns non-zero for. */
+/** Attaches a filter. The socket then receives only packets for which the program returns non-zero. */
 export function attachFilter(fd: number, program: Buffer): void {
-  // struct sock_fprog with the program behind it: what is reachable is all of it, until the call returns
+  // One buffer holds struct sock_fprog and the program, so the program cannot be garbage-collected during the call.
   const buffer = Buffer.concat([Buffer.alloc(PROGRAM_OFFSET), program]);
   buffer.writeUInt16LE(program.length / 8, 0);
   buffer.writeBigUInt64LE(bufferAddress(buffer) + BigInt(PROGRAM_OFFSET), 8);

@@ -1,17 +1,16 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
 
-/** In a run directory. A run keeps its frames if this is there, empty, when it starts. */
+/** The file name in a run directory. A run stores its frames if this file exists and is empty when the run starts. */
 export const FRAMES_FILE = 'frames.bin';
 
-/** What is beyond it is counted, and not kept. */
+/** Frames beyond this file size are counted but not stored. */
 export const MAX_FRAMES_BYTES = 4 * 2 ** 30;
 
 /**
- * Frames of many wires in one file: 16 bytes each before the frame itself. Little-endian. The embedded kernel writes the same
+ * The file holds the frames of all wires, each after a little-endian header. The embedded kernel writes the same format
  * (patch 0017).
- *
- *   i64  ns      u32  bytes that follow      u16  number of the wire      u16  flags
+ * Header: i64 time in ns, u32 payload length, u16 wire number, u16 flags.
  */
 const HEADER_BYTES = 16;
 const FLAG = { BACKWARD: 1, LEAVES: 2, LOST: 4, END: 8 } as const;
@@ -19,20 +18,20 @@ const CHUNK_BYTES = 4 * 2 ** 20;
 
 export interface StoredFrame {
   readonly tNs: number;
-  /** 1 is the first link of the lab */
+  /** The lab's first link has number 1. */
   readonly wire: number;
   readonly direction: 'a>b' | 'b>a';
-  /** at the far end, after all faults; otherwise it enters */
+  /** True if the frame is leaving the wire, after all faults. False if it is entering. */
   readonly leaves: boolean;
-  /** from the Ethernet header on; who keeps it past the call makes a copy */
+  /** Starts at the Ethernet header. Copy it to keep it after the call. */
   readonly bytes: Uint8Array;
 }
 
 export type FrameFileRecord =
   | ({ readonly type: 'frame' } & StoredFrame)
-  /** a file without it was cut short */
+  /** A file without this record is truncated. */
   | { readonly type: 'end'; readonly tNs: number }
-  /** so many frames were not kept, between the one before and this moment */
+  /** The number of frames that were not stored between the previous record and this time. */
   | { readonly type: 'lost'; readonly tNs: number; readonly frames: number };
 
 export class FrameFileWriter {
@@ -54,7 +53,7 @@ export class FrameFileWriter {
     this.#add(tNs, 0, FLAG.LOST, count);
   }
 
-  /** Beyond the limit frames are only counted. */
+  /** Writes a frame, or only counts it once the size limit is reached. */
   frame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
     const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
     if (this.#omitted > 0 || endBytes > this.#maxBytes) {
@@ -93,7 +92,7 @@ export class FrameFileWriter {
 }
 
 /**
- * All records of such a file, in the order in which they were written.
+ * Yields the records of a frame file in the order in which they were written.
  * @throws ChaosError 'invalid'
  */
 export function* readFrameFile(path: string): Generator<FrameFileRecord> {

@@ -11,19 +11,19 @@ import {
 import { SO, SOL, setSocketOption } from '../socket/socket-options.ts';
 
 const BATCH = 64;
-/** enough to tell two frames apart: headers, and the number in a probe's packet */
+/** Enough to tell two frames apart. It covers the headers and the sequence number of a probe packet. */
 const KEY_BYTES = 128;
 const BUFFER_BYTES = 8 << 20;
-/** nothing is truncated: the clone shares the frame's memory */
+/** Frames are not truncated, because the clone shares the frame's memory. */
 const WHOLE_FRAME = 0xffff;
-/** a jump of the filter goes no further than 255 steps */
+/** A BPF jump can skip at most 255 instructions. */
 const MAX_INTERFACES = 200;
 
-/** The frames that a tap hears, by the indexes of interfaces. */
+/** The interfaces that a tap listens on, by index. */
 export interface TappedInterfaces {
-  /** those that come in here */
+  /** Interfaces whose incoming frames are captured. */
   readonly entering: readonly number[];
-  /** those that go out here, after its queueing tree */
+  /** Interfaces whose outgoing frames are captured, after their qdiscs. */
   readonly leaving: readonly number[];
 }
 
@@ -31,16 +31,15 @@ export interface TappedFrame {
   readonly tNs: number;
   readonly ifindex: number;
   readonly isOutgoing: boolean;
-  /** as it is on the wire, without FCS */
+  /** The size on the wire, without the FCS. */
   readonly bytes: number;
   readonly mark: number;
-  /** its first bytes as text */
+  /** The frame's size and first bytes, as a string. */
   readonly key: string;
 }
 
 /**
- * A packet socket that is told whom to listen to, and wakes nobody: frames wait in it until they are asked for. What it
- * hears passes as if it were not there.
+ * A passive packet socket for selected interfaces. It causes no wake-ups: frames stay queued until `take` is called.
  */
 export class FrameTap {
   readonly #fd: number;
@@ -48,7 +47,7 @@ export class FrameTap {
   readonly #receiver = new DatagramReceiver({
     ...{ batch: BATCH, dataBytes: KEY_BYTES, nameBytes: SOCKADDR_LL_BYTES, wholeLength: true },
   });
-  /** does the kernel say the mark of a frame? */
+  /** True if the kernel reports frame marks. */
   readonly #hasMarks: boolean;
 
   constructor(clock: TimestampConverter) {
@@ -57,15 +56,15 @@ export class FrameTap {
     this.#hasMarks = tryEnableMarks(this.#fd);
   }
 
-  /** The most interfaces that `listen` takes, entering and leaving together. */
+  /** The maximum number of interfaces for `listen`, entering and leaving combined. */
   static readonly maxInterfaces: number = MAX_INTERFACES;
 
-  /** From now on to these, and to no others. */
+  /** Replaces the set of tapped interfaces. */
   listen(interfaces: TappedInterfaces): void {
     attachFilter(this.#fd, assembleBpf(buildFilter(interfaces)));
   }
 
-  /** Everything that was heard. Marks are 0 where the kernel does not say them. */
+  /** Reports all queued frames. Marks are 0 if the kernel does not report them. */
   take(onFrame: (frame: TappedFrame) => void): void {
     const receiver = this.#receiver;
     const { data, names, control } = receiver;
@@ -89,7 +88,7 @@ export class FrameTap {
     }
   }
 
-  /** Frames that there was no room for since the last call. */
+  /** Returns how many frames overflowed the socket buffer since the last call. */
   takeDrops(): number {
     return takeSocketDrops(this.#fd);
   }

@@ -8,7 +8,7 @@ import { AF, setReceiveBuffer, SOCK } from '../socket/socket-options.ts';
 /** A flow is the source address, destination address, source port and destination port of a packet, as bytes in a string. */
 
 const ETHERTYPE = { ALL: 3, IPV4: 0x0800, IPV6: 0x86dd, MPLS: 0x8847 } as const;
-/** SKF_AD_PROTOCOL, linux/filter.h */
+/** Loads the EtherType. From linux/filter.h. */
 const SKF_AD_PROTOCOL = 0xfffff000;
 const IP_PROTOCOL = { TCP: 6, UDP: 17 } as const;
 /** IP in IP, IPv6 in IP, a routing header, ESP and AH. The kernel can add them without a tunnel interface. */
@@ -48,7 +48,7 @@ const FILTER: readonly BpfStep[] = [
   load(BPF.RETURN, SNAP_BYTES),
 ];
 
-/** Watches the TCP packets that leave the network namespace it was made in, after all filter rules and NAT. */
+/** Watches outgoing TCP packets after all filter rules and NAT, in the network namespace where it was created. */
 export class OutgoingFlowMonitor {
   readonly #fd = libc.socket(AF.PACKET, SOCK.DGRAM | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   readonly #receiver = new DatagramReceiver({
@@ -66,7 +66,10 @@ export class OutgoingFlowMonitor {
     libc.bind(this.#fd, address, SOCKADDR_LL_BYTES);
   }
 
-  /** The flows since the last call, without resets. `isComplete` is false if packets were dropped or encapsulated. */
+  /**
+   * Returns the flows seen since the last call, ignoring resets. `isComplete` is false if packets were dropped or
+   * encapsulated.
+   */
   read(): { readonly flows: ReadonlySet<string>; readonly isComplete: boolean } {
     const receiver = this.#receiver;
     const flows = new Set<string>();
@@ -92,7 +95,7 @@ export class OutgoingFlowMonitor {
   }
 }
 
-/** Undefined for a packet that does not show a TCP header. */
+/** Returns undefined if the packet has no visible TCP header. */
 function decodeSegment(
   ethertype: number,
   packet: Buffer,
@@ -110,17 +113,17 @@ function decodeSegment(
   };
 }
 
-/** linux/netfilter/nfnetlink_conntrack.h */
+/** From linux/netfilter/nfnetlink_conntrack.h. */
 const CTA_TUPLE = { IP: 1, PROTO: 2 } as const;
 const CTA_IP = { V4_SRC: 1, V4_DST: 2, V6_SRC: 3, V6_DST: 4 } as const;
 const CTA_PROTO = { SRC_PORT: 2, DST_PORT: 3 } as const;
 
-/** The flows of a tracked connection as they leave the node: the client's, then the server's. */
+/** Returns the flows of a tracked connection as they leave the node: the client's, then the server's. */
 export function outgoingFlows(
   original: Buffer | undefined,
   reply: Buffer | undefined,
 ): readonly [string, string] {
-  // NAT turns a packet into the inverse of the tuple of the other direction
+  // After NAT, a packet matches the inverse of the other direction's tuple.
   return [inverseFlow(reply), inverseFlow(original)];
 }
 

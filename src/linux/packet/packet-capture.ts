@@ -6,28 +6,34 @@ import { AF, SO, SOCK, SOL, setReceiveBuffer, setSocketOption } from '../socket/
 
 const PACKET_STATISTICS = 6;
 const PACKET_AUXDATA = 8;
-/** of the embedded kernel: patch 0017 */
+/** A socket option of the embedded kernel (patch 0017). */
 const PACKET_TO_HOST = 0x6368;
-/** struct tpacket_auxdata, linux/if_packet.h: a VLAN tag that the kernel has taken out of the frame */
+/**
+ * Offsets in struct tpacket_auxdata (linux/if_packet.h), which holds the VLAN tag that the kernel stripped from the
+ * frame.
+ */
 const AUXDATA = { status: 0, vlanTci: 16, vlanTpid: 18 } as const;
 const TP_STATUS_VLAN_VALID = 1 << 4;
 export const PACKET_OUTGOING = 4;
-/** struct sockaddr_ll, packet(7) */
+/** The size of struct sockaddr_ll. See packet(7). */
 export const SOCKADDR_LL_BYTES = 20;
 const BATCH = 64;
 
-/** at most this much of a frame is kept */
+/** Captured frames are truncated to this size by default. */
 export const SNAP_BYTES = 256;
-/** longer than what a card that cuts it up is given at once */
+/** Larger than any packet that is passed to a device for segmentation offload. */
 export const WHOLE_FRAME_BYTES = 2 ** 17;
 
 const ETHERTYPE = { IPV4: 0x0800, ARP: 0x0806, IPV6: 0x86dd, VLAN: 0x8100, QINQ: 0x88a8 } as const;
-/** VRRP (RFC 9568), which keepalived can put behind an authentication header; OSPF (RFC 2328); UDP for BFD (RFC 5881, port 3784) */
+/**
+ * Includes VRRP (RFC 9568), AH because keepalived can authenticate VRRP with it, OSPF (RFC 2328), and UDP for BFD (RFC
+ * 5881).
+ */
 const IP_PROTOCOL = { ICMP: 1, TCP: 6, UDP: 17, AH: 51, OSPF: 89, VRRP: 112 } as const;
 const BFD_PORT = 3784;
-/** version 4, a header of 20 bytes */
+/** The first byte of an IPv4 header without options. */
 const PLAIN_IPV4 = 0x45;
-/** of a later fragment: it has no ports */
+/** Non-zero in all fragments except the first. Those fragments have no ports. */
 const FRAGMENT_OFFSET = 0x1fff;
 
 const load = (code: number, k: number): BpfStep => ({ code, k });
@@ -40,13 +46,13 @@ const jumpIf = (k: number, enabled: string, no = ''): BpfStep => ({
 const jump = (label: string): BpfStep => jumpIf(0, label, label);
 
 /**
- * Frames of control protocols: BPDUs (by destination), ARP, VRRP, OSPF, BFD; with up to two VLAN tags beside the one that
- * the kernel has taken out. Offsets are from the Ethernet header, X is the length of the tags.
+ * Matches control protocols: BPDUs (by destination address), ARP, VRRP, OSPF and BFD. It handles up to two VLAN tags in
+ * addition to the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
  */
 export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   load(BPF.LOAD_HALF, 12),
   jumpIf(ETHERTYPE.IPV4, '', 'maybe tagged'),
-  // nearly all that passes is what users send, and the filter sees each frame on every wire: a short way for them
+  // A fast path for user traffic. The filter sees every frame on every wire, and nearly all of them are user traffic.
   load(BPF.LOAD_BYTE, 23),
   jumpIf(IP_PROTOCOL.ICMP, 'leave'),
   jumpIf(IP_PROTOCOL.TCP, 'leave'),
@@ -88,7 +94,7 @@ export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
   load(BPF.LOAD_HALF_INDEXED, 20),
   { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'leave' },
-  // the length of the IPv4 header as well
+  // Add the IPv4 header length to X.
   load(BPF.LOAD_BYTE_INDEXED, 14),
   load(BPF.AND, 0x0f),
   load(BPF.SHIFT_LEFT, 2),
@@ -113,13 +119,16 @@ export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
 export interface InterfaceFrame {
   readonly tNs: number;
   readonly ifindex: number;
-  /** sent by this machine on that interface (after its queue), rather than received there (before any rule) */
+  /**
+   * True if the frame was sent on the interface (captured after its queue). False if it was received (captured before
+   * any rule).
+   */
   readonly outgoing: boolean;
-  /** as it is on the wire, VLAN tags included; who keeps it past the call makes a copy */
+  /** The frame as on the wire, including VLAN tags. Copy it to keep it after the call. */
   readonly bytes: Uint8Array;
 }
 
-/** One packet socket on all interfaces of the namespace that the thread is in, with the kernel's time stamps. */
+/** Captures frames with kernel timestamps on all interfaces of the namespace where it was created. */
 export class PacketCapture {
   readonly fd: number;
   readonly #clock: TimestampConverter;
@@ -140,7 +149,10 @@ export class PacketCapture {
     libc.setsockopt(this.fd, SOL.PACKET, PACKET_AUXDATA, enabled, enabled.length);
   }
 
-  /** The embedded kernel writes all frames of wires, whatever the filter says, to a file of the host if it was given one. */
+  /**
+   * Makes the embedded kernel write all frames of all wires to a host file, if it was given one. The filter does not
+   * apply.
+   */
   exportToHost(originNs: number, maxBytes: number): void {
     const request = Buffer.alloc(16);
     request.writeBigInt64LE(BigInt(originNs), 0);
@@ -148,7 +160,7 @@ export class PacketCapture {
     libc.setsockopt(this.fd, SOL.PACKET, PACKET_TO_HOST, request, request.length);
   }
 
-  /** Every frame that waits in the socket. */
+  /** Reports all queued frames. */
   drain(onFrame: (frame: InterfaceFrame) => void): void {
     const { data, names, control } = this.#receiver;
     for (;;) {
@@ -177,7 +189,7 @@ export class PacketCapture {
     return insertVlanTag(frame, control.readUInt16LE(at + AUXDATA.vlanTpid), tci);
   }
 
-  /** Frames that the socket had no room for since the last call. */
+  /** Returns how many frames overflowed the socket buffer since the last call. */
   takeDrops(): number {
     return takeSocketDrops(this.fd);
   }
@@ -187,7 +199,9 @@ export class PacketCapture {
   }
 }
 
-/** A copy of a frame with the tag that the kernel keeps beside it, behind the addresses. */
+/**
+ * Returns a copy of the frame with a VLAN tag inserted after the MAC addresses. The kernel stores the tag separately.
+ */
 export function insertVlanTag(frame: Uint8Array, protocol: number, tci: number): Buffer {
   const tagged = Buffer.alloc(frame.length + 4);
   tagged.set(frame.subarray(0, 12));
@@ -197,9 +211,9 @@ export function insertVlanTag(frame: Uint8Array, protocol: number, tci: number):
   return tagged;
 }
 
-/** A packet socket on all interfaces that receives, stamped, what the filter returns non-zero for. */
+/** Opens a packet socket on all interfaces. It receives the frames that match the filter, with timestamps. */
 export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: number): number {
-  // protocol 0 receives nothing until bind: no frame can come in before the filter stands
+  // With protocol 0 the socket receives nothing until bind, so no frame arrives before the filter is attached.
   const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   attachFilter(fd, assembleBpf(filter));
   setReceiveBuffer(fd, bufferBytes);
@@ -214,7 +228,7 @@ export function openCaptureSocket(filter: readonly BpfStep[], bufferBytes: numbe
 const statistics = Buffer.alloc(8);
 const statisticsLength = Buffer.alloc(4);
 
-/** Frames that a packet socket had no room for since the last call. */
+/** Returns how many frames overflowed a packet socket's buffer since the last call. */
 export function takeSocketDrops(fd: number): number {
   statisticsLength.writeUInt32LE(8);
   libc.getsockopt(fd, SOL.PACKET, PACKET_STATISTICS, statistics, statisticsLength);

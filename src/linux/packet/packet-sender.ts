@@ -3,17 +3,17 @@ import { SOCKADDR_LL_BYTES } from './packet-capture.ts';
 import { AF, setSocketOption, SO, SOCK } from '../socket/socket-options.ts';
 
 /**
- * A packet socket for send(2) of whole Ethernet frames on one interface of this namespace; it receives nothing.
- * @param mark what rules of nftables see as the frames' mark; default: none
+ * Opens a send-only packet socket for whole Ethernet frames, on one interface of this namespace.
+ * @param mark the frame mark that nftables rules see, none by default
  */
 export function openPacketSender(ifindex: number, mark?: number): number {
-  // protocol 0, in socket(2) and in bind(2): no frame is ever queued on it
+  // Protocol 0 in socket(2) and bind(2) means that the socket never receives a frame.
   const fd = libc.socket(AF.PACKET, SOCK.RAW | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   const address = Buffer.alloc(SOCKADDR_LL_BYTES);
   address.writeUInt16LE(AF.PACKET, 0);
   address.writeInt32LE(ifindex, 4);
   libc.bind(fd, address, SOCKADDR_LL_BYTES);
-  // an int for setsockopt(2), a u32 for the kernel
+  // setsockopt(2) takes an int, which the kernel reads as a u32.
   if (mark !== undefined) setSocketOption(fd, SO.MARK, mark | 0);
   return fd;
 }

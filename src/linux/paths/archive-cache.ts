@@ -11,8 +11,8 @@ export const ARCHIVE_CACHE = 'cache';
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 /**
- * The only cache that the copy of chaos in an archive uses, so that no kernel or image of this machine gets into a replay. It is
- * undefined in an installed chaos.
+ * The only cache that the copy of chaos in an archive uses. This keeps the machine's own kernels and images out of a
+ * replay. It is undefined in an installed chaos.
  */
 export const archiveCache: string | undefined = existsSync(join(packageRoot, ARCHIVED_MARKER))
   ? join(packageRoot, '..', ARCHIVE_CACHE)

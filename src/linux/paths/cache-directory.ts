@@ -6,19 +6,19 @@ import { archiveCache } from './archive-cache.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The directory of every cache that is ours: /var/cache/chaos, ~/.cache/chaos */
+/** The last component of every cache root, as in /var/cache/chaos and ~/.cache/chaos. */
 const DIRECTORY_NAME = 'chaos';
 
-/** What root makes is for everybody: the set-up is done once, then any user runs labs. */
+/** The cache that root fills for all users, so that setup runs once and any user can then run labs. */
 export const SHARED_CACHE = archiveCache ?? '/var/cache/chaos';
 
-/** Where this user makes what is kept: ${XDG_CACHE_HOME:-~/.cache}/chaos, for root SHARED_CACHE. */
+/** Returns the cache that this user writes to: ${XDG_CACHE_HOME:-~/.cache}/chaos, or `SHARED_CACHE` for root. */
 export function cacheDirectory(environment: Environment): string {
   if (isRoot() && usablePath(environment['XDG_CACHE_HOME']) === undefined) return SHARED_CACHE;
   return userCacheDirectory(environment);
 }
 
-/** The same without what is for everybody. */
+/** Returns the user's private cache, even for root. */
 export function userCacheDirectory(environment: Environment): string {
   if (archiveCache !== undefined) return archiveCache;
   return join(
@@ -27,7 +27,7 @@ export function userCacheDirectory(environment: Environment): string {
   );
 }
 
-/** For what cannot be made again: ${XDG_STATE_HOME:-~/.local/state}/chaos */
+/** Returns the directory for data that cannot be regenerated: ${XDG_STATE_HOME:-~/.local/state}/chaos. */
 export function stateDirectory(environment: Environment): string {
   return join(
     usablePath(environment['XDG_STATE_HOME']) ?? join(homeDirectory(), '.local', 'state'),
@@ -44,8 +44,8 @@ function usablePath(path: string | undefined): string | undefined {
 }
 
 /**
- * `su` and `sudo -E` leave root with the directories of somebody else, who could change what root then runs, and in whose way
- * root's files would be.
+ * Returns true if this process is root and another user owns the path. `su` and `sudo -E` keep that user's directories
+ * in the environment. The user could then modify programs that root runs, and root's files would get in the user's way.
  */
 export function belongsToOtherUser(path: string): boolean {
   if (!isRoot()) return false;
@@ -60,8 +60,8 @@ function isRoot(): boolean {
 }
 
 /**
- * Makes a directory in a cache. What root makes there is for every user, whatever his umask was; anybody else's is made by his
- * own.
+ * Creates a directory in a cache. If root creates it, all users can read it regardless of the umask. For other users,
+ * the umask applies.
  */
 export function makeCacheDirectory(path: string): void {
   if (!isRoot()) {
@@ -75,12 +75,12 @@ export function makeCacheDirectory(path: string): void {
     process.umask(umask);
   }
   for (const current of cacheDirectoryLevels(path)) {
-    // one that was made before
+    // The directory may already have existed with stricter permissions.
     if ((lstatSync(current).mode & 0o555) !== 0o555) chmodSync(current, 0o755);
   }
 }
 
-/** The directory, and those above it that are ours as well. */
+/** Returns the directory and its ancestors up to the cache root. */
 function cacheDirectoryLevels(path: string): readonly string[] {
   const levels = [path];
   for (let current = path; basename(current) !== DIRECTORY_NAME; levels.push(current)) {

@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { archiveCache } from './archive-cache.ts';
 
-/** src/host and dist/host are both two below it. */
+/** The depth is the same under src/ and dist/. */
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..');
 
 /**
- * Directories of the package that brings `part` ready made for this platform (docs/contributing/releasing.md): in the node_modules of
- * `from`, or of a directory above it.
+ * Returns the directories of the package that contains a prebuilt `part` for this platform
+ * (docs/contributing/releasing.md). It searches the node_modules of `from` and of its ancestors.
  */
 export function findPrebuiltDirectories(
   part: 'kernel' | 'images',

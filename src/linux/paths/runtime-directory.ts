@@ -7,8 +7,8 @@ import { isTrustedDirectory } from '../fs/ownership.ts';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * $XDG_RUNTIME_DIR, where it is this user's. `su` and `sudo -E` keep that of somebody else, who may change all that is in
- * there, and whom a directory of root's would be in the way of.
+ * Returns $XDG_RUNTIME_DIR if it belongs to this user. `su` and `sudo -E` keep another user's value. That user could
+ * modify all files in it, and a directory owned by root would get in that user's way.
  */
 export function runtimeDirectory(environment: Environment): string | undefined {
   const path = environment['XDG_RUNTIME_DIR'];
@@ -20,7 +20,7 @@ export function runtimeDirectory(environment: Environment): string | undefined {
   });
 }
 
-/** A place for what this user's programs know of one another until the machine is started anew. */
+/** Returns a path for state that this user's processes share until the next reboot. */
 export function userRuntimePath(environment: Environment, name: string): string {
   const runtime = runtimeDirectory(environment);
   if (runtime !== undefined) return join(runtime, name);

@@ -3,7 +3,10 @@ export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The environment for running a system program (`tc`, `nft`, `mkfs.ext4`) by name. The user's directories are searched first. */
+/**
+ * Returns the environment for running a system program (`tc`, `nft`, `mkfs.ext4`) by name. The user's directories are
+ * searched first.
+ */
 // eslint-disable-next-line no-restricted-properties -- a child process inherits it anyway
 export function withSystemPath(environment: Environment = process.env): Environment {
   const userPath = environment['PATH'] ?? '';

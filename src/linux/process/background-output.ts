@@ -32,7 +32,10 @@ export function followBackgroundOutput(
   });
 }
 
-/** @param pipe for example 'pipe:[4711]'. Returns undefined if chaos does not read that pipe. */
+/**
+ * Returns the latest output of a pipe, or undefined if chaos does not read that pipe.
+ * @param pipe for example 'pipe:[4711]'
+ */
 export function getBackgroundOutput(pipe: string): string | undefined {
   return tails.get(pipe)?.toString('utf8');
 }

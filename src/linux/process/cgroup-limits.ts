@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { readOrDefault } from '../fs/read-or-default.ts';
 
-/** What control groups can limit, by the names of its controller. */
+/** The cgroup controllers whose limits are checked. */
 export type CgroupController = 'memory' | 'pids';
 
-/** Names of files, cgroups(7): what is used, what may be, and what of the memory is only kept for later. */
+/** Names from cgroups(7): the usage file, the limit file, and the memory.stat key for reclaimable memory. */
 const FILES = {
   memory: [
     { used: 'memory.usage_in_bytes', most: 'memory.limit_in_bytes', spare: 'total_inactive_file' },
@@ -14,7 +14,7 @@ const FILES = {
   pids: [{ used: 'pids.current', most: 'pids.max', spare: undefined }],
 } as const;
 
-/** What the control groups of this process still give it, in bytes or processes; Infinity: none of them has a limit. */
+/** Returns how many more bytes or processes the cgroups of this process allow, or Infinity if none has a limit. */
 export function remainingCgroupCapacity(controller: CgroupController): number {
   const groups = readTrimmed('/proc/self/cgroup');
   const mounts = readTrimmed('/proc/self/mountinfo');
@@ -26,7 +26,7 @@ export function remainingCgroupCapacity(controller: CgroupController): number {
 function remainingInCgroup(controller: CgroupController, directory: string): number {
   const remaining = FILES[controller].map(({ used, most, spare }) => {
     const limit = Number(readTrimmed(join(directory, most)) || NaN);
-    // 'max', or another version's name
+    // The limit is 'max', or the file belongs to the other cgroup version.
     if (Number.isNaN(limit)) return Infinity;
     const reclaimable = new RegExp(`^${String(spare)} (\\d+)$`, 'm').exec(
       readTrimmed(join(directory, 'memory.stat')),
@@ -37,9 +37,9 @@ function remainingInCgroup(controller: CgroupController, directory: string): num
 }
 
 /**
- * Directories of the group that a process is in and of those above it, as far as they are mounted.
- * @param groups its /proc/PID/cgroup
- * @param mounts its /proc/PID/mountinfo
+ * Returns the directories of a process's cgroup and its ancestors, as far as they are mounted.
+ * @param groups the content of /proc/PID/cgroup
+ * @param mounts the content of /proc/PID/mountinfo
  */
 export function cgroupAncestry(
   controller: CgroupController,
@@ -65,7 +65,7 @@ export function cgroupAncestry(
     );
   const path = group?.[2] ?? mount.root;
   const below = relative(mount.root, path);
-  // of a group that is not below what is mounted nothing can be seen
+  // A cgroup outside the mounted subtree is not visible.
   const isVisible = below !== '' && ![path, below].some((each) => /^\/?\.\./.test(each));
   const names = isVisible ? below.split('/') : [];
   return [mount.at, ...names.map((_, k) => join(mount.at, ...names.slice(0, k + 1)))];

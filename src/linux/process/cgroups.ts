@@ -6,7 +6,9 @@ const ROOT = '/sys/fs/cgroup';
 const MAX_ATTEMPTS = 100;
 const RETRY_DELAY_MS = 20;
 
-/** Groups directly below the root of every hierarchy: of version 1 there is one for each controller. */
+/**
+ * Returns the matching cgroups directly below the root of each hierarchy. cgroup v1 has one hierarchy per controller.
+ */
 export function findCgroups(matches: (name: string) => boolean): readonly string[] {
   const roots = [ROOT, ...subdirectories(ROOT)];
   return roots.flatMap((root) =>
@@ -15,9 +17,9 @@ export function findCgroups(matches: (name: string) => boolean): readonly string
 }
 
 /**
- * Remove a control group and those below it, in every hierarchy. Only groups without processes can be removed; those
- * whose processes have just been killed are given a moment.
- * @throws when it does not bear our name; EBUSY: somebody is in it
+ * Removes a cgroup and its descendants from every hierarchy. Only empty cgroups can be removed, so it retries briefly
+ * while killed processes exit.
+ * @throws if chaos did not create the cgroup, or with EBUSY if it still has processes
  */
 export async function removeCgroup(name: string): Promise<void> {
   if (!/^chaos-[\w-]+$/.test(name)) throw new Error(`cgroup ${name} was not created by chaos`);

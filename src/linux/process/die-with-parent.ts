@@ -1,10 +1,13 @@
 /**
- * What asks to die with its parent and finds it dead already would never be told. The shell compares: its parent is the
- * process that was to start it, or it ends.
+ * A process never gets the parent-death signal if its parent died before the request. This script therefore runs the
+ * command only if the parent is still the expected process.
  */
 const UNLESS_ORPHANED = '[ "$PPID" = "$0" ] && exec "$@"';
 
-/** argv that runs `argv` as a child of this process, in the same process, which is killed when this one ends: prctl(2). */
+/**
+ * Wraps `argv` so that the command is killed when this process exits (PR_SET_PDEATHSIG in prctl(2)). The wrappers use
+ * exec, so the command is a direct child.
+ */
 export function dieWithParent(
   argv: readonly string[],
   signal: 'KILL' | 'TERM' = 'KILL',

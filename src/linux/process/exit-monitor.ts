@@ -20,7 +20,7 @@ const MAX_DESCRIPTORS = 512;
 
 export interface MonitoredExit<T> {
   readonly subject: T;
-  /** undefined: the kernel does not report the exit status of another process's child */
+  /** Undefined if the kernel does not report the exit status of another process's child. */
   readonly end: ProcessExitStatus | undefined;
 }
 

@@ -7,7 +7,7 @@ import {
   type ProcessInfo,
 } from './processes.ts';
 
-/** A process tree that still grows after this many rounds of SIGSTOP is killed as it is. */
+/** A process tree that still grows after this many rounds of SIGSTOP is killed anyway. */
 const MAX_ROUNDS = 20;
 
 interface KillMark {

@@ -4,13 +4,13 @@ import { Socket } from 'node:net';
 import { libc, O } from '../syscall/libc.ts';
 
 /**
- * Node gives its children sockets for pipes, and a socket cannot be opened by its name: whoever writes to /dev/stderr, as
- * a shell script or the log of a packaged daemon does, would fail in a node and in no container. These are pipes (pipe(7)).
+ * Real pipes (pipe(7)) for a child's standard streams. Node uses sockets instead, and a socket cannot be opened by
+ * path. Scripts and daemons that write to /dev/stderr would then fail in a node, although they work in a container.
  */
 export interface StdioPipes {
-  /** for the child: standard input, output, errors */
+  /** The child's ends, for stdin, stdout and stderr. */
   readonly stdio: readonly [number, number, number];
-  /** Once the child has been started: its streams are at its side as if Node had made them. */
+  /** Call this after the spawn. It sets the child's `stdin`, `stdout` and `stderr` streams, as Node would. */
   attach(child: ChildProcess): void;
 }
 
@@ -34,16 +34,16 @@ function createPipe(): { readonly read: number; readonly write: number } {
   return { read: fds.readInt32LE(0), write: fds.readInt32LE(4) };
 }
 
-/** What a command leaves in the background may hold its output open for ever: so long after its end nobody waits for more. */
+/** How long to wait for output after a command has exited. Its background processes may hold the pipes open forever. */
 const OUTPUT_GRACE_MS = 1000;
 
 /**
- * Of a process that has ended: resolves when all that it has written has been read. 'held': what it has started still has
- * its output open, and must go on being read, or whoever writes to it would stand still or die of it.
+ * Waits until the output of an exited process has been read. Resolves to 'held' if its children still have the pipes
+ * open. The caller must then keep reading, or those processes would block or die when they write.
  */
 export function waitForOutput(child: ChildProcess): Promise<'closed' | 'held'> {
   return new Promise((resolve) => {
-    // a busy process may be late for its timers: what is in the pipes by now is read before an immediate comes
+    // In a busy process the timer can fire late. The immediate runs only after the data now in the pipes has been read.
     const grace = setTimeout(() => setImmediate(resolve, 'held'), OUTPUT_GRACE_MS);
     void waitForOutputClose(child).then(() => {
       clearTimeout(grace);
@@ -52,7 +52,7 @@ export function waitForOutput(child: ChildProcess): Promise<'closed' | 'held'> {
   });
 }
 
-/** Resolves when nobody holds the child's output open any more. */
+/** Waits until no process holds the child's output pipes open. */
 async function waitForOutputClose(child: ChildProcess): Promise<void> {
   await Promise.all(
     [child.stdout, child.stderr].map(

@@ -14,7 +14,7 @@ export function readProcLink(pid: number, name: string): string {
   return readOrDefault('', () => readlinkSync(`/proc/${pid}/${name}`));
 }
 
-/** The values of a line of /proc/<pid>/status, such as 'Groups'. */
+/** Returns the values of a line of /proc/<pid>/status, such as 'Groups'. */
 export function readStatusField(pid: number, name: string): readonly string[] {
   const line = new RegExp(`^${name}:(.*)$`, 'mu').exec(readProcFile(pid, 'status'))?.[1] ?? '';
   return line.split(/\s+/u).filter((value) => value !== '');
@@ -25,7 +25,10 @@ export function isShell(pid: number): boolean {
   return SHELLS.includes(basename(readProcLink(pid, 'exe')));
 }
 
-/** A field of /proc/<pid>/stat by its number in proc(5), from 3 on. Returns '0' if the process is gone. */
+/**
+ * Returns a field of /proc/<pid>/stat by its number in proc(5), which must be 3 or higher. Returns '0' if the process
+ * is gone.
+ */
 export function readStatField(pid: number, number: number): string {
   const stat = readProcFile(pid, 'stat');
   if (stat === '') return '0';

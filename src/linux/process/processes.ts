@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
 
-/** A process of /proc; `startTicks` tells it from a later one with the same pid. */
+/** A process from /proc. `startTicks` distinguishes it from a later process with the same pid. */
 export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
@@ -14,7 +14,7 @@ export interface ProcessInfo {
   readonly state: string;
 }
 
-/** All processes that can be seen. */
+/** Lists all visible processes. */
 export function listProcesses(): ProcessInfo[] {
   const processes: ProcessInfo[] = [];
   for (const name of readdirSync('/proc')) {
@@ -25,12 +25,12 @@ export function listProcesses(): ProcessInfo[] {
   return processes;
 }
 
-/** The pid that the kernel assigned most recently. */
+/** Returns the pid that the kernel assigned most recently. */
 export function lastPid(): number {
   return Number(readFileSync('/proc/loadavg', 'utf8').trim().split(' ').at(-1));
 }
 
-/** The processes that were created after pid `after`, up to pid `upTo`. The range may wrap around. */
+/** Returns the processes that were created after pid `after`, up to pid `upTo`. The range may wrap around. */
 export function processesBetween(after: number, upTo: number): ProcessInfo[] {
   const isInRange = (pid: number): boolean =>
     after <= upTo ? pid > after && pid <= upTo : pid > after || pid <= upTo;
@@ -40,17 +40,17 @@ export function processesBetween(after: number, upTo: number): ProcessInfo[] {
     .flatMap((pid) => readProcess(pid) ?? []);
 }
 
-/** Its parent, grandparent and so on, without this process and its ancestors. */
+/** Returns a process's parent, grandparent and so on, excluding this process and its ancestors. */
 export function listAncestors({ parent }: Pick<ProcessInfo, 'parent'>): readonly ProcessInfo[] {
   const info = parent === process.pid ? undefined : readProcess(parent);
   return info === undefined ? [] : [info, ...listAncestors(info)];
 }
 
-/** What is known of one process; undefined when there is none (any more). */
+/** Returns undefined if the process does not exist. */
 export function readProcess(pid: number): ProcessInfo | undefined {
   const stat = readOrDefault(null, () => readFileSync(`/proc/${pid.toString()}/stat`, 'utf8'));
-  if (stat === null) return undefined; // it ended meanwhile
-  // proc(5): the name is in brackets and may hold anything
+  if (stat === null) return undefined;
+  // The name is in parentheses and may contain any character. See proc(5).
   const close = stat.lastIndexOf(')');
   const fields = stat.slice(close + 2).split(' ');
   return {
@@ -63,24 +63,24 @@ export function readProcess(pid: number): ProcessInfo | undefined {
   };
 }
 
-/** How it was called: proc(5), cmdline. None of one that has ended, or of a thread of the kernel's. */
+/** Reads /proc/<pid>/cmdline. The result is empty for an exited process or a kernel thread. */
 export function readArgv(pid: number): readonly string[] {
   const read = (): string => readFileSync(`/proc/${pid.toString()}/cmdline`, 'utf8');
   const args = readOrDefault('', read).split('\0');
-  // each word ends with a zero; in a title that a process has given itself the last may not
+  // Each argument ends with a NUL. The last NUL may be missing if the process has set its own title.
   return args.at(-1) === '' ? args.slice(0, -1) : args;
 }
 
-/** Is it still this process, and alive? */
+/** Returns true if the pid still belongs to this process and it is not a zombie. */
 export function isAlive({ pid, startTicks }: Pick<ProcessInfo, 'pid' | 'startTicks'>): boolean {
   const current = readProcess(pid);
   return current?.startTicks === startTicks && current.state !== 'Z';
 }
 
-/** Ticks of proc(5) are hundredths of a second on every machine that we run on. */
+/** The ticks of proc(5) are 1/100 s on every supported machine. */
 const TICK_MS = 10;
 
-/** The CPU time of a process, of all below it, and of those children that have ended. */
+/** Returns the CPU time of a process and its descendants, including children that have exited. */
 export function processTreeCpuMs(root: number): number {
   const ticks = descendants(root, listProcesses()).map(({ pid }) => {
     const stat = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/stat`, 'utf8'));
@@ -90,17 +90,17 @@ export function processTreeCpuMs(root: number): number {
   return TICK_MS * ticks.reduce((sum, each) => sum + each, 0);
 }
 
-/** It, or one below it, runs or waits for a processor. */
+/** Returns true if the process or a descendant is running or waiting for a CPU. */
 export function isTreeRunnable(root: number): boolean {
   return descendants(root, listProcesses()).some(({ state }) => state === 'R');
 }
 
-/** PF_EXITING, linux/sched.h */
+/** From linux/sched.h. */
 const PF_EXITING = 4;
-/** The bit of SIGKILL in a set of signals */
+/** The bit for SIGKILL in a signal set. */
 const SIGKILL_BIT = 1n << 8n;
 
-/** It has been killed, or is at its end: nothing keeps it any more. */
+/** Returns true if the process is exiting or has a pending SIGKILL. */
 export function isExiting({ pid }: Pick<ProcessInfo, 'pid'>): boolean {
   const read = (name: string): string =>
     readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/${name}`, 'utf8'));
@@ -111,14 +111,14 @@ export function isExiting({ pid }: Pick<ProcessInfo, 'pid'>): boolean {
   return pending.some(([, signals = '0']) => (BigInt(`0x${signals}`) & SIGKILL_BIT) !== 0n);
 }
 
-/** Does it handle this signal, so that it does not end by it? */
+/** Returns true if the process has a handler for this signal. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
   const status = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/status`, 'utf8'));
   const caught = BigInt(`0x${/^SigCgt:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
   return ((caught >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
-/** Stopped by a signal, or frozen with its cgroup (version 2, cgroups(7)): it does nothing, and has not ended. */
+/** Returns true if the process is stopped by a signal or frozen by cgroup v2 (cgroups(7)). */
 export function isSuspended(pid: number): boolean {
   if (['T', 't'].includes(readProcess(pid)?.state ?? '')) return true;
   const groups = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'));
@@ -128,7 +128,7 @@ export function isSuspended(pid: number): boolean {
   return /^frozen 1$/mu.test(readOrDefault('', () => readFileSync(path, 'utf8')));
 }
 
-/** To this very process; one that has ended is as good as one that got the signal. */
+/** Sends a signal, unless the process has exited or its pid has been reused. */
 export function sendSignal(
   target: Pick<ProcessInfo, 'pid' | 'startTicks'>,
   signal: NodeJS.Signals,
@@ -141,7 +141,10 @@ export function sendSignal(
   }
 }
 
-/** The namespace of a process as the kernel names it, e.g. `net:[4026531840]`; undefined when it may not be seen. */
+/**
+ * Returns the kernel's name for a process's namespace, such as `net:[4026531840]`, or undefined if it is not
+ * accessible.
+ */
 export function readNamespaceId(
   pid: number | 'self',
   kind: 'net' | 'pid' | 'mnt' | 'uts',
@@ -149,7 +152,7 @@ export function readNamespaceId(
   return readOrDefault(undefined, () => readlinkSync(`/proc/${pid.toString()}/ns/${kind}`));
 }
 
-/** `root` and everything below it in the tree of processes. */
+/** Returns `root` and all its descendants. */
 export function descendants(root: number, all: readonly ProcessInfo[]): ProcessInfo[] {
   const children = groupBy(all, ({ parent }) => parent);
   const found = all.filter((info) => info.pid === root);
@@ -158,14 +161,17 @@ export function descendants(root: number, all: readonly ProcessInfo[]): ProcessI
 }
 
 /**
- * The processes in a network namespace, of any other namespace; never this one, which goes there at times. By pid.
- * A process that ended and was not yet reaped is in none.
+ * Returns the processes in a network namespace, sorted by pid, regardless of their other namespaces. It excludes
+ * zombies, and this process, which enters namespaces temporarily.
  */
 export function processesInNetns(netnsFd: number): ProcessInfo[] {
   return processesByNetnsInode(fstatSync(netnsFd).ino);
 }
 
-/** As processesIn: the processes in the network namespace of process `pid`. @throws when that has ended */
+/**
+ * Like `processesInNetns`, for the network namespace of process `pid`.
+ * @throws if that process has exited
+ */
 export function processesSharingNetns(pid: number): ProcessInfo[] {
   return processesByNetnsInode(statSync(`/proc/${pid.toString()}/ns/net`).ino);
 }
@@ -180,7 +186,7 @@ function netnsInode(pid: number): number | undefined {
   return readOrDefault(undefined, () => statSync(`/proc/${pid.toString()}/ns/net`).ino);
 }
 
-/** Does anything listen at this TCP port, in the network namespace of that process? As proc(5) has it in net/tcp. */
+/** Returns true if a socket listens on this TCP port in the process's network namespace. See net/tcp in proc(5). */
 export function isListening(pid: number | null, port: number): boolean {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   return ['tcp', 'tcp6'].some((name) => {
@@ -194,5 +200,5 @@ export function isListening(pid: number | null, port: number): boolean {
   });
 }
 
-/** TCP_LISTEN, include/net/tcp_states.h */
+/** TCP_LISTEN in include/net/tcp_states.h. */
 const LISTEN = '0A';

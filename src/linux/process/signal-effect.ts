@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { readOrDefault } from '../fs/read-or-default.ts';
 
-/** What a process does at a signal: `takes` it by a handler or a descriptor of its own, and then nobody else can say. */
+/** How a process reacts to a signal. `takes` means that it uses a handler or a signalfd, so the outcome is unknown. */
 export type SignalEffect = 'ends' | 'ignores' | 'takes';
 
 /**
- * As the kernel has it: proc(5), status. For signals whose default is to end the process.
- * @param name 'SIGHUP'
+ * Predicts the effect from /proc/<pid>/status (proc(5)). Valid only for signals whose default action terminates the
+ * process.
+ * @param name for example 'SIGHUP'
  */
 export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEffect {
   if (name === 'SIGKILL') return 'ends';
@@ -18,8 +19,8 @@ export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEf
     return (BigInt(`0x${digits}`) & bit) !== 0n;
   };
   if (has('SigIgn')) return 'ignores';
-  // one that is blocked is mostly read by signalfd(2)
+  // A blocked signal is usually read with signalfd(2).
   if (has('SigCgt') || has('SigBlk')) return 'takes';
-  // the first process of a pid namespace has no default actions: pid_namespaces(7)
+  // The init process of a PID namespace has no default actions. See pid_namespaces(7).
   return /^NSpid:(?:\s+\d+)+\s+1$/mu.test(status) ? 'ignores' : 'ends';
 }

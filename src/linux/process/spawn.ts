@@ -9,10 +9,10 @@ import { SYSTEM_PATH } from '../paths/system-path.ts';
 
 export interface NodeSpawnOptions {
   readonly user?: string;
-  /** the working directory, in the node */
+  /** The working directory inside the node. */
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** start it in a new session, so that a timeout finds its orphans too */
+  /** Starts the process in a new session, so that a timeout also finds its orphans. */
   readonly ownSession?: boolean;
   readonly stdio?:
     'pipe' | 'ignore' | 'inherit' | readonly (number | 'pipe' | 'ignore' | 'inherit')[];
@@ -21,16 +21,16 @@ export interface NodeSpawnOptions {
 export interface NodeExecOptions {
   readonly input?: string;
   readonly timeoutMs?: number;
-  /** aborting it kills the command and every process that the command has started, as the timeout does */
+  /** Aborting kills the command and every process that it has started, like the timeout. */
   readonly signal?: AbortSignal;
-  /** whose it is, as a name of the node or a number, with a group after a colon; default: root */
+  /** A user name in the node or a UID, optionally followed by a colon and a group. Defaults to root. */
   readonly user?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** receives the output of background processes after the command has exited */
+  /** Receives the output of background processes after the command has exited. */
   readonly onBackgroundOutput?: (chunk: Buffer) => void;
 }
 
-/** Same shape for success and failure; rejects only when the command could not be started. */
+/** The result of a command that was started, whether it succeeded or failed. */
 export interface CommandResult {
   readonly argv: readonly string[];
   readonly code: number | null;
@@ -39,7 +39,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** Nothing of the caller's environment reaches a node: a run must not depend on who starts it. */
+/** A node inherits nothing from the caller's environment, so that a run does not depend on who starts it. */
 const BASE_ENVIRONMENT = {
   PATH: SYSTEM_PATH,
   HOME: '/root',
@@ -49,15 +49,15 @@ const BASE_ENVIRONMENT = {
 
 const OUTPUT_LIMIT_BYTES = 1 << 20;
 
-/** Whose a process is; absent: ours. */
+/** The user and group of a process. Missing IDs are inherited from this process. */
 export interface ProcessOwner {
   readonly uid?: number;
   readonly gid?: number;
 }
 
 /**
- * 'www-data', '33', 'www-data:adm' as the node's own files have it (passwd(5), group(5)).
- * @throws Error for a name that is not there
+ * Resolves 'www-data', '33' or 'www-data:adm' with the node's passwd(5) and group(5) files.
+ * @throws Error if the name does not exist
  */
 export function resolveProcessOwner(initPid: number | null, user: string): ProcessOwner {
   const [name = '', group] = user.split(':');
@@ -77,7 +77,7 @@ export function resolveProcessOwner(initPid: number | null, user: string): Proce
   return { uid: Number(uid), gid: Number(gid) };
 }
 
-/** Start a process in the namespaces that the calling thread is in: libuv forks on the calling thread. */
+/** Starts a process in the calling thread's namespaces. This works because libuv forks on the calling thread. */
 export function spawnInCurrentNamespaces(
   environment: Readonly<Record<string, string>>,
   argv: readonly string[],
@@ -99,7 +99,7 @@ export function spawnInCurrentNamespaces(
   return child;
 }
 
-/** Start a process with all namespaces of a node. */
+/** Starts a process in all namespaces of a node. */
 export function spawnInNamespaces(
   fds: NamespaceFds,
   environment: Readonly<Record<string, string>>,
@@ -113,7 +113,7 @@ export function spawnInNamespaces(
     : inNamespaces(fds, start);
 }
 
-/** A command ends by `kill` when its time is over or nobody wants it any more. Gives what ends that. */
+/** Calls `kill` when the timeout expires or the signal is aborted. Returns a function that cancels this. */
 export function killOnTimeoutOrAbort(
   kill: () => void,
   { timeoutMs, signal }: Pick<NodeExecOptions, 'timeoutMs' | 'signal'>,
@@ -127,7 +127,7 @@ export function killOnTimeoutOrAbort(
   };
 }
 
-/** Nodes have files of their images, and of the machine those that the lab binds. */
+/** A node has only the files of its image and the host files that the lab binds. */
 function programNotFoundMessage(program: string): string {
   const bind = program.startsWith('/')
     ? `; to use the host's copy, add binds: [${program}:${program}]`
@@ -135,7 +135,10 @@ function programNotFoundMessage(program: string): string {
   return `'${program}' was not found in the node${bind}`;
 }
 
-/** Wait for a process, and not for those that it has started; output is kept up to a limit, the rest is dropped. */
+/**
+ * Waits for a process, but not for its children, and collects its output up to a limit. Rejects only if the command
+ * could not be started.
+ */
 export function collectCommandResult(
   child: ChildProcess,
   argv: readonly string[],
@@ -172,7 +175,7 @@ export function collectCommandResult(
       clearTimeout(timer);
       void waitForOutput(child).then((output) => {
         stopWaiting();
-        // still read, and nothing to stay here for
+        // Keep reading the output, but do not let it keep this process alive.
         if (output === 'held') {
           for (const [stream, buffered] of [
             [child.stdout, out],
@@ -186,12 +189,12 @@ export function collectCommandResult(
         resolve({ argv, code, signal, stdout: out.text(), stderr: err.text() });
       });
     });
-    child.stdin?.on('error', () => undefined); // a command may end without reading its input
+    child.stdin?.on('error', () => undefined); // A command may exit without reading its input.
     child.stdin?.end(options.input ?? '');
   });
 }
 
-/** Output is kept up to a limit, the rest is dropped. */
+/** Collects output up to a limit and drops the rest. */
 export class BoundedOutput {
   readonly #chunks: Buffer[] = [];
   #length = 0;

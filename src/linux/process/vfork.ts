@@ -1,13 +1,13 @@
 import { constants } from 'node:os';
 import { ERRNO, errnoName, libcProcesses } from '../syscall/libc.ts';
 
-/** What a process died of; one of the two is null. */
+/** How a process exited. Exactly one field is null. */
 export interface ProcessExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Large enough for what posix_spawn(3) keeps in them (spawn.h of glibc). */
+/** Large enough for the opaque structs of posix_spawn(3). See glibc's spawn.h. */
 const ACTIONS_BYTES = 256;
 const ATTRIBUTES_BYTES = 512;
 const SET_SIGNAL_DEFAULTS = 4;
@@ -15,12 +15,11 @@ const SET_SIGNAL_MASK = 8;
 const SIGNAL_SET_BYTES = 128;
 const WNOHANG = 1;
 
-/** Those that have not ended. */
 const running = new Set<VforkProcess>();
 
 /**
- * A child process that is started as vfork(2) does: Node copies its own page tables for each of its children, which
- * costs some milliseconds, and many of them in the embedded kernel. It starts in the namespaces of the calling thread.
+ * A child process that is started with vfork(2) semantics, in the calling thread's namespaces. Node's own spawn copies
+ * the page tables for each child, which takes a few milliseconds, and much longer in the embedded kernel.
  */
 export class VforkProcess {
   readonly pid: number;
@@ -28,8 +27,8 @@ export class VforkProcess {
   readonly #listeners: ((end: ProcessExitStatus) => void)[] = [];
 
   /**
-   * @param stdio descriptors that it gets as its 0, 1 and 2
-   * @throws Error with the code of execve(2) when the program cannot be started
+   * @param stdio the child's descriptors 0, 1 and 2
+   * @throws Error with the code from execve(2) if the program cannot be started
    */
   constructor(
     path: string,
@@ -37,7 +36,7 @@ export class VforkProcess {
     env: Readonly<Record<string, string>>,
     stdio: readonly [number, number, number],
   ) {
-    // it may end at once
+    // Subscribe first, because the child may exit immediately.
     if (running.size === 0) process.on('SIGCHLD', reapExited);
     try {
       this.pid = spawn(path, argv, env, stdio);
@@ -47,7 +46,7 @@ export class VforkProcess {
     }
   }
 
-  /** null: it runs */
+  /** Null while the process is running. */
   get end(): ProcessExitStatus | null {
     return this.#end;
   }
@@ -57,11 +56,11 @@ export class VforkProcess {
   }
 
   kill(signal: NodeJS.Signals): void {
-    // its number may be another's once it has been collected
+    // The pid can be reused once the process has been reaped.
     if (this.#end === null) process.kill(this.pid, signal);
   }
 
-  /** Has it ended? */
+  /** Reaps the process and notifies the listeners if it has exited. */
   tryReap(): void {
     const status = Buffer.alloc(4);
     if (libcProcesses.waitpid(this.pid, status, WNOHANG) !== this.pid) return;
@@ -100,7 +99,7 @@ function spawn(
   libcProcesses.posix_spawn_file_actions_init(actions);
   libcProcesses.posix_spawnattr_init(attributes);
   try {
-    // Node ignores SIGPIPE, and so would the child
+    // Node ignores SIGPIPE, and the child would inherit that.
     libcProcesses.posix_spawnattr_setflags(attributes, SET_SIGNAL_DEFAULTS | SET_SIGNAL_MASK);
     libcProcesses.posix_spawnattr_setsigdefault(attributes, Buffer.alloc(SIGNAL_SET_BYTES, 0xff));
     stdio.forEach((fd, index) => {

@@ -2,7 +2,7 @@ import { decodeAttributes, NLM_F, attribute, encodeU32 } from '../netlink/messag
 import type { NetlinkMessage, NetlinkRequest } from '../netlink/message.ts';
 import { AF } from '../socket/socket-options.ts';
 
-/** Addresses of interfaces: rtnetlink(7), linux/if_addr.h. */
+/** Interface addresses. See rtnetlink(7) and linux/if_addr.h. */
 
 export const RTM_ADDRESS = { NEW: 20, DEL: 21, GET: 22 } as const;
 
@@ -11,11 +11,11 @@ const IFA = { ADDRESS: 1, LOCAL: 2, TARGET_NETNSID: 10 } as const;
 export interface AddressMessage {
   readonly index: number;
   readonly present: boolean;
-  /** '10.0.0.1/24', 'fe80::1/64' */
+  /** For example '10.0.0.1/24' or 'fe80::1/64'. */
   readonly address: string;
 }
 
-/** `ip address add ADDRESS/LENGTH dev INDEX`, of IPv4 */
+/** Builds the equivalent of `ip address add ADDRESS/LENGTH dev INDEX`, for IPv4. */
 export function addAddressRequest(
   index: number,
   address: Uint8Array,
@@ -33,7 +33,7 @@ export function addAddressRequest(
   };
 }
 
-/** The addresses of all interfaces of the namespace with this nsid (with NETLINK_GET_STRICT_CHK), or of this one. */
+/** Lists the addresses of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
 export function dumpAddresses(nsid?: number): NetlinkRequest {
   return {
     about: 'list addresses',
@@ -46,11 +46,11 @@ export function dumpAddresses(nsid?: number): NetlinkRequest {
   };
 }
 
-/** RTM_NEWADDR or RTM_DELADDR. */
+/** Decodes RTM_NEWADDR or RTM_DELADDR. */
 export function decodeAddress(message: NetlinkMessage): AddressMessage {
   const { body } = message;
   const attributes = decodeAttributes(body, 8);
-  // on a point-to-point link IFA_ADDRESS is the other side's
+  // On a point-to-point link, IFA_ADDRESS is the peer's address.
   const bytes = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(4);
   const text = formatIpBytes(bytes);
   return {
@@ -60,12 +60,12 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
   };
 }
 
-/** Of either family, by its length. */
+/** Formats an IPv4 or IPv6 address, depending on its length. */
 export function formatIpBytes(bytes: Buffer): string {
   return bytes.length === 16 ? formatIpv6Bytes(bytes) : bytes.join('.');
 }
 
-/** RFC 5952: the longest run of zero groups (two or more, the first of equals) becomes '::'. */
+/** Follows RFC 5952: the longest run of two or more zero groups becomes '::', and the first run wins a tie. */
 export function formatIpv6Bytes(bytes: Buffer): string {
   const groups = Array.from({ length: 8 }, (_, k) => bytes.readUInt16BE(2 * k).toString(16));
   let best = { start: -1, length: 1 };

@@ -10,17 +10,17 @@ const RTNLGRP_LINK = 1;
 const IFLA_LINKINFO = 18;
 const IFLA_INFO = { KIND: 1, DATA: 2 } as const;
 const IFLA_BR_VLAN_FILTERING = 7;
-/** struct ifinfomsg */
+/** The layout of struct ifinfomsg. */
 const HEADER = { bytes: 16, index: 4 } as const;
 
 export interface BridgeMessage {
   readonly index: number;
   readonly filtersVlans: boolean;
-  /** false: the bridge was deleted */
+  /** False if the bridge was deleted. */
   readonly present: boolean;
 }
 
-/** A socket for changes of links and neighbours in the thread's network namespace. */
+/** Opens a socket that receives link and neighbor changes in the thread's network namespace. */
 export function subscribeToBridgesAndNeighbors(): number {
   return subscribeToNetlinkGroups(NETLINK_FAMILY.ROUTE, [RTNLGRP_LINK, RTNLGRP_NEIGH]);
 }

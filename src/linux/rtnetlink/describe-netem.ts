@@ -1,6 +1,6 @@
 import { U32_MAX, decodeAttributes } from '../netlink/message.ts';
 
-/** What the kernel says a netem does, as a line for people: TCA_OPTIONS of a dump, linux/pkt_sched.h. */
+/** Formats the netem options that the kernel reports in TCA_OPTIONS of a dump. See linux/pkt_sched.h. */
 
 export const TCA_NETEM = {
   CORR: 1,
@@ -16,11 +16,13 @@ export const TCA_NETEM = {
   SLOT: 12,
   PRNG_SEED: 14,
 } as const;
-/** the general and intuitive model of four states, and Gilbert and Elliott's */
+/** The four-state "general and intuitive" loss model, and the Gilbert-Elliott model. */
 export const NETEM_LOSS = { FOUR_STATE: 1, GEMODEL: 2 } as const;
 const OPTIONS_BYTES = 24;
 
-/** 'delay 20ms jitter 5ms gemodel p 2% r 25% ... rate 10gbit'; '' for a netem that does nothing */
+/**
+ * Returns a line such as 'delay 20ms jitter 5ms gemodel p 2% r 25% ... rate 10gbit', or '' for a netem without effect.
+ */
 export function describeNetem(options: Buffer): string {
   if (options.length < OPTIONS_BYTES) return '';
   const attributes = decodeAttributes(options, OPTIONS_BYTES);
@@ -89,7 +91,7 @@ function formatRatio(name: string, probability: number): string {
   return probability === 0 ? '' : `${name} ${formatProbability(probability)}`;
 }
 
-/** four decimals are far below what any dose can tell apart */
+/** Four decimals are much more precise than any fault verification. */
 function formatProbability(probability: number): string {
   return `${String(Number(((100 * probability) / U32_MAX).toFixed(4)))}%`;
 }

@@ -72,7 +72,7 @@ interface RawLink {
   readonly info: NetlinkAttributes;
 }
 
-/** The interfaces of the socket's namespace. */
+/** Reads the interfaces of the socket's namespace. */
 export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
   const links = socket.dump(dumpLinks(), ({ body }): RawLink => {
     // The message buffer is reused after this callback.
@@ -119,7 +119,7 @@ export function readDevices(socket: NetlinkSocket): readonly NetworkDevice[] {
   });
 }
 
-/** The allow-list of link kinds. */
+/** Link kinds that are not listed here are unsupported. */
 function decodeDeviceType({
   flags,
   attributes,
@@ -237,7 +237,7 @@ function readVlans(socket: NetlinkSocket): readonly { index: number; vlan: Bridg
   return socket
     .dump({ about: 'list VLANs', type: RTM_VLAN.GET, flags: 0, body: header }, ({ body }) =>
       repeatedAttribute(body, VLANDB.ENTRY, VLANDB.HEADER_BYTES).map((entry) => {
-        // struct bridge_vlan_info
+        // This is a struct bridge_vlan_info.
         const info = entry.bytes(VLANDB.INFO);
         const [flags, first] = [info.readUInt16LE(0), info.readUInt16LE(2)];
         const vlan = {

@@ -53,7 +53,7 @@ export function moveLinkAs(index: number, name: string, netnsFd: number): Netlin
   return { about: `move ${name}`, type: RTM_LINK.NEW, flags: 0, body };
 }
 
-/** The requests that give a link its original settings again. */
+/** Returns the requests that restore a link's original settings. */
 export function resetLink(
   current: LinkSettings,
   original: LinkSettings,
@@ -95,7 +95,7 @@ export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
   socket.request(joined.map((body) => ({ about, type: RTM.DELADDR, flags: 0, body })));
 }
 
-/** struct ifinfomsg */
+/** Encodes a struct ifinfomsg. */
 function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
   const bytes = Buffer.alloc(16);
   bytes.writeInt32LE(index, 4);

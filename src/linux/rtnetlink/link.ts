@@ -35,7 +35,7 @@ const IFLA = {
 const IFLA_INFO = { KIND: 1, DATA: 2, SLAVE_KIND: 4, SLAVE_DATA: 5 } as const;
 const VETH_INFO_PEER = 1;
 const IFLA_VLAN_ID = 1;
-/** kinds whose IFLA_LINK is the interface that their frames go through */
+/** The link kinds whose IFLA_LINK is the lower interface that carries their frames. */
 const STACKED_KINDS = ['vlan', 'macvlan', 'macvtap', 'ipvlan'];
 const IFLA_BRPORT_STATE = 1;
 const RTEXT_FILTER_SKIP_STATS = 8;
@@ -43,7 +43,7 @@ const RTEXT_FILTER_SKIP_STATS = 8;
 const IFF_UP = 0x1;
 const IFF_LOWER_UP = 0x10000;
 
-/** struct ifinfomsg */
+/** Encodes a struct ifinfomsg. */
 function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
   const header = Buffer.alloc(16);
   header.writeInt32LE(index, 4);
@@ -52,14 +52,14 @@ function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
   return header;
 }
 
-/** One end of a veth pair that is to be made. */
+/** One end of a veth pair to create. */
 export interface VethEnd {
   readonly name: string;
   readonly index: number;
-  /** the network namespace it is made in */
+  /** The network namespace to create it in. */
   readonly netnsFd: number;
   readonly mtu: number;
-  /** the kernel makes one up when undefined */
+  /** The kernel generates an address if this is undefined. */
   readonly mac?: string | undefined;
 }
 
@@ -68,15 +68,16 @@ function endAttributes(end: VethEnd): Buffer[] {
     attribute(IFLA.IFNAME, encodeCString(end.name)),
     attribute(IFLA.NET_NS_FD, encodeU32(end.netnsFd)),
     attribute(IFLA.MTU, encodeU32(end.mtu)),
-    // TCP hands over packets of up to 64 kB otherwise: loss, limit and size would be counted per super-packet
+    // Without this, TCP passes packets of up to 64 kB, and loss, queue limits and sizes would apply to those instead of
+    // to frames.
     attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
     ...(end.mac === undefined ? [] : [attribute(IFLA.ADDRESS, macToBytes(end.mac))]),
   ];
 }
 
 /**
- * A veth pair made straight across two namespaces (moving an end afterwards costs 20 ms). `raised` is admin-up at
- * once, its peer is not; both have the interface index given, which the kernel takes for the peer only when both are.
+ * Creates a veth pair directly in two namespaces, because moving an end later takes 20 ms. Only `upEnd` is set
+ * admin-up. Both ends get the given interface index. The kernel honors the peer's index only if both are given.
  */
 export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
   const peerInfo = Buffer.concat([interfaceHeader(peer.index), ...endAttributes(peer)]);
@@ -95,7 +96,7 @@ export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
   };
 }
 
-/** A device that takes whatever is sent, and nothing comes out of; admin-up. */
+/** Creates a dummy device, which discards all frames, and sets it admin-up. */
 export function createDummy(end: VethEnd): NetlinkRequest {
   return {
     about: `create ${end.name}`,
@@ -118,12 +119,15 @@ export function setLinkUp(index: number, up: boolean, about: string): NetlinkReq
   };
 }
 
-/** Changes nothing of the loopback, under the lock that changes of links hold: answered when those are done. */
+/**
+ * Builds a no-op change to the loopback device. It takes the same lock as other link changes, so its reply arrives
+ * after they finish.
+ */
 export function awaitLinkChanges(): NetlinkRequest {
   return { about: 'wait for links', type: RTM_LINK.NEW, flags: 0, body: interfaceHeader(1) };
 }
 
-/** What a link that someone else made must have to be a wire end. */
+/** Applies the settings that an externally created link needs to be a wire end. */
 export function configureWireEnd(index: number, mtu: number, about: string): NetlinkRequest {
   return {
     about: `set up ${about}`,
@@ -137,7 +141,9 @@ export function configureWireEnd(index: number, mtu: number, about: string): Net
   };
 }
 
-/** Packets that a queueing discipline of the interface may hold, where it does not say itself; 0: none is meant to. */
+/**
+ * Sets the default packet limit for the interface's qdiscs. A length of 0 means that the interface should not queue.
+ */
 export function setQueueLength(index: number, packets: number, about: string): NetlinkRequest {
   return {
     about: `set the queue length of ${about}`,
@@ -151,7 +157,10 @@ export function deleteLink(index: number, about: string): NetlinkRequest {
   return { about: `delete ${about}`, type: RTM_LINK.DEL, flags: 0, body: interfaceHeader(index) };
 }
 
-/** Give a link to another network namespace: it keeps its index, name and address, and loses all that stood on it. */
+/**
+ * Moves a link to another network namespace. It keeps its index, name and MAC address, and loses everything that was
+ * configured on top of it.
+ */
 export function moveLink(index: number, netnsFd: number, about: string): NetlinkRequest {
   return {
     about: `move ${about}`,
@@ -161,7 +170,7 @@ export function moveLink(index: number, netnsFd: number, about: string): Netlink
   };
 }
 
-/** As `moveLink`, but it is known by this name and index from then on (since Linux 5.12). */
+/** Like `moveLink`, but also sets a new name and index. Requires Linux 5.12. */
 export function moveAndRenameLink(
   index: number,
   to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>,
@@ -179,7 +188,7 @@ export function moveAndRenameLink(
   };
 }
 
-/** The links of this namespace, or of the one with this nsid. Needs NETLINK_GET_STRICT_CHK for an nsid. */
+/** Lists the links of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
 export function dumpLinks(nsid?: number): NetlinkRequest {
   return {
     about: 'list links',
@@ -194,8 +203,8 @@ export function dumpLinks(nsid?: number): NetlinkRequest {
 }
 
 /**
- * One link of this namespace, or of the one with this nsid. Before it answers, the kernel does what a new carrier means for
- * the link (since Linux 6.12): by itself it does so for no more than some hundred links a second.
+ * Queries one link of this namespace, or of the one with this nsid. Since Linux 6.12, the kernel first processes the
+ * link's pending carrier change. Otherwise it processes only a few hundred links per second.
  */
 export function getLink(index: number, nsid: number | undefined, about: string): NetlinkRequest {
   return {
@@ -210,34 +219,34 @@ export function getLink(index: number, nsid: number | undefined, about: string):
   };
 }
 
-/** A link as a message tells it; a member is undefined where the message is silent about it. */
+/** A decoded link message. A field is undefined if the message omits it. */
 export interface LinkMessage {
   readonly index: number;
-  /** RTM_DELLINK. Of family AF.BRIDGE: only no longer a port */
+  /** True for RTM_DELLINK. With family AF.BRIDGE, it means only that the link is no longer a bridge port. */
   readonly removed: boolean;
   readonly fromBridge: boolean;
   readonly name: string;
   readonly adminUp: boolean;
-  /** IFF_LOWER_UP: the other end is there and up */
+  /** IFF_LOWER_UP, which means that the peer exists and is up. */
   readonly carrier: boolean;
   readonly mac: string | undefined;
-  /** index of the device that it is a port of; 0 for none */
+  /** The index of the master device, or 0 if there is none. */
   readonly master: number;
-  /** IFLA_BRPORT_STATE; null: not a bridge port */
+  /** IFLA_BRPORT_STATE, or null if the link is not a bridge port. */
   readonly portState: number | null;
-  /** what it stands on; undefined where a bridge speaks of its port */
+  /** The lower interface. Undefined in a bridge's message about its port. */
   readonly stack: LinkStack | undefined;
 }
 
-/** An interface on top of another one of its namespace. */
+/** Describes how an interface is stacked on another one in its namespace. */
 export interface LinkStack {
-  /** index of the other; 0: it stands on none */
+  /** The index of the lower interface, or 0 if there is none. */
   readonly lower: number;
-  /** the tag that its frames get there; null: none */
+  /** The VLAN tag of its frames on the lower interface, or null if they are untagged. */
   readonly vlan: number | null;
 }
 
-/** RTM_NEWLINK or RTM_DELLINK, of family AF_UNSPEC or (a bridge about its port) AF.BRIDGE. */
+/** Decodes RTM_NEWLINK or RTM_DELLINK. The family is AF_UNSPEC, or AF.BRIDGE in a bridge's message about its port. */
 export function decodeLink(message: NetlinkMessage): LinkMessage {
   const { body } = message;
   const attributes = decodeAttributes(body, 16);
@@ -268,16 +277,16 @@ function decodeLinkStack(attributes: Map<number, Buffer>): LinkStack {
   return { lower, vlan: data.get(IFLA_VLAN_ID)?.readUInt16LE(0) ?? null };
 }
 
-/** A link as an end of a veth pair. */
+/** The properties of a link that matter for an end of a veth pair. */
 export interface VethInfo {
   readonly index: number;
   readonly name: string;
   readonly mtu: number;
   readonly queueLength: number;
   readonly isVeth: boolean;
-  /** the far end's, in its namespace; undefined: it has none that can be named here */
+  /** The peer's index in its own namespace. Undefined if the kernel reports no peer. */
   readonly peerIndex: number | undefined;
-  /** of the far end's namespace, as this one knows it; undefined: it is this one */
+  /** The ID of the peer's namespace, as seen from this one. Undefined if the peer is in this namespace. */
   readonly peerNsid: number | undefined;
 }
 
@@ -295,7 +304,7 @@ export function decodeVeth({ body }: NetlinkMessage): VethInfo {
   };
 }
 
-/** A bridge sends IFLA_PROTINFO about its ports; the link itself says the same in IFLA_INFO_SLAVE_DATA. */
+/** A bridge reports the state in IFLA_PROTINFO. The port itself reports it in IFLA_INFO_SLAVE_DATA. */
 function decodePortState(attributes: Map<number, Buffer>): number | null {
   const protocolInfo = attributes.get(IFLA.PROTINFO);
   if (protocolInfo !== undefined)

@@ -8,12 +8,18 @@ import {
   type NeighborMessage,
 } from './neighbor.ts';
 
-/** What the network namespace that it was made in learns of its neighbours. The kernel keeps the news until they are read. */
+/**
+ * Listens for neighbor table changes in the network namespace where it was created. The kernel queues them until they
+ * are read.
+ */
 export class NeighborListener {
   readonly #fd = subscribeToNeighbors();
   #initialEntries = listNeighbors();
 
-  /** Since the last time; the first time with what was known before. `isWhole`: none were lost for want of room. */
+  /**
+   * Returns the changes since the last call. The first call also returns the initial entries. The flag is false if the
+   * socket buffer overflowed.
+   */
   read(): { readonly news: readonly NeighborMessage[]; readonly isWhole: boolean } {
     const { bytes, isWhole } = readNetlinkEvents(this.#fd);
     const received = [...decodeMessages(bytes, bytes.length)].flatMap(decodeNeighbor);

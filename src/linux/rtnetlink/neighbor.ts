@@ -5,40 +5,40 @@ import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from '../n
 import { formatIpBytes } from './address.ts';
 import { AF } from '../socket/socket-options.ts';
 
-/** Neighbour caches (ARP, IPv6 neighbour discovery) and MAC tables of bridges: rtnetlink(7), linux/neighbour.h. */
+/** Neighbor caches (ARP, IPv6 neighbor discovery) and bridge MAC tables. See rtnetlink(7) and linux/neighbour.h. */
 
 const RTM_NEIGHBOR = { NEW: 28, DEL: 29, GET: 30 } as const;
 export const RTNLGRP_NEIGH = 3;
 const NDA = { DST: 1, LLADDR: 2, VLAN: 5, MASTER: 9 } as const;
 const NUD_PERMANENT = 0x80;
 const FAMILIES: readonly number[] = [AF.INET, AF.INET6, AF.BRIDGE];
-/** struct ndmsg */
+/** The layout of struct ndmsg. */
 const HEADER = { bytes: 12, family: 0, index: 4, state: 8 } as const;
 
-/** Where an address is, as a network namespace has it from now on. */
+/** The new state of an entry in a neighbor cache or a bridge's MAC table. */
 export interface NeighborMessage {
-  /** of ARP: the interface; of a bridge: its port */
+  /** The interface of a neighbor entry, or the port of a bridge entry. */
   readonly index: number;
-  /** '10.0.0.1', 'fd00::1'; null: a bridge says behind which port the MAC address is */
+  /** For example '10.0.0.1' or 'fd00::1'. Null for a bridge entry. */
   readonly address: string | null;
-  /** '': nobody has answered for the address */
+  /** Empty if the address is unresolved. */
   readonly mac: string;
-  /** of a bridge that tells them apart; 0: none */
+  /** The VLAN of an entry in a VLAN-filtering bridge, otherwise 0. */
   readonly vlan: number;
-  /** index of the bridge in whose table it is; 0: none */
+  /** The index of the bridge that has the entry, otherwise 0. */
   readonly bridge: number;
-  /** of a bridge: the MAC address is one of its own */
+  /** For a bridge entry, true means that the MAC address is local to the bridge. */
   readonly isPermanent: boolean;
-  /** false: it is forgotten */
+  /** False if the entry was deleted. */
   readonly present: boolean;
 }
 
-/** A socket for the changes in the network namespace that the thread is in. */
+/** Opens a socket that receives neighbor changes in the thread's network namespace. */
 export function subscribeToNeighbors(): number {
   return subscribeToNetlinkGroups(NETLINK_FAMILY.ROUTE, [RTNLGRP_NEIGH]);
 }
 
-/** Of the network namespace that the thread is in. */
+/** Lists the entries of the thread's network namespace. */
 export function listNeighbors(): readonly NeighborMessage[] {
   return withNetlink((socket) =>
     FAMILIES.flatMap((family) => socket.dump(dumpNeighbors(family), decodeNeighbor)),
@@ -51,7 +51,7 @@ function dumpNeighbors(family: number): NetlinkRequest {
   return { about: 'list neighbors', type: RTM_NEIGHBOR.GET, flags: 0, body };
 }
 
-/** None for a message that tells of no change. */
+/** Returns an empty list if the message does not describe a change. */
 export function decodeNeighbor({ type, body }: NetlinkMessage): readonly NeighborMessage[] {
   const family = body.readUInt8(HEADER.family);
   if (type === RTM_NEIGHBOR.GET || !FAMILIES.includes(family)) return [];

@@ -18,7 +18,9 @@ const RTM_DELNEXTHOP = 105;
 /** The parts of a node's network state that are read separately. `routes` includes the routing rules. */
 export type NetworkPart = 'routes' | 'devices' | 'settings';
 
-/** The parts that must be read again after a message of this type. The kernel removes IPv4 routes without an event. */
+/**
+ * Returns the parts that must be reread after a message of this type. The kernel removes IPv4 routes without an event.
+ */
 export function partsChangedBy(type: number): readonly NetworkPart[] {
   switch (type) {
     case RTM_LINK.NEW:
@@ -41,8 +43,8 @@ export function partsChangedBy(type: number): readonly NetworkPart[] {
 }
 
 /**
- * The settings of the thread's network namespace. The socket must belong to that namespace.
- * @param ownTable the netdev table that holds the faults of chaos itself
+ * Reads the settings of the thread's network namespace. The socket must belong to that namespace.
+ * @param faultTable the netdev table that holds the fault rules of chaos
  */
 export function readNetworkSettings(
   socket: NetlinkSocket,

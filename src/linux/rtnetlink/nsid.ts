@@ -2,12 +2,15 @@ import { attribute, decodeAttributes, encodeI32, encodeU32 } from '../netlink/me
 import type { NetlinkRequest } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 
-/** Network namespace ids: linux/net_namespace.h, ip-netns(8). A number by which one namespace knows another. */
+/** Network namespace IDs, by which one namespace refers to another. See linux/net_namespace.h and ip-netns(8). */
 
 const RTM_NSID = { NEW: 88, GET: 90 } as const;
 const NETNSA = { NSID: 1, FD: 3 } as const;
 
-/** The namespace behind the fd gets this id in the socket's namespace. EEXIST when it has one. */
+/**
+ * Assigns an ID to the namespace of `netnsFd`, valid in the socket's namespace. The request fails with EEXIST if it
+ * already has one.
+ */
 export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
   return {
     about: `give the namespace of fd ${String(netnsFd)} the id ${String(nsid)}`,
@@ -21,7 +24,7 @@ export function assignNsid(netnsFd: number, nsid: number): NetlinkRequest {
   };
 }
 
-/** The id that the namespace behind the fd has; -1 for none. */
+/** Returns the ID of the namespace of `netnsFd`, or -1 if it has none. */
 export function lookUpNsid(socket: NetlinkSocket, netnsFd: number): number {
   const body = Buffer.concat([Buffer.alloc(4), attribute(NETNSA.FD, encodeU32(netnsFd))]);
   const about = `look up the id of the namespace of fd ${String(netnsFd)}`;

@@ -20,25 +20,25 @@ const LINK_LAYER_ETHERNET = 1;
 
 export const TC_ROOT = 0xffffffff;
 
-/** 0x10001 for major 1, minor 1; as tc(8) writes `1:1`, in hexadecimal. */
+/** Combines a major and a minor number. For example, `1:1` in the hexadecimal notation of tc(8) is 0x10001. */
 export function classId(major: number, minor: number): number {
   return major * 0x10000 + minor;
 }
 
-/** Where a qdisc stands: the handle is its own, the parent a class of another one, or TC_ROOT. */
+/** Identifies a qdisc. `parent` is a class of another qdisc, or `TC_ROOT`. */
 export interface QdiscLocation {
   readonly device: number;
   readonly handle: number;
   readonly parent: number;
 }
 
-/** What a qdisc is; `options` as the kind's own struct or attributes. */
+/** A qdisc's kind, and its options as that kind's struct or attributes. */
 export interface QdiscSpec {
   readonly kind: string;
   readonly options: Buffer;
 }
 
-/** struct tcmsg */
+/** Encodes a struct tcmsg. */
 function tcHeader(place: QdiscLocation): Buffer {
   const out = Buffer.alloc(20);
   out.writeInt32LE(place.device, 4);
@@ -73,33 +73,39 @@ export function addQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest
   return encode('add', NLM_F.CREATE | NLM_F.EXCL, place, qdisc);
 }
 
-/** Its queue stays. What is not in the options may stay as it was: give all of them. */
+/** Changes a qdisc and keeps its queue. Pass all options, because omitted ones may keep their old values. */
 export function changeQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
   return encode('change', 0, place, qdisc);
 }
 
-/** With all below it. @throws ENOENT where there is none, EINVAL where one with another handle stands there */
+/**
+ * Deletes a qdisc and its children. The request fails with ENOENT if it is missing, and with EINVAL if the qdisc at
+ * that position has another handle.
+ */
 export function deleteQdisc(place: QdiscLocation): NetlinkRequest {
   const about = `delete ${formatLocation(place)}`;
   return { about, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(place) };
 }
 
-/** Every qdisc of the namespace that is not hidden. */
+/** Lists the namespace's qdiscs, except hidden ones. */
 export function dumpQdiscs(): NetlinkRequest {
   const body = Buffer.alloc(20);
   return { about: 'list qdiscs', type: RTM_QDISC.GET, flags: NLM_F.DUMP, body };
 }
 
-/** The answer comes to the one who asked only with NLM_F_ECHO; otherwise the kernel tells the group RTNLGRP_TC. */
+/** Without NLM_F_ECHO, the kernel sends the reply to the group RTNLGRP_TC instead of to the requester. */
 export function getQdisc(place: QdiscLocation): NetlinkRequest {
   const about = `read ${formatLocation(place)}`;
   return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(place) };
 }
 
-/** A token bucket, tc-tbf(8). Its queue is a child that the caller adds (or a byte fifo, where `queueBytes` is given). */
+/**
+ * Builds a token bucket filter (tc-tbf(8)). Its queue is a child that the caller adds, or a byte FIFO if `queueBytes`
+ * is set.
+ */
 export function tokenBucket(spec: {
   readonly rateBitPerSec: number;
-  /** frames longer than this are dropped */
+  /** Larger frames are dropped. */
   readonly burstBytes: number;
   readonly queueBytes?: number;
 }): QdiscSpec {
@@ -122,11 +128,14 @@ export function tokenBucket(spec: {
   };
 }
 
-/** linux/pkt_sched.h: what a bridge gives its hellos in skb->priority */
+/** The skb->priority that a bridge gives its BPDUs. From linux/pkt_sched.h. */
 export const TC_PRIO_CONTROL = 7;
 const TC_PRIOS = 16;
 
-/** Bands served in order, tc-prio(8). Frames without a class of theirs in skb->priority go by it, to band 0 unless told. */
+/**
+ * Builds a prio qdisc (tc-prio(8)), which serves its bands in order. If skb->priority is not one of its class IDs,
+ * `bandForPriority` selects the band, which is 0 by default.
+ */
 export function priorityBands(
   bands: number,
   bandForPriority: (priority: number) => number = () => 0,
@@ -138,18 +147,18 @@ export function priorityBands(
   return { kind: 'prio', options };
 }
 
-/** tc-pfifo(8) */
+/** See tc-pfifo(8). */
 export function packetFifo(limitPackets: number): QdiscSpec {
   const options = Buffer.alloc(4);
   options.writeUInt32LE(limitPackets);
   return { kind: 'pfifo', options };
 }
 
-/** A qdisc as the kernel reports it. Counters are since it was made; a parent's drops include its children's. */
+/** A qdisc as the kernel reports it. Counters start at its creation, and a parent's drops include its children's. */
 export interface QdiscState {
   readonly place: QdiscLocation;
   readonly kind: string;
-  /** a copy */
+  /** A copy, so it stays valid after the next receive. */
   readonly options: Buffer;
   readonly packets: number;
   readonly bytes: number;
@@ -158,7 +167,7 @@ export interface QdiscState {
   readonly queueBytes: number;
 }
 
-/** How many packets wait in it, and in what is below it; 0 where there is none. */
+/** Returns the number of packets queued in a qdisc and its children, or 0 if there is no qdisc. */
 export function queuedPackets(socket: NetlinkSocket, place: QdiscLocation): number {
   return socket.get([getQdisc(place)], decodeQdisc)[0]?.queuePackets ?? 0;
 }

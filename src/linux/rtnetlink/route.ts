@@ -53,7 +53,10 @@ export interface KernelRoute extends Route {
   readonly isRedirect?: true;
 }
 
-/** `ip route add throw default metric METRIC`: a route that is there, and leads to what no route leads to. */
+/**
+ * Builds the equivalent of `ip route add throw default metric METRIC`. The default route then exists, but packets are
+ * handled as if it did not.
+ */
 export function addThrowDefaultRoute(metric: number): NetlinkRequest {
   const header = [AF.INET, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, TYPE.THROW, 0, 0, 0, 0];
   return {
@@ -64,7 +67,9 @@ export function addThrowDefaultRoute(metric: number): NetlinkRequest {
   };
 }
 
-/** The IPv4 and IPv6 routes in all tables of the socket's namespace, and a host route for each cached redirect. */
+/**
+ * Reads the IPv4 and IPv6 routes in all tables of the socket's namespace, plus a host route for each cached redirect.
+ */
 export function readRoutes(socket: NetlinkSocket): readonly KernelRoute[] {
   const body = Buffer.alloc(ROUTE_HEADER_BYTES);
   // The kernel lists the exceptions of a route right after that route.
@@ -78,7 +83,7 @@ export function readRoutes(socket: NetlinkSocket): readonly KernelRoute[] {
     .filter((route) => route !== undefined);
 }
 
-/** Whether the kernel has cached a path MTU or a redirect. This is much cheaper than reading all routes. */
+/** Returns true if the kernel has cached a path MTU or a redirect. This is much cheaper than reading all routes. */
 export function hasRouteExceptions(socket: NetlinkSocket): boolean {
   // The kernel filters the dump only with strict checking.
   setNetlinkOption(socket.fd, NETLINK_OPTION.GET_STRICT_CHK, 1);
@@ -128,7 +133,7 @@ export function isDiscardType(type: number): boolean {
   return type >= TYPE.BLACKHOLE && type <= TYPE.PROHIBIT;
 }
 
-/** The destination prefix of a route or rule. */
+/** Returns the destination prefix of a route or rule. */
 export function decodeDestinationPrefix(
   body: Buffer,
   attributes: ReadonlyMap<number, Buffer>,
@@ -191,7 +196,7 @@ function unknownAttribute(attributes: ReadonlyMap<number, Buffer>): string | und
   return unknown === undefined ? undefined : `a route with netlink attribute ${unknown}`;
 }
 
-/** struct rtnexthop */
+/** A decoded struct rtnexthop. */
 interface RawHop {
   readonly flags: number;
   readonly ifindex: number;
@@ -210,7 +215,7 @@ function* decodeHops(payload: Buffer): Generator<RawHop> {
 }
 
 function toNextHop({ ifindex, attributes }: RawHop): NextHop {
-  // RTA_VIA: a gateway of the other family, behind the number of that
+  // RTA_VIA holds a gateway of the other address family, after a two-byte family number.
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return { ifindex, gateway: gateway === undefined ? null : formatIpBytes(gateway) };
 }

@@ -26,7 +26,7 @@ const KEYWORDS: Readonly<Record<number, string>> = {
 const FR_ACT_TO_TBL = 1;
 const FIB_RULE_INVERT = 2;
 
-/** The IPv4 and IPv6 rules of the socket's namespace, in order of priority. */
+/** Reads the IPv4 and IPv6 rules of the socket's namespace, in order of priority. */
 export function readRoutingRules(socket: NetlinkSocket): readonly RoutingRule[] {
   const body = Buffer.alloc(ROUTE_HEADER_BYTES);
   return socket

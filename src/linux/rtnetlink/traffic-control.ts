@@ -6,7 +6,7 @@ import type { NetlinkSocket } from '../netlink/socket.ts';
 
 /** RTM_NEWQDISC to RTM_GETTFILTER. */
 export const RTM_TC = { FIRST: 36, GET_QDISC: 38, GET_FILTER: 46, LAST: 46 } as const;
-/** struct tcmsg */
+/** The layout of struct tcmsg. */
 const HEADER = { bytes: 20, index: 4, handle: 8, parent: 12 } as const;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
 /** The offset of `loss` in struct tc_netem_qopt. */
@@ -25,7 +25,7 @@ const QUEUES = new Set(
   'noqueue pfifo_fast pfifo bfifo mq fq fq_codel codel sfq cake tbf htb prio netem'.split(' '),
 );
 
-/** Names a qdisc or filter that is not understood, by interface index. */
+/** Describes the unsupported qdiscs and filters, by interface index. */
 export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<number, string>> {
   const request = {
     about: 'list qdiscs',
@@ -56,7 +56,7 @@ export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<numbe
   return found;
 }
 
-/** Whether a qdisc's limit leaves no room even for a small packet. */
+/** Returns true if a qdisc's limit is too small even for a small packet. */
 function isLimitTooSmall(kind: string, qdisc: NetlinkAttributes): boolean {
   if (!qdisc.has(TCA.OPTIONS)) return false;
   const options = qdisc.bytes(TCA.OPTIONS);

@@ -1,7 +1,7 @@
 import { bufferAddress, libcUnchecked } from '../syscall/libc.ts';
 import { MSG, SO, SOL } from './socket-options.ts';
 
-/** struct msghdr within struct mmsghdr, recvmmsg(2) and sendmmsg(2), on 64-bit machines */
+/** The layout of struct mmsghdr and its struct msghdr on 64-bit machines. See recvmmsg(2) and sendmmsg(2). */
 export const MMSGHDR = {
   bytes: 64,
   name: 0,
@@ -13,14 +13,17 @@ export const MMSGHDR = {
   received: 56,
 } as const;
 
-/** As many headers as datagrams go through one system call, each with one vector (readv(2)) to its part of `data`. */
+/** The buffers for one batch of datagrams. Each header has one iovec (readv(2)) that points to its part of `data`. */
 export interface DatagramBuffers {
   readonly headers: Buffer;
   readonly vectors: Buffer;
   readonly data: Buffer;
 }
 
-/** The addresses of these buffers are in each other, invisible to the collector: keep all of them. */
+/**
+ * Allocates the buffers. They hold pointers to each other that the garbage collector cannot see, so keep all of them
+ * referenced.
+ */
 export function allocateDatagramBuffers(batch: number, dataBytes: number): DatagramBuffers {
   const headers = Buffer.alloc(batch * MMSGHDR.bytes);
   const vectors = Buffer.alloc(batch * 16);
@@ -37,23 +40,23 @@ export function allocateDatagramBuffers(batch: number, dataBytes: number): Datag
 }
 
 export interface ReceiverSizes {
-  /** datagrams per system call */
+  /** The number of datagrams per system call. */
   readonly batch: number;
-  /** the rest of a longer datagram is lost */
+  /** Longer datagrams are truncated to this size. */
   readonly dataBytes: number;
   readonly nameBytes: number;
-  /** `length` is that of the whole datagram, though its rest is lost */
+  /** Makes `length` return the original size of a truncated datagram. */
   readonly wholeLength?: boolean;
 }
 
-/** a time stamp, and what a packet socket says of a frame beside it */
+/** Enough for a timestamp and the auxiliary data of a packet socket. */
 const CONTROL_BYTES = 96;
 
-/** Takes many datagrams out of a socket with one recvmmsg(2), with sender address and control data. */
+/** Receives many datagrams with one recvmmsg(2) call, including sender addresses and control data. */
 export class DatagramReceiver {
   readonly #sizes: ReceiverSizes;
   readonly #buffers: DatagramBuffers;
-  /** the same as words: two of each header are set before each call */
+  /** The headers as 32-bit words. Two words of each header are reset before each call. */
   readonly #headerWords: Uint32Array;
   readonly control: Buffer;
   readonly data: Buffer;
@@ -80,7 +83,10 @@ export class DatagramReceiver {
     }
   }
 
-  /** How many datagrams there were, at most `batch`; negative on failure (EAGAIN: none), see lastErrno(). */
+  /**
+   * Returns the number of datagrams received, at most `batch`. On failure it returns a negative value and sets
+   * `lastErrno()`, to EAGAIN if the socket is empty.
+   */
   receive(fd: number, extraFlags = 0): number {
     const { batch, nameBytes, wholeLength = false } = this.#sizes;
     for (let k = 0; k < batch; k++) {
@@ -92,12 +98,12 @@ export class DatagramReceiver {
     return libcUnchecked.recvmmsg(fd, this.#buffers.headers, batch, flags, null);
   }
 
-  /** where the data of the k-th datagram starts in `data` */
+  /** Returns the offset of datagram `k` in `data`. */
   dataOffset(k: number): number {
     return k * this.#sizes.dataBytes;
   }
 
-  /** bytes of the k-th datagram that are in `data` (or with wholeLength: that it had) */
+  /** Returns the stored size of datagram `k`, or its original size if `wholeLength` is set. */
   length(k: number): number {
     return this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.received);
   }
@@ -106,7 +112,7 @@ export class DatagramReceiver {
     return k * this.#sizes.nameBytes;
   }
 
-  /** where the control data of this level and type starts in `control` for the k-th datagram, or -1 */
+  /** Returns the offset in `control` of datagram `k`'s control data with this level and type, or -1. */
   controlOffset(k: number, level: number, type: number): number {
     const start = k * CONTROL_BYTES;
     const length = this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.controlLength);
@@ -122,7 +128,10 @@ export class DatagramReceiver {
     return -1;
   }
 
-  /** where the kernel's time stamp (struct timespec, CLOCK_REALTIME) is in `control`; -1 without SO_TIMESTAMPNS */
+  /**
+   * Returns the offset in `control` of the kernel timestamp (struct timespec, CLOCK_REALTIME), or -1 without
+   * SO_TIMESTAMPNS.
+   */
   timestampOffset(k: number): number {
     return this.controlOffset(k, SOL.SOCKET, SO.TIMESTAMPNS);
   }

@@ -2,9 +2,9 @@ import { allocateDatagramBuffers, MMSGHDR, type DatagramBuffers } from './datagr
 import { libcUnchecked, lastErrno } from '../syscall/libc.ts';
 
 export interface SenderSizes {
-  /** datagrams per system call */
+  /** The number of datagrams per system call. */
   readonly batch: number;
-  /** of the longest datagram */
+  /** The size of the largest datagram. */
   readonly dataBytes: number;
 }
 
@@ -26,7 +26,7 @@ export class DatagramSender {
     return this.#sizes.batch;
   }
 
-  /** Makes this the k-th datagram of the next call; gives where its bytes start in `data`. */
+  /** Sets datagram `k` of the next batch, and returns its offset in `data`. */
   put(k: number, datagram: Uint8Array): number {
     const at = k * this.#sizes.dataBytes;
     this.data.set(datagram, at);
@@ -35,8 +35,8 @@ export class DatagramSender {
   }
 
   /**
-   * Sends the first `count`, and gives how many the kernel took. `refused` hears of each other one. The kernel says why only
-   * of the first in a call: errno is 0 for one that came after others.
+   * Sends the first `count` datagrams and returns how many the kernel accepted. Calls `onRejected` for each of the
+   * others. The kernel reports an error only for the first datagram of a call, so errno is 0 for later ones.
    */
   send(fd: number, count: number, flags: number, onRejected: (errno: number) => void): number {
     const { headers } = this.#buffers;

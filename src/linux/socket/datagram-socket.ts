@@ -13,26 +13,31 @@ import {
 } from './socket-address.ts';
 import { SO, SOCK, setReceiveBuffer, setSocketOption } from './socket-options.ts';
 
-/** Datagram sockets in the network namespace of a node: whoever sends there is a file descriptor, not a process. */
+/** Datagram sockets in a node's network namespace. Sending from a node needs only a file descriptor, not a process. */
 
 const DATAGRAM = SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 const IPPROTO_ICMP = { ipv4: 1, ipv6: 58 } as const;
-/** an address that is not there yet (or still looks for others that have it) is as good as none; routes `blackhole` and `prohibit` give the last two */
+/**
+ * A source address that is missing or still in duplicate address detection counts as no route. `blackhole` and
+ * `prohibit` routes cause the last two codes.
+ */
 const NO_ROUTE_CODES = ['ENETUNREACH', 'EHOSTUNREACH', 'EADDRNOTAVAIL', 'EINVAL', 'EACCES'];
-/** ip(7): bound already */
+/** bind(2) fails with this code if the socket is already bound. See ip(7). */
 const ALREADY_BOUND = 'EINVAL';
-/** half a second of 10,000 packets/s, at the kernel's price of a small packet (768 bytes) */
+/** Holds half a second of traffic at 10,000 packets/s. The kernel charges 768 bytes for a small packet. */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
-/** who may open ping sockets, per namespace (ip-sysctl); nobody by default. The engine's group is 0. */
+/**
+ * The groups that may open ping sockets in a namespace (ip-sysctl). It is empty by default. The engine's group is 0.
+ */
 const PING_GROUP_RANGE = '/proc/sys/net/ipv4/ping_group_range';
 
-/** A socket in a node's network namespace, whichever that is: the descriptor stays the same. */
+/** A socket in a node's network namespace. The descriptor stays the same when the namespace is replaced. */
 export interface NodeSocket {
   readonly fd: number;
   close(): void;
 }
 
-/** An ICMP echo socket (icmp(7), "ping socket"): the kernel fills in identifier and checksum. */
+/** Opens an ICMP echo socket ("ping socket" in icmp(7)). The kernel fills in the identifier and the checksum. */
 export function openPingSocket(node: SocketNamespace, family: IpFamily = 'ipv4'): NodeSocket {
   return openNodeSocket(node, () => {
     const before = readFileSync(PING_GROUP_RANGE, 'utf8');
@@ -42,13 +47,16 @@ export function openPingSocket(node: SocketNamespace, family: IpFamily = 'ipv4')
       prepareToReceive(fd);
       return fd;
     } finally {
-      // it is asked when a socket is opened, and the node may be somebody else's
+      // The kernel checks the setting only when a socket is opened. Restore it, because the node may belong to an
+      // existing lab.
       writeFileSync(PING_GROUP_RANGE, before);
     }
   });
 }
 
-/** `connectTo` binds it. It gets no answers, so several may send from one port. */
+/**
+ * Opens a socket that `connectDatagramSocket` binds later. It receives no replies, so several senders can share a port.
+ */
 export function openUdpSender(node: SocketNamespace, family: IpFamily = 'ipv4'): NodeSocket {
   return openNodeSocket(node, () => {
     const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM, 0);
@@ -76,7 +84,7 @@ export function openUdpReceiver(
   });
 }
 
-/** For questions and answers. It is on its way: 'connect' or 'error' follows. */
+/** Opens a UDP socket for requests and replies. The socket is still connecting, and emits 'connect' or 'error'. */
 export function connectUdpFrom(node: SocketNamespace, path: SocketEndpoints): Socket {
   const fd = openClientSocket(node, DATAGRAM, path);
   setReceiveBuffer(fd, RECEIVE_BUFFER_BYTES);
@@ -85,7 +93,10 @@ export function connectUdpFrom(node: SocketNamespace, path: SocketEndpoints): So
   return socket;
 }
 
-/** A node that starts again in another namespace has a new socket behind the same descriptor. */
+/**
+ * Opens a socket in a node. If the node restarts in a new namespace, a new socket replaces it under the same
+ * descriptor.
+ */
 function openNodeSocket(node: SocketNamespace, open: () => number): NodeSocket {
   const fd = node.inNet(open);
   const unsubscribe = node.onNetnsReplaced?.(() => {
@@ -101,8 +112,9 @@ function openNodeSocket(node: SocketNamespace, open: () => number): NodeSocket {
 }
 
 /**
- * Connect a socket (of whichever namespace) to an address; from then on it keeps the source address that it was given, by
- * name or by the route. False while there is no route, or no such source: a routing protocol may be on its way.
+ * Connects a socket in any namespace. The socket then keeps its source address, whether it was configured or chosen by
+ * the route. Returns false while the route or the source address is missing, because a routing protocol may still be
+ * converging.
  */
 export function connectDatagramSocket(
   fd: number,

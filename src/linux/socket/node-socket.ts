@@ -8,7 +8,7 @@ import {
 } from './socket-address.ts';
 import { SO, setSocketOption } from './socket-options.ts';
 
-/** A socket in the network namespace of a node; it is closed again if `prepare` throws. */
+/** Opens a socket in a node's network namespace. Closes it if `prepare` throws. */
 export function openSocketInNode(
   node: SocketNamespace,
   type: number,
@@ -25,7 +25,10 @@ export function openSocketInNode(
   }
 }
 
-/** Bound to the source and the interface of a path, for Node to connect. @throws SystemCallError where there is no such source */
+/**
+ * Opens a socket that is bound to the path's source address and interface, ready for Node to connect.
+ * @throws SystemCallError if the source address does not exist
+ */
 export function openClientSocket(
   node: SocketNamespace,
   type: number,

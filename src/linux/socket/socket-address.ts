@@ -1,30 +1,29 @@
 import { addressBytes, getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import { AF } from './socket-options.ts';
 
-/** An address as a socket takes it. */
 export interface SocketAddress {
-  /** without a zone */
+  /** The IP address, without a zone. */
   readonly address: string;
   readonly family: IpFamily;
-  /** index of the interface that a link-local address is meant on; 0: none is said */
+  /** The interface index of a link-local address, or 0 if unspecified. */
   readonly scope: number;
 }
 
-/** From where to where a socket sends. */
+/** The source and destination of a socket. */
 export interface SocketEndpoints {
   readonly target: SocketAddress;
-  /** default: whatever the route gives */
+  /** By default, the route determines the source. */
   readonly source?: SocketAddress | undefined;
   readonly port: number;
-  /** ours; default: the kernel chooses it */
+  /** By default, the kernel chooses the port. */
   readonly sourcePort?: number;
 }
 
-/** A node's network namespace: a socket stays in the one that it was opened in. */
+/** A node's network namespace. A socket stays in the namespace where it was opened. */
 export interface SocketNamespace {
-  /** run `body` synchronously in it */
+  /** Runs `body` synchronously in the namespace. */
   inNet<T>(body: () => T): T;
-  /** be told when the node has another one; gives what ends that */
+  /** Calls `listener` when the node gets a new namespace. Returns a function that unsubscribes. */
   onNetnsReplaced?(listener: () => void): () => void;
 }
 
@@ -38,7 +37,7 @@ export function anyAddress(family: IpFamily): SocketAddress {
   return toSocketAddress(family === 'ipv4' ? '0.0.0.0' : '::');
 }
 
-/** struct sockaddr_in, ip(7), or sockaddr_in6, ipv6(7) */
+/** Encodes a struct sockaddr_in (ip(7)) or sockaddr_in6 (ipv6(7)). */
 export function encodeSockaddr({ address, family, scope }: SocketAddress, port: number): Buffer {
   const bytes = Buffer.alloc(family === 'ipv4' ? 16 : 28);
   bytes.writeUInt16LE(SOCKET_DOMAIN[family], 0);

@@ -1,10 +1,10 @@
 import { SystemCallError, libc } from '../syscall/libc.ts';
 
-/** Numbers of sockets, as the kernel has them on every machine that we run on: socket(2), socket(7), recv(2). */
+/** Socket constants, which are the same on every supported machine. See socket(2), socket(7) and recv(2). */
 
 export const AF = { UNIX: 1, INET: 2, BRIDGE: 7, INET6: 10, NETLINK: 16, PACKET: 17 } as const;
 
-/** Types, and flags that may be added to one. */
+/** Socket types, and flags that can be combined with a type. */
 export const SOCK = {
   STREAM: 1,
   DGRAM: 2,
@@ -14,7 +14,7 @@ export const SOCK = {
   CLOEXEC: 0o2000000,
 } as const;
 
-/** Levels of options, and of control messages. */
+/** Levels for socket options and control messages. */
 export const SOL = { SOCKET: 1, PACKET: 263, NETLINK: 270 } as const;
 
 /** Options of level SOL.SOCKET. */
@@ -27,15 +27,15 @@ export const SO = {
   ATTACH_FILTER: 26,
   SNDBUFFORCE: 32,
   RCVBUFFORCE: 33,
-  /** SO_TIMESTAMPNS_OLD: struct timespec on 64-bit machines */
+  /** SO_TIMESTAMPNS_OLD, which delivers a struct timespec on 64-bit machines. */
   TIMESTAMPNS: 35,
   MARK: 36,
   BINDTOIFINDEX: 62,
-  /** since Linux 5.19 */
+  /** Available since Linux 5.19. */
   RCVMARK: 75,
 } as const;
 
-/** Flags of sending and receiving. */
+/** Flags for send and receive calls. */
 export const MSG = {
   TRUNC: 0x20,
   DONTWAIT: 0x40,
@@ -43,19 +43,22 @@ export const MSG = {
   CMSG_CLOEXEC: 0x4000_0000,
 } as const;
 
-/** An option of level SOL.SOCKET whose value is a number. */
+/** Sets an integer option of level SOL.SOCKET. */
 export function setSocketOption(fd: number, option: number, value: number): void {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32LE(value);
   libc.setsockopt(fd, SOL.SOCKET, option, bytes, bytes.length);
 }
 
-/** More than net.core.rmem_max needs CAP_NET_ADMIN over the namespace (and a kernel that asks only for that). */
+/**
+ * Sets the receive buffer size. Exceeding net.core.rmem_max requires CAP_NET_ADMIN in the namespace, and a kernel that
+ * accepts that as sufficient.
+ */
 export function setReceiveBuffer(fd: number, bytes: number): void {
   setBuffer(fd, bytes, SO.RCVBUFFORCE, SO.RCVBUF);
 }
 
-/** The same with net.core.wmem_max. */
+/** Like `setReceiveBuffer`, with net.core.wmem_max as the limit. */
 export function setSendBuffer(fd: number, bytes: number): void {
   setBuffer(fd, bytes, SO.SNDBUFFORCE, SO.SNDBUF);
 }

@@ -6,8 +6,8 @@ import { basename, dirname } from 'node:path';
 const MAX_PATH_BYTES = 107;
 
 /**
- * A name for the Unix socket at `path` that is short enough to listen on or connect to.
- * @param user the server or socket that gets the name, which is valid until its `close` event
+ * Returns a name for the Unix socket at `path` that is short enough to listen on or connect to.
+ * @param user the server or socket that uses the name. The name is valid until its `close` event.
  */
 export function shortSocketPath(path: string, user: EventEmitter): string {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return path;

@@ -10,21 +10,24 @@ import {
 } from './socket-address.ts';
 import { SO, SOCK, setSocketOption } from './socket-options.ts';
 
-/** TCP in the network namespace of a node. */
+/** TCP sockets in a node's network namespace. */
 
 const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 
-/** On its way; what comes of it are the events of the socket. @throws SystemCallError where there is no such source */
+/**
+ * Starts a connection from a node. The socket's events report the outcome.
+ * @throws SystemCallError if the source address does not exist
+ */
 export function connectTcpFrom(node: SocketNamespace, path: SocketEndpoints): Socket {
   const fd = openClientSocket(node, STREAM, path);
   const socket = new Socket({ fd, readable: true, writable: true });
-  // whoever uses it hears of its end by what he waits for
+  // Callers detect a failure through the operation that they are waiting for.
   socket.on('error', () => undefined);
   socket.setNoDelay(true);
   return socket.connect({ host: path.target.address, port: path.port });
 }
 
-/** Resolves when a socket that is on its way has its connection. */
+/** Waits until a connecting socket is connected. */
 export function waitUntilConnected(socket: Socket): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once('connect', resolve);
@@ -78,7 +81,7 @@ export function serveEcho(node: SocketNamespace, family: IpFamily, port: number)
   };
 }
 
-/** How a connection failed, or never came to be. */
+/** The reason why a connection broke or could not be established. */
 export type ConnectionProblem = 'refused' | 'unreachable' | 'timeout' | 'reset' | 'closed';
 
 const PROBLEM_BY_CODE: Readonly<Record<string, ConnectionProblem>> = {
@@ -92,14 +95,14 @@ const PROBLEM_BY_CODE: Readonly<Record<string, ConnectionProblem>> = {
   EADDRNOTAVAIL: 'unreachable',
   EACCES: 'unreachable',
   EPERM: 'unreachable',
-  // ICMP errors other than "network, host or port unreachable"
+  // These come from ICMP errors other than "network, host or port unreachable".
   EHOSTDOWN: 'unreachable',
   ENONET: 'unreachable',
   ENOPROTOOPT: 'unreachable',
   EPROTO: 'unreachable',
-  // a blackhole route
+  // Caused by a blackhole route.
   EINVAL: 'unreachable',
-  // the interface of a link-local address is gone
+  // The interface of a link-local address is gone.
   ENODEV: 'unreachable',
   ECONNABORTED: 'closed',
   ENETRESET: 'closed',
@@ -110,7 +113,7 @@ const PROBLEM_BY_CODE: Readonly<Record<string, ConnectionProblem>> = {
   HPE_INVALID_EOF_STATE: 'closed',
 };
 
-/** What an error of a connection means to whoever made it. */
+/** Classifies a connection error. Unknown errors count as 'closed'. */
 export function classifyConnectionError(error: unknown): ConnectionProblem {
   return classifyNetworkError(error) ?? 'closed';
 }

@@ -3,7 +3,7 @@ import { DatagramReceiver } from './datagram-receiver.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from '../syscall/libc.ts';
 import { AF, MSG, SO, SOCK, SOL } from './socket-options.ts';
 
-/** What Node cannot do with unix(7) sockets: receive descriptors, and read SOCK_SEQPACKET. */
+/** Features of unix(7) sockets that Node lacks: receiving descriptors and reading SOCK_SEQPACKET. */
 
 const SCM_RIGHTS = 1;
 const CMSG_HEADER_BYTES = 16;
@@ -12,7 +12,7 @@ const SIZES = { batch: 64, dataBytes: 1024, nameBytes: 0 };
 
 const receiver = new DatagramReceiver(SIZES);
 
-/** A non-blocking stream; null: nobody accepts a connection there. */
+/** Connects a non-blocking stream socket. Returns null if the connection fails. */
 export function connectUnix(path: string): number | null {
   const address = Buffer.concat([Buffer.of(AF.UNIX, 0), Buffer.from(`${path}\0`)]);
   const fd = libc.socket(AF.UNIX, STREAM, 0);
@@ -28,12 +28,12 @@ export function connectUnix(path: string): number | null {
 
 export interface UnixReceiveResult {
   readonly chunks: readonly Buffer[];
-  /** the caller closes them */
+  /** The caller must close them. */
   readonly descriptors: readonly number[];
   readonly isEnded: boolean;
 }
 
-/** One batch of what waits in a socket. */
+/** Receives one batch of the data queued in a socket. */
 export function receiveUnix(fd: number): UnixReceiveResult {
   const count = receiver.receive(fd, MSG.CMSG_CLOEXEC);
   const pieces: Buffer[] = [];
@@ -66,7 +66,7 @@ export function isSeqpacket(fd: number): boolean {
 }
 
 const F_SETFL = 4;
-/** More than a socket buffer holds, and an end to reading from a sender that never pauses. */
+/** More than a socket buffer holds. The limit ends the loop if a sender never pauses. */
 const MAX_BATCHES = 16;
 
 /** Reads a SOCK_SEQPACKET socket in Node's event loop. Packets are cut at 1 KiB. */
@@ -75,7 +75,7 @@ export class SeqpacketReader {
   readonly #socket: Socket;
   readonly #onPackets: (packets: readonly Buffer[]) => void;
 
-  /** Takes `fd` over. */
+  /** Takes ownership of `fd`. */
   constructor(fd: number, onPackets: (packets: readonly Buffer[]) => void, onEnd: () => void) {
     this.#onPackets = onPackets;
     const buffer = Buffer.alloc(SIZES.dataBytes);
@@ -89,7 +89,8 @@ export class SeqpacketReader {
       writable: false,
       onread: { buffer, callback },
     };
-    // Node accepts only stream sockets, but reads any: the real one takes the place of a stream before the loop polls it.
+    // Node accepts only stream sockets but can read any type. The real socket replaces a placeholder before the event
+    // loop polls it.
     this.#socket = new Socket(options);
     libcUnchecked.fcntl(fd, F_SETFL, O.NONBLOCK);
     libc.dup3(fd, this.#fd, O.CLOEXEC);
@@ -97,7 +98,7 @@ export class SeqpacketReader {
     this.#socket.on('error', onEnd).on('end', onEnd);
   }
 
-  /** Hands over what is waiting now, ahead of the event loop. */
+  /** Delivers the queued packets now, without waiting for the event loop. */
   drain(): void {
     if (!this.#socket.destroyed) this.#readRemaining([]);
   }

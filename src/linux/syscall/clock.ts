@@ -1,23 +1,23 @@
 import { libc } from './libc.ts';
 
-/** Clocks as plain numbers, clock_gettime(2). */
+/** Clock IDs for clock_gettime(2). */
 
 export const CLOCK_ID = { REALTIME: 0, MONOTONIC: 1 } as const;
 
 const time = Buffer.alloc(16);
 
-/** ns of CLOCK_MONOTONIC: exact, below 2^53 for the first 104 days after boot */
+/** Returns CLOCK_MONOTONIC in nanoseconds. The value is exact (below 2^53) for the first 104 days after boot. */
 export function monotonicNs(): number {
   libc.clock_gettime(CLOCK_ID.MONOTONIC, time);
   return readTimespecSeconds(time, 0) * 1e9 + time.readUInt32LE(8);
 }
 
-/** The 64-bit count of seconds in a struct timespec, as a number. */
+/** Reads the 64-bit seconds field of a struct timespec as a number. */
 export function readTimespecSeconds(timespec: Buffer, offset: number): number {
   return timespec.readUInt32LE(offset) + timespec.readInt32LE(offset + 4) * 0x1_0000_0000;
 }
 
-/** Such a count in a struct timespec. */
+/** Writes a time in nanoseconds as a struct timespec. */
 export function writeTimespec(buffer: Buffer, offset: number, ns: number): void {
   const seconds = Math.floor(ns / 1e9);
   buffer.writeUInt32LE(seconds % 0x1_0000_0000, offset);
@@ -29,8 +29,9 @@ export function writeTimespec(buffer: Buffer, offset: number, ns: number): void 
 const SYNC_ATTEMPTS = 4;
 
 /**
- * Kernel time stamps are of CLOCK_REALTIME, whose ns are beyond 2^53; all our times are of CLOCK_MONOTONIC since an
- * origin. The distance between the clocks moves when the host's time is corrected: `synchronise` now and then.
+ * Converts kernel timestamps to lab time. The kernel uses CLOCK_REALTIME, whose nanoseconds exceed 2^53. Lab time is
+ * CLOCK_MONOTONIC relative to an origin. The offset between the clocks changes when the host's time is adjusted, so
+ * synchronize the converter periodically.
  */
 export class TimestampConverter {
   readonly #originNs: number;
@@ -43,8 +44,9 @@ export class TimestampConverter {
   }
 
   /**
-   * Read both clocks, the monotonic one before and after: the error is at most half of that interval. The best of
-   * some tries: a first call takes long (page faults), any may be interrupted.
+   * Measures the offset by reading the real-time clock between two reads of the monotonic clock. The error is at most
+   * half of that interval. It keeps the best of several attempts, because the first call is slow (page faults) and any
+   * call can be interrupted.
    */
   synchronize(): void {
     let best = Infinity;
@@ -61,7 +63,7 @@ export class TimestampConverter {
     }
   }
 
-  /** lab ns of the struct timespec at `offset` */
+  /** Converts the struct timespec at `offset` to lab time in nanoseconds. */
   toLabNs(buffer: Buffer, offset: number): number {
     const seconds = readTimespecSeconds(buffer, offset) - this.#realtimeSeconds;
     return this.#labNsAtRealtimeSecond + seconds * 1e9 + buffer.readUInt32LE(offset + 8);

@@ -1,11 +1,11 @@
 import { CLOCK_ID, writeTimespec } from './clock.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from './libc.ts';
 
-/** epoll(7), timerfd_create(2), eventfd(2) for a thread that waits for all its work in one place. */
+/** Wrappers for epoll(7), timerfd_create(2) and eventfd(2), for a thread with a single event loop. */
 
 const EPOLL_CTL = { ADD: 1, DEL: 2, MOD: 3 } as const;
 export const EPOLL = { IN: 1, ONESHOT: 0x4000_0000, EDGE: 0x8000_0000 } as const;
-/** struct epoll_event is packed on x86-64 only */
+/** The layout of struct epoll_event, which is packed only on x86-64. */
 const EVENT = process.arch === 'x64' ? { bytes: 12, data: 4 } : { bytes: 16, data: 8 };
 const MAX_EVENTS = 32;
 
@@ -18,7 +18,7 @@ export class Epoll {
     this.#control(EPOLL_CTL.ADD, fd, events);
   }
 
-  /** Arm an EPOLL.ONESHOT descriptor again. */
+  /** Rearms an EPOLL.ONESHOT descriptor. */
   change(fd: number, events: number): void {
     this.#control(EPOLL_CTL.MOD, fd, events);
   }
@@ -27,7 +27,7 @@ export class Epoll {
     this.#control(EPOLL_CTL.DEL, fd, 0);
   }
 
-  /** Sleep until something is ready (or not at all); `ready` is called with each descriptor. */
+  /** Calls `onReady` for each ready descriptor. Blocks until one is ready, unless the timeout is 0. */
   wait(onReady: (fd: number) => void, timeoutMs: 0 | -1 = -1): void {
     const count = libcUnchecked.epoll_wait(this.fd, this.#events, MAX_EVENTS, timeoutMs);
     if (count < 0) {
@@ -50,12 +50,15 @@ export class Epoll {
 
 const TFD_TIMER_ABSTIME = 1;
 
-/** A timer on CLOCK_MONOTONIC with absolute deadlines. In an Epoll with EPOLL.EDGE it never needs to be read. */
+/** A CLOCK_MONOTONIC timer with absolute deadlines. If it is polled with EPOLL.EDGE, it never needs to be read. */
 export class DeadlineTimer {
   readonly fd: number = libc.timerfd_create(CLOCK_ID.MONOTONIC, O.CLOEXEC | O.NONBLOCK);
   readonly #setting: Buffer = Buffer.alloc(32);
 
-  /** ns of CLOCK_MONOTONIC; a moment in the past fires at once. (A periodic one would have to be read each time.) */
+  /**
+   * Sets the deadline in CLOCK_MONOTONIC nanoseconds. A past deadline fires immediately. The timer is one-shot, because
+   * a periodic timer would need a read after each expiry.
+   */
   arm(atNs: number): void {
     writeTimespec(this.#setting, 16, Math.max(1, atNs));
     libc.timerfd_settime(this.fd, TFD_TIMER_ABSTIME, this.#setting, null);
@@ -71,7 +74,7 @@ export class DeadlineTimer {
   }
 }
 
-/** Wakes whoever waits for its descriptor, from any thread. */
+/** Opens an eventfd, with which any thread can wake the thread that polls it. */
 export function openEventFd(): number {
   return libc.eventfd(0, O.CLOEXEC | O.NONBLOCK);
 }

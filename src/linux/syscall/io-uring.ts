@@ -3,41 +3,44 @@ import { ERRNO, lastErrno, SystemCallError } from './libc.ts';
 import { MappedMemory } from './mapped-memory.ts';
 
 /**
- * io_uring(7): requests that the kernel carries out one after the other, at their times, without coming back to this
- * process for each. One thread, which runs the kernel's part of the work whenever it waits: no memory barriers.
+ * io_uring(7) lets the kernel execute a chain of timed requests without returning to this process for each one. A
+ * single thread uses the rings, and the kernel's work runs while that thread waits, so no memory barriers are needed.
  */
 
 const SYSCALL = { SETUP: 425, ENTER: 426 } as const;
 const ENTER_GETEVENTS = 1;
-/** the rings are in memory of ours (Linux 6.5): User-Mode Linux cannot fork a process that has mapped the kernel's */
+/**
+ * Places the rings in this process's memory (Linux 6.5). User-Mode Linux cannot fork a process that has mapped kernel
+ * memory.
+ */
 const SETUP_NO_MMAP = 1 << 14;
-/** of each of the two parts; more than any ring of ours takes */
+/** The size of each of the two memory regions. It exceeds the needs of every ring that chaos creates. */
 const RING_BYTES = 65536;
 const PARAMS_BYTES = 120;
-/** of 32 bits, in struct io_uring_sqe and io_uring_cqe */
+/** The sizes of struct io_uring_sqe and struct io_uring_cqe, in 32-bit words. */
 const SQE_WORDS = 16;
 const CQE_WORDS = 4;
 const SQE = { operation: 0, fd: 1, offset: 2, address: 4, length: 6, flags: 7, tag: 8 } as const;
-/** offsets in struct io_uring_params */
+/** Offsets in struct io_uring_params. */
 const PARAMS = { sqEntries: 0, flags: 8, features: 20, sq: 40, cq: 80 } as const;
-/** where the address of our memory goes in struct io_sqring_offsets and io_cqring_offsets */
+/** The offset of the user memory address in struct io_sqring_offsets and struct io_cqring_offsets. */
 const USER_ADDRESS = 32;
-/** Linux 5.17 */
+/** Available since Linux 5.17. */
 const FEATURE_CQE_SKIP = 1 << 11;
 
 const OP = { POLL_ADD: 6, TIMEOUT: 11, SEND: 26, MSG_RING: 40 } as const;
-/** the next request starts when this one is done, whatever came of it */
+/** Starts the next request when this one completes, even if it failed. */
 const SQE_HARDLINK = 1 << 3;
 const SQE_SKIP_SUCCESS = 1 << 6;
 const TIMEOUT_ABSOLUTE = 1;
-/** that its time has come is a success */
+/** Treats the expiry of the timeout as success. */
 const TIMEOUT_ETIME_SUCCESS = 1 << 5;
 const POLLIN = 1;
 
 export interface IoUringCompletion {
-  /** as given with the request */
+  /** The tag of the request. */
   readonly tag: number;
-  /** negative: -errno */
+  /** A negative value is -errno. */
   readonly result: number;
 }
 
@@ -79,12 +82,12 @@ function loadCalls(): IoUringCalls {
 export class IoUring {
   readonly #fd: number;
   readonly #entries: number;
-  /** the kernel is done with both some time after `close`: it cancels what is under way, and says so in them */
+  /** The kernel uses both regions for a while after `close`, to cancel pending requests and post their completions. */
   readonly #ringMemory: MappedMemory = new MappedMemory(RING_BYTES);
   readonly #sqeMemory: MappedMemory = new MappedMemory(RING_BYTES);
   #rings: Uint32Array = this.#ringMemory.words;
   #sqes: Uint32Array = this.#sqeMemory.words;
-  /** offsets in the rings: head, tail, ring mask, and the array of the first, the entries of the second */
+  /** Offsets of the fields of the submission queue and the completion queue. */
   readonly #sq: { readonly tail: number; readonly mask: number; readonly array: number };
   readonly #cq: {
     readonly head: number;
@@ -94,7 +97,7 @@ export class IoUring {
   };
   #queued = 0;
 
-  /** @throws where the kernel has no io_uring, forbids it, or is older than 6.5 */
+  /** @throws if the kernel lacks or forbids io_uring, or is older than 6.5 */
   constructor(entries: number) {
     const params = Buffer.alloc(PARAMS_BYTES);
     params.writeUInt32LE(SETUP_NO_MMAP, PARAMS.flags);
@@ -111,7 +114,7 @@ export class IoUring {
       throw new Error('io_uring is too old');
     }
     this.#entries = params.readUInt32LE(PARAMS.sqEntries);
-    // fields are offsets in the rings of: head, tail, mask, entries, ...
+    // The fields are offsets into the rings, in the order head, tail, mask, entries and so on.
     const at = (ring: number, field: number): number => params.readUInt32LE(ring + 4 * field) / 4;
     const mask = (ring: number): number => this.#rings[at(ring, 2)] ?? 0;
     const [sq, cq] = [PARAMS.sq, PARAMS.cq];
@@ -119,14 +122,14 @@ export class IoUring {
     this.#cq = { head: at(cq, 0), tail: at(cq, 1), mask: mask(cq), cqes: at(cq, 5) };
   }
 
-  /** how many requests can still be queued before the next `wait` */
+  /** The number of requests that can still be queued before the next `wait`. */
   get freeEntries(): number {
     return this.#entries - this.#queued;
   }
 
   /**
-   * Wait for a moment of CLOCK_MONOTONIC (struct timespec at the address, of MappedMemory), then go on with the request
-   * queued next. It says nothing when it succeeds.
+   * Queues a wait until a CLOCK_MONOTONIC time, linked to the next request. `timespec` is the address of a struct
+   * timespec in `MappedMemory`. Success produces no completion.
    */
   waitUntil(timespec: number, tag: number): void {
     const sqe = this.#sqe(OP.TIMEOUT, SQE_HARDLINK | SQE_SKIP_SUCCESS, -1, tag);
@@ -135,7 +138,7 @@ export class IoUring {
     this.#sqes[sqe + SQE.flags] = TIMEOUT_ABSOLUTE | TIMEOUT_ETIME_SUCCESS;
   }
 
-  /** send(2) of MappedMemory; then the request queued next. It says nothing when it succeeds. */
+  /** Queues a send(2) from `MappedMemory`, linked to the next request. Success produces no completion. */
   send(fd: number, data: number, length: number, flags: number, tag: number): void {
     const sqe = this.#sqe(OP.SEND, SQE_HARDLINK | SQE_SKIP_SUCCESS, fd, tag);
     this.#setAddress(sqe, data);
@@ -143,13 +146,13 @@ export class IoUring {
     this.#sqes[sqe + SQE.flags] = flags;
   }
 
-  /** The end of a chain: something with this tag completes in the other ring, not here. */
+  /** Ends a chain by posting a completion with this tag to the other ring. */
   notify(other: IoUring, tag: number): void {
     const sqe = this.#sqe(OP.MSG_RING, SQE_SKIP_SUCCESS, other.#fd, tag);
     this.#sqes[sqe + SQE.offset] = tag;
   }
 
-  /** Completes, once, when the descriptor is readable. */
+  /** Queues a one-shot poll that completes when the descriptor is readable. */
   poll(fd: number, tag: number): void {
     const sqe = this.#sqe(OP.POLL_ADD, 0, fd, tag);
     this.#sqes[sqe + SQE.flags] = POLLIN;
@@ -170,20 +173,20 @@ export class IoUring {
     return at;
   }
 
-  /** User addresses are below 2^47: numbers hold them, and no BigInt is made for each. */
+  /** User addresses are below 2^47, so they fit a number. This avoids a BigInt per request. */
   #setAddress(sqe: number, address: number): void {
     this.#sqes[sqe + SQE.address] = address % 0x1_0000_0000;
     this.#sqes[sqe + SQE.address + 1] = Math.floor(address / 0x1_0000_0000);
   }
 
-  /** Hand over what is queued. */
+  /** Submits the queued requests. */
   submit(): void {
     this.#enter(0, 0);
   }
 
   /**
-   * Hand over what is queued and sleep until something completes in this ring. Chains of all rings of this thread go
-   * on meanwhile; but each `waitUntil` of this one, and of no other, ends the sleep.
+   * Submits the queued requests and blocks until this ring has a completion. The chains of all rings of this thread
+   * keep running in the meantime. Each `waitUntil` of this ring also ends the wait, but those of other rings do not.
    */
   wait(onCompletion: (completion: IoUringCompletion) => void): void {
     this.#enter(1, ENTER_GETEVENTS);
@@ -199,7 +202,7 @@ export class IoUring {
     }
   }
 
-  /** What has completed and not been taken. */
+  /** Reports and consumes the pending completions. */
   take(onCompletion: (completion: IoUringCompletion) => void): void {
     const rings = this.#rings;
     let head = rings[this.#cq.head] ?? 0;
@@ -211,7 +214,7 @@ export class IoUring {
     rings[this.#cq.head] = head;
   }
 
-  /** Requests that are under way are cancelled, in the kernel's own time. */
+  /** Closes the ring. The kernel cancels pending requests asynchronously. */
   close(): void {
     loadCalls().close(this.#fd);
     this.#release();

@@ -2,10 +2,10 @@ import { constants } from 'node:os';
 import koffi from 'koffi';
 
 /**
- * The system calls that Node has no name for, through koffi: man 2 of each. Every call below throws a
- * SystemCallError when it returns a negative value, except the ones in `attempt`, which return it.
- * Buffers whose *addresses* are written into structures must be kept reachable by their owner (see `addressOf`); what
- * the kernel uses on after the call has returned must be MappedMemory.
+ * Bindings, through koffi, for system calls that Node does not expose. See section 2 of the manual for each. The calls
+ * in `libc` throw a `SystemCallError` on a negative result, and those in `libcUnchecked` return it.
+ * If a buffer's address is written into a structure, its owner must keep the buffer referenced (see `bufferAddress`).
+ * Memory that the kernel uses after the call has returned must be `MappedMemory`.
  */
 
 export class SystemCallError extends Error {
@@ -26,23 +26,23 @@ export class SystemCallError extends Error {
 
 const errnoNames = new Map(Object.entries(koffi.os.errno).map(([name, value]) => [value, name]));
 
-/** 'ENOENT' for 2 */
+/** Returns the name of an errno, such as 'ENOENT' for 2. */
 export function errnoName(errno: number): string {
   return errnoNames.get(errno) ?? `errno ${errno}`;
 }
 
-/** errno(3), for what lastErrno says */
+/** The errno(3) values, for comparison with `lastErrno()`. */
 export const ERRNO: typeof constants.errno = constants.errno;
 
-/** Flags of open(2), which other calls take too; Node has no names for two of them. */
+/** Flags of open(2), which other calls also accept. Node lacks constants for two of them. */
 export const O = { NONBLOCK: 0o4000, CLOEXEC: 0o2000000, PATH: 0o10000000 } as const;
 
-/** errno of this thread's last failed call */
+/** Returns the errno of this thread's last failed call. */
 export function lastErrno(): number {
   return koffi.errno();
 }
 
-/** Where a buffer's bytes are. Valid only as long as the caller keeps the buffer reachable. */
+/** Returns the address of a buffer's bytes. It is valid only while the caller keeps the buffer referenced. */
 export function bufferAddress(buffer: Uint8Array): bigint {
   return koffi.address(buffer);
 }
@@ -93,7 +93,7 @@ export interface SystemCalls {
     length: number,
     flags: number,
   ) => number;
-  /** with flags, and paths from open directories */
+  /** Like rename(2), with flags and with paths relative to open directories. */
   readonly renameat2: (
     fromAt: number,
     from: string,
@@ -133,7 +133,7 @@ export interface SystemCalls {
   readonly inotify_add_watch: (fd: number, path: string, events: number) => number;
   readonly clock_gettime: (clock: number, time: Uint8Array) => number;
   readonly write: (fd: number, data: Uint8Array, length: number) => number;
-  /** gives an address; all bits set on failure */
+  /** Returns the address, or MAP_FAILED (all bits set) on failure. */
   readonly mmap: (
     address: number,
     length: number,
@@ -200,14 +200,14 @@ export const libc: SystemCalls = {
     'void *mmap(intptr_t a, size_t n, int p, int f, int fd, long o)',
   ) as SystemCalls['mmap'],
   munmap: declareChecked('int munmap(void *a, size_t n)'),
-  // the C library of Debian 12 has no names for these two
+  // The C library of Debian 12 has no wrappers for these two.
   fspick: declareChecked('long syscall(long n, long at, const char *p, long fl)'),
   fsconfig: declareChecked(
     'long syscall(long n, long fd, long cmd, const char *key, const char *value, long aux)',
   ),
 };
 
-/** Calls whose failure is part of normal life (EAGAIN, EINTR): they return -1, `lastErrno` says why. */
+/** Calls that fail routinely (EAGAIN, EINTR). They return -1 and set `lastErrno()`. */
 export interface FallibleCalls {
   readonly recv: (fd: number, into: Uint8Array, length: number, flags: number) => number;
   readonly recvmsg: (fd: number, header: Uint8Array, flags: number) => number;
@@ -256,7 +256,7 @@ export const libcUnchecked: FallibleCalls = {
   epoll_wait: declareUnchecked('int epoll_wait(int e, void *ev, int n, int t)'),
 };
 
-/** xattr(7), of a link itself: they return -1 where there is none, `lastErrno` says why. */
+/** The xattr(7) calls that do not follow symlinks. They return -1 and set `lastErrno()` if the attribute is missing. */
 export interface AttributeCalls {
   readonly llistxattr: (path: string, names: Uint8Array, length: number) => number;
   readonly lgetxattr: (path: string, name: string, value: Uint8Array, length: number) => number;
@@ -269,7 +269,7 @@ export const libcAttributes: AttributeCalls = {
   lremovexattr: declareUnchecked('int lremovexattr(const char *p, const char *a)'),
 };
 
-/** pidfd_open(2) and its ioctl. Both return -1 on a kernel that lacks them. */
+/** Bindings for pidfd_open(2) and its ioctl. Both return -1 on a kernel that lacks them. */
 export interface PidfdCalls {
   readonly open: (systemCall: number, pid: number, flags: number) => number;
   readonly ioctl: (fd: number, request: number, data: Uint8Array) => number;
@@ -280,7 +280,7 @@ export const libcPidfd: PidfdCalls = {
   ioctl: declareUnchecked('int ioctl(int fd, unsigned long r, void *d)'),
 };
 
-/** posix_spawn(3) and waitpid(2); those of the first give an errno. */
+/** The posix_spawn(3) functions, which return an errno, and waitpid(2). */
 export interface ProcessCalls {
   readonly posix_spawn: (
     pid: Uint8Array,

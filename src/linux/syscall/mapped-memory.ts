@@ -3,22 +3,21 @@ import { errnoName, lastErrno, libc } from './libc.ts';
 
 const PROT_READ_WRITE = 3;
 const MAP_PRIVATE_ANONYMOUS = 0x22;
-/** MAP_FAILED, as an address */
 const MAP_FAILED = 0xffff_ffff_ffff_ffffn;
 
 /**
- * Whole pages of our own, mmap(2), for what the kernel uses on after a call has returned. A Buffer is of no use there:
- * when it is collected, or its thread ends, malloc hands the same pages to somebody else while the kernel may still
- * write to them. Pages that are unmapped are out of reach at once; the kernel keeps its hold on them for itself.
+ * Private pages from mmap(2), for memory that the kernel uses after a call has returned. A Buffer is unsafe for this:
+ * after it is collected or its thread exits, malloc can reuse its pages while the kernel still writes to them. Unmapped
+ * pages leave the process immediately, and the kernel keeps its own reference to them.
  */
 export class MappedMemory {
-  /** below 2^47: a number holds it */
+  /** User addresses are below 2^47, so they fit a number. */
   readonly address: number;
   readonly #pointer: bigint;
   readonly #length: number;
   #bytes: Buffer;
 
-  /** Zeroes; `length` is rounded up to pages by the kernel. */
+  /** Maps zero-filled memory. The kernel rounds `length` up to whole pages. */
   constructor(length: number) {
     this.#pointer = libc.mmap(0, length, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0);
     if (this.#pointer === MAP_FAILED) throw new Error(`mmap(${length}): ${errnoName(lastErrno())}`);
@@ -27,7 +26,7 @@ export class MappedMemory {
     this.#bytes = Buffer.from(koffi.view(this.#pointer, length));
   }
 
-  /** Do not keep it, nor a part of it: after `release` it leads nowhere. */
+  /** Do not keep this buffer or a slice of it. It is invalid after `release`. */
   get bytes(): Buffer {
     return this.#bytes;
   }

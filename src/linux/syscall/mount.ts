@@ -14,18 +14,20 @@ export const MOUNT_FLAG = {
   PRIVATE: 0x40000,
 } as const;
 
-/** umount2(2): away at once, gone when nobody uses it any more */
+/**
+ * The umount2(2) flag for a lazy unmount: the mount disappears immediately and is freed when it is no longer in use.
+ */
 export const MNT_DETACH = 2;
 
-/** Numbers of system calls, the same on every machine since Linux 5.2 (asm-generic/unistd.h). */
+/** System call numbers, which are the same on all architectures since Linux 5.2 (asm-generic/unistd.h). */
 const SYSCALL = { fsconfig: 431, fspick: 433 } as const;
 const AT_FDCWD = -100;
 const FSPICK_CLOEXEC = 1;
 const FSCONFIG = { SET_STRING: 1, RECONFIGURE: 7 } as const;
 
 /**
- * Give a tmpfs another size, tmpfs(5). `at`: where it is mounted, or /proc/self/fd/N of its root directory: mount(2) would
- * refuse one that is mounted in no namespace any more.
+ * Resizes a tmpfs(5). It does not use mount(2), which rejects a file system that is no longer mounted in any namespace.
+ * @param mountPoint the mount point, or /proc/self/fd/N for the root directory of the tmpfs
  */
 export function resizeTmpfs(mountPoint: string, bytes: number): void {
   const fd = libc.fspick(SYSCALL.fspick, AT_FDCWD, mountPoint, FSPICK_CLOEXEC);

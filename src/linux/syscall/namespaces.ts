@@ -2,9 +2,9 @@ import { closeSync, constants, openSync } from 'node:fs';
 import { libc, O } from './libc.ts';
 
 /**
- * Linux namespaces from one Node process (namespaces(7)). setns and unshare act on the calling *thread*; so between
- * entering and leaving only synchronous code may run, and whoever can't get back ends the process: everything after
- * that would happen in the wrong place.
+ * Switches between Linux namespaces (namespaces(7)) within one Node process. setns and unshare affect the calling
+ * thread, so only synchronous code may run between entering and leaving. If leaving fails, the process aborts, because
+ * all later code would run in the wrong namespace.
  */
 
 export const CLONE = {
@@ -27,8 +27,9 @@ interface OriginalNamespaces {
 let originalNamespaces: OriginalNamespaces | undefined;
 
 /**
- * Remember where the main thread belongs. CLONE_FS must be given up first: with shared fs attributes (libuv's pool
- * threads share them) setns to a mount namespace is EINVAL. Call it once, before any node is raised.
+ * Returns the main thread's original namespaces, and saves them on the first call. That call must come before any node
+ * starts. It unshares CLONE_FS first, because setns to a mount namespace fails with EINVAL while the thread shares file
+ * system attributes with libuv's thread pool.
  */
 function getOriginalNamespaces(): OriginalNamespaces {
   if (originalNamespaces !== undefined) return originalNamespaces;
@@ -52,7 +53,7 @@ function abortOnError(body: () => void): void {
   }
 }
 
-/** Run `body` in the network namespace behind `netnsFd`; it must be synchronous. Cost: two setns, ~5 us. */
+/** Runs the synchronous `body` in the network namespace of `netnsFd`. It costs two setns calls, about 5 us. */
 export function inNetns<T>(netnsFd: number, body: () => T): T {
   const original = getOriginalNamespaces();
   libc.setns(netnsFd, CLONE.NEWNET);
@@ -63,7 +64,7 @@ export function inNetns<T>(netnsFd: number, body: () => T): T {
   }
 }
 
-/** The namespaces of a node that are not the engine's own. */
+/** The namespaces that a node does not share with the engine. */
 export interface NamespaceFds {
   readonly net: number;
   readonly mnt?: number;
@@ -71,7 +72,7 @@ export interface NamespaceFds {
   readonly pid?: number;
 }
 
-/** Run `body` (a spawn, say) in all of a node's namespaces; synchronous, absolute paths only. */
+/** Runs the synchronous `body`, such as a spawn, in all of a node's namespaces. It must use only absolute paths. */
 export function inNamespaces<T>(fds: NamespaceFds, body: () => T): T {
   const original = getOriginalNamespaces();
   try {
@@ -98,9 +99,9 @@ function restoreNamespaces(original: OriginalNamespaces, fds: NamespaceFds): voi
 }
 
 /**
- * Make namespaces, run `inside` in them (mounts, a first process), return fds that hold them. With `pid`, the first
- * process that `inside` starts becomes init of a new pid namespace; `inside` gives its pid. `netnsFd`: a network
- * namespace that exists, instead of a new one.
+ * Creates namespaces, runs `setUp` in them (for mounts and a first process), and returns descriptors that keep them
+ * alive. With `pid`, the first process that `setUp` starts becomes init of a new PID namespace, and `setUp` must return
+ * its pid. With `netnsFd`, that network namespace is used instead of a new one.
  */
 export function createNamespaces(
   flags: { readonly files: boolean; readonly pid: boolean; readonly netnsFd?: number },
@@ -121,7 +122,7 @@ export function createNamespaces(
   try {
     libc.unshare(cloneFlags);
     if (flags.netnsFd !== undefined) libc.setns(flags.netnsFd, CLONE.NEWNET);
-    // before `inside`: an init mounts its own /proc, in which this thread does not exist
+    // Open these before `setUp`, because init mounts its own /proc, in which this thread does not exist.
     fds = {
       net: flags.netnsFd ?? openSync('/proc/thread-self/ns/net', 'r'),
       ...(flags.files && {
@@ -135,17 +136,17 @@ export function createNamespaces(
       restoreNamespaces(original, entered);
     });
   }
-  // a pid namespace has no name before its first process
+  // A PID namespace cannot be opened before it has a process.
   return flags.pid ? { ...fds, pid: openSync(`/proc/${init}/ns/pid`, 'r') } : fds;
 }
 
-/** Whoever holds the descriptor `fd` has what is behind `fresh` from now on, all at once; `fresh` itself is closed. */
+/** Atomically makes `fd` refer to the same file as `replacement`, then closes `replacement`. */
 export function replaceDescriptor(fd: number, replacement: number): void {
   libc.dup3(replacement, fd, O.CLOEXEC);
   closeSync(replacement);
 }
 
-/** Let go of the namespaces: without a process in them the kernel removes them. */
+/** Closes the descriptors. The kernel removes each namespace that has no process left. */
 export function closeNamespaces(fds: Partial<NamespaceFds>): void {
   for (const fd of [fds.net, fds.mnt, fds.uts, fds.pid]) if (fd !== undefined) closeSync(fd);
 }

@@ -12,11 +12,11 @@ import {
 import { instancePath } from '../signal-path.ts';
 
 interface NodeAddressState {
-  /** on which the address is */
+  /** The interfaces that have the address. */
   readonly withAddress: Set<string>;
-  /** that are down or have no carrier: nobody gets an answer there */
+  /** The interfaces that are down or have no carrier, and therefore cannot answer. */
   readonly down: Set<string>;
-  /** the node has been heard of */
+  /** Whether at least one report has arrived from the node. */
   hasReported: boolean;
 }
 
@@ -30,17 +30,20 @@ interface HolderSummary {
   readonly holder: string | null;
 }
 
-/** Link and address reports in, the signals of address.ts out. */
+/** Turns link and address reports into the signals of the `address` observer. */
 export class AddressReducer {
   readonly #id: string;
   readonly #address: string;
   readonly #set: SetSignal;
   readonly #nodes: ReadonlyMap<string, NodeAddressState>;
-  /** null: the scenario names the nodes that count, wherever they are */
+  /** Null if the scenario lists the nodes. They are then counted together, regardless of their networks. */
   readonly #domains: BroadcastDomains | null;
-  /** every interface that the address was on, with the LANs that it leads to */
+  /** Every interface that has ever had the address, with the LANs that it connects to. */
   readonly #locations = new Map<string, AddressLocation>();
-  /** several had it at once that cannot meet: it is an address of each of their networks from then on */
+  /**
+   * Set once nodes in separate networks have held the address at the same time. Each network is then counted
+   * separately.
+   */
   #isInSeveralNetworks = false;
   readonly #notices = new Map<'together' | 'apart', string>();
 
@@ -58,8 +61,8 @@ export class AddressReducer {
   }
 
   /**
-   * How holders are counted where the scenario does not name them. 'together': as rivals; 'apart': the address is one of several
-   * networks, of which the signals of the whole may know nothing.
+   * Notices that explain how holders are counted if the scenario does not list the nodes. 'together': the holders are
+   * counted as a conflict. 'apart': several networks use the address, so the totals may be unknown.
    */
   get notices(): ReadonlyMap<'together' | 'apart', string> {
     return this.#notices;
@@ -124,7 +127,7 @@ export class AddressReducer {
     if (!this.#isInSeveralNetworks || networks.length === 1) return combined;
     this.#addNotice('apart', `${this.#formatHolders(holders)} in separate networks, so each network is counted separately. To observe only one network, list its nodes: nodes: [${first}]`); // prettier-ignore
     if (max === 0) return combined;
-    // of one network nobody has it, and of another one somebody: there is no word for both
+    // One network has a holder and another has none. No single value describes both.
     if (min === 0) return { count: null, holder: null };
     return { count: max, holder: max > 1 ? 'several' : null };
   }
@@ -133,7 +136,9 @@ export class AddressReducer {
     return `${nodes.join(', ')} have ${this.#address}`;
   }
 
-  /** The nodes that ever had the address, by network. Where one of them is, is not known: then all are in one. */
+  /**
+   * Groups the nodes that have ever had the address by network. If any location is unknown, all nodes form one group.
+   */
   #networks(domains: BroadcastDomains): readonly ReadonlySet<string>[] {
     const locations = [...this.#locations.values()];
     if (locations.some(({ lans }) => lans.length === 0)) return [new Set(this.#nodes.keys())];

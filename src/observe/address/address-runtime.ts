@@ -2,7 +2,10 @@ import { AddressReducer } from './address-reducer.ts';
 import type { AddressParams } from './address.ts';
 import type { StartWatch } from '../watch.ts';
 
-/** Bridges of nodes come up one by one, and join what is apart before. */
+/**
+ * The delay between checks for notices. Bridges inside nodes come up one by one, so networks may look separate at
+ * first.
+ */
 const TICK_NS = 1_000_000_000;
 
 export const startAddress: StartWatch<AddressParams> = (params, context) => {

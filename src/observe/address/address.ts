@@ -17,7 +17,7 @@ const schema = z.strictObject({
 
 export type AddressParams = Readonly<z.output<typeof schema>>;
 
-/** A floating address, whoever moves it: a cluster manager, keepalived, an operator. */
+/** Observes a floating address, which a cluster manager, keepalived or an operator may move. */
 export const address: ObserverKind<AddressParams> = {
   name: 'address',
   about: 'tracks which nodes hold an IP address, regardless of which program assigned it',

@@ -4,22 +4,23 @@ import { getNodeEndpoints } from '../topology-queries.ts';
 import { LanLocator } from '../lan-locator.ts';
 import type { LinkObservation } from '../observations.ts';
 
-/** A LAN of the lab, by its number. */
+/** The number of a LAN in the lab. */
 export type LanIndex = number;
 
-/** What is bridged with something that is no wire of the lab: a tunnel, whose other end may be bridged elsewhere. */
+/** A pseudo LAN for bridge ports that are not lab links, such as tunnels. Their other end may be bridged elsewhere. */
 const TUNNEL_LAN: LanIndex = -1;
-/** Ports of Open vSwitch have it for a master, and no state of a bridge's port. */
+/** The master device of all Open vSwitch ports. These ports have no bridge port state. */
 const OPEN_VSWITCH = 'ovs-system';
 
 /**
- * Which interfaces could be in one broadcast domain. Only what surely is not joined is apart: VLANs of a LAN, bridges in nodes,
- * bridged tunnels, and LANs at a node of which nobody knows what it forwards count as joined.
+ * Determines which interfaces could be in the same broadcast domain. Only interfaces that are certainly unconnected
+ * count as separate. The VLANs of a LAN count as connected. So do LANs that meet at a bridge inside a node, at a
+ * bridged tunnel, or at a node whose forwarding behavior is unknown.
  */
 export class BroadcastDomains {
   readonly #topology: Topology;
   readonly #locator: LanLocator;
-  /** ports of bridges in nodes: [node, port, bridge], by node and port */
+  /** The bridge ports inside nodes, as [node, port, bridge], keyed by 'node:port'. */
   readonly #ports = new Map<string, readonly [string, string, string]>();
   #findDomain: ((key: LanIndex | string) => LanIndex | string) | null = null;
 
@@ -37,20 +38,20 @@ export class BroadcastDomains {
     this.#findDomain = null;
   }
 
-  /** The domain that a LAN is in now, by a mark of its own. */
+  /** Returns a key for the broadcast domain that the LAN currently belongs to. */
   getDomain(lan: LanIndex): LanIndex | string {
     this.#findDomain ??= buildUnionFind(this.#listBridgedLans());
     return this.#findDomain(lan);
   }
 
-  /** None: it is not known where an interface leads (lo, a tunnel). */
+  /** Returns the LANs of an interface. The list is empty if they are unknown, as for lo or a tunnel. */
   getLans(node: string, name: string): readonly LanIndex[] {
     return this.#locator
       .locateInterface(node, name)
       .map((location) => Number(location.split('/')[0]));
   }
 
-  /** LANs that something in a node joins, or may join. */
+  /** Returns the groups of LANs that a node connects or may connect. */
   #listBridgedLans(): readonly (readonly (LanIndex | string)[])[] {
     const ports = [...this.#ports.values()].map(([node, port, bridge]) => {
       const lans = this.getLans(node, port);

@@ -1,13 +1,16 @@
 import { isLinkUp, type AddressObservation, type LinkObservation } from '../observations.ts';
 
-/** Which nodes really have an IP address, and whose each MAC address is. */
+/** Tracks which nodes really have an IP address, and which node owns each MAC address. */
 export class AddressOwners {
   readonly #address: string;
-  /** by endpoint */
+  /** The link states, by endpoint. */
   readonly #links = new Map<string, LinkObservation>();
-  /** the endpoints that have the address, by endpoint and prefix */
+  /** The endpoints that have the address, keyed by endpoint and prefix. */
   readonly #nodesWithMac = new Map<string, string>();
-  /** every interface that ever had a MAC address: caches outlive interfaces. By address, then node by endpoint */
+  /**
+   * The node of every interface that has ever had a MAC address, by address and then by endpoint. Cache entries outlive
+   * interfaces.
+   */
   readonly #macs = new Map<string, Map<string, string>>();
 
   constructor(address: string) {
@@ -29,13 +32,13 @@ export class AddressOwners {
     else this.#nodesWithMac.delete(`${end} ${address}`);
   }
 
-  /** The nodes that have the address on an interface that is up with carrier. */
+  /** Returns the nodes that have the address on an interface that is up and has carrier. */
   holders(): ReadonlySet<string> {
     const links = [...this.#nodesWithMac.values()].flatMap((end) => this.#links.get(end) ?? []);
     return new Set(links.filter(isLinkUp).map(({ node }) => node));
   }
 
-  /** The nodes that have a MAC address now: several, where it is a virtual one. */
+  /** Returns the nodes that currently have a MAC address. A virtual MAC address can have several. */
   nodesWithMac(mac: string): readonly string[] {
     const ends = [...(this.#macs.get(mac) ?? [])];
     return ends.filter(([end]) => this.#links.get(end)?.mac === mac).map(([, node]) => node);

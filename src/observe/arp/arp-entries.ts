@@ -1,13 +1,13 @@
 import type { TableEntry } from '../tables/table-mirror.ts';
 
-/** An entry of a host's neighbour cache, or of a switch's MAC table. */
+/** An entry in a host's neighbor cache or in a switch's MAC table. */
 export interface ArpEntry extends TableEntry {
-  /** null: it is of a MAC table */
+  /** Null for a MAC table entry. */
   readonly address: string | null;
   readonly mac: string;
-  /** ifindex of the interface, or of the port */
+  /** The ifindex of the interface or bridge port. */
   readonly index: number;
-  /** Only in a MAC table: the ifindex of the bridge, and the VLAN of the entry (0: none). */
+  /** The ifindex of the bridge, and the VLAN of the entry (0 for none). Only MAC table entries have these fields. */
   readonly bridge?: number;
   readonly vlan?: number;
 }
@@ -18,7 +18,7 @@ export interface BridgeEntry extends TableEntry {
   readonly filtersVlans: boolean;
 }
 
-/** Any number of names as the value of one signal. */
+/** Reduces a list of names to one signal value: the only name, 'none' or 'several'. */
 export function summarizeNames(names: readonly string[]): string {
   return new Set(names).size > 1 ? 'several' : (names[0] ?? 'none');
 }

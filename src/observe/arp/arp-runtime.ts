@@ -22,7 +22,7 @@ import type { BridgeEntry, ArpEntry } from './arp-entries.ts';
 
 type ArpTableEntry = ArpEntry | BridgeEntry;
 
-/** One socket reports bridges and their entries, so that they stay in order. */
+/** A single socket reports both the bridges and their entries, so that the events stay in order. */
 const NEIGHBORS: KernelTable<ArpTableEntry> = {
   subscribe: subscribeToBridgesAndNeighbors,
   dump: () => [
@@ -70,7 +70,7 @@ function toNeighborEntries(message: NeighborMessage): readonly ArpEntry[] {
   if (address !== null) {
     return [{ key: `${index} ${address}`, address, mac, index, present: present && mac !== '' }];
   }
-  // interfaces have lists of MAC addresses too
+  // Skip the address lists of individual interfaces, which are not MAC tables.
   if (bridge === 0) return [];
   const key = `${bridge} ${vlan} ${mac}`;
   return [{ key, address, mac, index, bridge, vlan, present: present && !isPermanent }];

@@ -77,7 +77,7 @@ export function getArpSwitches({ bridges }: ArpParams, topology: Topology): read
   return [...new Set(bridges ?? getBridgeNames(topology))];
 }
 
-/** What the parameter `mac` names: an address, or the endpoint that has it. */
+/** Resolves the `mac` parameter to a MAC address, or to the endpoint whose address is tracked. */
 export function resolveTrackedMac(
   { mac }: ArpParams,
   topology: Topology,
@@ -169,7 +169,7 @@ function validateMac(params: ArpParams, topology: Topology): ParamRejection | un
   };
 }
 
-/** Parameters that would watch nothing. */
+/** Rejects parameters that would leave nothing to observe. */
 function validateHasTargets(params: ArpParams, topology: Topology): ParamRejection | undefined {
   const { address, nodes, mac } = params;
   if (address === undefined && nodes !== undefined) {

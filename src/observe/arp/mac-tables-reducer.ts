@@ -8,26 +8,26 @@ import { summarizeNames, type BridgeEntry, type ArpEntry } from './arp-entries.t
 
 interface SwitchMacState {
   readonly node: string;
-  /** its interfaces that are ends of links */
+  /** The interfaces that are link endpoints. */
   readonly linkInterfaces: ReadonlySet<string>;
-  /** their names by ifindex */
+  /** The names of these interfaces, by ifindex. */
   readonly portNames: Map<number, string>;
-  /** all entries that the kernel lists, by key */
+  /** All entries that the kernel lists, by key. */
   readonly entries: Map<string, ArpEntry>;
-  /** the bridges that filter VLANs, by ifindex */
+  /** The ifindexes of the bridges that filter VLANs. */
   readonly filtering: Set<number>;
-  /** The entries in use: ifindex of the port, by MAC address and then by key. An address has one in each VLAN. */
+  /** The port ifindex of each entry in use, by MAC address and then by key. An address has one entry per VLAN. */
   readonly table: Map<string, Map<string, number>>;
-  /** null: some may have been missed */
+  /** Null if some moves may have been missed. */
   moves: number | null;
   isKnown: boolean;
-  /** Open vSwitch keeps its table to itself, and an empty one would be a lie */
+  /** False for Open vSwitch, whose MAC table the kernel does not list. Reporting an empty table would be wrong. */
   isLinuxBridge: boolean;
 }
 
 /**
- * An entry that is added without a VLAN is also added for each VLAN of its port. A bridge looks up only the entries with a VLAN
- * if it filters VLANs, and only those without one if it does not.
+ * Applies an entry to the table of entries in use. The kernel copies an entry without a VLAN to each VLAN of its port.
+ * A bridge that filters VLANs looks up only entries with a VLAN, and any other bridge only entries without one.
  */
 function applyMacEntry(
   state: SwitchMacState,
@@ -42,7 +42,7 @@ function applyMacEntry(
   else state.table.delete(mac);
 }
 
-/** The MAC tables of switches in, their signals out. */
+/** Turns the MAC tables of switches into signals. */
 export class MacTablesReducer implements TableReducer<ArpEntry> {
   readonly #id: string;
   readonly #set: SetSignal;

@@ -11,15 +11,15 @@ import { AddressOwners } from './address-owners.ts';
 
 interface HostNeighborCache {
   readonly host: string;
-  /** the MAC address that it has for the address, by interface */
+  /** The MAC address that the host has cached for the IP address, by interface. */
   readonly macs: Map<string, string>;
-  /** the same with those that it has forgotten: a move may come by way of no answer */
+  /** Like `macs`, but including deleted entries. An entry may fail or expire before it moves to a new MAC address. */
   readonly lastMacs: Map<string, string>;
-  /** null: some may have been missed */
+  /** Null if some moves may have been missed. */
   moves: number | null;
 }
 
-/** What the neighbour caches of hosts say of one address, held against who has it. */
+/** Compares the hosts' neighbor cache entries for one IP address with the nodes that really have the address. */
 export class NeighborCacheReducer implements TableReducer<ArpEntry> {
   readonly #id: string;
   readonly #address: string;
@@ -98,7 +98,7 @@ export class NeighborCacheReducer implements TableReducer<ArpEntry> {
   #publish(changed: Iterable<HostNeighborCache>, tNs: number): void {
     for (const cache of changed) {
       const macs = [...cache.macs.values()];
-      // a holder sends nothing by what its cache still says
+      // A holder does not use its own outdated cache entry to send packets.
       const isMisled =
         !this.#holders.has(cache.host) &&
         macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
@@ -118,7 +118,10 @@ export class NeighborCacheReducer implements TableReducer<ArpEntry> {
     return this.#owners.nodesWithMac(mac).filter((node) => this.#holders.has(node));
   }
 
-  /** Of nodes that share a virtual MAC address, those that have the address answer. */
+  /**
+   * Returns the nodes that own a MAC address. If several share a virtual MAC address, those with the IP address take
+   * precedence.
+   */
   #findOwners(mac: string): readonly string[] {
     const candidateLists = [
       this.#findHoldersWithMac(mac),

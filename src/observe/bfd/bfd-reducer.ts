@@ -14,18 +14,18 @@ import {
 } from './bfd.ts';
 
 export interface BfdSession extends RoutingSession {
-  /** its address */
+  /** The neighbor's address. */
   readonly neighbor: string;
-  /** '' where it is bound to none */
+  /** Empty if the session is not bound to an interface. */
   readonly interface: string;
   readonly vrf?: string;
   readonly state: BfdState;
   readonly detectionTimeNs: number;
-  /** null: the daemon does not tell it */
+  /** Null if the daemon does not report it. */
   readonly diagnostic: BfdDiagnostic | null;
 }
 
-/** 'none' is kept for a session that was never lost. */
+/** Returns the diagnostic for the last drop. 'none' is reserved for a session that has never gone down. */
 function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic | null {
   if (drop === undefined) return 'none';
   const { row, isDaemonDown } = drop;
@@ -34,7 +34,7 @@ function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic
   return row === undefined || row.diagnostic === 'none' ? null : row.diagnostic;
 }
 
-/** Sessions as each daemon tells them, and addresses, in; the signals of bfd.ts out. */
+/** Turns the daemons' session tables and the address reports into the signals of the `bfd` observer. */
 export class BfdReducer extends SessionReducer<BfdSession> {
   readonly #peers: PeerResolver;
 
@@ -55,7 +55,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         signals: { count: 'sessions', all: 'up' },
         isConfigured: false,
         findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
-        // not every daemon tells discriminators, and only one end may name an interface
+        // Not every daemon reports discriminators, and the interface may be named at only one end.
         sharedId: (_node, { neighbor }) => getIpFamily(neighbor),
         details: {
           diagnostic: (_up, last) => (last === null ? null : getDiagnostic(last)),

@@ -9,11 +9,17 @@ import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
 
-/** States of RFC 5880 6.2. Init counts as 'down', since bfdd does not log it; 'none': no such session. */
+/**
+ * The states of RFC 5880 6.2. Init counts as 'down', because bfdd does not log it. 'none' means that the session does
+ * not exist.
+ */
 export const BFD_STATES = ['none', 'admin-down', 'down', 'up'] as const;
 export type BfdState = (typeof BFD_STATES)[number];
 
-/** RFC 5880 4.1; its three codes for a path that is down are one here. 'daemon-down': the router's own daemon ended. */
+/**
+ * The codes of RFC 5880 4.1, with the three path-down codes merged. 'daemon-down' means that the router's local daemon
+ * exited.
+ */
 const DIAGNOSTICS = [
   'none',
   'time-expired',

@@ -12,7 +12,7 @@ interface BirdBfdSession extends BfdSession {
 }
 
 const SHOW_SESSIONS = 'show bfd sessions';
-/** address, interface, state, since, interval, timeout */
+/** The columns are address, interface, state, since, interval and timeout. */
 const SESSION_ROW = /^(\S+) +(\S+) +(\w+) +(.*?) +([\d.]+) +([\d.]+)$/;
 const STATES: Readonly<Record<string, BfdState>> = {
   Up: 'up',
@@ -37,7 +37,7 @@ function parseSessions(response: string): readonly BirdBfdSession[] {
   );
 }
 
-/** An answer in an unknown format has none here. The table reports it. */
+/** Returns no sessions for a response in an unknown format. The table parser reports that error. */
 function parseUpSessions(response: string): readonly BirdBfdSession[] {
   const sessions = catchUnsupported(() => parseSessions(response));
   return sessions instanceof UnsupportedStateError
@@ -52,7 +52,7 @@ function hasFlapped(before: string, after: string): boolean {
   );
 }
 
-/** BGP and OSPF remove their session as soon as it fails, which dates the failure. */
+/** BGP and OSPF remove their BFD session as soon as it fails, so the removal gives the time of the failure. */
 function parseLogLine(line: string): NeighborStateChange<BirdBfdSession> | undefined {
   const [, instance, neighbor = ''] = /^(\S+): Session to (\S+) removed/.exec(line) ?? [];
   return instance === undefined ? undefined : { key: `${instance} ${neighbor}`, to: 'down' };
@@ -70,7 +70,7 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
     nameOf: ({ neighbor }) => `session with ${neighbor}`,
     createLogParser: () => parseLogLine,
   },
-  // BFD has a thread of its own, and only messages of the main thread are echoed
+  // BFD runs in a separate thread, and BIRD echoes only the messages of the main thread.
   unlogged: { why: 'BIRD does not report BFD state changes as they happen', hasFlapped },
   steps: [],
   timers: {

@@ -13,7 +13,7 @@ import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
 
-/** Each diagnostic as the log and the table spell it. */
+/** The spelling of each diagnostic in the log and in the table. */
 const SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])[] = [
   ['time-expired', 'control-expired', 'control detection time expired'],
   ['echo-failed', 'echo-failed', 'echo function failed'],
@@ -45,14 +45,14 @@ const peersSchema = z.array(
   }),
 );
 
-/** The answer to `show bfd peers json`; undefined: this is none. */
+/** Parses the response to `show bfd peers json`. Returns undefined if the text has another format. */
 function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
   return peersSchema.safeParse(parseDaemonJson(text)).data?.map((line) => {
-    // RFC 5880 6.8.4
+    // See RFC 5880 6.8.4.
     const intervalMs = Math.max(line['receive-interval'], line['remote-transmit-interval']);
     return {
       name: `${line.vrf} ${line.peer} ${line.multihop ? line.local : line.interface}`,
-      // bgpd starts a session without an interface, and replaces it once it is connected
+      // bgpd starts a session without an interface, and replaces it once it is connected.
       target: `${line.vrf} ${line.peer}`,
       neighbor: line.peer,
       interface: line.interface,
@@ -65,7 +65,7 @@ function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
   });
 }
 
-/** The table says 'shutdown' where the log says 'admin-down'. */
+/** The table uses 'shutdown' for the state that the log calls 'admin-down'. */
 const STATES: Readonly<Record<string, BfdState>> = {
   shutdown: 'admin-down',
   'admin-down': 'admin-down',
@@ -77,7 +77,7 @@ const STATES: Readonly<Record<string, BfdState>> = {
 const STATE_LINE = /^state-change: \[(mhop:.*)\] (\S+) -> (\S+)(?: reason:(\S+))?/;
 const SESSION_LINE = /^session-(new|delete): (mhop:.*)/;
 
-/** Of 'mhop:no peer:10.0.1.2 local:10.0.1.1 vrf:default ifname:eth1'. */
+/** Builds the session name from text such as 'mhop:no peer:10.0.1.2 local:10.0.1.1 vrf:default ifname:eth1'. */
 function parseSessionName(session: string): string {
   const field = (name: string): string | undefined =>
     new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];

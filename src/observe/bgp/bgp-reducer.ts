@@ -23,16 +23,16 @@ import {
 export interface BgpSession extends RoutingSession {
   readonly neighbor: NeighborRef;
   readonly state: BgpState;
-  /** the ends of its TCP connection, the same for both routers */
+  /** The endpoints of the TCP connection. The value is the same on both routers. */
   readonly connection: string;
-  /** why it last went down, in the daemon's words */
+  /** The daemon's description of why the session last went down. */
   readonly reason?: string | undefined;
-  /** prefixes, of all address families */
+  /** The number of prefixes, across all address families. */
   readonly received: number;
   readonly sent: number;
 }
 
-/** The first that matches the daemon's words. */
+/** The first pattern that matches the daemon's description applies. */
 const REASONS: readonly (readonly [BgpDownReason, RegExp])[] = [
   ['daemon-down', /daemon is ending/],
   ['hold-timer', /hold timer/i],
@@ -46,12 +46,12 @@ const REASONS: readonly (readonly [BgpDownReason, RegExp])[] = [
 function getDownReason(drop: SessionDrop<BgpSession> | undefined): BgpDownReason | null {
   if (drop === undefined) return 'none';
   if (drop.isDaemonDown) return 'daemon-down';
-  // the session was deleted before its reason could be read
+  // The session was deleted before its reason could be read.
   if (drop.row === undefined) return null;
   return REASONS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other';
 }
 
-/** Sessions and routes as each daemon tells them, and addresses, in; the signals of bgp.ts out. */
+/** Turns the daemons' sessions and routes, and the address reports, into the signals of the `bgp` observer. */
 export class BgpReducer extends SessionReducer<BgpSession> {
   readonly #id: string;
   readonly #set: SetSignal;
@@ -76,7 +76,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
         signals: { count: 'sessions', all: 'established' },
         isConfigured: true,
         findPeers: (node, { neighbor }) => peers.findCandidates(node, neighbor),
-        // BIRD tells the addresses of a connection, but not its ports
+        // BIRD reports the addresses of a connection, but not its ports.
         sharedId: (_node, { connection }, peer = '') =>
           birdNodes.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
         details: {
@@ -102,7 +102,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     this.#peers.onAddress(report);
   }
 
-  /** What a router says of the parameter `prefix`. */
+  /** Handles a router's route to the prefix in the `prefix` parameter. */
   onRoute(
     node: string,
     response: DaemonResponse<BgpRoute>,

@@ -12,7 +12,9 @@ import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bgpChain } from './bgp-chain.ts';
 
-/** States of RFC 4271 8.2.2, in order; 'none': no such session, or the daemon does not run. */
+/**
+ * The states of RFC 4271 8.2.2, in order. 'none' means that the session does not exist or the daemon is not running.
+ */
 export const BGP_STATES = [
   'none',
   'idle',
@@ -37,7 +39,7 @@ const DOWN_REASONS = [
 ] as const;
 export type BgpDownReason = (typeof DOWN_REASONS)[number];
 
-/** It becomes a word of a daemon's command. */
+/** The name is inserted into a daemon command, so it must be a single word. */
 const vrfName = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
 
 const schema = z.strictObject({

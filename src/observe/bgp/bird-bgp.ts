@@ -19,11 +19,11 @@ import type { BgpSession } from './bgp-reducer.ts';
 import type { BgpState } from './bgp.ts';
 
 interface BirdBgpSession extends BgpSession {
-  /** when it came up, as BIRD writes it */
+  /** The time at which the session came up, in BIRD's format. */
   readonly since: string;
 }
 
-/** BIRD has 'Passive', 'Close' and 'Down' besides the states of the RFC. */
+/** BIRD has 'Passive', 'Close' and 'Down' in addition to the RFC states. */
 const STATES: Readonly<Record<string, BgpState>> = {
   Idle: 'idle',
   Connect: 'connect',
@@ -36,7 +36,10 @@ const STATES: Readonly<Record<string, BgpState>> = {
   Down: 'idle',
 };
 
-/** Undefined for an instance that listens for a range of neighbours. It is not a session: it spawns them. */
+/**
+ * Returns undefined for an instance that listens for a range of neighbors. Such an instance spawns sessions but is not
+ * one.
+ */
 export function parseBirdNeighbor({ text }: BirdInstance): NeighborRef | undefined {
   const [address, name] = readBirdField(text, 'Neighbor address')?.split('%') ?? [];
   if (address === undefined) return undefined;
@@ -64,7 +67,7 @@ function parseSessions(response: string): readonly BirdBgpSession[] {
     const { address, vrf = '' } = neighbor;
     return {
       name,
-      // the names of spawned sessions depend on the order in which the neighbours connect
+      // The names of spawned sessions depend on the order in which the neighbors connect.
       target: `${vrf} ${address}`,
       interface: neighbor.interface,
       isDynamic: ranges.some(
@@ -84,7 +87,7 @@ const REASON =
   /^(?:Error:|Received:|Hold timer|BFD session down|Link down|Neighbor lost|Connection (?:closed|lost)|Route limit)/;
 const ROUTINE = /^(?:Got|Sending) (?!OPEN|NOTIFICATION)|^\.\.\./;
 
-/** The reason for the end of a session stands in a message before it. */
+/** Creates a stateful parser, because BIRD logs the reason for the end of a session in an earlier message. */
 function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession> | undefined {
   const reasons = new Map<string, string>();
   return (line) => {
@@ -98,12 +101,14 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession
       return { key, from: 'established', to: 'idle', reason: reasons.get(key) };
     if (message === 'Shutdown requested') reasons.set(key, 'Administrative shutdown');
     if (REASON.test(message)) reasons.set(key, message);
-    // other messages do not say which of its two connections has moved: the next answer does
+    // Other messages do not identify which of the two connections changed. The next response shows it.
     return { to: 'idle' };
   };
 }
 
-/** A message for each of many more routes would overflow the buffer of `echo`, and take news of sessions with it. */
+/**
+ * With many more routes, a message per route would overflow the `echo` buffer, and session messages would be lost too.
+ */
 const MAX_TRACED_ROUTES = 500;
 
 function stepDebugs(instances: readonly BirdInstance[]): readonly string[] {

@@ -16,12 +16,12 @@ import {
 } from './bgp-route.ts';
 import { parseBirdNeighbor } from './bird-bgp.ts';
 
-/** BIRD keeps the routes of all protocols in one table. These sources are the router's own routes. */
+/** BIRD keeps the routes of all protocols in one table. These sources are the router's local routes. */
 const LOCAL_SOURCE = /^(?:static|device|inherit|aggregated)/;
 const IGP_SOURCE = /^(?:OSPF|RIP|Babel)/;
-/** '10.0.0.0/24 unicast [uplink 12:00:00.000 from 10.0.1.2] * (100)'; only the first route has the prefix */
+/** Matches '10.0.0.0/24 unicast [uplink 12:00:00.000 from 10.0.1.2] * (100)'. Only the first route shows the prefix. */
 const ROUTE_HEAD = /^\S* +(\w+) \[(\S+) .*?(?: from (\S+))?\]( [*!])?/;
-/** '(100s)' or '(100s/10)': the route has the community LLGR_STALE */
+/** Matches '(100s)' or '(100s/10)', which mean that the route has the LLGR_STALE community. */
 const LONG_LIVED_STALE = /^.*\(\d+-?s[/)]/;
 
 interface BirdBgpPath {
@@ -32,9 +32,8 @@ interface BirdBgpPath {
 }
 
 /**
- * Parses the routes of one table, from the answer to `show route PREFIX all`.
- *
- * @param instances all protocols of the router
+ * Parses the routes of one table from the response to `show route PREFIX all`.
+ * @param instances all protocol instances of the router
  * @throws Unsupported
  */
 function parseBirdRoute(table: string, instances: readonly BirdInstance[]): BgpRoute {
@@ -72,10 +71,10 @@ function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPat
     );
   }
   if (asPath === undefined) throw createUnknownFormatError('show route');
-  // the next hop does not resolve
+  // The next hop does not resolve.
   if (destination === 'unreachable') return undefined;
   const session = instances.find(({ name }) => name === protocol);
-  // the sender is named only where it is not the next hop
+  // BIRD names the sender only if it differs from the next hop.
   const address = from ?? /^\tvia (\S+)/m.exec(text)?.[1];
   const neighbor = (session && parseBirdNeighbor(session)) ?? { address };
   return {
@@ -90,18 +89,21 @@ function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPat
 function isRetained(session: BirdInstance | undefined): boolean | null {
   if (session === undefined) return null;
   if (!session.text.includes('Neighbor graceful restart active')) return false;
-  // the session is back, and the route may or may not have been sent again
+  // The session is up again, and the route may or may not have been sent again.
   return readBirdField(session.text, 'BGP state') === 'Established' ? null : true;
 }
 
-/** A set, '{1 2}', counts as one (RFC 4271 9.1.2.2); a confederation's part, '(1 2)', as none (RFC 5065 5.3). */
+/**
+ * An AS set such as '{1 2}' counts as one hop (RFC 4271 9.1.2.2). A confederation segment such as '(1 2)' counts as
+ * none (RFC 5065 5.3).
+ */
 function getAsPathLength(asPath: string): number {
   if (asPath.includes('...'))
     throw new UnsupportedStateError('truncates the AS path, which is too long');
   return asPath.replace(/\(.*?\)/g, '').match(/\{.*?\}|\d+/g)?.length ?? 0;
 }
 
-/** The routes of each table that has any. BIRD 3 prints the heading of an empty table too. */
+/** Returns the routes of each non-empty table. BIRD 3 also prints the headings of empty tables. */
 function splitTables(response: string): ReadonlyMap<string, string> | undefined {
   const [before = '', ...parts] = response
     .replace(/^Network not found$/gm, '')
@@ -115,10 +117,10 @@ function splitTables(response: string): ReadonlyMap<string, string> | undefined 
   return tables;
 }
 
-/** Reads the route of one prefix from one BIRD, poll after poll. */
+/** Reads the route to one prefix from one BIRD daemon at each poll. */
 export class BirdRouteReader {
   readonly #target: BgpRouteTarget;
-  /** The prefix has been in the observed table. */
+  /** Whether the prefix has ever been in the observed table. */
   #wasFound = false;
 
   constructor(target: BgpRouteTarget) {
@@ -142,7 +144,10 @@ export class BirdRouteReader {
     return NO_BGP_ROUTE;
   };
 
-  /** BIRD binds protocols to VRFs, not tables. The table of a VRF is the one that its protocols use. */
+  /**
+   * Returns the name of the table to read. BIRD binds protocols to VRFs, not tables, so a VRF's table is the one that
+   * its protocols use.
+   */
   #tableName(instances: readonly BirdInstance[]): string {
     const { prefix, vrf = DEFAULT_VRF_NAME } = this.#target;
     const family = getIpFamily(prefix);

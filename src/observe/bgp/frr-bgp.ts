@@ -13,16 +13,17 @@ import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, type BgpState } from './bgp.ts';
 
 export interface FrrBgpSession extends BgpSession {
-  /** the address or interface by which the configuration and the log name it */
+  /** The address or interface that identifies the neighbor in the configuration and the log. */
   readonly host: string;
   /**
-   * While both routers dial there are two connections (RFC 4271 6.8). The log tells both under one name, the table shows
-   * only the outgoing one. `state` is that of the one that got furthest.
+   * The state of each connection attempt. While both routers connect, there are two connections (RFC 4271 6.8). The log
+   * reports both under one name, and the table shows only the outgoing one. `state` is the most advanced of these
+   * states.
    */
   readonly attempts?: readonly BgpState[];
 }
 
-/** 'Clearing' and 'Deleted' are on the way to Idle. */
+/** 'Clearing' and 'Deleted' are transitions to Idle. */
 const STATES: Readonly<Record<string, BgpState>> = {
   Idle: 'idle',
   Connect: 'connect',
@@ -34,7 +35,7 @@ const STATES: Readonly<Record<string, BgpState>> = {
   Deleted: 'idle',
 };
 
-/** Anything else that names a neighbour is an interface. */
+/** A neighbor name that does not match is an interface name. */
 const ADDRESS = /^\d+(?:\.\d+){3}$|:.*:/;
 
 const counterSchema = z.number().default(0);
@@ -45,7 +46,7 @@ const neighborSchema = z.object({
   hostForeign: z.string().default('Unknown'),
   portForeign: counterSchema,
   hostname: z.string().optional(),
-  /** the listen range that a dynamic neighbour matches */
+  /** The listen range that a dynamic neighbor matches. */
   peerSubnetRangeGroup: z.string().optional(),
   connectionsDropped: counterSchema,
   lastResetDueTo: z.string().optional(),
@@ -57,13 +58,13 @@ const neighborSchema = z.object({
     )
     .default({}),
 });
-/** by VRF, beside its id and its name */
+/** The neighbors by VRF. Each VRF object also contains the VRF's ID and name. */
 const neighborsSchema = z.record(
   z.string(),
   z.record(z.string(), z.union([neighborSchema, z.string(), z.number()])),
 );
 
-/** The answer to `show bgp vrf all neighbors json`; undefined: this is none. */
+/** Parses the response to `show bgp vrf all neighbors json`. Returns undefined if the text has another format. */
 export function parseBgpSessions(text: string): readonly FrrBgpSession[] | undefined {
   const vrfs = neighborsSchema.safeParse(parseDaemonJson(text)).data;
   if (vrfs === undefined) return undefined;
@@ -92,7 +93,7 @@ function toSession(vrf: string, host: string, line: z.infer<typeof neighborSchem
     isDynamic,
     state: parseNeighborState(STATES, line.bgpState, 'BGP'),
     connection: ends.sort().join(', '),
-    // the counter of a dynamic neighbour is deleted with it
+    // The counter of a dynamic neighbor is deleted together with the neighbor.
     drops: isDynamic ? undefined : line.connectionsDropped,
     reason: line.lastNotificationReason ?? line.lastResetDueTo,
     received: families.reduce((sum, family) => sum + family.acceptedPrefixCounter, 0),
@@ -103,7 +104,7 @@ function toSession(vrf: string, host: string, line: z.infer<typeof neighborSchem
 const STATE_LINE = /^(\S+)(?: fd -?\d+)? went from (\w+) to (\w+)/;
 const LAST_EVENT_LINE = /^(\S+) \[FSM\] (\w+) \(Established->Clearing\)/;
 const NOTIFICATION_LINE = /^%NOTIFICATION.*?: (sent|received) \w+ neighbor (\S+) (\S+) \((.*?)\)/;
-/** Cease, Connection Collision Resolution: it ends the spare connection, not the session */
+/** Cease, Connection Collision Resolution. It closes the redundant connection, not the session. */
 const COLLISION = '6/7';
 /** Fast external failover stops the sessions of an interface at once. */
 const FAILOVER_WITHIN_NS = 100 * NS_PER_MILLISECOND;
@@ -113,7 +114,10 @@ const REASONS: Readonly<Record<string, string>> = {
   TCP_fatal_error: 'the connection was closed by a TCP error',
 };
 
-/** The reason for the end of a session stands in lines before it. That of the table may be of an earlier end. */
+/**
+ * Creates a stateful parser, because bgpd logs the reason for the end of a session in earlier lines. The reason in the
+ * table may belong to an earlier reset.
+ */
 function createLogParser(): (
   line: string,
   tNs: number,

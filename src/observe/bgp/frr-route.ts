@@ -14,7 +14,7 @@ import {
 const flagSchema = z.boolean().default(false);
 const pathSchema = z.object({
   aspath: z.object({ length: z.number(), string: z.string() }),
-  /** A path that is kept only for its dampening history has no such member. */
+  /** Absent for a path that is kept only for its dampening history. */
   valid: flagSchema,
   removed: flagSchema,
   dampeningSuppressed: flagSchema,
@@ -39,7 +39,7 @@ const unicastPathsSchema = z.union([
   pathListSchema.transform(({ paths }) => paths),
   z.strictObject({}).transform(() => []),
 ]);
-/** by route distinguisher */
+/** The paths, by route distinguisher. */
 const vpnPathsSchema = z
   .record(z.string(), pathListSchema)
   .transform((tables) => Object.values(tables).flatMap(({ paths }) => paths));
@@ -60,7 +60,7 @@ const isUsable = ({ valid, removed, dampeningSuppressed }: FrrBgpPath): boolean 
 const isBest = ({ bestpath }: FrrBgpPath): boolean => bestpath?.overall === true;
 const isStale = ({ stale, community }: FrrBgpPath): boolean =>
   stale || community?.string.split(' ').includes('llgr-stale') === true;
-/** bgpd presents a leaked path as its own, even if a neighbour sent it. */
+/** bgpd presents a leaked path as local, even if a neighbor sent it. */
 const isLocal = ({ sourced, aggregated }: FrrBgpPath): boolean => sourced || aggregated;
 const isLeaked = (each: FrrBgpPath): boolean => isLocal(each) && each.nhVrfName !== undefined;
 const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';
@@ -68,15 +68,15 @@ const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';
 function getSender(each: FrrBgpPath, vrf: string): NeighborRef | null {
   if (isLocal(each)) return null;
   const { peerId, interface: name, hostname } = each.peer;
-  // an unnumbered neighbour loses its address with its session, while its stale paths stay
+  // An unnumbered neighbor loses its address when its session ends, but its stale paths remain.
   const hasAddress = /[1-9a-f]/.test(peerId) && /^[\d.:a-f]+$/.test(peerId);
   return { address: hasAddress ? peerId : undefined, interface: name, vrf, hostname };
 }
 
-/** Reads the route of one prefix from one bgpd, poll after poll. */
+/** Reads the route to one prefix from one bgpd at each poll. */
 export class FrrRouteReader {
   readonly #target: BgpRouteTarget;
-  /** The prefix has been in the observed VRF. */
+  /** Whether the prefix has ever been in the observed VRF. */
   #wasFound = false;
   #lastLeak: { readonly id: string; readonly sender: NeighborRef | null } | undefined;
 
@@ -123,7 +123,7 @@ export class FrrRouteReader {
     }
   }
 
-  /** Only the original of a leaked path is marked as stale. */
+  /** Counts the stale paths. For a leaked path, only the original is marked as stale. */
   async #countStale(
     sendCommand: SendDaemonCommand,
     paths: readonly FrrBgpPath[],
@@ -138,7 +138,7 @@ export class FrrRouteReader {
     return count;
   }
 
-  /** The paths that a leaked path may be a copy of: in the VRF that it came from, or in the VPN table. */
+  /** Returns the paths that a leaked path may be a copy of, from its source VRF or from the VPN table. */
   async #findOriginals(
     sendCommand: SendDaemonCommand,
     leaked: FrrBgpPath,
@@ -157,7 +157,7 @@ export class FrrRouteReader {
         getNextHop(each) === getNextHop(leaked) && each.aspath.string === leaked.aspath.string,
     );
     if (matching.length > 0) return matching.some(isBest) ? matching.filter(isBest) : matching;
-    // a policy has changed the copy
+    // A policy has changed the copy.
     return paths.length === 1 ? paths : [];
   }
 
@@ -171,7 +171,7 @@ export class FrrRouteReader {
       getSender(each, source),
     );
     const [sender] = senders;
-    // the copy is withdrawn a moment after the original
+    // The copy is withdrawn shortly after the original.
     if (sender === undefined && this.#lastLeak?.id === id) return this.#lastLeak.sender;
     if (sender === undefined || new Set(senders.map((each) => JSON.stringify(each))).size > 1) {
       throw new UnsupportedStateError(

@@ -7,30 +7,30 @@ import { findListeningSocket } from './listening-sockets-runtime.ts';
 
 export interface BirdReply {
   readonly isError: boolean;
-  /** without reply codes */
+  /** The reply text, without reply codes. */
   readonly text: string;
 }
 
 interface BirdListener {
-  /** a message of its log, after the command `echo` */
+  /** Called for each log message, after the `echo` command has been sent. */
   onMessage?(text: string): void;
-  /** It had no room for some messages. */
+  /** Called when BIRD has dropped messages because its buffer was full. */
   onLoss?(): void;
   onClose(): void;
 }
 
-/** Reply codes: doc/reply_codes of BIRD. */
+/** Reply codes from BIRD's doc/reply_codes. */
 const GREETING_CODE = 1;
 const MIN_ERROR_CODE = 8000;
 
-/** A connection to the control socket of BIRD, as birdc has it. One query at a time. */
+/** A connection to BIRD's control socket, like that of birdc. It supports one query at a time. */
 export class BirdControl {
   readonly #socket: Socket;
   readonly #listener: BirdListener;
   readonly #lines: string[] = [];
   #resolve: ((reply: BirdReply | null) => void) | undefined;
 
-  /** Undefined where no BIRD listens. */
+  /** Returns undefined if BIRD is not listening in the node. */
   static open(node: StartedNode, listener: BirdListener): BirdControl | undefined {
     const path = findListeningSocket(node, BIRD_SPEAKER.socket);
     return path === null ? undefined : new BirdControl(path, listener);
@@ -39,7 +39,7 @@ export class BirdControl {
   private constructor(path: string, listener: BirdListener) {
     this.#listener = listener;
     this.#socket = connect(path);
-    // 'close' follows an error, which readline passes on as its own
+    // An error is followed by 'close'. readline re-emits the error, so both need a handler.
     this.#socket.on('error', () => undefined);
     createInterface(this.#socket)
       .on('line', (line) => this.#read(line))
@@ -50,14 +50,14 @@ export class BirdControl {
     });
   }
 
-  /** Null when the connection ends first. */
+  /** Sends a command. Resolves to null if the connection closes before the reply arrives. */
   query(command: string): Promise<BirdReply | null> {
     if (this.#socket.closed) return Promise.resolve(null);
     this.#socket.write(`${command}\n`);
     return new Promise((resolve) => (this.#resolve = resolve));
   }
 
-  /** Makes its main loop go round, with a character that it ignores. */
+  /** Wakes BIRD's main loop by sending a character that it ignores. */
   wake(): void {
     this.#socket.write('\r');
   }
@@ -66,7 +66,7 @@ export class BirdControl {
     this.#socket.destroy();
   }
 
-  /** '1002-' begins a line of a reply, ' ' repeats the code before it, and '0000 ' begins the last line. */
+  /** Parses one line. '1002-' starts a reply line, ' ' repeats the previous code, and '0000 ' starts the last line. */
   #read(line: string): void {
     if (line.startsWith('+')) return this.#listener.onMessage?.(line.slice(1));
     if (/^<\d+ messages lost>/.test(line)) return this.#listener.onLoss?.();
@@ -79,7 +79,7 @@ export class BirdControl {
   }
 }
 
-/** Queries the BIRD of a node, through its restarts. */
+/** Opens a session that queries BIRD in a node, and reconnects after BIRD restarts. */
 export function openBirdSession<T>(node: StartedNode, query: DaemonQuery<T>): DaemonSession<T> {
   let control: BirdControl | undefined;
   return {

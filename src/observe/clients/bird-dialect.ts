@@ -5,33 +5,39 @@ import type { NeighborRow, RoutingStepRule, TableDialect, RoutingTimerRule } fro
 
 export const SHOW_PROTOCOLS = 'show protocols all';
 
-/** What BIRD calls a protocol: one BGP session, one OSPF process. */
+/** A protocol instance in BIRD, such as one BGP session or one OSPF process. */
 export interface BirdInstance {
   readonly name: string;
-  /** 'BGP', 'OSPF', 'Kernel' */
+  /** For example 'BGP', 'OSPF' or 'Kernel'. */
   readonly type: string;
-  /** its part of the answer to PROTOCOLS */
+  /** The instance's section of the response to `SHOW_PROTOCOLS`. */
   readonly text: string;
 }
 
-/** How one protocol of BIRD is made to talk, and what its words mean. Commands are given for each instance, with its name. */
+/**
+ * Describes how to query one BIRD protocol and how to parse its output. Each command is sent once per instance, with
+ * the instance name appended.
+ */
 export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   readonly protocol: RoutingProtocol;
   owns(instance: BirdInstance): boolean;
-  /** Its `debugs` are flags of the command `debug`. */
+  /** Its `debugs` are flags for BIRD's `debug` command. */
   readonly table: TableDialect<Row>;
-  /** of a protocol whose messages do not tell every change */
+  /** Set if the protocol does not log every state change. */
   readonly unlogged?: {
     readonly why: string;
-    /** Did a neighbour go and come back between two answers? */
+    /** Returns whether a neighbor went down and came back between two responses. */
     hasFlapped(before: string, after: string): boolean;
   };
-  /** Finds in its table the seconds that are left of timers which change a neighbour's state. */
+  /** Matches, in the table, the remaining seconds of the timers that change a neighbor's state. */
   readonly countdown?: RegExp;
-  /** Finds neighbours of this protocol that chaos cannot follow, in the last answer to the table command of another protocol. */
+  /**
+   * Looks in the last table response of another protocol for neighbors of this protocol that chaos cannot observe.
+   * Returns the reason if it finds any.
+   */
   hiddenIn?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
   readonly tick?: BirdTickRule;
-  /** the flags that its steps need on top */
+  /** Returns the additional debug flags that are needed to log steps. */
   stepDebugs?(instances: readonly BirdInstance[]): readonly string[];
   readonly steps: readonly RoutingStepRule[];
   readonly timers: Readonly<Record<string, readonly RoutingTimerRule[]>>;
@@ -44,14 +50,14 @@ export function parseBirdInstances(response: string): readonly BirdInstance[] {
   });
 }
 
-/** Of 'uplink: Started', and of a channel's 'uplink.ipv4 > added'. */
+/** Extracts the instance name from a message such as 'uplink: Started', or 'uplink.ipv4 > added' for a channel. */
 export function parseInstanceName(message: string): string | undefined {
   return /^(\S+?)(?::|\.[\w-]+ [<>]) /.exec(message)?.[1];
 }
 
 /**
- * The rows of tables that each stand under 'instance:', as that name and the groups of `row`.
- *
+ * Parses tables that each follow an 'instance:' line. Each row is the instance name, followed by the capture groups of
+ * `row`.
  * @param heading the title of the first column
  * @throws Unsupported for a line that is neither a row nor a heading
  */
@@ -73,15 +79,15 @@ export function parseInstanceRows(
   });
 }
 
-/** The value of an indented line 'Label: value'. */
+/** Returns the value of an indented 'Label: value' line. */
 export function readBirdField(text: string, label: string): string | undefined {
   return new RegExp(`^\\s+${label}:(.*)`, 'm').exec(text)?.[1]?.trim();
 }
 
-/** BIRD works out its column 'Since' anew for each answer, from two clocks. */
+/** BIRD recomputes the 'Since' column from two clocks for each response, so the value varies slightly. */
 const SINCE_JITTER_MS = 250;
 
-/** Do two values of the column 'Since' mean the same moment? Its format is the configuration's to choose. */
+/** Returns whether two values of the 'Since' column mean the same time. The format depends on BIRD's configuration. */
 export function isSameSinceTime(a: string, b: string): boolean {
   const toMs = (since: string): number => Date.parse(`1970-01-01T${since.replace(/.* /, '')}Z`);
   return a === b || Math.abs(toMs(a) - toMs(b)) < SINCE_JITTER_MS;

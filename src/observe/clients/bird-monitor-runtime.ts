@@ -22,21 +22,23 @@ const DIALECTS: readonly BirdDialect[] = [
   createBirdOspfDialect(3),
   birdBgp,
 ];
-/** with the largest buffer that it allows */
+/** Enables the log echo, with the largest buffer that BIRD allows. */
 const ECHO_COMMAND = 'echo all 65536';
 
-/** What lasts as long as one process of the daemon. */
+/** The state that belongs to one BIRD process. */
 interface BirdConnection {
   readonly control: BirdControl;
-  /** undefined: not tried yet */
+  /** Whether BIRD echoes its log. Undefined until the `echo` command has been tried. */
   isEchoed?: boolean;
-  /** by the name of an instance */
+  /** The protocol monitors, by instance name. */
   readonly protocols: Map<string, BirdProtocolMonitor>;
-  /** the debug flags that we have given to each instance */
+  /** The debug flags that chaos has set, by instance name. */
   readonly flags: Map<string, string>;
 }
 
-/** Follows the BIRD of one node through its restarts. Its messages bear no time, so they are dated on arrival. */
+/**
+ * Monitors BIRD in one node, across restarts. Its log messages have no timestamps, so they are timestamped on arrival.
+ */
 export class BirdMonitor {
   readonly #node: StartedNode;
   readonly #context: DaemonMonitorContext;
@@ -70,12 +72,12 @@ export class BirdMonitor {
     void this.#refresh();
   }
 
-  /** Has the debug flags set again with the next question. */
+  /** Makes the next query set the debug flags again. */
   renewDebugs(): void {
     this.#connection?.flags.clear();
   }
 
-  /** From now on steps and timers are emitted. Resolves when the daemon tells them. */
+  /** Starts to emit steps and timers. Resolves when the daemon reports them. */
   async startSteps(): Promise<void> {
     for (const protocol of this.#protocols) protocol.startSteps();
     await this.#refresh();
@@ -125,7 +127,10 @@ export class BirdMonitor {
     }
   }
 
-  /** What BIRD logs in a timer is echoed only when something next wakes it, so we do when a timer is due. */
+  /**
+   * Schedules a wake-up for BIRD's next timer. Messages that BIRD logs in a timer are echoed only when it next wakes
+   * up.
+   */
   #setAlarm(): void {
     if (this.#connection === undefined) return;
     const nowNs = this.#context.now();
@@ -141,7 +146,7 @@ export class BirdMonitor {
 
   #onAlarm(): void {
     this.#alarm = undefined;
-    // a conversation keeps it awake, and sets the alarm when it is over
+    // A running query loop keeps BIRD awake, and sets the alarm when it ends.
     if (this.#connection === undefined || this.#queryLoop !== undefined) return;
     if (this.#deadlineNs <= this.#context.now()) {
       void this.#refresh();
@@ -172,7 +177,7 @@ export class BirdMonitor {
     const { isError, text } = await this.#send(connection, SHOW_PROTOCOLS);
     const instances = parseBirdInstances(text);
     if (connection.isEchoed === true && (await this.#applyDebugFlags(connection, instances))) {
-      // what has changed between the answer and the flags is in no message
+      // Changes between the response and the new flags were not logged, so query again.
       this.#isDue = true;
       return;
     }
@@ -191,7 +196,7 @@ export class BirdMonitor {
     }
   }
 
-  /** True: some instances did not have our flags yet. */
+  /** Sets the debug flags on instances that do not have them yet. Returns true if there were any. */
   async #applyDebugFlags(
     connection: BirdConnection,
     instances: readonly BirdInstance[],
@@ -212,7 +217,7 @@ export class BirdMonitor {
     return hasNew;
   }
 
-  /** Null: the command was refused. */
+  /** Runs a command for each instance and joins the responses. Returns null if BIRD rejects the command. */
   async #queryInstances(
     connection: BirdConnection,
     instances: readonly BirdInstance[],
@@ -241,7 +246,7 @@ export class BirdMonitor {
     if (connection === undefined) return;
     const nowNs = this.#context.now();
     if (message.startsWith('Reconfigur')) {
-      // a new configuration brings its own debug flags
+      // A reconfiguration resets the debug flags.
       connection.flags.clear();
       this.#onLoss(nowNs);
     }
@@ -251,7 +256,7 @@ export class BirdMonitor {
     else if (protocol?.tick !== undefined) this.#setAlarm();
   }
 
-  /** @param sinceNs -Infinity: at any time since the tables were last told */
+  /** @param sinceNs when the loss began, or -Infinity for any time since the tables were last reported */
   #onLoss(sinceNs: number): void {
     if (this.#connection === undefined) return;
     for (const { table } of this.#protocols) if (table.isLogged) table.onLoss(sinceNs);

@@ -7,17 +7,17 @@ import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
 import { RoutingTimerReader } from './routing-timer-reader.ts';
 
-/** Gives a command for each instance of the protocol. Null: it was refused. */
+/** Runs a command for each instance of the protocol. Resolves to null if BIRD rejects it. */
 type QueryInstances = (command: string) => Promise<string | null>;
 
-/** The neighbours, steps and timers of one protocol of one BIRD. */
+/** Tracks the neighbors, steps and timers of one protocol in one BIRD daemon. */
 export class BirdProtocolMonitor {
   readonly dialect: BirdDialect;
   readonly table: NeighborHistory<NeighborRow>;
   readonly tick: BirdTickFinder | undefined;
-  /** when the first timer of its table runs out, unless a neighbour is heard before */
+  /** When the first timer in the table expires, unless a packet from the neighbor arrives earlier. */
   deadlineNs: number = Infinity;
-  /** The last answer to the command for its table. */
+  /** The last response to the table command. */
   lastResponse: string = '';
   readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
   readonly #context: DaemonMonitorContext;
@@ -40,13 +40,13 @@ export class BirdProtocolMonitor {
       onUnexplained: () => context.onUnexplained(),
       onDetected: (what, since) => {
         this.#emitStep({ stage: 'detected', what, since });
-        // sessions negotiate theirs
+        // Sessions negotiate their timers, so the values may have changed.
         this.#areTimersDue = true;
       },
     });
   }
 
-  /** For the command `debug`: '{ states, events }'. */
+  /** Returns the argument for the `debug` command, such as '{ states, events }'. */
   flagsFor(instances: readonly BirdInstance[]): string {
     const stepFlags = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
     return `{ ${[...this.dialect.table.debugs, ...(stepFlags ?? [])].join(', ')} }`;
@@ -57,7 +57,7 @@ export class BirdProtocolMonitor {
     this.onConfigured();
   }
 
-  /** @param whyUnlogged why no messages will come, if so */
+  /** @param noLogReason why no log messages will arrive, or undefined if they will */
   onConnected(noLogReason: string | undefined): void {
     this.table.isLogged = noLogReason === undefined && this.dialect.unlogged === undefined;
     if (noLogReason !== undefined) this.#context.onUnlogged(this.dialect.protocol, noLogReason);
@@ -79,9 +79,8 @@ export class BirdProtocolMonitor {
   }
 
   /**
-   * Asks for its table, and for its timers where they may have changed.
-   *
-   * @param hidden why its table is incomplete, if it is
+   * Queries the table, and the timers if they may have changed.
+   * @param incompleteReason why the table is incomplete, or undefined if it is complete
    */
   async update(
     askedNs: number,
@@ -118,7 +117,7 @@ export class BirdProtocolMonitor {
   }
 }
 
-/** Tables round down to milliseconds. */
+/** Returns the time until the first timer has expired. It adds a margin because BIRD rounds down to milliseconds. */
 function getMinRemainingNs(answer: string, countdown: RegExp): number {
   const seconds = [...answer.matchAll(countdown)].map(([, remaining]) => Number(remaining));
   return Math.min(...seconds) * NS_PER_SECOND + 2 * NS_PER_MILLISECOND;

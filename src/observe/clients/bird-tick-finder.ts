@@ -1,20 +1,23 @@
-/** Of a protocol that does its work in a tick every second. */
+/** The log patterns of a protocol that does its work in a tick once per second. */
 export interface BirdTickRule {
-  /** a message after which one of the next ticks has work */
+  /** Matches a message that schedules work for one of the next ticks. */
   readonly awaited: RegExp;
-  /** a message that is written in a tick */
+  /** Matches a message that is logged during a tick. */
   readonly ticked: RegExp;
 }
 
 const TICK_NS = 1e9;
 const SEARCH_STEP_NS = 8e6;
 const SEARCH_NS = TICK_NS + 2 * SEARCH_STEP_NS;
-/** Messages that arrive this close together were held back together. */
+/** Messages that arrive within this interval were buffered together. */
 const BATCH_NS = 1e6;
 /** An LSA may be postponed for MinLSInterval, 5 s. */
 const FOLLOW_NS = 6.5 * TICK_NS;
 
-/** Says when to wake BIRD to hear its ticks on time: often until one is caught, then once a tick until it has been quiet. */
+/**
+ * Decides when to wake BIRD, so that the messages from its ticks arrive on time. It wakes BIRD frequently until it has
+ * found a tick, and then once per tick until the protocol is quiet.
+ */
 export class BirdTickFinder {
   readonly #rule: BirdTickRule;
   #searchedFromNs = -Infinity;
@@ -25,7 +28,7 @@ export class BirdTickFinder {
     this.#rule = rule;
   }
 
-  /** Begins anew, for its ticks may have moved. */
+  /** Restarts the search, because the tick phase may have shifted. */
   search(nowNs: number): void {
     this.#searchedFromNs = nowNs;
     this.#caughtNs = undefined;
@@ -40,11 +43,11 @@ export class BirdTickFinder {
     this.#untilNs = tNs + (this.#caughtNs === undefined ? SEARCH_NS : FOLLOW_NS);
   }
 
-  /** Infinity: there is no need. */
+  /** Returns when to wake BIRD next, or Infinity if that is not needed. */
   nextWakeNs(nowNs: number): number {
     if (nowNs > this.#untilNs) return Infinity;
     if (this.#caughtNs === undefined) return nowNs + SEARCH_STEP_NS;
-    // a little after it, for BIRD rounds its timers up to milliseconds
+    // Wake BIRD slightly after the tick, because it rounds its timers up to milliseconds.
     const phaseNs = this.#caughtNs + BATCH_NS;
     return phaseNs + (Math.floor((nowNs - phaseNs) / TICK_NS) + 1) * TICK_NS;
   }

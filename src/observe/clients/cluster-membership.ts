@@ -2,20 +2,22 @@ import type { TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { groupBySharedKeys } from '../union-find.ts';
 
-/** What is known of a node's place in a cluster. */
+/** The known facts about a node's cluster membership. */
 export interface ClusterMembership {
   readonly node: string;
-  /** what no other cluster has: names of members, an id. Who has one of them in common is of one cluster; none: nobody knows */
+  /**
+   * Identifiers that are unique to the cluster, such as member names or a cluster ID. Nodes that share one are in the
+   * same cluster. Empty if the cluster is unknown.
+   */
   readonly marks: readonly string[];
-  /** what its cluster calls it, and nobody else there */
+  /** The node's member ID, which is unique within its cluster. */
   readonly self?: string | undefined;
 }
 
 /**
- * What to say where nodes belong to several clusters: figures of all of them together are of none, and two leaders are no
- * split. Only what is sure: other daemons, or environments that name other members.
- *
- * @param membershipOf what the environment of a node says of its cluster
+ * Rejects nodes that belong to several clusters. Totals across clusters are meaningless, and two leaders would look
+ * like a split brain. It uses only certain evidence: different daemons, or environments that list different members.
+ * @param getMembership reads the membership from a node's environment
  */
 export function validateSingleCluster(
   nodes: readonly TopologyNode[],
@@ -41,7 +43,10 @@ export function validateSingleCluster(
   };
 }
 
-/** The same of what daemons say of themselves while they run. */
+/**
+ * Applies the check of `validateSingleCluster` to the memberships that running daemons report. Returns the error
+ * message.
+ */
 export function describeClusterMismatch(members: readonly ClusterMembership[]): string | undefined {
   const clusters = groupByCluster(members);
   const [first = [], ...others] = clusters;
@@ -50,7 +55,7 @@ export function describeClusterMismatch(members: readonly ClusterMembership[]): 
   return `${each} are different clusters; list the members of one cluster: nodes: [${formatNames(first)}]`;
 }
 
-/** Two that are called alike: clusters that were set up alike, in networks that do not know each other. */
+/** Finds two nodes with the same member ID. This happens with identically configured clusters in separate networks. */
 function describeDuplicateMember(members: readonly ClusterMembership[]): string | undefined {
   for (const [i, { node, self }] of members.entries()) {
     const duplicate = members.slice(0, i).find((each) => self !== undefined && each.self === self);
@@ -60,7 +65,7 @@ function describeDuplicateMember(members: readonly ClusterMembership[]): string 
   return undefined;
 }
 
-/** Those without marks are left out. */
+/** Nodes without a cluster identifier are skipped. */
 function groupByCluster(
   members: readonly ClusterMembership[],
 ): readonly (readonly ClusterMembership[])[] {

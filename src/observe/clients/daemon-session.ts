@@ -1,25 +1,31 @@
-/** 'down': it does not run, or serves nobody; null: no answer (yet, or any more), or none that can be understood */
+/**
+ * The result of a query. 'down': the daemon is not running or not serving. null: there is no current response, or it
+ * could not be parsed.
+ */
 export type DaemonResponse<T> = T | 'down' | null;
 
-/** A daemon that can be asked what it believes, over a connection that stays open. */
+/** A persistent connection through which a daemon's state is queried. */
 export interface DaemonSession<T> {
   /** @throws Unsupported */
   query(): Promise<DaemonResponse<T>>;
-  /** The question that it owes an answer to is taken back. Without this a late answer counts. */
+  /** Cancels the pending query. If a session lacks this method, a late response is still used. */
   drop?(): void;
   close(): void;
 }
 
-/** Sends a command to a daemon and resolves with the answer. */
+/** Sends a command to a daemon and resolves to the response. */
 export type SendDaemonCommand = (command: string) => Promise<string>;
 
-/** Reads something from a daemon, with as many commands as it takes. */
+/** Reads a value from a daemon, using one or more commands. */
 export type DaemonQuery<T> = (sendCommand: SendDaemonCommand) => Promise<T>;
 
-/** The daemon went away in the middle of a conversation. */
+/** Thrown when the connection to the daemon closes during a query. */
 export class DaemonDisconnectedError extends Error {}
 
-/** @param send resolves with `undefined` if the daemon does not run */
+/**
+ * Runs a query, and returns 'down' if the daemon disconnects.
+ * @param send resolves to `undefined` if the daemon is not running
+ */
 export async function runDaemonQuery<T>(
   query: DaemonQuery<T>,
   send: (command: string) => Promise<string | undefined>,

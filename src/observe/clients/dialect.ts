@@ -2,52 +2,54 @@ import type { RoutingStage } from '../../events/routing-events.ts';
 import { isMap } from '../../scenario/is-map.ts';
 import { parseJsonDocuments } from './parse-json.ts';
 
-/** A neighbour or session in the table of a daemon. */
+/** A neighbor or session in a daemon's table. */
 export interface NeighborRow {
   readonly state: string;
-  /** why it last went down, in words */
+  /** The daemon's description of why it last went down. */
   readonly reason?: string | undefined;
-  /** It has been in its state for at least this long. */
+  /** A lower bound for the time spent in the current state. */
   readonly uptimeNs?: number | undefined;
 }
 
 export interface TableDialect<Row extends NeighborRow> {
   readonly debugs: readonly string[];
   readonly command: string;
-  /** the state of a neighbour that is fully up */
+  /** The state of a neighbor that is fully up. */
   readonly up: Row['state'];
   /**
-   * undefined: this is no such answer
-   *
+   * Parses the response to `command`. Returns undefined if the text has another format.
    * @throws Unsupported
    */
   parse(text: string): readonly Row[] | undefined;
-  /** as the log names the row */
+  /** Returns the key by which the log identifies the row. */
   keyOf(row: Row): string;
-  /** Tells rows apart that the log names alike, such as one address in two VRFs. Default: `keyOf`. */
+  /** Distinguishes rows that have the same key in the log, such as one address in two VRFs. Defaults to the key. */
   idOf?(row: Row): string;
-  /** as people do: 'neighbour 10.0.0.2 on eth1' */
+  /** Returns a readable name, such as 'neighbor 10.0.0.2 on eth1'. */
   nameOf(row: Row): string;
-  /** A reader for the lines of one log, in order. */
+  /** Creates a parser for the lines of one log. It must get the lines in order. */
   createLogParser(): (line: string, tNs: number) => NeighborStateChange<Row> | undefined;
-  /** For daemons whose lines say more than the next state: completes `row`, which is in that state already. */
+  /** Completes `row`, which already has the new state, for daemons whose log lines contain more than the state. */
   applyChange?(row: Row, before: Row | undefined, change: NeighborStateChange<Row>): Row;
-  /** Adds to a row of an answer what only the log tells. */
+  /** Adds the details that only the log provides to a row from a response. */
   mergeLogDetails?(row: Row, before: Row): Row;
-  /** Does a row prove that it has been up for all of the last `forNs`, since it was `before`? Undefined: it does not say. */
+  /**
+   * Returns whether the row proves that the neighbor has been up for the last `forNs`, since `before`. Returns
+   * undefined if the row has no such information.
+   */
   hasStayedUp?(row: Row, before: Row, forNs: number): boolean | undefined;
-  /** how far rounding may put `uptimeNs` below the truth */
+  /** The maximum amount by which rounding reduces `uptimeNs`. */
   readonly uptimeErrorNs?: number;
-  /** true: what `isUnbroken` reads jumps with the daemon's wall clock */
+  /** True if the reported uptime jumps with the daemon's wall clock. */
   readonly usesWallClock?: boolean;
 }
 
-/** What a line of the log says about the table. */
+/** A change to the table, as parsed from a log line. */
 export interface NeighborStateChange<Row extends NeighborRow> {
-  /** absent: the line does not say of which row, and only the next answer does */
+  /** Absent if the line does not identify the row. The next response then shows which row changed. */
   readonly key?: string;
   readonly from?: Row['state'];
-  /** 'none': the row is gone */
+  /** 'none' means that the row was removed. */
   readonly to: Row['state'] | 'none';
   readonly reason?: string | undefined;
 }
@@ -56,7 +58,7 @@ export interface RoutingStepRule {
   readonly stage: RoutingStage;
   readonly line: RegExp;
   what(match: RegExpExecArray): string;
-  /** of a line that is written when the step is over */
+  /** Returns the step's duration, for a line that is logged when the step ends. */
   tookNs?(match: RegExpExecArray): number;
 }
 
@@ -68,7 +70,7 @@ export interface RoutingTimerRule {
 export const NS_PER_MILLISECOND = 1e6;
 export const NS_PER_SECOND = 1e9;
 
-/** The `isUnbroken` of tables that show an uptime. */
+/** Returns whether a row has been up for `forNs`, for tables that show an uptime. */
 export function hasMinUptime(
   { uptimeNs }: NeighborRow,
   _before: NeighborRow,
@@ -77,7 +79,10 @@ export function hasMinUptime(
   return uptimeNs === undefined ? undefined : uptimeNs >= forNs;
 }
 
-/** A timer whose values are the products of the groups of a global pattern. */
+/**
+ * Creates a rule for a timer in a text response. Each match of the global pattern gives one value: the product of its
+ * capture groups.
+ */
 export function createTextTimerRule(
   name: string,
   pattern: RegExp,
@@ -90,7 +95,10 @@ export function createTextTimerRule(
   return { name, readNs };
 }
 
-/** A timer that is a member of a JSON answer, at any depth; objects that `counts` refuses are passed over. */
+/**
+ * Creates a rule for a timer that is a member of a JSON response, at any depth. It skips objects that `isIncluded`
+ * rejects.
+ */
 export function createJsonTimerRule(
   name: string,
   member: string,

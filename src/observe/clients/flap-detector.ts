@@ -2,10 +2,10 @@ import { groupBy } from '../../collections/group-by.ts';
 import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
 import type { NeighborRow, TableDialect } from './dialect.ts';
 
-/** Finds the neighbour that is up in two answers, but was down between them. */
+/** Detects a neighbor that is up in two responses but was down between them. */
 export class FlapDetector<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
-  /** by key: the first answer that showed it up */
+  /** The first response that showed each neighbor as up, by key. */
   readonly #first = new Map<string, { readonly row: Row; readonly tNs: number }>();
 
   constructor(dialect: TableDialect<Row>) {
@@ -29,7 +29,7 @@ export class FlapDetector<Row extends NeighborRow> {
     for (const [key, row] of up) if (!this.#first.has(key)) this.#first.set(key, { row, tNs });
   }
 
-  /** The log has told that this one came or went. */
+  /** Handles a logged state change of this neighbor. */
   onChange(key: string): void {
     this.#first.delete(key);
   }
@@ -38,7 +38,7 @@ export class FlapDetector<Row extends NeighborRow> {
     this.#first.clear();
   }
 
-  /** Rows that share a key cannot be told apart, and are left out. */
+  /** Returns the rows that are up, by key. Rows that share a key are ambiguous and are skipped. */
   #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
     const byKey = groupBy(rows, (row) => this.#dialect.keyOf(row));
     return new Map(

@@ -8,7 +8,7 @@ import {
   type RoutingTimerRule,
 } from './dialect.ts';
 
-/** A program that speaks a protocol, and the control socket that gives it away. */
+/** A program that implements a routing protocol, and the control socket that identifies it. */
 export interface ProtocolSpeaker {
   readonly socket: RegExp;
   readonly name: string;
@@ -16,22 +16,24 @@ export interface ProtocolSpeaker {
 
 export const BIRD_SPEAKER: ProtocolSpeaker = { socket: /\/bird[^/]*\.(?:ctl|sock)$/, name: 'BIRD' };
 
-/** How one daemon of FRR is made to talk, and what its words mean. */
+/** Describes how to query one FRR daemon and how to parse its output. */
 export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
   readonly daemon: string;
   readonly protocol: RoutingProtocol;
-  /** Programs that may speak the protocol in place of this daemon. */
+  /** Programs that may run the protocol instead of this daemon. */
   readonly otherSpeakers?: readonly ProtocolSpeaker[];
-  /** absent: it has no neighbours */
+  /** Absent if the daemon has no neighbors. */
   readonly table?: TableDialect<Row>;
-  /** These write a line for each route or LSA, so they stay off until the lab has come up. */
+  /** These debug commands log a line for each route or LSA, so they are not sent until the lab is ready. */
   readonly stepDebugs: readonly string[];
   readonly steps: readonly RoutingStepRule[];
-  /** by the command whose answer has them */
+  /** The timer rules, by the command whose response contains the timers. */
   readonly timers: Readonly<Record<string, readonly RoutingTimerRule[]>>;
 }
 
-/** How long a queue of `show work-queues` waits for more work before it runs. */
+/**
+ * Creates a rule for the hold time of a queue in `show work-queues`: how long it waits for more work before it runs.
+ */
 export function createQueueTimerRule(name: string, queue: string): RoutingTimerRule {
   return createTextTimerRule(
     name,
@@ -40,7 +42,7 @@ export function createQueueTimerRule(name: string, queue: string): RoutingTimerR
   );
 }
 
-/** Dialects are tested with FRR 8.4 and 10.3, and trusted for the releases between. */
+/** The dialects are tested with FRR 8.4 and 10.3, and are assumed to work with the releases in between. */
 export function isSupportedFrrVersion(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   return (major === 8 && minor >= 4) || major === 9 || (major === 10 && minor <= 3);

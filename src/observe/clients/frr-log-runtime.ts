@@ -6,15 +6,15 @@ import { parseVtyResponse } from './frr-vty-runtime.ts';
 
 export interface FrrLogLine {
   readonly tNs: number;
-  /** lines that the daemon has dropped so far, because the socket was full */
+  /** The number of lines that the daemon has dropped so far because the socket was full. */
   readonly lost: number;
   readonly text: string;
 }
 
-/** Offsets in struct zlog_live_hdr, lib/zlog_live.h of FRR. It starts with the time. */
+/** Offsets in struct zlog_live_hdr (FRR's lib/zlog_live.h). The header starts with the timestamp. */
 const HEADER = { length: 12, lost: 32, prefixLength: 48, leastBytes: 72 } as const;
 const MAX_PAUSE_MS = 256;
-/** The commands that open the log are answered with a line at most. */
+/** The commands that open the log get a response of at most one line. */
 const MAX_CHUNKS = 64;
 
 export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLogLine | undefined {
@@ -28,8 +28,8 @@ export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLo
 }
 
 /**
- * Asks the daemon at a vty socket for its live log: a socket with one packet for each line. Null if it hands over none.
- * Waits for a daemon that stands still as long as `isWanted` says so.
+ * Requests the live log through a vty socket. Returns a socket that delivers one packet per line, or null if the daemon
+ * passes none. Waits for a frozen daemon as long as `isWanted` returns true.
  */
 export async function openLiveLog(path: string, isWanted: () => boolean): Promise<number | null> {
   const vty = connectUnix(path);
@@ -38,7 +38,7 @@ export async function openLiveLog(path: string, isWanted: () => boolean): Promis
   const sendCommand = async (command: string): Promise<void> => {
     if (!sendUnix(vty, `${command}\0`)) return;
     const chunks: Buffer[] = [];
-    // Node's event loop would read the answer itself, and drop the descriptor that comes with it
+    // Poll the socket, because Node's event loop would read the response itself and drop the attached file descriptor.
     for (let pauseMs = 1; isWanted(); pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
       await sleep(pauseMs);
       const received = receiveUnix(vty);

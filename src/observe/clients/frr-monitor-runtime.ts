@@ -14,18 +14,18 @@ import { FrrVty, vtyPath } from './frr-vty-runtime.ts';
 import { TIMEOUT_POLLS } from './polling-runtime.ts';
 import { RoutingTimerReader } from './routing-timer-reader.ts';
 
-/** So many lines at once may have filled the socket. */
+/** A batch with this many lines may have filled the socket buffer. */
 const OVERFLOW_RISK_LINES = 64;
 
-/** The sockets of a node at one poll. They are listed only on demand. */
+/** The sockets of a node at one poll. They are listed on demand. */
 export interface NodeSockets {
-  /** The names in /run/frr. */
+  /** Returns the file names in /run/frr. */
   vtyFiles(): readonly string[];
-  /** The paths of all listening sockets. */
+  /** Returns the paths of all listening sockets. */
   listening(): readonly string[];
 }
 
-/** What lasts as long as one process of the daemon. */
+/** The state that belongs to one daemon process. */
 interface FrrConnection {
   readonly vty: FrrVty;
   log?: SeqpacketReader;
@@ -36,7 +36,7 @@ interface FrrConnection {
   hasStepDebugs: boolean;
 }
 
-/** Follows one daemon of one node through its restarts. */
+/** Monitors one FRR daemon in one node, across restarts. */
 export class FrrMonitor {
   readonly #node: StartedNode;
   readonly #dialect: FrrDialect;
@@ -47,9 +47,12 @@ export class FrrMonitor {
   #connection: FrrConnection | undefined;
   #queryLoop: Promise<void> | undefined;
   #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
-  /** It has answered at least once, so without its socket it is down, and not somewhere else. */
+  /**
+   * Whether the daemon has ever responded. If so, a missing socket means that it is down, not that it listens
+   * elsewhere.
+   */
   #hasAnswered = false;
-  /** Why the table of this daemon is not all that the node has. */
+  /** Why this daemon's table does not cover all of the node's neighbors. */
   #unsupported: string | undefined;
   #wantsSteps = false;
   #isTableDue = false;
@@ -70,13 +73,16 @@ export class FrrMonitor {
         onDetected: (what, since) => {
           if (!this.#wantsSteps) return;
           this.#emitStep({ stage: 'detected', what, since });
-          // sessions negotiate theirs
+          // Sessions negotiate their timers, so the values may have changed.
           if (this.#timersDue === 'no') this.#timersDue = 'at-poll';
         },
       });
   }
 
-  /** Checks that the daemon still answers and that its table is what its log says, or looks whether it has come back. */
+  /**
+   * Checks that the daemon still responds and that its table matches its log. If the daemon was down, checks whether it
+   * is back.
+   */
   poll(sockets: NodeSockets): void {
     if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
       this.#table?.onSilence(this.#pendingQuery.askedNs);
@@ -92,7 +98,7 @@ export class FrrMonitor {
     }
     if (this.#table && this.#dialect.table?.usesWallClock === true) {
       this.#table.isSkewed ||= this.#context.isSkewed();
-      // no uptime would show that they are off
+      // With a skewed clock, uptimes cannot reveal that the debug settings were turned off.
       if (this.#table.isSkewed) this.renewDebugs();
     }
     if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
@@ -100,21 +106,21 @@ export class FrrMonitor {
     void this.#refresh();
   }
 
-  /** A new process has opened its socket, and is about to be given its configuration. */
+  /** Handles a new process that has opened its socket and is about to get its configuration. */
   onStarted(): void {
     if (this.#connection !== undefined) return;
     this.#table?.onDown(this.#context.now());
     void this.#refresh();
   }
 
-  /** Has the debugs turned on again before the next question. */
+  /** Enables the debug settings again before the next query. */
   renewDebugs(): void {
     if (this.#connection?.log === undefined) return;
     this.#connection.hasTableDebugs = false;
     this.#connection.hasStepDebugs = false;
   }
 
-  /** From now on steps and timers are emitted. Resolves when the daemon logs them. */
+  /** Starts to emit steps and timers. Resolves when the daemon logs them. */
   async startSteps(): Promise<void> {
     this.#wantsSteps = true;
     this.#timersDue = 'now';
@@ -141,7 +147,7 @@ export class FrrMonitor {
       : undefined;
   }
 
-  /** Asks all that is due, one question at a time. */
+  /** Runs all due queries, one at a time. */
   #refresh(): Promise<void> {
     this.#queryLoop ??= this.#runQueryLoop();
     return this.#queryLoop;
@@ -162,7 +168,7 @@ export class FrrMonitor {
   #startNextQuery(connection: FrrConnection): Promise<unknown> | undefined {
     if (connection.mayHaveOverflowed) {
       connection.mayHaveOverflowed = false;
-      // only the next line tells whether any were dropped
+      // Force a new log line, because only the next line shows whether any were dropped.
       return this.#send(connection, 'logmsg debugging chaos checks for lost lines');
     }
     if (!connection.hasTableDebugs) {
@@ -203,7 +209,7 @@ export class FrrMonitor {
     return connection;
   }
 
-  /** Opens the live log. Says why it cannot be relied on, if so. */
+  /** Opens the live log. Returns the reason if the log is not reliable. */
   async #openLog(connection: FrrConnection, path: string): Promise<string | undefined> {
     const fd = await this.#trackPending(openLiveLog(path, () => this.#connection === connection));
     if (fd !== null) {

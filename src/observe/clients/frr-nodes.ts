@@ -2,7 +2,7 @@ import type { Topology, TopologyNode } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 
-/** The routers whose daemons are asked: those that a scenario names, or all that run FRR. */
+/** Returns the routers to query: those that the scenario lists, or else all that run FRR. */
 export function getFrrNodes(
   listed: readonly string[] | undefined,
   topology: Topology,
@@ -10,7 +10,7 @@ export function getFrrNodes(
   return listed ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
 }
 
-/** What is wrong with the parameter `nodes` of an observer that asks FRR. */
+/** Validates the `nodes` parameter of an observer that queries FRR. */
 export function validateFrrNodes(
   listed: readonly string[] | undefined,
   topology: Topology,
@@ -21,7 +21,7 @@ export function validateFrrNodes(
   );
 }
 
-/** Nodes of the FRR image, and other nodes (firewalls, say) that get its package or its configuration. */
+/** Returns whether a node uses the FRR image, or has the FRR package or configuration (a firewall, for example). */
 export function runsFrr({ mappedImage, packages = [], binds }: TopologyNode): boolean {
   const isConfigured = binds.some(({ target }) => /^\/etc\/frr(?:\/|$)/.test(target));
   return mappedImage === 'frr' || isConfigured || packages.includes('frr');

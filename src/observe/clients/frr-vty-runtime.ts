@@ -5,28 +5,31 @@ import { resolveInRoot } from '../../linux/fs/resolve-in-root.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import { runDaemonQuery, type DaemonSession, type DaemonQuery } from './daemon-session.ts';
 
-/** What a daemon said, and its return code (0: CMD_SUCCESS, lib/command.h of FRR). */
+/** A daemon's output and its return code (0 is CMD_SUCCESS, see FRR's lib/command.h). */
 export interface VtyResponse {
   readonly code: number;
   readonly text: string;
 }
 
-/** After its text a daemon sends three NULs and the return code. */
+/** A response ends with three NUL bytes and the return code. */
 const TRAILER_BYTES = 4;
 
-/** For listing only: the kernel follows its links, also out of the node. */
+/**
+ * Returns the directory of the vty sockets. Use it only for listing, because the kernel follows its symlinks, even out
+ * of the node.
+ */
 export function vtyDirectory({ initPid }: StartedNode): string {
   return `/proc/${String(initPid)}/root/run/frr`;
 }
 
-/** Where we see the socket of a daemon. Links stay within its node. */
+/** Returns the path at which the engine reaches a daemon's socket. Symlinks are resolved inside the node. */
 export function vtyPath({ initPid }: StartedNode, daemon: string): string {
   const root = `/proc/${String(initPid)}/root`;
-  // of a node that is going away: no socket
+  // A node that is shutting down has no socket.
   return readOrDefault(root, () => resolveInRoot(root, `/run/frr/${daemon}.vty`));
 }
 
-/** Queries one FRR daemon of a node, through its restarts. */
+/** Opens a session that queries one FRR daemon in a node, and reconnects after the daemon restarts. */
 export function openFrrSession<T>(
   node: StartedNode,
   daemon: string,
@@ -42,8 +45,8 @@ export function openFrrSession<T>(
 }
 
 /**
- * A daemon's vty socket, as vtysh uses it: a command ends with NUL. The connection stays open (0.03-0.23 ms a query,
- * against 24 ms for vtysh) and is made anew after it broke. One query at a time.
+ * A client for a daemon's vty socket. As with vtysh, each command ends with NUL. The connection stays open (0.03-0.23
+ * ms per query, compared with 24 ms for vtysh) and is reopened after a failure. It supports one query at a time.
  */
 export class FrrVty {
   readonly #path: () => string;
@@ -51,12 +54,12 @@ export class FrrVty {
   #received: Buffer[] = [];
   #waiting: { resolve(response: VtyResponse | null): void } | null = null;
 
-  /** @param path asked at each connection: a node that starts again has another file system */
+  /** @param path called for each connection, because a restarted node has a new file system */
   constructor(path: () => string) {
     this.#path = path;
   }
 
-  /** Null when there is no daemon, or it went away before it had answered. */
+  /** Sends a command. Resolves to null if the daemon is not running, or exits before it responds. */
   query(command: string): Promise<VtyResponse | null> {
     if (this.#waiting !== null)
       throw new Error(`a query is already in progress on ${this.#path()}`);
@@ -77,7 +80,7 @@ export class FrrVty {
     socket.on('data', (data) => {
       if (socket === this.#socket) this.#onData(data);
     });
-    // 'close' follows, and says all that matters
+    // The 'close' event follows and handles the failure.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       this.#onClosed(socket);
@@ -107,7 +110,7 @@ export class FrrVty {
   }
 }
 
-/** Null while its end is still to come. */
+/** Returns the response, or null if it is not complete yet. */
 export function parseVtyResponse(received: readonly Buffer[]): VtyResponse | null {
   const bytes = received.length === 1 ? received[0]! : Buffer.concat(received);
   const end = bytes.length - TRAILER_BYTES;

@@ -3,7 +3,7 @@ import { createQueueTimerRule, type FrrDialect } from './frr-dialect.ts';
 export const zebraDialect: FrrDialect = {
   daemon: 'zebra',
   protocol: 'zebra',
-  // Any packet debug names each message that comes in; `recv` would add several lines for each route.
+  // Any packet debug logs the name of each incoming message. `recv` would add several lines per route.
   stepDebugs: ['debug zebra packet send'],
   steps: [
     {

@@ -5,18 +5,18 @@ import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { parseDaemonJson } from './parse-json.ts';
 
-/** 'down': nobody listens there; null: no answer, or none that can be read */
+/** 'down': the connection was refused. null: there was no response, or it was not valid JSON. */
 export type JsonHttpResponse = { readonly body: unknown } | 'down' | null;
 
-/** Where a daemon listens for those in its own node. */
+/** The address at which a daemon accepts clients from inside its node. */
 export interface LocalListenAddress {
   readonly address: SocketAddress;
   readonly port: number;
 }
 
 /**
- * Questions to a daemon's HTTP interface from within its own node, over one connection that stays open: no process for each,
- * and no way around what a fault does to the node's links. One question at a time.
+ * Queries a daemon's HTTP API from inside its node, over one persistent connection. This needs no process per query,
+ * and adds no path that bypasses link faults. It supports one query at a time.
  */
 export class JsonHttpSession {
   readonly #node: StartedNode;
@@ -51,7 +51,7 @@ export class JsonHttpSession {
     }
   }
 
-  /** Whatever was asked is not waited for any more. */
+  /** Cancels the pending request. */
   drop(): void {
     this.#socket?.destroy();
   }

@@ -10,26 +10,26 @@ import {
 } from '../../linux/socket/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 
-/** __SO_ACCEPTCON, include/uapi/linux/net.h */
+/** __SO_ACCEPTCON in include/uapi/linux/net.h. */
 const SO_ACCEPTCON = 0x10000;
 
 /**
- * Where we see the socket that a daemon of a node listens at, wherever its configuration has it; null: there is none. In the
- * order of their names, so that those in /run come first.
+ * Returns the path at which the engine reaches a daemon's listening socket, regardless of its configured location.
+ * Returns null if none matches. The paths are searched in sorted order, so those in /run come first.
  */
 export function findListeningSocket(node: StartedNode, name: RegExp): string | null {
   const first = listListeningSockets(node).find((path) => name.test(path));
   return first === undefined ? null : resolveInRoot(`/proc/${String(node.initPid)}/root`, first);
 }
 
-/** The paths of all Unix sockets that listen in a node, as the node sees them, sorted. */
+/** Returns the sorted paths of all listening Unix sockets in a node, as the node sees them. */
 export function listListeningSockets({ initPid }: StartedNode): readonly string[] {
   if (initPid === null) return [];
   const table = readOrDefault('', () => readFileSync(`/proc/${String(initPid)}/net/unix`, 'utf8'));
   return parseListeningPaths(table).sort();
 }
 
-/** Of proc(5), net/unix: 'number: references protocol flags type state inode path'. */
+/** Parses /proc/net/unix. See proc(5): 'number: references protocol flags type state inode path'. */
 export function parseListeningPaths(table: string): string[] {
   return table.split('\n').flatMap((line) => {
     const [, flags = '', path = ''] = /^\S+: \S+ \S+ (\S+) \S+ \S+ +\d+ (\/.*)$/.exec(line) ?? [];
@@ -37,13 +37,15 @@ export function parseListeningPaths(table: string): string[] {
   });
 }
 
-/** Where a daemon that listens at `host` is reached in its own node. */
+/** Returns the address that reaches a daemon from inside its node, if the daemon listens on `host`. */
 export function toLocalAddress(host: string): SocketAddress {
   if (host === '::' || host === '::*') return toSocketAddress('::1');
   return toSocketAddress(host === '0.0.0.0' || isIP(host) === 0 ? '127.0.0.1' : host);
 }
 
-/** Where a Redis server or sentinel that runs in a node listens, as its title says it: 'redis-server *:6380'. */
+/**
+ * Finds the listen address of a node's Redis server or sentinel from its process title, such as 'redis-server *:6380'.
+ */
 export function findRedisAddress(
   node: StartedNode,
   mode: 'server' | 'sentinel',

@@ -3,13 +3,13 @@ import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../events/r
 import type { DaemonResponse } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
 
-/** What the follower of one routing daemon gets from the client of the run. */
+/** The services that the run's router client provides to the monitor of one routing daemon. */
 export interface DaemonMonitorContext {
   readonly stamps: TimestampConverter;
-  /** false in a lab that outlives the run, where debugs would stay on */
+  /** False in a lab that outlives the run, where debug settings would stay enabled. */
   readonly mayDebug: boolean;
   now(): number;
-  /** Under the fault clock-skew the daemon's wall clock is wrong. */
+  /** Returns whether a `clock-skew` fault affects the daemon's wall clock. */
   isSkewed(): boolean;
   emit(event: RoutingStep | RoutingTimers): void;
   onTable(
@@ -18,10 +18,13 @@ export interface DaemonMonitorContext {
     sinceNs: number,
     isGap: boolean,
   ): void;
-  /** A change was not logged: somebody may have turned off the debugs of the node. */
+  /** Called when a change was not logged. The node's debug settings may have been turned off. */
   onUnexplained(): void;
-  /** Why the table is unknown, as a phrase that follows the node's name. `undefined`: the table is understood. */
+  /**
+   * Reports why the table is unknown, as a phrase that follows the node's name. `undefined` means that the table was
+   * parsed.
+   */
   onUnsupported(protocol: RoutingProtocol, reason: string | undefined): void;
-  /** Its log cannot be relied on, so changes are only sure to be found by the next poll. */
+  /** Called when the log is not reliable, so a change may only be found by the next poll. */
   onUnlogged(protocol: RoutingProtocol, reason: string): void;
 }

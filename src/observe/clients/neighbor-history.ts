@@ -10,13 +10,16 @@ import type { DaemonResponse } from './daemon-session.ts';
 import type { NeighborStateChange, NeighborRow, TableDialect } from './dialect.ts';
 
 export interface NeighborTableListener<Row> {
-  /** In order of time. `isGap`: changes may be missed until the next table, whereas a silent daemon's log tells them later. */
+  /**
+   * Called in chronological order. `isGap` means that changes may be missed until the next table. A daemon that is
+   * merely unresponsive causes no gap, because its log reports the changes later.
+   */
   onTable(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean): void;
-  /** A neighbour came or went without a line. */
+  /** Called when a neighbor came up or went down without a log line. */
   onUnexplained(): void;
-  /** Why the table is unknown. `undefined`: the last answer was understood. */
+  /** Reports why the table is unknown. `undefined` means that the last response was parsed. */
   onUnsupported(reason: string | undefined): void;
-  /** A neighbour went or came fully up, at a moment that the daemon has stamped. */
+  /** Called when a neighbor went down or came fully up, with the daemon's timestamp. */
   onDetected(description: string, sinceNs: number): void;
 }
 
@@ -25,8 +28,9 @@ type TimedNeighborChange<Row extends NeighborRow> = NeighborStateChange<Row> & {
 };
 
 /**
- * The history of one daemon's neighbour table. Lines of its log say when something changed; the answer that follows them
- * supplies what lines leave out, and checks them. Where the two disagree, the table was unknown.
+ * Reconstructs the history of one daemon's neighbor table. Log lines give the time of each change. The next response
+ * adds the missing details and verifies the lines. If the two disagree, the table is reported as unknown for that
+ * period.
  */
 export class NeighborHistory<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
@@ -34,22 +38,22 @@ export class NeighborHistory<Row extends NeighborRow> {
   readonly #flapDetector: FlapDetector<Row>;
   #parseLine: (line: string, tNs: number) => NeighborStateChange<Row> | undefined;
   #rows: readonly Row[] = [];
-  /** logged before the open question, and since */
+  /** The changes that were logged before the pending query was sent, and those logged after it. */
   #beforeQuery: TimedNeighborChange<Row>[] = [];
   #sinceQuery: TimedNeighborChange<Row>[] = [];
-  /** Changes that name no row wait for an answer that nothing overtook. */
+  /** Changes that identify no row. They wait for a response during which no further change was logged. */
   #unassigned: TimedNeighborChange<Row>[] = [];
   #queriedNs = 0;
   #reportedNs = -Infinity;
   #respondedNs = -Infinity;
-  /** The rows, and the lines since, are all that has happened. */
+  /** Whether the rows and the later log lines account for all changes. */
   #isKnown = false;
   #isSilent = false;
   #lostSinceNs: number | undefined;
   #needsRecheck = false;
-  /** false: changes are found by asking, and dated when they are found */
+  /** False if changes are found only by polling, and get the time at which they are found. */
   isLogged = true;
-  /** true: the daemon's wall clock may jump */
+  /** True if the daemon's wall clock may jump. */
   isSkewed = false;
 
   constructor(dialect: TableDialect<Row>, listener: NeighborTableListener<Row>) {
@@ -68,7 +72,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (change !== undefined) this.#sinceQuery.push({ ...change, tNs });
   }
 
-  /** Lines are missing after the one of `sinceNs`. */
+  /** Records that log lines were lost after the line at `sinceNs`. */
   onLoss(sinceNs: number): void {
     this.#lostSinceNs ??= Math.max(sinceNs, this.#reportedNs);
   }
@@ -78,7 +82,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#beforeQuery.push(...this.#sinceQuery.splice(0));
   }
 
-  /** All lines that have arrived by now must have been given to `onLine`. */
+  /** Processes a table response. The caller must first pass all lines that have arrived to `onLine`. */
   onResponse(text: string, tNs: number): void {
     const response =
       catchUnsupported(() => this.#dialect.parse(text)) ??
@@ -88,10 +92,10 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#listener.onUnsupported(undefined);
     this.#recoverFromLoss(response, tNs);
     this.#replay(this.#beforeQuery.splice(0), response);
-    // the answer may be older or newer than these lines
+    // The response may be older or newer than these lines.
     if (this.#sinceQuery.length > 0) return;
     const isUnexpected = this.#isKnown && this.#isUnexpected(response);
-    // a daemon flushes its log when it next waits, which may be just after it has answered
+    // Query again first. A daemon flushes its log when it is next idle, which may be just after it has responded.
     this.#needsRecheck = isUnexpected && !this.#needsRecheck;
     if (this.#needsRecheck) return;
     if (isUnexpected) this.#onUnexplained();
@@ -100,14 +104,14 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#respondedNs = tNs;
   }
 
-  /** The router has neighbours that cannot be followed. */
+  /** Records that the router has neighbors that cannot be observed. */
   onUnsupported(reason: string, sinceNs: number): void {
     this.#listener.onUnsupported(reason);
     this.flush();
     this.#report(null, sinceNs);
   }
 
-  /** The daemon has not answered a question of `sinceNs`. */
+  /** Records that the daemon has not responded to a query sent at `sinceNs`. */
   onSilence(sinceNs: number): void {
     this.flush();
     this.#report(null, sinceNs, !this.#isKnown || !this.isLogged);
@@ -121,7 +125,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#report('down', tNs);
   }
 
-  /** No answer will come: tells what the lines alone say. */
+  /** Reports the pending changes from the log lines alone, because no response will arrive. */
   flush(): void {
     if (this.#needsRecheck) this.#markUnknown(this.#reportedNs);
     if (this.#lostSinceNs !== undefined) this.#markUnknown(this.#lostSinceNs);
@@ -145,7 +149,10 @@ export class NeighborHistory<Row extends NeighborRow> {
     return (this.isLogged && !this.#hasSameUp(response)) || this.#hasFlapped(response);
   }
 
-  /** Does a line start from a state that its row was not in? One that the last answer overtook may. */
+  /**
+   * Returns whether a line starts from a state that its row was not in. A line that is older than the last response may
+   * do so.
+   */
   #skipsAChange(change: TimedNeighborChange<Row>, before: Row | undefined): boolean {
     if (change.from === undefined || change.tNs <= this.#respondedNs) return false;
     if (
@@ -161,7 +168,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#listener.onUnexplained();
   }
 
-  /** Takes an answer for the table, dated by the lines that named no row. */
+  /** Accepts a response as the current table. The lines that identified no row give its time. */
   #accept(response: readonly Row[], tNs: number): void {
     const unplaced = this.#unassigned.splice(0);
     const major = unplaced.filter((change) => this.#involvesUpState(change));
@@ -179,7 +186,10 @@ export class NeighborHistory<Row extends NeighborRow> {
     this.#report(rows, this.#isSilent ? tNs : (last?.tNs ?? this.#queriedNs));
   }
 
-  /** Lost lines do no harm if the answer proves that no neighbour came or went meanwhile. */
+  /**
+   * Checks a loss of log lines. It is harmless if the response proves that no neighbor came up or went down in the
+   * meantime.
+   */
   #recoverFromLoss(response: readonly Row[], tNs: number): void {
     const sinceNs = this.#lostSinceNs;
     if (sinceNs === undefined) return;

@@ -1,6 +1,6 @@
 import { splitJsonObjects } from './split-json-objects.ts';
 
-/** What a daemon says in JSON; undefined: something else. */
+/** Parses a daemon's JSON output. Returns undefined if the text is not JSON. */
 export function parseDaemonJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
@@ -9,7 +9,10 @@ export function parseDaemonJson(text: string): unknown {
   }
 }
 
-/** Parses one JSON document, or several objects in a row: ospf6d prints one for each VRF. Invalid parts become `undefined`. */
+/**
+ * Parses one JSON document, or several concatenated objects (ospf6d prints one per VRF). Invalid parts become
+ * `undefined`.
+ */
 export function parseJsonDocuments(text: string): readonly unknown[] {
   const single = parseDaemonJson(text);
   if (single !== undefined) return [single];

@@ -1,8 +1,8 @@
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 
 /**
- * Translates a state in a daemon's table. Log lines need no such check, because the table is read after each of them.
- *
+ * Translates a state name from a daemon's table. Log lines need no such validation, because the table is read after
+ * each of them.
  * @throws Unsupported for a name that is not in `states`
  */
 export function parseNeighborState<State>(

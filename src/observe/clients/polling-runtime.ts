@@ -3,18 +3,18 @@ import type { DaemonResponse, DaemonSession } from './daemon-session.ts';
 import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 
-/** What makes signals of answers. */
+/** Turns daemon responses into signals. */
 export interface ResponseReducer<T> {
-  /** `sinceNs`: of one that gives no answer, when it was asked; its last word was before that */
+  /** For a daemon that did not respond, `sinceNs` is the time of the query. Its last response was before that time. */
   onAnswer(node: string, response: DaemonResponse<T>, tNs: number, sinceNs: number): void;
   /**
-   * All have answered: what one said a poll ago and another says now make no picture. `sinceNs`: when they were asked.
-   * Without this, each is asked for itself, whoever else owes an answer.
+   * Called when all daemons have responded, because responses from different polls are not consistent with each other.
+   * `sinceNs` is the time of the queries. Without this method, each daemon is polled independently of the others.
    */
   onRound?(tNs: number, sinceNs: number): void;
-  /** What keeps signals of the whole from being known: those that are asked do not belong together. */
+  /** Set if the polled daemons do not belong together. It explains why the totals are unknown. */
   readonly several?: string | undefined;
-  /** false: of some it is not known yet where they belong */
+  /** False while the group of some daemons is still unknown. */
   readonly arePlaced?: boolean;
 }
 
@@ -25,10 +25,10 @@ export interface PollingOptions<T> {
   readonly reducer: ResponseReducer<T>;
 }
 
-/** A daemon that owes an answer for so many polls (stopped, starved) is no longer known. */
+/** A daemon that has not responded for this many polls, because it is stopped or starved, becomes unknown. */
 export const TIMEOUT_POLLS = 3;
 
-/** Ask the daemons of several nodes again and again, at the same moments, each in its own node. */
+/** Polls the daemons of several nodes at the same times, each from inside its node. */
 export function startPolling<T>(
   { nodes, pollNs, open, reducer }: PollingOptions<T>,
   context: WatchContext,
@@ -36,7 +36,7 @@ export function startPolling<T>(
   const { id, lab, linkNamespace } = context;
   const unknowns = new UnknownReasons(context);
   const daemons = nodes.map((name) => new PolledDaemon(name, open(lab.node(name))));
-  /** whom this round waits for */
+  /** The daemons that the current round waits for. */
   const pending = new Set<PolledDaemon<T>>();
   let isStopped = false;
   let hasWarned = false;
@@ -64,10 +64,10 @@ export function startPolling<T>(
     if (pending.size > 0) return;
     queriedNs = linkNamespace.now();
     const idle = daemons.filter(({ isPending: isAsked }) => !isAsked);
-    // nobody waits for one that did not answer before
+    // A round does not wait for a daemon that failed to respond last time.
     const isRound = reducer.onRound !== undefined;
     for (const daemon of idle) if (isRound && daemon.isKnown) pending.add(daemon);
-    // not awaited: `every` waits for its body, and a daemon that hangs would never be missed
+    // Do not await the queries. `every` waits for its callback, so a hanging daemon would never time out.
     for (const daemon of idle) void pollDaemon(daemon);
     if (pending.size === 0) endRound(queriedNs);
   });
@@ -96,11 +96,11 @@ class PolledDaemon<T> {
   readonly #session: DaemonSession<T>;
   #silentPolls = 0;
   isPending = false;
-  /** It gave an answer when it was asked last. */
+  /** Whether the daemon responded to the last query. */
   isKnown = true;
-  /** when it was asked last */
+  /** The time of the last query. */
   queriedNs = 0;
-  /** Why its last answer was not understood. */
+  /** Why the last response could not be parsed. */
   unsupported: string | undefined;
 
   constructor(node: string, session: DaemonSession<T>) {
@@ -108,7 +108,7 @@ class PolledDaemon<T> {
     this.#session = session;
   }
 
-  /** It should have answered by now. */
+  /** Whether the response is overdue. */
   get isLate(): boolean {
     return this.isPending && this.#silentPolls > 0;
   }
@@ -128,7 +128,10 @@ class PolledDaemon<T> {
     return response;
   }
 
-  /** An answer that is owed for too long is taken for none. True: the question stays, and nobody says so but the caller. */
+  /**
+   * Counts a poll without a response, and cancels the query on timeout. Returns true if the query has timed out but
+   * cannot be canceled, so the caller must report the timeout.
+   */
   checkTimeout(): boolean {
     if (!this.isPending) return false;
     this.#silentPolls += 1;

@@ -1,17 +1,16 @@
 import type { FrrDialect, ProtocolSpeaker } from './frr-dialect.ts';
 
 /**
- * Finds a program that speaks the protocol of an FRR daemon.
- *
+ * Finds a program that runs the protocol of an FRR daemon.
  * @param sockets the paths of a node's listening sockets
- * @returns its name and socket, for a notice
+ * @returns the program's name and socket, for use in a notice
  */
 export function findProtocolSpeaker(
   sockets: readonly string[],
   dialect: FrrDialect,
 ): string | undefined {
   const { daemon, otherSpeakers = [] } = dialect;
-  // an OSPF instance has its number in the name of its socket
+  // The socket name of an OSPF instance contains the instance number.
   const frrSpeaker: ProtocolSpeaker = {
     socket: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
     name: daemon,
@@ -23,7 +22,7 @@ export function findProtocolSpeaker(
   return undefined;
 }
 
-/** Explains why a node whose daemon has never answered may have neighbours all the same. */
+/** Explains why a node may have neighbors although its daemon has never responded. */
 export function describeUnobservedSpeaker(
   sockets: readonly string[],
   dialect: FrrDialect,

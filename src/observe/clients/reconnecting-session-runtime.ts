@@ -1,10 +1,10 @@
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import { hasResponseData, type DaemonResponse, type DaemonSession } from './daemon-session.ts';
 
-/** A server that is asked over one connection, which is made again when the server has ended it. */
+/** Queries a server over one connection, and reconnects after the server has closed it. */
 export abstract class ReconnectingSession<T extends object> implements DaemonSession<T> {
   protected readonly node: StartedNode;
-  /** so often was an answer given up */
+  /** The number of canceled queries. */
   #drops = 0;
 
   constructor(node: StartedNode) {
@@ -12,7 +12,7 @@ export abstract class ReconnectingSession<T extends object> implements DaemonSes
   }
 
   protected abstract isOpen(): boolean;
-  /** by the connection that is open, or a new one */
+  /** Runs the query over the open connection, or over a new one. */
   protected abstract queryOnce(): Promise<DaemonResponse<T>>;
   protected abstract disconnect(): void;
 
@@ -24,7 +24,7 @@ export abstract class ReconnectingSession<T extends object> implements DaemonSes
     const wasOpen = this.isOpen();
     const drops = this.#drops;
     const response = await this.queryOnce();
-    // the connection was of a server that has ended or changed its role since, and may take others
+    // Retry once. The server may have restarted or changed its role since the old connection was opened.
     return !hasResponseData(response) && wasOpen && this.#drops === drops
       ? this.queryOnce()
       : response;

@@ -13,7 +13,7 @@ const PORTS = { server: 6379, sentinel: 26379 } as const;
 type RedisMode = keyof typeof PORTS;
 const LOCALHOST = toSocketAddress('127.0.0.1');
 
-/** A Redis server or a sentinel, asked over one connection. */
+/** Queries a Redis server or sentinel over one connection. */
 export class RedisSession<T extends object> extends ReconnectingSession<T> {
   readonly #mode: RedisMode;
   #path: SocketEndpoints;
@@ -44,7 +44,7 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
     }
   }
 
-  /** It runs, and listens at another address or port: it is asked there from now on. */
+  /** Looks up the daemon's listen address and uses it from now on. Returns true if it has changed. */
   #updateAddress(): boolean {
     const path = findRedisAddress(this.node, this.#mode) ?? this.#path;
     const hasChanged = !isDeepStrictEqual(path, this.#path);
@@ -81,7 +81,7 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
           return Promise.resolve(socket);
         }
       },
-      // whoever asks next connects again
+      // The next query reconnects.
       retryStrategy: () => null,
       maxRetriesPerRequest: 0,
       enableReadyCheck: false,

@@ -26,31 +26,37 @@ import { runsBird } from './router-nodes.ts';
 import { findProtocolSpeaker } from './protocol-speakers.ts';
 
 interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
-  /** Changes may be missed until the next table of this node. */
+  /** Called when changes may be missed until the node's next table. */
   onGap?(node: string): void;
-  /** This node speaks the protocol and is not observed. */
+  /** Called for a node that runs the protocol but is not observed. */
   onUnwatched(node: string, tNs: number): void;
 }
 
 export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
-  /** false: `nodes` is meant to be every router of the lab */
+  /** False if `nodes` is meant to include every router in the lab. */
   readonly areNamed: boolean;
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
-  /** gets the whole table at each change, with the daemon's stamp as `sinceNs`, and again at each poll */
+  /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
   readonly reducer: NeighborTableReducer<Row>;
   readonly reportUnknown: ReportUnknown;
 }
 
-/** Has the events `routing-step` and `routing-timers` of these nodes emitted, once however many observers ask. */
+/**
+ * Emits the `routing-step` and `routing-timers` events for these nodes. Each event is emitted once, even if several
+ * observers call this.
+ */
 export function monitorRouters(nodes: readonly string[], context: WatchContext): Watch {
   const client = getClient(context);
   for (const node of nodes) client.monitor(node);
   return { stop: () => Promise.resolve(client.stop()) };
 }
 
-/** Follows these nodes, and feeds a reducer with the neighbour table of one of their daemons; of BIRD, that of the same protocol. */
+/**
+ * Monitors these nodes, and feeds the neighbor table of one FRR daemon to a reducer. For BIRD, it uses the table of the
+ * same protocol.
+ */
 export function subscribeToRouters<Row extends NeighborRow>(
   subscription: RouterSubscription<Row>,
   context: WatchContext,
@@ -66,7 +72,10 @@ export function subscribeToRouters<Row extends NeighborRow>(
   return monitorRouters(nodes, context);
 }
 
-/** The lab file does not show every router: a pulled image can bring its own daemons and configuration. */
+/**
+ * Reports routers that are not observed. The lab file does not show every router, because a pulled image can include
+ * daemons and their configuration.
+ */
 function reportUnobservedRouters<Row extends NeighborRow>(
   { nodes, dialect, reducer, reportUnknown }: RouterSubscription<Row>,
   { lab, linkNamespace }: WatchContext,
@@ -85,13 +94,16 @@ function reportUnobservedRouters<Row extends NeighborRow>(
 }
 
 const DIALECTS: readonly FrrDialect[] = [zebraDialect, ospfd, ospf6d, isisd, bgpd, bfdd];
-/** one daemon for all protocols */
+/** BIRD is one daemon for all protocols. */
 const BIRD = 'bird';
-/** Its messages are dated on arrival, when it and the engine have both had the processor. */
+/** BIRD's messages are timestamped on arrival, after both BIRD and the engine have been scheduled. */
 const BIRD_RESOLUTION_NS = 20e6;
-/** Tables of different daemons arrive out of order. They wait this long, and are handed on in the order of their stamps. */
+/**
+ * Tables from different daemons arrive out of order. They are buffered for this long, and then delivered in timestamp
+ * order.
+ */
 const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
-/** The timeline waits no longer for a daemon that stands still. */
+/** The maximum time that the timeline waits for a frozen daemon. */
 const START_TIMEOUT_MS = 5000;
 
 interface RouterTableListener {
@@ -126,11 +138,14 @@ function getClient(context: WatchContext): RouterClient {
   return client;
 }
 
-/** The one client of a run. It treats all daemons of a node alike whoever listens, so a second observer costs them nothing. */
+/**
+ * The single router client of a run. It monitors all daemons of a node in the same way, so a second observer adds no
+ * load on them.
+ */
 class RouterClient {
   readonly #context: WatchContext;
   readonly #stamps: TimestampConverter;
-  /** by node and daemon */
+  /** The monitored daemons, by node and then by daemon name. */
   readonly #monitored = new Map<string, ReadonlyMap<string, MonitoredDaemon>>();
   readonly #periodsNs = new Set<number>();
   readonly #updates: NeighborTableUpdate[] = [];
@@ -139,7 +154,7 @@ class RouterClient {
 
   constructor(context: WatchContext) {
     this.#context = context;
-    // a delay between the two readings can only add to their difference
+    // Use the smallest difference, because a delay between the two clock readings can only increase it.
     const origins = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
     this.#stamps = new TimestampConverter(Math.min(...origins));
     this.#pollEvery(DEFAULT_POLL_NS);
@@ -239,7 +254,7 @@ class RouterClient {
         ));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
-        // only an observer of the daemon's table needs to know who else speaks its protocol
+        // Only an observer of the daemon's table needs to know about other programs that run its protocol.
         const listening = (): readonly string[] =>
           monitored.listeners.length === 0
             ? []
@@ -250,7 +265,7 @@ class RouterClient {
   }
 
   async #startSteps(): Promise<void> {
-    // a lab may be ready before the first poll
+    // The lab may be ready before the first poll.
     this.#poll(() => true);
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([

@@ -3,7 +3,7 @@ import type { ParamRejection } from '../../scenario/rejection.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 import { runsFrr } from './frr-nodes.ts';
 
-/** The routers whose daemons are asked: those that a scenario names, or all that run FRR or BIRD. */
+/** Returns the routers to query: those that the scenario lists, or else all that run FRR or BIRD. */
 export function getRouterNodes(
   listed: readonly string[] | undefined,
   topology: Topology,
@@ -11,7 +11,7 @@ export function getRouterNodes(
   return listed ?? topology.nodes.filter(isRouter).map(({ name }) => name);
 }
 
-/** What is wrong with the parameter `nodes` of an observer that asks FRR and BIRD. */
+/** Validates the `nodes` parameter of an observer that queries FRR and BIRD. */
 export function validateRouterNodes(
   listed: readonly string[] | undefined,
   topology: Topology,
@@ -26,7 +26,10 @@ export function validateRouterNodes(
   );
 }
 
-/** Nodes of the BIRD image, and others that get its package or its configuration. On a node with both, only FRR is observed. */
+/**
+ * Returns whether a node uses the BIRD image, or has the BIRD package or configuration. If it also runs FRR, only FRR
+ * is observed.
+ */
 export function runsBird(node: TopologyNode): boolean {
   const isConfigured = node.binds.some(({ target }) => /\/etc\/bird(?:\/|\.conf$|$)/.test(target));
   const isInstalled =

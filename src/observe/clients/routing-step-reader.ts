@@ -1,11 +1,11 @@
 import type { RoutingStage, RoutingStep } from '../../events/routing-events.ts';
 import type { RoutingStepRule } from './dialect.ts';
 
-/** Shorter than the least time between two runs of SPF or of best-path selection, by FRR's defaults (50 ms). */
+/** Shorter than FRR's default minimum interval between two runs of SPF or best-path selection (50 ms). */
 const BURST_GAP_NS = 20e6;
 const MAX_BURST_NS = 1e9;
 
-/** Finds the steps in the log of one daemon: the first line of each burst of a stage. */
+/** Finds the routing steps in one daemon's log. A step is the first line of a burst of lines for the same stage. */
 export class RoutingStepReader {
   readonly #rules: readonly RoutingStepRule[];
   readonly #bursts = new Map<RoutingStage, { readonly firstNs: number; lastNs: number }>();

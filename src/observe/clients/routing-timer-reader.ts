@@ -3,17 +3,17 @@ import type { RoutingTimerRule } from './dialect.ts';
 
 type RoutingTimerList = RoutingTimers['timers'];
 
-/** Finds the timers in the answers of one routing daemon. */
+/** Extracts the timer values from one routing daemon's responses. */
 export class RoutingTimerReader {
   readonly #rules: Readonly<Record<string, readonly RoutingTimerRule[]>>;
   #reported: ReadonlyMap<string, unknown> = new Map();
 
-  /** @param rules by the command whose answer has them */
+  /** @param rules the timer rules, by the command whose response contains the timers */
   constructor(rules: Readonly<Record<string, readonly RoutingTimerRule[]>>) {
     this.#rules = rules;
   }
 
-  /** All timers, or undefined where none is new. */
+  /** Returns all timers, or undefined if none of them is new. */
   async read(
     sendCommand: (command: string) => Promise<string>,
   ): Promise<RoutingTimerList | undefined> {
@@ -27,7 +27,7 @@ export class RoutingTimerReader {
         }
       }
     }
-    // an interface that is down shows no timers, which is no news
+    // An interface that is down shows no timers, so a missing timer is not a change.
     if ([...timers.keys()].every((key) => this.#reported.has(key))) return undefined;
     this.#reported = timers;
     return [...timers.values()];

@@ -1,7 +1,7 @@
-/** A string, which may be cut short, or a brace. */
+/** Matches a brace, or a string that may be truncated. */
 const TOKEN = /"(?:[^"\\]|\\.?)*"?|[{}]/gs;
 
-/** Splits JSON objects that follow each other without a separator. `rest` is the beginning of the next one. */
+/** Splits concatenated JSON objects. `rest` is the start of the next, incomplete object. */
 export function splitJsonObjects(text: string): { objects: string[]; rest: string } {
   const objects: string[] = [];
   let start = 0;

@@ -7,10 +7,9 @@ export function runsProgram(node: StartedNode, name: RegExp): boolean {
 }
 
 /**
- * When the lab is ready, looks for a node that runs the same daemon as the observed nodes but is not one of them. The lab file
+ * When the lab is ready, looks for an unobserved node that runs the same daemon as the observed nodes. The lab file
  * does not show such a node if its daemon comes from a pulled image or an added package.
- *
- * @param runsDaemon by the name of the daemon
+ * @param runsDaemon a test for each daemon name
  */
 export function reportUnobservedDaemons(
   observed: readonly string[],

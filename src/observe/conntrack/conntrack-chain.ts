@@ -1,6 +1,9 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
-/** Entries come and go with every connection: only the first invalid packets and the survivors are worth a line. */
+/**
+ * Entries change with every connection, so the chain shows only the first invalid packets and the first surviving
+ * session.
+ */
 export function conntrackChain(log: ChainLog): readonly ChainEvent[] {
   return [
     ...log.changes('invalid', ({ keys: [node], from }) =>

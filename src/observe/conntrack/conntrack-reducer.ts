@@ -12,17 +12,22 @@ const UNSEEN_PACKETS_MESSAGE =
   'a session reached both firewalls but was not seen leaving both. Their packets are encrypted or encapsulated, or too many to sample (try a shorter `poll`)';
 
 interface ConntrackTableState {
-  /** by key: whether it is a connection of others. Said once, since addresses come and go */
+  /**
+   * Whether each entry is a connection between other hosts, by key. It is decided only once, because addresses change.
+   */
   readonly entries: Map<string, boolean>;
   readonly sessions: Set<string>;
-  /** all that the node ever had; a pair has them in common */
+  /** All addresses that the node has ever had. A pair shares this set. */
   readonly addresses: Set<string>;
   /** The prefixes of local routes, by node. A pair shares this map. */
   readonly localPrefixes: Map<string, readonly string[]>;
   isKnown: boolean;
 }
 
-/** Tracked connections and addresses in, the signals of conntrack.ts out (but for `invalid`, which is a counter of the kernel). */
+/**
+ * Turns conntrack entries and addresses into the signals of the `conntrack` observer, except `invalid`, which is a
+ * kernel counter.
+ */
 export class ConntrackReducer implements TableReducer<TrackedConnection> {
   readonly #id: string;
   readonly #set: SetSignal;
@@ -30,9 +35,12 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
   readonly #tables = new Map<string, ConntrackTableState>();
   readonly #pair: readonly string[];
   readonly #sessions = new PairSessions();
-  /** up to when the lag has been told */
+  /** The time up to which the lag has been published. */
   #lagPublishedNs = 0;
-  /** when a table of the pair was last dumped after a loss: of what was missing then, nobody knows since when */
+  /**
+   * When a table of the pair was last dumped after lost events. The age of sessions that were missing at that time is
+   * unknown.
+   */
   #regainedNs = -Infinity;
   #hasLost = false;
   #isCounting = true;
@@ -78,7 +86,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     );
   }
 
-  /** One of the pair counts no packets: nobody knows which sessions it carries. */
+  /** Records that one node of the pair does not count packets, so it is unknown which sessions it carries. */
   onAccountingDisabled(): void {
     this.#isCounting = false;
   }
@@ -152,7 +160,10 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     else if (missing === 0) this.#set(`${this.#id}.lag`, 0, tNs);
   }
 
-  /** An age grows, and a signal has steps: each step is told at its end, with the most that the age came to. */
+  /**
+   * Publishes the lag. It grows continuously, but a signal changes in steps, so each interval is published at its end
+   * with the maximum lag.
+   */
   #publishLag(oldestNs: number | undefined, tNs: number): void {
     const fromNs = this.#lagPublishedNs;
     this.#lagPublishedNs = Math.max(fromNs, tNs);

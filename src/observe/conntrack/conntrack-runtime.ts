@@ -20,7 +20,10 @@ import { getConnectionPhase, type TrackedConnection } from './tracked-connection
 import { ConntrackReducer } from './conntrack-reducer.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 
-/** Polled as well: no event tells of counters, of an entry that has timed out, or of one that is older than every listener. */
+/**
+ * This table is also polled. No event reports packet counters, entries that have timed out, or entries older than all
+ * listeners.
+ */
 const CONNECTIONS: KernelTable<TrackedConnection> = {
   subscribe: subscribeToConnections,
   dump: listConnections,
@@ -87,7 +90,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
   };
 };
 
-/** Reports the packets that leave a firewall, through its restarts. */
+/** Reports the packets that leave a firewall, across its restarts. */
 function tapEgress(
   node: StartedNode,
   reducer: ConntrackReducer,
@@ -110,7 +113,7 @@ function tapEgress(
   };
 }
 
-/** Gives what sets a node's signal `invalid`. */
+/** Returns a function that updates a node's `invalid` signal. */
 function createInvalidPublisher(
   node: StartedNode,
   { id, linkNamespace, set }: WatchContext,

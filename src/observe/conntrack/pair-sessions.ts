@@ -6,19 +6,28 @@ import {
   type ConnectionPhase,
 } from './tracked-connection.ts';
 
-/** A TCP connection as one of the pair has it. */
+/** The state of a TCP connection on one firewall of the pair. */
 interface FirewallSessionState {
-  /** 'ended' outlasts the entry: who saw the end does not miss what the other one still has */
+  /**
+   * 'ended' is kept after the entry is deleted. A firewall that saw the end is not missing the entry that the other one
+   * still has.
+   */
   phase: ConnectionPhase;
   present: boolean;
-  /** of its entry; only a change of it changes the phase, since dumps repeat what is left of an earlier connection */
+  /**
+   * The TCP state of the entry. The phase changes only when this does, because dumps repeat the leftovers of an earlier
+   * connection.
+   */
   tcpState: number | null;
-  /** the counters of its entry */
+  /** The packet counters of the entry. */
   packets: readonly [number, number];
-  /** Packets from the client, and from the server, have arrived here. The kernel counts them before its filter rules. */
+  /**
+   * Whether packets from the client, and from the server, have arrived here. The kernel counts them before it applies
+   * filter rules.
+   */
   counted: readonly [boolean, boolean];
   flows: readonly [string, string] | undefined;
-  /** Packets from the client, and from the server, were seen leaving. */
+  /** Whether packets from the client, and from the server, were seen leaving. */
   passed: readonly [boolean, boolean];
 }
 
@@ -27,16 +36,18 @@ interface PairSession {
   hasSurvived: boolean;
 }
 
-/** The TCP connections of two firewalls, held against each other. */
+/** Compares the TCP connections of two firewalls. */
 export class PairSessions {
   readonly #sessions = new Map<string, PairSession>();
-  /** since when, the oldest first */
+  /** The time since which each session has been missing, oldest first. */
   readonly #missing = new Map<string, number>();
-  /** The flows that left each firewall before the last look. An entry can be reported after its first packets. */
+  /** The flows that left each firewall before the last poll. An entry can be reported after its first packets. */
   readonly #egressFlows: [Set<string>, Set<string>] = [new Set(), new Set()];
-  /** false: packets may have left this firewall unseen */
+  /** False if packets may have left this firewall unseen. */
   readonly #isComplete: [boolean, boolean] = [true, true];
-  /** Sessions that both firewalls have counted, but that were not seen to pass one whose packets were not all seen. */
+  /**
+   * Sessions that both firewalls have counted, but that were not seen leaving a firewall whose sample is incomplete.
+   */
   readonly #uncertain = new Set<PairSession>();
   #survived = 0;
 
@@ -44,12 +55,12 @@ export class PairSessions {
     return this.#missing.size;
   }
 
-  /** Of the session that has been missing longest. */
+  /** The time since which the oldest missing session has been missing. */
   get missingSinceNs(): number | undefined {
     return this.#missing.values().next().value;
   }
 
-  /** `null`: a session may have passed both firewalls unseen. */
+  /** Null if a session may have passed both firewalls unseen. */
   get survived(): number | null {
     return this.#uncertain.size > 0 ? null : this.#survived;
   }
@@ -76,13 +87,13 @@ export class PairSessions {
     const phases = sides.map(({ phase }) => phase);
     if (!phases.includes('established') || !phases.includes('lacking')) this.#missing.delete(key);
     else if (!this.#missing.has(key)) this.#missing.set(key, tNs);
-    // one that went with a firewall's power may yet be taken up by the other
+    // A session that disappeared when one firewall lost power may still continue on the other.
     const mayContinue =
       !phases.includes('ended') && sides.some((side) => hasCounted(side) || hasPassed(side));
     if (!mayContinue && !sides.some((side) => side.present)) this.#sessions.delete(key);
   }
 
-  /** A new connection reuses the ports, so the state of both sides is outdated. */
+  /** Resets both sides, because a new connection reuses the ports. */
   #reopen(session: PairSession): void {
     session.hasSurvived = false;
     for (const [member, side] of session.sides.entries()) {
@@ -135,7 +146,7 @@ function updateSide(
   { present, tcpState, packets, flows }: TrackedConnection,
 ): void {
   side.flows = flows;
-  // a reset is an answer too, and no sign of life
+  // A reset also counts as a reply packet, but does not show that the session is alive.
   if (packets !== null && tcpState !== TCP_STATE.CLOSE) {
     const has = (direction: 0 | 1): boolean =>
       side.counted[direction] || packets[direction] > side.packets[direction];

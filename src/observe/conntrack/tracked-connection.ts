@@ -1,9 +1,12 @@
 import type { TableEntry } from '../tables/table-mirror.ts';
 
-/** Of enum tcp_conntrack, linux/netfilter/nf_conntrack_tcp.h. Those from FIN_WAIT to CLOSE end a connection. */
+/**
+ * Values of enum tcp_conntrack in linux/netfilter/nf_conntrack_tcp.h. The states from FIN_WAIT to CLOSE end a
+ * connection.
+ */
 export const TCP_STATE = { SYN_SENT: 1, ESTABLISHED: 3, FIN_WAIT: 4, CLOSE: 8 } as const;
 
-/** A tracked connection, as `ConnectionMessage` of host/ctnetlink.ts describes it. */
+/** A conntrack entry. See `ConnectionMessage` for the fields. */
 export interface TrackedConnection extends TableEntry {
   readonly client: string;
   readonly server: string;
@@ -13,14 +16,16 @@ export interface TrackedConnection extends TableEntry {
   readonly isByPacket: boolean;
 }
 
-/** The TCP packets that have left a firewall since the last look, as `LeavingPackets` of host/leaving-packets.ts reads them. */
+/** The TCP packets that have left a firewall since the last poll, as read by `OutgoingFlowMonitor`. */
 export interface EgressSample {
   readonly flows: ReadonlySet<string>;
-  /** false: packets were missed, or left encrypted or encapsulated */
+  /** False if packets were missed, or left the firewall encrypted or encapsulated. */
   readonly isComplete: boolean;
 }
 
-/** 'lacking': a firewall with such an entry, or with none, would not let the session's packets pass. */
+/**
+ * 'lacking' means that the firewall would drop the session's packets, because its entry is missing or not established.
+ */
 export type ConnectionPhase = 'lacking' | 'established' | 'ended';
 
 export function getConnectionPhase(tcpState: number): ConnectionPhase {

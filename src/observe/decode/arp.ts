@@ -7,8 +7,8 @@ const ARP_BYTES = 28;
 const ETHERNET_IPV4 = [0, 1, 8, 0, 6, 4] as const;
 
 /**
- * RFC 826, Ethernet and IPv4 only. Gratuitous (RFC 5227 3): sender and target address are the same, request or reply.
- * `bytes` starts after the Ethernet header.
+ * Decodes ARP (RFC 826) for Ethernet and IPv4. A request or reply is gratuitous if its sender and target addresses are
+ * equal (RFC 5227 3). `bytes` starts after the Ethernet header.
  */
 export function decodeArp(bytes: Uint8Array): ArpBody | undefined {
   if (bytes.length < ARP_BYTES) return undefined;

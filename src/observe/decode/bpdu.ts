@@ -3,7 +3,7 @@ import type { FrameBody } from './frame.ts';
 
 type BpduBody = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 
-/** 802.1D-2004 9.3: where the fields are, from the protocol identifier on */
+/** Field offsets from the protocol identifier (802.1D-2004 9.3). */
 const OFFSET = {
   version: 2,
   type: 3,
@@ -16,7 +16,7 @@ const OFFSET = {
   maxAge: 29,
   helloTime: 31,
   forwardDelay: 33,
-  /** of a multiple spanning tree, 802.1Q 14.4 */
+  /** MSTP fields (802.1Q 14.4). */
   internalPathCost: 89,
   internalBridgeId: 93,
 } as const;
@@ -31,7 +31,10 @@ const TYPES: Readonly<Record<number, BpduBody['bpduType']>> = {
 const FLAG_TOPOLOGY_CHANGE = 0x01;
 const FLAG_TOPOLOGY_CHANGE_ACK = 0x80;
 
-/** A TCN says nothing but its type: its identifiers are '' and its times 0. `bytes` starts after the LLC header. */
+/**
+ * Decodes a BPDU. A TCN contains only its type, so its identifiers are '' and its times are 0. `bytes` starts after the
+ * LLC header.
+ */
 export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   if (bytes.length < TCN_BYTES || readUint16Be(bytes, 0) !== 0) return undefined;
   const bpduType = TYPES[bytes[OFFSET.type] ?? -1];
@@ -39,7 +42,8 @@ export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   if (bpduType === 'tcn') return { ...EMPTY, bpduType };
   if (bytes.length < CONFIG_BYTES) return undefined;
   const flags = bytes[OFFSET.flags] ?? 0;
-  // of several trees this is the common one: a region looks like one bridge there, the bridge itself stands behind
+  // For MSTP, decode the common tree. A region appears there as one bridge, and the real sender is in the internal
+  // fields.
   const isMstp = (bytes[OFFSET.version] ?? 0) >= MSTP.version && bytes.length >= MSTP.bytes;
   const internalCost = isMstp ? readUint32Be(bytes, OFFSET.internalPathCost) : 0;
   return {
@@ -73,12 +77,15 @@ const EMPTY: BpduBody = {
   forwardDelayMs: 0,
 };
 
-/** '8000.aac1ab000001', as sysfs and brctl write it: priority (with system id extension), then address */
+/**
+ * Formats a bridge ID like sysfs and brctl: the priority with the system ID extension, then the address
+ * ('8000.aac1ab000001').
+ */
 function readBridgeId(bytes: Uint8Array, offset: number): string {
   return `${readHexString(bytes, offset, 2)}.${readHexString(bytes, offset + 2, 6)}`;
 }
 
-/** Times are in 1/256 s. */
+/** BPDU times are in units of 1/256 s. */
 function readTimeMs(bytes: Uint8Array, offset: number): number {
   return (readUint16Be(bytes, offset) * 1000) / 256;
 }

@@ -1,6 +1,6 @@
 import { canonicalAddress } from '../../net/ip-address.ts';
 
-/** Reading of big-endian fields; the callers have checked that they are there. */
+/** Readers for big-endian fields. The caller must check that the field is within the buffer. */
 
 export function readUint16Be(bytes: Uint8Array, offset: number): number {
   return ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
@@ -10,17 +10,16 @@ export function readUint32Be(bytes: Uint8Array, offset: number): number {
   return readUint16Be(bytes, offset) * 0x1_0000 + readUint16Be(bytes, offset + 2);
 }
 
-/** 'aa:c1:ab:00:00:01' */
+/** Returns a string such as 'aa:c1:ab:00:00:01'. */
 export function readMacAddress(bytes: Uint8Array, offset: number): string {
   return readHexString(bytes, offset, 6, ':');
 }
 
-/** '10.0.0.1' */
 export function readIpv4Address(bytes: Uint8Array, offset: number): string {
   return bytes.subarray(offset, offset + 4).join('.');
 }
 
-/** 'fe80::1' */
+/** Returns the canonical form, such as 'fe80::1'. */
 export function readIpv6Address(bytes: Uint8Array, offset: number): string {
   const groups = Array.from({ length: 8 }, (_, k) =>
     readUint16Be(bytes, offset + 2 * k).toString(16),
@@ -42,7 +41,10 @@ export function readHexString(
   return text;
 }
 
-/** The Internet checksum's sum of 16-bit words (RFC 1071), not yet complemented: 0xffff where a checksum is right. */
+/**
+ * Returns the uncomplemented sum of 16-bit words for the Internet checksum (RFC 1071). It is 0xffff if the checksum is
+ * valid.
+ */
 export function onesComplementSum(bytes: Uint8Array, from: number, to: number, start = 0): number {
   let sum = start;
   for (let offset = from; offset < to; offset += 2) {

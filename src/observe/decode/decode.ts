@@ -7,20 +7,20 @@ import { decodeIp } from './ip.ts';
 import { decodeOspf } from './ospf.ts';
 import { decodeVrrp } from './vrrp.ts';
 
-/** A frame as the capture reports it (a RoomReport of type 'frame' is one). */
+/** A captured frame. A `LinkNamespaceReport` of type 'frame' has this shape. */
 export interface UndecodedFrame {
   readonly tNs: number;
   readonly link: string;
   readonly direction: Direction;
   readonly stage: 'in' | 'out';
-  /** from the Ethernet header on, possibly cut short */
+  /** The bytes from the start of the Ethernet header. They may be truncated. */
   readonly bytes: Uint8Array;
 }
 
 const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
 const MAX_TAGS = 3;
-/** 802.1Q 9.6: a tag with VLAN 0 says a priority, and no VLAN */
+/** A tag with VLAN ID 0 carries only a priority (802.1Q 9.6). */
 const PRIORITY_ONLY = 0;
 const MAX_802_3_LENGTH = 1500;
 const LLC_BYTES = 3;
@@ -33,7 +33,7 @@ const ETHER_TYPE = {
 } as const;
 const IP_PROTOCOL = { ospf: 89, vrrp: 112 } as const;
 
-/** Undefined: not a control frame that we know, or not a valid one. Never throws, whatever the bytes. */
+/** Returns undefined for a frame that is invalid or not a supported control frame. It never throws. */
 export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined {
   const { tNs, link, direction, stage, bytes } = captured;
   if (bytes.length < ETHERNET_BYTES) return undefined;
@@ -50,7 +50,7 @@ export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined 
   return { tNs, link, direction, stage, sourceMac, vlans, body };
 }
 
-/** `at`: where the Ethernet type is, behind all tags */
+/** @param offset the position of the EtherType, after all VLAN tags */
 function decodeBody(bytes: Uint8Array, offset: number): FrameBody | undefined {
   if (bytes.length < offset + 2) return undefined;
   const type = readUint16Be(bytes, offset);
@@ -65,7 +65,7 @@ function isTag(type: number): boolean {
   return type === ETHER_TYPE.tag || type === ETHER_TYPE.serviceTag;
 }
 
-/** 802.2 LLC: the spanning tree's SAP 0x42, unnumbered information. */
+/** Decodes 802.2 LLC. Spanning tree uses SAP 0x42 and unnumbered information frames. */
 function decodeLlc(bytes: Uint8Array): FrameBody | undefined {
   const isBpdu = bytes[0] === 0x42 && bytes[1] === 0x42 && bytes[2] === 0x03;
   return isBpdu ? decodeBpdu(bytes.subarray(LLC_BYTES)) : undefined;
@@ -78,7 +78,7 @@ function decodeIpPayload(bytes: Uint8Array): FrameBody | undefined {
   return undefined;
 }
 
-/** One line for people: 'VRRPv2 vrid 51 prio 150 from 10.0.0.2', 'VLAN 10: VRRPv2 ...'. */
+/** Returns a one-line summary, such as 'VRRPv2 vrid 51 prio 150 from 10.0.0.2' or 'VLAN 10: VRRPv2 ...'. */
 export function summarizeFrame(frame: ControlFrame): string {
   const { vlans } = frame;
   return `${vlans.length === 0 ? '' : `VLAN ${vlans.join('.')}: `}${summarizeBody(frame)}`;

@@ -1,7 +1,7 @@
 import { addressBytes } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address } from './bytes.ts';
 
-/* DNS messages as far as the fault and the probe `dns` need them: RFC 1035, 4.1. */
+/* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault and the `dns` probe need. */
 
 const HEADER_BYTES = 12;
 const TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
@@ -23,10 +23,10 @@ export interface DnsAddress {
 
 export interface DnsQuestion {
   readonly id: number;
-  /** lower case, without the last dot */
+  /** In lower case, without the trailing dot. */
   readonly name: string;
   readonly type: number;
-  /** where the question section ends */
+  /** The offset at which the question section ends. */
   readonly end: number;
 }
 
@@ -49,7 +49,7 @@ export function readHeader(message: Buffer): DnsHeader | undefined {
   };
 }
 
-/** The question of a query or an answer; undefined for what is none. */
+/** Returns the question of a query or response, or undefined if the message is malformed. */
 export function readQuestion(message: Buffer): DnsQuestion | undefined {
   if (message.length < HEADER_BYTES + 5 || message.readUInt16BE(4) !== 1) return undefined;
   const labels: string[] = [];
@@ -67,18 +67,21 @@ export function readQuestion(message: Buffer): DnsQuestion | undefined {
   return { id: message.readUInt16BE(0), name: labels.join('.'), type, end: offset + 4 };
 }
 
-/** Is it this name, or below it? */
+/** Returns whether a name is the zone itself or a subdomain of it. */
 export function isInDnsZone(name: string, zone: string): boolean {
   const top = zone.toLowerCase().replace(/\.$/u, '');
   return name === top || name.endsWith(`.${top}`);
 }
 
-/** An answer with an error and nothing else. */
+/** Builds a response that has an error code and no records. */
 export function buildErrorAnswer(query: Buffer, { end }: DnsQuestion, rcode: number): Buffer {
   return buildAnswer(query, end, rcode, Buffer.alloc(0), 0);
 }
 
-/** An answer with one address; undefined when it is not what was asked for (an A for an AAAA). */
+/**
+ * Builds a response with one address. Returns undefined if the address does not match the query type, such as IPv4 for
+ * AAAA.
+ */
 export function buildAddressAnswer(
   query: Buffer,
   { end, type }: DnsQuestion,
@@ -88,7 +91,7 @@ export function buildAddressAnswer(
   const bytes = addressBytes(address);
   if (type !== (bytes.length === 16 ? TYPE.AAAA : TYPE.A)) return undefined;
   const head = Buffer.alloc(12);
-  head.writeUInt16BE(0xc000 | HEADER_BYTES, 0); // the name of the question
+  head.writeUInt16BE(0xc000 | HEADER_BYTES, 0); // A pointer to the name in the question.
   head.writeUInt16BE(type, 2);
   head.writeUInt16BE(CLASS_IN, 4);
   head.writeUInt32BE(ttlS, 6);
@@ -104,14 +107,14 @@ function buildAnswer(
   count: number,
 ): Buffer {
   const head = Buffer.from(query.subarray(0, end));
-  // QR, the query's opcode and RD, RA; no authority, no additional records
+  // Set QR and RA, and copy the query's opcode and RD. There are no authority or additional records.
   head.writeUInt16BE(0x8080 | (query.readUInt16BE(2) & 0x7900) | rcode, 2);
   head.writeUInt16BE(count, 6);
   head.writeUInt32BE(0, 8);
   return Buffer.concat([head, records]);
 }
 
-/** The same message with another time to live in every record (but EDNS, which has flags there). */
+/** Returns a copy with a new TTL in every record, except for the EDNS record, which stores flags in that field. */
 export function withTtl(message: Buffer, ttlS: number): Buffer {
   const changed = Buffer.from(message);
   const question = readQuestion(message);
@@ -135,7 +138,10 @@ export function buildAddressQuery(id: number, name: string, type: AddressType): 
   return Buffer.concat([head, ...labels, Buffer.from([0, 0, TYPE[type], 0, CLASS_IN])]);
 }
 
-/** The first address of an answer; undefined for an error, and for an answer that is truncated or has none. */
+/**
+ * Returns the first address in a response. Returns undefined if the response is an error, is truncated or has no
+ * address.
+ */
 export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress | undefined {
   const flags = message.readUInt16BE(2) & (FLAG.response | FLAG.truncated | FLAG.rcode);
   if (flags !== FLAG.response) return undefined;
@@ -143,7 +149,7 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   const bytes = question.type === TYPE.A ? 4 : 16;
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
-  // an alias may expire before its address; a TTL with the top bit set is 0 (RFC 2181, 8)
+  // An alias may expire before its address. A TTL with the top bit set counts as 0 (RFC 2181, 8).
   const ttlS = Math.max(0, Math.min(...records.map(({ ttlAt }) => message.readInt32BE(ttlAt))));
   return {
     address: (question.type === TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
@@ -151,14 +157,14 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   };
 }
 
-/** The data of every answer record that has the type of the question. */
+/** Returns the data of every answer record whose type matches the question. */
 export function readAnswerData(message: Buffer, question: DnsQuestion): readonly Buffer[] {
   return readRecords(message, question, message.readUInt16BE(6))
     .filter(({ type }) => type === question.type)
     .map(({ data }) => data);
 }
 
-/** Whether the message holds every answer record that its header announces. */
+/** Returns whether the message contains every answer record that its header announces. */
 export function isCompleteAnswer(message: Buffer, question: DnsQuestion): boolean {
   const count = message.readUInt16BE(6);
   const records = readRecords(message, question, count);
@@ -170,12 +176,12 @@ export function isCompleteAnswer(message: Buffer, question: DnsQuestion): boolea
 
 interface DnsRecord {
   readonly type: number;
-  /** where its TTL is in the message */
+  /** The offset of the TTL field in the message. */
   readonly ttlAt: number;
   readonly data: Buffer;
 }
 
-/** The first `count`, as far as the message has them. */
+/** Returns the first `count` records, or fewer if the message ends earlier. */
 function readRecords(message: Buffer, { end }: DnsQuestion, count: number): readonly DnsRecord[] {
   const records: DnsRecord[] = [];
   for (let next = end; records.length < count;) {

@@ -1,23 +1,26 @@
 import type { Direction } from '../../desired-state/desired-effect.ts';
 import type { IpFamily } from '../../net/ip-address.ts';
 
-/** A decoded control frame, on the wire that it was seen on. `in`: before any fault; `out`: after drop and delay. */
+/**
+ * A decoded control frame and the link on which it was captured. Stage `in` is before any fault, and `out` is after
+ * drops and delays.
+ */
 export interface ControlFrame {
   readonly tNs: number;
   readonly link: string;
   readonly direction: Direction;
   readonly stage: 'in' | 'out';
   readonly sourceMac: string;
-  /** its VLAN tags, the outermost first */
+  /** The VLAN tags, outermost first. */
   readonly vlans: readonly number[];
   readonly body: FrameBody;
 }
 
-/** Two routers become neighbours only where they agree on these: RFC 2328 10.5 and 10.6, RFC 5340 4.2.2.1. */
+/** The parameters that must match for two routers to become neighbors (RFC 2328 10.5 and 10.6, RFC 5340 4.2.2.1). */
 export interface OspfAdjacencyParams {
   readonly 'hello interval'?: string;
   readonly 'dead interval'?: string;
-  /** version 2 */
+  /** OSPFv2 only. */
   readonly 'network mask'?: string;
   readonly 'authentication type'?: string;
   readonly MTU?: string;
@@ -61,7 +64,7 @@ export type FrameBody =
       readonly area: string;
       readonly source: string;
       readonly neighbors: readonly string[];
-      /** what the sender demands of a neighbour, as a hello or the first database description says it */
+      /** The parameters that a neighbor must match, from a hello or the first database description. */
       readonly demands?: OspfAdjacencyParams;
     }
   | {

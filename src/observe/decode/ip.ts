@@ -1,18 +1,18 @@
 import type { IpFamily } from '../../net/ip-address.ts';
 import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
 
-/** What a packet of either version of IP carries. */
+/** A decoded IPv4 or IPv6 packet. */
 export interface IpPacket {
   readonly family: IpFamily;
-  /** behind extension and authentication headers */
+  /** The protocol after any extension and authentication headers. */
   readonly ipProtocol: number;
   readonly source: string;
   readonly destination: string;
-  /** without Ethernet padding; cut short where the capture was */
+  /** The payload without Ethernet padding. It is truncated if the capture was. */
   readonly payload: Uint8Array;
-  /** the capture has all of the payload */
+  /** Whether the capture contains the whole payload. */
   readonly isComplete: boolean;
-  /** sum over a pseudo header (RFC 793 3.1, RFC 8200 8.1) for so many bytes, for checksums that include it */
+  /** Returns the sum of the pseudo header (RFC 793 3.1, RFC 8200 8.1) for a payload of this length. */
   pseudoHeaderSum(bytes: number): number;
 }
 
@@ -20,12 +20,12 @@ const IPV4_HEADER_BYTES = 20;
 const IPV6_HEADER_BYTES = 40;
 const HEADER = { hopByHop: 0, routing: 43, fragment: 44, authentication: 51, options: 60 } as const;
 
-/** Undefined for anything but the first fragment, and for a header that whom it would reach drops too. */
+/** Returns undefined for any fragment after the first, and for a header that the receiver would also drop. */
 export function decodeIp(bytes: Uint8Array): IpPacket | undefined {
   return (bytes[0] ?? 0) >> 4 === 6 ? decodeIpv6(bytes) : decodeIpv4(bytes);
 }
 
-/** RFC 791 */
+/** See RFC 791. */
 function decodeIpv4(bytes: Uint8Array): IpPacket | undefined {
   if (bytes.length < IPV4_HEADER_BYTES) return undefined;
   const first = bytes[0] ?? 0;
@@ -47,7 +47,7 @@ function decodeIpv4(bytes: Uint8Array): IpPacket | undefined {
   };
 }
 
-/** RFC 8200 */
+/** See RFC 8200. */
 function decodeIpv6(bytes: Uint8Array): IpPacket | undefined {
   if (bytes.length < IPV6_HEADER_BYTES) return undefined;
   const totalBytes = IPV6_HEADER_BYTES + readUint16Be(bytes, 4);
@@ -64,7 +64,7 @@ function decodeIpv6(bytes: Uint8Array): IpPacket | undefined {
   };
 }
 
-/** Past the headers that stand between IP and what it carries; those of a later fragment end the way. */
+/** Skips the headers between IP and its payload. It stops at the fragment header of a non-initial fragment. */
 function skipExtensionHeaders(
   first: number,
   payload: Uint8Array,
@@ -85,7 +85,7 @@ function getExtensionHeaderBytes(ipProtocol: number, bytes: Uint8Array): number 
     case HEADER.options:
       return 8 + 8 * (bytes[1] ?? 0);
     case HEADER.authentication:
-      // RFC 4302 2.2
+      // See RFC 4302 2.2.
       return 8 + 4 * (bytes[1] ?? 0);
     case HEADER.fragment:
       return (readUint16Be(bytes, 2) & 0xfff8) === 0 ? 8 : undefined;

@@ -4,7 +4,7 @@ import type { IpPacket } from './ip.ts';
 
 type OspfBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
 
-/** RFC 2328 A.3.1, in order of the type's number from 1 */
+/** The packet types of RFC 2328 A.3.1, in numeric order from 1. */
 const TYPES = [
   'hello',
   'database-description',
@@ -12,13 +12,13 @@ const TYPES = [
   'link-state-update',
   'link-state-ack',
 ] as const;
-/** RFC 2328 A.3.1, RFC 5340 A.3.1 */
+/** See RFC 2328 A.3.1 and RFC 5340 A.3.1. */
 const HEADER_BYTES = { 2: 24, 3: 16 } as const;
-/** what a hello says before it lists its neighbours: the same length in both versions */
+/** The length of a hello before its neighbor list. It is the same in both versions. */
 const HELLO_BYTES = 20;
 const CRYPTOGRAPHIC = 2;
 
-/** Neighbours are those of a hello, as far as the capture goes. */
+/** Decodes an OSPF packet. For a hello, the neighbor list is limited to the captured bytes. */
 export function decodeOspf(packet: IpPacket): OspfBody | undefined {
   const bytes = packet.payload;
   const version = packet.family === 'ipv4' ? 2 : 3;
@@ -51,7 +51,7 @@ interface OspfPacketLayout {
   readonly end: number;
 }
 
-/** RFC 2328 A.3.2 and A.3.3, RFC 5340 A.3.2 and A.3.3 */
+/** See RFC 2328 A.3.2 and A.3.3, and RFC 5340 A.3.2 and A.3.3. */
 function readAdjacencyParams(
   bytes: Uint8Array,
   { version, packetType, headerBytes: offset, end }: OspfPacketLayout,
@@ -88,8 +88,9 @@ function readNeighbors(bytes: Uint8Array, first: number, end: number): readonly 
 }
 
 /**
- * Version 2: over the packet without its 8 bytes of authentication (D.4); cryptographic authentication has none. Version
- * 3: with a pseudo header, over the packet or, where the kernel made it, over a trailer as well.
+ * In version 2, the checksum covers the packet without its 8 authentication bytes (RFC 2328 D.4), and cryptographic
+ * authentication has no checksum. In version 3, it covers a pseudo header and the packet, and also the trailer if the
+ * kernel computed it.
  */
 function isChecksumValid(packet: IpPacket, length: number): boolean {
   const bytes = packet.payload;

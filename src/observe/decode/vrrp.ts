@@ -6,12 +6,15 @@ type VrrpBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
 const HEADER_BYTES = 8;
 const ADVERTISEMENT = 1;
-/** version 2 over IPv4 ends with authentication data (RFC 3768 5.3.10) */
+/** Version 2 over IPv4 ends with authentication data (RFC 3768 5.3.10). */
 const AUTHENTICATION_BYTES = 8;
-/** 224.0.0.18 */
+/** The checksum contribution of the group address 224.0.0.18. */
 const GROUP_SUM = 0xe000 + 0x0012;
 
-/** VRRPv2 (RFC 3768 5.1; whole seconds) and VRRPv3 (RFC 9568 5.1; hundredths, 12 bits), over IPv4 and IPv6. */
+/**
+ * Decodes VRRPv2 (RFC 3768 5.1, interval in seconds) and VRRPv3 (RFC 9568 5.1, 12-bit interval in centiseconds), over
+ * IPv4 and IPv6.
+ */
 export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
   const bytes = packet.payload;
   if (bytes.length < HEADER_BYTES) return undefined;
@@ -41,9 +44,9 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
 }
 
 /**
- * Over IPv4 the checksum is that of the advert alone: what keepalived's `auth_hmac` puts behind it is outside. Its
- * pseudo header, which version 3 has, can be left out (`v3_checksum_as_v2`), or name the group where the packet goes to
- * one router (`unicast` of old versions). Over IPv6 the kernel makes the checksum, over everything that is sent.
+ * Over IPv4, the checksum covers only the advertisement, without the trailer that keepalived's `auth_hmac` appends. The
+ * pseudo header of version 3 may be omitted (`v3_checksum_as_v2`), or may contain the multicast group even in a unicast
+ * packet (`unicast` in old versions). Over IPv6, the kernel computes the checksum over the whole payload.
  */
 function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean {
   const bytes = packet.payload;

@@ -11,11 +11,11 @@ import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 
-/** The lines of one adjacency: the neighbour's name, and others that are indented further. */
+/** Matches one adjacency: the neighbor's name, and the more deeply indented lines after it. */
 const ADJACENCY =
   /^ +(\S+) *\n +Interface: (\S+), Level: (\d), State: (\w+).*\n.* Last: (.*) ago\n(?: {4}.*\n)*? +SNPA: ([\da-f.]{14}).*(?:\n+ {4}.*)*/gm;
 const HEADING = /^(?:Area .*:|\s*|.*[Nn]ot enabled.*)$/;
-/** six spaces, for the MAC address of a point-to-point neighbour */
+/** Six spaces, which isisd shows as the MAC address of a point-to-point neighbor. */
 const NO_SNPA = '2020.2020.2020';
 
 const STATE_NAMES: Readonly<Record<string, AdjacencyState>> = {
@@ -33,7 +33,10 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
   s: 1,
 };
 
-/** Of '1m5s', or '-' for none. It is a difference of whole seconds, so it may be one too many. */
+/**
+ * Parses a lower bound from '1m5s', or from '-' for zero. The value is a difference of whole seconds, so it may be one
+ * second too high.
+ */
 function parseMinUptimeNs(text: string): number | undefined {
   if (!/^(?:-|(?:\d+[wdhms])+)$/.test(text)) return undefined;
   const parts = [...text.matchAll(/(\d+)(\D)/g)];
@@ -44,8 +47,8 @@ function parseMinUptimeNs(text: string): number | undefined {
 }
 
 /**
- * The answer to `show isis vrf all neighbor detail`. In the brief form a long name runs into the next column, and the JSON
- * form of FRR 8 has only one neighbour for each interface.
+ * Parses the response to `show isis vrf all neighbor detail`. In the brief form, a long name runs into the next column.
+ * The JSON form in FRR 8 has only one neighbor per interface.
  */
 function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefined {
   const rest = text.replace(ADJACENCY, '').split('\n');
@@ -61,13 +64,13 @@ function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefine
   }));
 }
 
-/** enum isis_adj_state: unknown, initializing, up, down */
+/** The values of enum isis_adj_state: unknown, initializing, up, down. */
 const STATES: readonly AdjacencyState[] = ['none', 'initializing', 'up', 'none'];
 const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
-/** isisd drops the adjacencies of the circuit without a line for each */
+/** isisd drops the adjacencies of the circuit without logging each one. */
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
 
-/** Lines name the neighbour only with `log-adjacency-changes`, which is configuration. */
+/** The lines name the neighbor only if `log-adjacency-changes` is configured. */
 function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefined {
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
@@ -75,7 +78,7 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
   return { from: STATES[Number(from)] ?? 'none', to: STATES[Number(to)] ?? 'none', reason };
 }
 
-/** Only the configuration shows it, and leaves out the default. */
+/** The interval appears only in the configuration, which omits the default value. */
 const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_SECOND;
 const configured = createTextTimerRule(
   'LSP generation',

@@ -9,15 +9,15 @@ import type { ReportUnknown } from '../unknown-reasons.ts';
 import { ADJACENCY_STATES, type AdjacencyState, type IsisParams } from './isis.ts';
 
 export interface IsisAdjacency extends RoutingSession {
-  /** the neighbour's system id, or its host name once an LSP has told it */
+  /** The neighbor's system ID, or its host name once an LSP has announced it. */
   readonly system: string;
   readonly interface: string;
   readonly state: AdjacencyState;
-  /** absent on a point-to-point circuit, which has one adjacency for both levels */
+  /** Absent on a point-to-point circuit, which has one adjacency for both levels. */
   readonly lan?: { readonly level: number; readonly mac: string };
 }
 
-/** Adjacencies as each daemon tells them, and interfaces, in; the signals of isis.ts out. */
+/** Turns the daemons' adjacency tables and the link reports into the signals of the `isis` observer. */
 export class IsisReducer extends SessionReducer<IsisAdjacency> {
   readonly #peers: PeerResolver;
   readonly #locator: LanLocator;
@@ -46,7 +46,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
             interface: name,
             hostname: system,
           });
-          // on a tunnel only the host name identifies the neighbour
+          // On a tunnel, only the host name identifies the neighbor.
           return found.length === 0 && lan === undefined ? [system] : found;
         },
         sharedId(node, row) {

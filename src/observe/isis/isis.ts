@@ -7,7 +7,7 @@ import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
 
-/** In order; 'none': the daemon has no such adjacency. */
+/** The states in order. 'none' means that the daemon has no such adjacency. */
 export const ADJACENCY_STATES = ['none', 'initializing', 'up'] as const;
 export type AdjacencyState = (typeof ADJACENCY_STATES)[number];
 

@@ -8,13 +8,15 @@ import {
 } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
-/** Link reports in, `<id>.carrier[..]`, `<id>.up[..]` and `<id>.up` out. What was never reported stays unknown. */
+/**
+ * Turns link reports into `<id>.carrier[..]`, `<id>.up[..]` and `<id>.up`. An endpoint without a report stays unknown.
+ */
 export class LinkReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #linkByEndpoint = new Map<string, TopologyLink>();
   readonly #carrier = new Map<string, boolean>();
-  /** of all ends */
+  /** The number of endpoints that are down. */
   #downCount = 0;
 
   constructor(id: string, params: LinkParams, topology: Topology, set: SetSignal) {
@@ -47,7 +49,7 @@ export class LinkReducer {
     });
   }
 
-  /** One end that is down decides, whatever the others are. */
+  /** One endpoint that is down makes the signal false, even if others are unknown. */
   #setUp(
     path: string,
     tNs: number,

@@ -18,7 +18,7 @@ const schema = z.strictObject({
 
 export type LinkParams = Readonly<z.output<typeof schema>>;
 
-/** Links as the nodes at their ends see them: administrative state and carrier, from netlink events in the nodes. */
+/** Observes the administrative state and carrier of links, from netlink events in the nodes at their ends. */
 export const link: ObserverKind<LinkParams> = {
   name: 'link',
   about: 'tracks the carrier and administrative state of links, as the nodes see them',

@@ -13,17 +13,17 @@ interface BirdNeighbor extends OspfNeighbor {
   readonly instance: string;
 }
 
-/** router id, priority, state/role, time until it is dead, interface, address */
+/** The columns are router ID, priority, state/role, dead time, interface and address. */
 const NEIGHBOR_ROW = /^([\d.]+)\s+\d+\s+([\w-]+)\/\w+\s+\S+\s+(\S+)\s+(\S+)/;
 const STATE_LINE = /^(\S+): Neighbor (\S+) on (\S+) changed state from (\S+) to (\S+)/;
-/** by the message before the change */
+/** The reasons, by the message that precedes the state change. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
   [/: Inactivity timer expired/, 'dead interval expired'],
   [/: BFD session down/, 'BFD down'],
   [/: Removing interface/, 'interface down'],
 ];
 
-/** BIRD forgets a neighbour that is Down. */
+/** BIRD deletes a neighbor that is Down. */
 const STATES: Readonly<Record<string, OspfNeighborState>> = {
   Down: 'none',
   Attempt: 'attempt',
@@ -38,7 +38,7 @@ const STATES: Readonly<Record<string, OspfNeighborState>> = {
 function parseNeighbors(response: string, version: 2 | 3): readonly BirdNeighbor[] {
   return parseInstanceRows(response, NEIGHBOR_ROW, 'Router ID').flatMap(
     ([instance = '', routerId = '', state = '', name = '', address = '']) => {
-      // OSPFv3 that carries IPv4 (RFC 5838)
+      // Skip OSPFv3 that carries IPv4 (RFC 5838).
       if (version === 2 && getIpFamily(address) === 'ipv6') return [];
       return {
         instance,
@@ -69,12 +69,12 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdNeighbor> 
   };
 }
 
-/** Stub interfaces show timers too, which decide nothing. */
+/** Skips stub interfaces, which also show timers that have no effect. */
 function interfaceTimerPattern(label: string): RegExp {
   return new RegExp(`State: (?!Loopback|Down)\\w+\\n(?:\\t.*\\n)*?\\t${label} timer: (\\d+)`, 'g');
 }
 
-/** An instance with an IPv4 channel counts as OSPFv2. Only the addresses of its neighbours show that it is OSPFv3. */
+/** An instance with an IPv4 channel counts as OSPFv2. Only its neighbors' addresses show that it is really OSPFv3. */
 function findIpv4OverV3(v2Response: string): string | undefined {
   const hasIpv6Neighbor = /\sfe80:\S*\s*$/m.test(v2Response);
   return hasIpv6Neighbor ? 'runs OSPFv3 for IPv4 (RFC 5838), which is not observed' : undefined;

@@ -13,7 +13,7 @@ import {
   type OspfNeighbor,
 } from './ospf-neighbors.ts';
 
-/** Events of RFC 2328 10.2 that end an adjacency. */
+/** The events from RFC 2328 10.2 that end an adjacency. */
 const REASONS: Readonly<Record<string, string>> = {
   InactivityTimer: 'dead interval expired, or BFD down',
   KillNbr: 'interface down or neighbor reset',
@@ -26,7 +26,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 const NEIGHBOR_LINE = /^NSM\[(\S+):[^\s:]+\]: State change (\S+) -> (\S+) \((\S+)\)/;
 const NEIGHBOR6_LINE = /^Neighbor state change (\S+) .*\[(\w+)\]->\[(\w+)\] \((\S+)\)/;
-/** ospf6d drops the neighbours of the interface without a line for each */
+/** ospf6d drops the neighbors of the interface without logging each one. */
 const INTERFACE6_DOWN_LINE = /^Interface Event \S+: \[InterfaceDown\]/;
 
 function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighbor> | undefined {
@@ -35,13 +35,13 @@ function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighb
   return {
     key,
     from: FRR_OSPF_STATES[from] ?? 'none',
-    // tables leave out neighbours that are Down
+    // The tables omit neighbors that are Down.
     to: to === 'Down' ? 'none' : (FRR_OSPF_STATES[to] ?? 'none'),
     reason: REASONS[event] ?? event,
   };
 }
 
-/** Loopbacks and passive interfaces show timers too, which decide nothing. */
+/** Loopbacks and passive interfaces also show timers, which have no effect. */
 function sendsHellos({
   networkType,
   type,
@@ -67,7 +67,7 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     createLogParser: () => (line) => toChange(NEIGHBOR_LINE.exec(line)),
     hasStayedUp: hasMinUptime,
   },
-  // `debug ospf event` would tell the start of SPF, with several lines for each vertex and each hello
+  // `debug ospf event` would log the start of SPF, but also several lines for each vertex and each hello.
   stepDebugs: ['debug ospf lsa install', 'debug ospf zebra redistribute'],
   steps: [
     {

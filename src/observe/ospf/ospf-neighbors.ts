@@ -3,16 +3,16 @@ import { parseJsonDocuments, parseDaemonJson } from '../clients/parse-json.ts';
 import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
-/** One line of a daemon's neighbour table. */
+/** One row of a daemon's neighbor table. */
 export interface OspfNeighbor {
   readonly routerId: string;
-  /** of the neighbour, on the shared network; '' of version 3, which does not say it */
+  /** The neighbor's address on the shared network. Empty for OSPFv3, which does not report it. */
   readonly address: string;
   readonly interface: string;
-  /** our own address on that interface; '' as well */
+  /** The local address on that interface. Empty if the daemon does not report it. */
   readonly localAddress: string;
   readonly state: OspfNeighborState;
-  /** since it last moved up a state, where the daemon tells that */
+  /** The time since the neighbor last advanced to a higher state, if the daemon reports it. */
   readonly uptimeNs?: number;
 }
 
@@ -29,10 +29,10 @@ export const FRR_OSPF_STATES: Readonly<Record<string, OspfNeighborState>> = {
   Full: 'full',
 };
 
-/** ospfd has these states besides those of RFC 2328. They are not neighbours. */
+/** ospfd has these states in addition to those of RFC 2328. Rows in these states are not neighbors. */
 const PSEUDO_STATES = ['Deleted', 'DependUpon'];
 
-/** Up to FRR 8 a line has `state` and `address`. Later releases have only `nbrState` and `ifaceAddress`. */
+/** Up to FRR 8, a row has `state` and `address`. Later releases have only `nbrState` and `ifaceAddress`. */
 const rowSchema = z.object({
   nbrState: z.string().optional(),
   state: z.string().default(''),
@@ -41,13 +41,13 @@ const rowSchema = z.object({
   ifaceName: z.string(),
   upTimeInMsec: z.number().optional(),
 });
-/** by VRF and router id */
+/** The neighbors, by VRF and router ID. */
 const vrfsSchema = z.record(
   z.string(),
   z.object({ neighbors: z.record(z.string(), z.array(rowSchema)) }),
 );
 
-/** The answer to `show ip ospf vrf all neighbor json`. Undefined when it is no such answer. */
+/** Parses the response to `show ip ospf vrf all neighbor json`. Returns undefined if the text has another format. */
 export function parseOspfNeighbors(text: string): readonly OspfNeighbor[] | undefined {
   const response = vrfsSchema.safeParse(parseDaemonJson(text)).data;
   if (response === undefined) return undefined;
@@ -64,7 +64,10 @@ const row6Schema = z.object({
 });
 const vrfs6Schema = z.array(z.object({ neighbors: z.array(row6Schema) }));
 
-/** The answer to `show ipv6 ospf6 vrf all neighbor json`: one object for each VRF, and nothing without OSPFv3. */
+/**
+ * Parses the response to `show ipv6 ospf6 vrf all neighbor json`. It has one object per VRF, and none if OSPFv3 is not
+ * running.
+ */
 export function parseOspf6Neighbors(text: string): readonly OspfNeighbor[] | undefined {
   if (/^% OSPFv3 is not (?:running|enabled)/.test(text)) return [];
   return vrfs6Schema.safeParse(parseJsonDocuments(text)).data?.flatMap(({ neighbors }) =>
@@ -80,10 +83,10 @@ export function parseOspf6Neighbors(text: string): readonly OspfNeighbor[] | und
 }
 
 function toNeighbors(routerId: string, row: z.infer<typeof rowSchema>): readonly OspfNeighbor[] {
-  // 'Full/DR'
+  // For example 'Full/DR'.
   const name = (row.nbrState ?? row.state).replace(/\/.*/, '');
   if (PSEUDO_STATES.includes(name)) return [];
-  // 'eth1:10.0.12.1'
+  // For example 'eth1:10.0.12.1'.
   const { ifaceName: label, upTimeInMsec: uptimeMs } = row;
   const colon = label.lastIndexOf(':');
   return [
@@ -98,7 +101,7 @@ function toNeighbors(routerId: string, row: z.infer<typeof rowSchema>): readonly
   ];
 }
 
-/** Of '01:02:03', or '4d01:02:03'. */
+/** Parses a duration such as '01:02:03' or '4d01:02:03'. */
 function parseUptime(duration: string): Pick<OspfNeighbor, 'uptimeNs'> {
   const [, days = 0, hours, minutes, seconds] =
     /^(?:(\d+)d)?(\d+):(\d+):(\d+)$/.exec(duration) ?? [];

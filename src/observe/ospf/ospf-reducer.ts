@@ -28,10 +28,10 @@ import {
 import { SessionTally, type RouterContribution } from '../session-tally.ts';
 import { instancePath } from '../signal-path.ts';
 
-/** of interfaces that lead to no wire */
+/** The location of interfaces that lead to no lab link. */
 const UNKNOWN_LOCATION: LanLocation = '-';
 
-/** An end that sends hellos: in one VLAN, or in any VLAN if there is no `place`. */
+/** An endpoint that sends hellos in one VLAN, or in any VLAN if no location is set. */
 interface HelloSender {
   readonly interface: string;
   readonly location: LanLocation | undefined;
@@ -40,39 +40,42 @@ interface HelloSender {
 type OspfFrameBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
 type AnnouncedOspfParams = OspfAdjacencyParams & { readonly area: string };
 
-/** Neighbour tables, addresses and hellos in; the signals of ospf.ts out. */
+/** Turns neighbor tables, addresses and hellos into the signals of the `ospf` observer. */
 export class OspfReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #pairs: readonly (readonly [string, string])[];
-  /** null: its daemon has not answered (yet, or any more) */
+  /** The neighbor tables, by node. Null while the daemon does not respond. */
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
   readonly #locator: LanLocator;
   readonly #version: 2 | 3;
-  /** by place and address, by place and router id: both are unique in one network, and a lab can have several */
+  /**
+   * The nodes by location and address, and by location and router ID. Addresses and IDs are unique only within one
+   * network.
+   */
   readonly #nodeByAddress = new Map<string, string>();
   readonly #nodeByRouterId = new Map<string, string>();
-  /** By LAN and router id, for a neighbour behind a switch that changes VLAN tags. */
+  /** The nodes by LAN and router ID, for a neighbor behind a switch that changes VLAN tags. */
   readonly #nodesInLan = new Map<string, Set<string>>();
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #segmentByEndpoint = new Map<string, number>();
-  /** ends that sent hellos, by segment, and by segment and place */
+  /** The endpoints that have sent hellos, by segment, and by segment and location. */
   readonly #speakers = new Map<string, Map<string, TopologyEndpoint>>();
   readonly #lastHello = new Map<string, number>();
-  /** by who heard it and whom: the last hello, on whichever link, and the gap that is told */
+  /** The last hello on any link and the published gap, by receiver and sender. */
   readonly #hellos = new Map<
     string,
     { readonly tNs: number; readonly usualNs: number; gapNs: number }
   >();
-  /** what each end has said of itself, by its name */
+  /** The parameters that each endpoint has announced, by endpoint name. */
   readonly #announcedParams = new Map<string, AnnouncedOspfParams>();
-  /** by node: its ends that sent hellos on a segment where another router did too */
+  /** Each node's endpoints that have sent hellos on a segment where another router did too. */
   readonly #helloSenders = new Map<string, HelloSender[]>();
-  /** by node: its adjacencies that were complete once */
+  /** Each node's adjacencies that have ever been Full. */
   readonly #everComplete = new Map<string, Set<string>>();
   readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
   readonly #tally: SessionTally;
-  /** routers whose share of the whole lab's signals has to be worked out again */
+  /** The routers whose contribution to the totals must be recomputed. */
   readonly #stale = new Set<string>();
 
   constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
@@ -134,9 +137,8 @@ export class OspfReducer {
   }
 
   /**
-   * The neighbours that a daemon tells; one that does not run has none.
-   *
-   * @param sinceNs of no answer: since when there is none
+   * Handles a daemon's neighbor table. A daemon that is not running has no neighbors.
+   * @param sinceNs if there is no response, the time since which it has been missing
    */
   onAnswer(
     node: string,
@@ -147,7 +149,7 @@ export class OspfReducer {
     const table = response === 'down' ? [] : response;
     if (!this.#tables.has(node)) return;
     if (!isSameTable(this.#tables.get(node), table)) {
-      // both the neighbours that it had and those that it has
+      // Mark both the old and the new neighbors.
       this.#markStale(node);
       this.#tables.set(node, table);
       this.#markStale(node);
@@ -163,7 +165,7 @@ export class OspfReducer {
     this.#tally.publish(tNs, sinceNs);
   }
 
-  /** What changes in a router concerns it and its neighbours only. */
+  /** Marks a router and its neighbors for recomputation. A change in a router affects no other nodes. */
   #markStale(node: string): void {
     const neighbors = (this.#tables.get(node) ?? []).flatMap(
       (row) => this.#findNeighborNode(node, row) ?? [],
@@ -174,7 +176,7 @@ export class OspfReducer {
     }
   }
 
-  /** Routers that could be neighbours and are not, and why, as far as their own packets tell. */
+  /** Describes the routers that could be adjacent but are not, with the reason if their packets show it. */
   describeMissing(): readonly string[] {
     const unresponsive = [...this.#tables].flatMap(([node, table]) =>
       table === null ? [node] : [],
@@ -271,7 +273,10 @@ export class OspfReducer {
     this.#set(path, gapNs, tNs);
   }
 
-  /** The gap before the last hello says nothing of the time since: it grows with each hello that does not come. */
+  /**
+   * Lets the hello gap grow while hellos are missing. The gap before the last hello does not describe the time after
+   * it.
+   */
   #publishGrowingGap(path: string, nowNs: number): void {
     const last = this.#hellos.get(path);
     if (last === undefined) return;
@@ -282,7 +287,9 @@ export class OspfReducer {
     this.#set(path, silentNs, nowNs, reportedUntilNs);
   }
 
-  /** Where an interface is; a place of their own for those that lead to no wire that is known (tunnels). */
+  /**
+   * Returns the locations of an interface. Interfaces without a known link, such as tunnels, share a special location.
+   */
   #getLocations(node: string, name: string): readonly LanLocation[] {
     const found = this.#locator.locateInterface(node, name);
     return found.length === 0 ? [UNKNOWN_LOCATION] : found;
@@ -322,7 +329,7 @@ export class OspfReducer {
     return OSPF_NEIGHBOR_STATES[Math.max(0, ...ranks)] ?? 'none';
   }
 
-  /** Adjacencies of a router whose both ends (one, where the other is not watched) are in such a state. */
+  /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */
   #adjacencies(
     node: string,
     matchesState: (state: OspfNeighborState) => boolean,
@@ -339,11 +346,11 @@ export class OspfReducer {
       );
       if (otherTable !== undefined && mutual === undefined) continue;
       const { address, routerId } = neighbor;
-      // BIRD does not say its own
+      // BIRD does not report its local address.
       const localAddress = neighbor.localAddress || (mutual?.address ?? '');
-      // version 3 says no addresses: there the routers are the ends
+      // OSPFv3 reports no addresses, so the routers identify the ends.
       const ends = address === '' ? [node, other ?? routerId] : [localAddress, address];
-      // both ends must arrive at the same name, even if they use different VLAN tags
+      // Both ends must compute the same name, even if they use different VLAN tags.
       const remoteLocations =
         other === undefined || mutual === undefined
           ? []
@@ -357,7 +364,7 @@ export class OspfReducer {
     return found;
   }
 
-  /** Do two lines, each in the table of a router, speak of one adjacency? */
+  /** Returns whether two rows from the tables of two routers describe the same adjacency. */
   #isSameAdjacency(
     [node, line]: readonly [string, OspfNeighbor],
     [other, response]: readonly [string | undefined, OspfNeighbor],
@@ -368,7 +375,7 @@ export class OspfReducer {
         ? this.#findNeighborNode(other, response) === node
         : response.address === line.localAddress;
     if (!isMutual) return false;
-    // VRFs and unnumbered links repeat addresses, so the place must match too, unless a switch changes the tags
+    // VRFs and unnumbered links reuse addresses, so the location must match too, unless a switch changes the tags.
     const [localLocations, remoteLocations] = [
       this.#getLocations(node, line.interface),
       this.#getLocations(other, response.interface),
@@ -385,7 +392,10 @@ export class OspfReducer {
     );
   }
 
-  /** Complete: nobody on the way up; nobody missing who was complete before; every end that talks to another has a Full one. */
+  /**
+   * Computes a router's contribution to the totals. It is complete if no adjacency is still forming, none that was Full
+   * is missing, and every endpoint that exchanges hellos has a Full adjacency.
+   */
   #getContribution(node: string): RouterContribution | null {
     const table = this.#tables.get(node);
     if (table == null) return null;
@@ -398,7 +408,7 @@ export class OspfReducer {
     );
     const hasFull = (helloSender: HelloSender): boolean =>
       fullWires.some((wire) => carries(wire, helloSender));
-    // an adjacency with a silent router is not confirmed, but neither is it known to be lost
+    // An adjacency with an unresponsive router is not confirmed, but it is not known to be lost either.
     const unconfirmed = table.filter(
       (row) => this.#tables.get(this.#findNeighborNode(node, row) ?? '') === null,
     );
@@ -410,8 +420,8 @@ export class OspfReducer {
   }
 
   /**
-   * A router that also speaks from a second address on the same network (the shared one of a gateway pair) is heard twice,
-   * and one adjacency is all that there can be.
+   * Returns whether a row duplicates a Full adjacency. A router that also sends from a second address on the same
+   * network, such as the shared address of a gateway pair, appears twice but can form only one adjacency.
    */
   #isDuplicate(node: string, neighbor: OspfNeighbor): boolean {
     const other = this.#findNeighborNode(node, neighbor);
@@ -441,17 +451,19 @@ function isSameTable(a: OspfNeighborTable, b: OspfNeighborTable): boolean {
   return text(a) === text(b);
 }
 
-/** Full, or 2-Way: two routers that are neither DR nor BDR stay there (RFC 2328 10.4). */
+/**
+ * Returns whether the state is Full or 2-Way. Two routers that are neither DR nor BDR stay in 2-Way (RFC 2328 10.4).
+ */
 function isSettled(state: OspfNeighborState): boolean {
   return state === 'full' || state === 'two-way';
 }
 
-/** '0.0.0.7' is written 7 */
+/** Shortens '0.0.0.7' to '7'. */
 function formatArea(area: string): string {
   return area.replace(/^0\.0\.0\./, '');
 }
 
-/** 'their areas are 0 and 7'; '' where they agree, as far as they have said. */
+/** Returns a text such as 'their areas are 0 and 7', or '' if all announced parameters match. */
 function describeMismatch(a: AnnouncedOspfParams, b: AnnouncedOspfParams): string {
   const keys = [
     ...new Set([...Object.keys(a), ...Object.keys(b)]),

@@ -8,7 +8,7 @@ import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
 
-/** Neighbour states of RFC 2328 10.1, in order; 'none': the daemon knows no such neighbour. */
+/** The neighbor states of RFC 2328 10.1, in order. 'none' means that the daemon has no such neighbor. */
 export const OSPF_NEIGHBOR_STATES = [
   'none',
   'down',
@@ -33,7 +33,7 @@ const schema = z.strictObject({
 
 export type OspfParams = Readonly<z.output<typeof schema>>;
 
-/** OSPF neighbours as each daemon sees them (its live log), and hellos as the wires deliver them. */
+/** Observes OSPF neighbors through each daemon's live log, and hellos as the links deliver them. */
 export const ospf: ObserverKind<OspfParams> = {
   name: 'ospf',
   about: 'tracks OSPF adjacencies as the daemons report them, and hello packets on the links',

@@ -7,13 +7,13 @@ import type { StartedNode } from '../../lab/lab.ts';
 import type { DaemonSession } from '../clients/daemon-session.ts';
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
-/** One process that tells every change, its output line by line. */
+/** A long-running command that prints every change, with line buffering. */
 const MONITOR_COMMAND = ['stdbuf', '-oL', 'corosync-quorumtool', '-m'];
 const CONFIG_PATH = '/etc/corosync/corosync.conf';
 
 /**
- * A member of a corosync cluster. It has no leader: a membership is called after the member that stands for it, and by a
- * number that grows; those who believe to have a majority follow it.
+ * Opens a session for a corosync member. Corosync has no leader. A membership is named after its representative and an
+ * increasing number, and members that report quorum count as following that representative.
  */
 export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const reader = new QuorumtoolReader();
@@ -22,7 +22,7 @@ export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatu
   const findDaemonPid = (): number | null => {
     const service = node.services.find(({ name }) => name === 'corosync');
     if (service !== undefined) return service.pid;
-    // a container of somebody else's has started it itself
+    // In a third-party container, corosync is not a service that chaos started.
     return (
       processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null
     );
@@ -53,7 +53,7 @@ export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatu
         stop();
         return Promise.resolve('down');
       }
-      // its monitor tells changes: the last one would stand for as long as it stands still
+      // The monitor prints only changes, so a frozen daemon would keep its last status indefinitely.
       if (isSuspended(pid)) return Promise.resolve(null);
       if (monitor === undefined) start();
       return Promise.resolve(reader.status && { ...reader.status, marks: clusterKeys });
@@ -73,7 +73,7 @@ function readConfig({ initPid }: StartedNode): string {
   }
 }
 
-/** Whom corosync.conf(5) lists as members; where it lists none, whoever has the cluster's name is one. */
+/** Returns the member addresses in corosync.conf(5), or the cluster name if the file lists no members. */
 export function parseCorosyncClusterKeys(configuration: string): readonly string[] {
   const findValues = (key: RegExp): readonly string[] =>
     configuration.split('\n').flatMap((line) => {
@@ -84,10 +84,10 @@ export function parseCorosyncClusterKeys(configuration: string): readonly string
   return members.length > 0 ? members : findValues(/^cluster_name$/);
 }
 
-/** What corosync-quorumtool(8) prints at each change: a block that the rows of its members end. */
+/** Parses the block that corosync-quorumtool(8) prints at each change. The block ends with the member rows. */
 export class QuorumtoolReader {
   #values = new Map<string, string>();
-  /** so far; null: before their heading */
+  /** The members read so far. Null before their heading. */
   #members: string[] | null = null;
   #status: QuorumMemberStatus | null = null;
 
@@ -104,7 +104,7 @@ export class QuorumtoolReader {
     if (line.startsWith('Quorum information')) this.#startBlock();
     const [, name = '', value = ''] = /^([A-Z][\w ]*):\s+(.*?)\s*$/.exec(line) ?? [];
     if (name !== '') this.#values.set(name, value);
-    // '         2          1 node-b (local)'; a quorum device is called 0, and not counted as a node
+    // Matches '         2          1 node-b (local)'. A quorum device has ID 0 and does not count as a node.
     const [, member] = /^\s*(\d+)\s+\d+\s/.exec(line) ?? [];
     if (line.startsWith('Membership information')) this.#members = [];
     else if (member !== undefined && member !== '0') this.#members?.push(member);
@@ -124,7 +124,7 @@ export class QuorumtoolReader {
   #endBlock(members: readonly string[]): void {
     const id = this.#values.get('Node ID');
     const ring = this.#values.get('Ring ID') ?? '';
-    // 'Ring ID: a.1f': the lowest member and a number, both hexadecimal, where a node's own id is decimal
+    // 'Ring ID: a.1f' is the lowest member ID and a sequence number, both in hexadecimal. The node's own ID is decimal.
     const [, first, sequence] = /^([\da-f]+)\.([\da-f]+)$/.exec(ring) ?? [];
     const quorate = this.#values.get('Quorate');
     this.#startBlock();

@@ -7,14 +7,17 @@ import { runsProgram } from '../clients/unobserved-daemons-runtime.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
-/** StatusResponse of etcd's rpc.proto as its gateway writes it: 64-bit numbers are text, zeros are left out. */
+/**
+ * StatusResponse from etcd's rpc.proto, as its JSON gateway writes it. 64-bit numbers are strings, and zeros are
+ * omitted.
+ */
 const statusSchema = z.object({
   header: z.object({ member_id: z.string(), cluster_id: z.string().optional() }),
   leader: z.string().default('0'),
   raftTerm: z.string().default('0'),
 });
 
-/** A member of an etcd cluster, asked for its status, which it gives without a leader too. */
+/** Opens a session that queries an etcd member's status. A member reports its status even without a leader. */
 export function openEtcd(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const listenAddress = getClientAddress(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
   const session = new JsonHttpSession(node, listenAddress);
@@ -51,7 +54,7 @@ export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
   };
 }
 
-/** Where etcd listens for clients, as its environment says it (the first URL), or as our image does. */
+/** Returns etcd's client address: the first URL in its environment, or the default of the built-in image. */
 function getClientAddress(urls = 'http://0.0.0.0:2379'): LocalListenAddress {
   const { hostname, port } = new URL(urls.split(',')[0] ?? '');
   const host = hostname.replace(/^\[|\]$/g, '');

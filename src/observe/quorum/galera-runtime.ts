@@ -7,13 +7,13 @@ import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
 import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts';
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
-/** Of the setting `socket`, as distributions and images call it. */
+/** Matches the values of the `socket` setting that distributions and images use. */
 const SOCKET = /\/(mysqld?|mariadbd?)\.sock$/;
 const PORT = 3306;
-/** Nobody listens; ER_SERVER_SHUTDOWN */
+/** The errors that mean that the server is not listening or is shutting down. */
 const DOWN_ERROR_CODES = ['ENOENT', 'ECONNREFUSED', 'ER_SERVER_SHUTDOWN'];
 
-/** A member of a Galera cluster, asked through its own socket: it answers without a majority too. */
+/** Opens a session that queries a Galera member through its Unix socket. A member responds even without quorum. */
 export function openGalera(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   return new GaleraSession(node);
 }
@@ -28,7 +28,7 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
   protected async queryOnce(): Promise<DaemonResponse<QuorumMemberStatus>> {
     try {
       const connection = (this.#connection ??= await this.#connect());
-      // it may serve others, and nobody here
+      // Without a Unix socket, the server may still serve TCP clients.
       if (connection === null) return isListening(this.node.initPid, PORT) ? null : 'down';
       const [rows] = await connection.query({
         sql: "show status like 'wsrep%'",
@@ -43,12 +43,12 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
     }
   }
 
-  /** null: there is no socket */
+  /** Returns null if the server has no Unix socket. */
   async #connect(): Promise<Connection | null> {
     const socketPath = findListeningSocket(this.node, SOCKET);
     if (socketPath === null) return null;
     const connection = await createConnection({ socketPath, user: 'root' });
-    // whoever asks next finds out
+    // The next query detects the error.
     connection.on('error', () => undefined);
     return connection;
   }

@@ -1,27 +1,30 @@
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
-/** Status variables wsrep_*: a member in the primary component takes writes, and nobody leads it. */
+/**
+ * Parses the wsrep_* status variables. Every member of the primary component accepts writes, and there is no leader.
+ */
 export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMemberStatus | null {
   const id = status.get('wsrep_gcomm_uuid');
   const component = status.get('wsrep_cluster_status');
   if (id === undefined || component === undefined) return null;
-  // 2^64 - 1 outside of a primary component: no such number
+  // Outside a primary component, the value is 2^64 - 1, which means "none".
   const changes = Number(status.get('wsrep_cluster_conf_id'));
   const isServing = component === 'Primary' && status.get('wsrep_ready') === 'ON';
   const cluster = status.get('wsrep_cluster_state_uuid') ?? '';
   const addresses = status.get('wsrep_incoming_addresses') ?? '';
   const members = addresses.split(',');
-  // the list and the rest are not renewed at the same moment
+  // The address list and the other variables are not updated at the same time.
   const isListComplete = members.length === Number(status.get('wsrep_cluster_size'));
   const self = isListComplete ? members[Number(status.get('wsrep_local_index'))] : undefined;
   return {
     id,
     leader: isServing ? cluster : null,
     term: Number.isSafeInteger(changes) ? changes : 0,
-    // one that has been cut in two, each half bootstrapped, counts its changes alike: members tell them apart
+    // If both halves of a split cluster are bootstrapped, their change counters can match. The member lists distinguish
+    // them.
     view: {
       name: `${cluster} ${addresses}`,
-      // an arbitrator has no address
+      // An arbitrator has no address.
       members: members.filter((address) => address !== ''),
       ...(self !== undefined && { self }),
     },

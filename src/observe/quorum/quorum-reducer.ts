@@ -5,55 +5,55 @@ import { describeClusterMismatch, type ClusterMembership } from '../clients/clus
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 
-/** A membership, as one of its members knows it. */
+/** A cluster membership, as one member sees it. */
 export interface MemberView {
-  /** what no other membership is called */
+  /** A unique name for this membership. */
   readonly name: string;
-  /** by what they call themselves (MemberSeen.id, or `self` here) */
+  /** The members, by their `id` or `self` value. */
   readonly members: readonly string[];
-  /** what this member is called in the list, if not by its id */
+  /** This member's name in the list, if it differs from its ID. */
   readonly self?: string;
 }
 
-/** What a member says of itself and its cluster. */
+/** The status that a member reports for itself and its cluster. */
 export interface QuorumMemberStatus {
-  /** what its cluster calls it */
+  /** The member's ID in its cluster. */
   readonly id: string;
-  /** what its cluster calls the leader that it follows, itself perhaps; null: it knows none */
+  /** The ID of the leader that the member follows, which may be itself. Null if it has no leader. */
   readonly leader: string | null;
-  /** of one that is no member itself (the master that sentinels watch): where it is */
+  /** The address of a leader that is not a member, such as the master that sentinels monitor. */
   readonly leaderAddress?: string;
   readonly term: number;
-  /** the membership that it believes to be in; absent: the leader in its term is what identifies it */
+  /** The membership that the member reports. If absent, the leader and the term identify the membership. */
   readonly view?: MemberView;
-  /** what tells its cluster from others (see one-cluster.ts); absent: nothing */
+  /** Identifiers that distinguish its cluster from others. See `ClusterMembership`. */
   readonly marks?: readonly string[];
 }
 
 export interface QuorumContext {
-  /** the node that has an address, for leaders that are no members */
+  /** Returns the node that has an address, for leaders that are not members. */
   readonly nodeAt?: (address: string) => string | undefined;
-  /** false: the cluster has majorities, and no leaders */
+  /** False if the cluster has a quorum but no leader. */
   readonly hasLeader?: boolean;
-  /** marks of a member that are known before it says anything */
+  /** Returns the cluster identifiers that are known before the member responds. */
   readonly getClusterKeys?: (node: string) => readonly string[];
 }
 
-/** Answers of members in, the signals of quorum.ts out. */
+/** Turns the members' responses into the signals of the `quorum` observer. */
 export class QuorumReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #context: QuorumContext;
   readonly #responses: Map<string, DaemonResponse<QuorumMemberStatus>>;
-  /** node names by what the cluster calls them */
+  /** The node names, by member ID. */
   readonly #names = new Map<string, string>();
   readonly #hasLeader: boolean;
-  /** by its own last word: one that is down belongs where it did */
+  /** The membership from each node's last response. A member that is down keeps its membership. */
   readonly #memberships = new Map<string, ClusterMembership>();
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
   #term = 0;
-  /** the last leader that a majority followed, with its term */
+  /** The last leader that a majority followed, with its term. */
   #elected: string | undefined;
   #changes = 0;
 
@@ -65,7 +65,7 @@ export class QuorumReducer {
     this.#responses = new Map(members.map((node) => [node, null]));
   }
 
-  /** @param sinceNs of no answer: since when there is none */
+  /** @param sinceNs if there is no response, the time since which it has been missing */
   onAnswer(
     node: string,
     response: DaemonResponse<QuorumMemberStatus>,
@@ -96,15 +96,15 @@ export class QuorumReducer {
     this.onRound(tNs);
   }
 
-  /** What keeps signals of the whole from being known: the members that are watched are of several clusters. */
+  /** Set if the observed members belong to several clusters. It explains why the totals are unknown. */
   get several(): string | undefined {
     return this.#groupingProblem;
   }
 
   /**
-   * All have answered: what one said a poll ago and another says now would make two leaders of an election.
-   *
-   * @param sinceNs when they were asked: what they leave open is not known from then on
+   * Publishes the totals after all members have responded. Mixing responses from different polls would show two leaders
+   * during an election.
+   * @param sinceNs the time of the queries, from which undetermined signals are unknown
    */
   onRound(tNs: number, sinceNs: number = tNs): void {
     const publish = (name: string, value: SignalValue): void => {
@@ -122,7 +122,7 @@ export class QuorumReducer {
     if (this.#hasLeader) this.#publishLeader(publish);
   }
 
-  /** Nobody knows what a silent member believes. */
+  /** The counts are unknown while any member does not respond. */
   #publishCounts(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const isKnown = !responses.includes(null);
@@ -139,7 +139,7 @@ export class QuorumReducer {
     }
   }
 
-  /** One that is silent may have got further. */
+  /** A member that does not respond may have a higher term. */
   #publishTerm(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const terms = responses.filter(hasResponseData).map(({ term }) => term);
@@ -147,7 +147,7 @@ export class QuorumReducer {
     publish('term', responses.includes(null) || this.#term === 0 ? null : this.#term);
   }
 
-  /** What a majority says is so, whatever the others may say. */
+  /** A majority determines the leader, regardless of the other members. */
   #publishLeader(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const needed = Math.floor(responses.length / 2) + 1;
@@ -176,8 +176,8 @@ export class QuorumReducer {
 }
 
 /**
- * Who is called in by a later membership than his own is on the way into it, and no group of his own. Who is left out by it
- * and goes on believing in his own is one.
+ * Counts the groups that claim quorum. A member that a later membership includes is about to join it, and is not a
+ * separate group. A member that the later membership excludes, and that keeps its old one, is a separate group.
  */
 function countGroups(members: readonly QuorumMemberStatus[]): number {
   const groups = members.map((member) => {

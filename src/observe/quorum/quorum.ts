@@ -8,11 +8,11 @@ import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { quorumChain } from './quorum-chain.ts';
 
-/** What a member is by its own word; 'down': it does not run. */
+/** The role that a member reports. 'down' means that it is not running. */
 export const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const;
 export type MemberRole = (typeof MEMBER_ROLES)[number];
 
-/** Images whose daemons can be asked. */
+/** The images whose daemons this observer can query. */
 const QUORUM_IMAGES = ['etcd', 'redis', 'corosync', 'mariadb'] as const;
 export type QuorumImage = (typeof QUORUM_IMAGES)[number];
 
@@ -25,7 +25,10 @@ const schema = z.strictObject({
 
 export type QuorumParams = Readonly<z.output<typeof schema>>;
 
-/** What the members of a cluster believe, each asked in its own node: a partition is in nobody's way. */
+/**
+ * Observes the status of each cluster member. Each is queried from inside its node, so a partition does not affect the
+ * queries.
+ */
 export const quorum: ObserverKind<QuorumParams> = {
   name: 'quorum',
   about: 'tracks the leader and the quorum of a cluster, as each member reports them',
@@ -108,7 +111,7 @@ export const quorum: ObserverKind<QuorumParams> = {
   load: async () => (await import('./quorum-runtime.ts')).startQuorum,
 };
 
-/** Whom its environment names as members of its cluster, or as the master that its sentinel watches. */
+/** Reads the cluster members, or the master that a sentinel monitors, from a node's environment. */
 export function getConfiguredMembership({
   name,
   env,
@@ -155,7 +158,7 @@ function leaderSignals(
   ];
 }
 
-/** Every member of a Galera cluster takes writes: nobody leads it. */
+/** Returns false for a Galera cluster, in which every member accepts writes. */
 export function hasLeader(members: readonly string[], { nodes }: Topology): boolean {
   const galera = nodes.filter(({ mappedImage }) => mappedImage === 'mariadb');
   return members.some((member) => !galera.some(({ name }) => name === member));
@@ -168,14 +171,14 @@ export function getMemberNodes(params: QuorumParams, topology: Topology): readon
     .map((node) => node.name);
 }
 
-/** Sentinels name a leader that need not be one of them. */
+/** Sentinels report a leader that may not be one of them. */
 function getRedisServers({ nodes }: Topology): readonly string[] {
   return nodes.filter(({ mappedImage }) => mappedImage === 'redis').map(({ name }) => name);
 }
 
 export function getQuorumImage({ mappedImage, env }: TopologyNode): QuorumImage | undefined {
   if (mappedImage === 'redis' && env['SENTINEL_WATCHES'] === undefined) return undefined;
-  // a server without a cluster; an arbitrator cannot be asked
+  // Skip Galera arbitrators, which cannot be queried, and servers without a cluster.
   if (env['GALERA_ARBITRATOR'] === 'on') return undefined;
   if (mappedImage === 'mariadb' && env['GALERA_MEMBERS'] === undefined) return undefined;
   return QUORUM_IMAGES.find((name) => name === mappedImage);

@@ -6,7 +6,7 @@ import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 import { readSentinelField, toSentinelStatus } from './sentinel-status.ts';
 
-/** A sentinel, asked which master it sees, and whether enough sentinels would agree on another one. */
+/** Opens a session that queries a sentinel for its current master, and for whether it has the quorum for a failover. */
 export function openSentinel(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   return new RedisSession(node, 'sentinel', async (client) => {
     const masters = (await client.call('SENTINEL', 'MASTERS')) as readonly (readonly string[])[];
@@ -19,7 +19,7 @@ export function openSentinel(node: StartedNode): DaemonSession<QuorumMemberStatu
     }
     const name = readSentinelField(master, 'name');
     const others = (await client.call('SENTINEL', 'SENTINELS', name)) as typeof masters;
-    // what it tells clients: while it promotes a replica, the line above still has the old master
+    // Use the address that clients get. During a promotion, SENTINEL MASTERS still shows the old master.
     const address = await client.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
     return toSentinelStatus(node.name, {
       ...{

@@ -1,16 +1,16 @@
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
-/** What a sentinel says of the master that it watches, and of itself. */
+/** A sentinel's replies about itself and the master that it monitors. */
 export interface SentinelReplies {
-  /** of the master: host and port */
+  /** The master's host and port. */
   readonly address: readonly [string, string];
-  /** which configuration of masters and replicas it knows: each failover makes a new one */
+  /** The configuration epoch. Each failover creates a new one. */
   readonly epoch: string;
-  /** the other sentinels, each as names and values in turn */
+  /** The other sentinels, each as a list of alternating names and values. */
   readonly others: readonly (readonly string[])[];
-  /** null: it has no such command (Redis before 6.2) */
+  /** Null if the command is not supported (before Redis 6.2). */
   readonly id: string | null;
-  /** enough sentinels see each other */
+  /** Whether enough sentinels can reach each other. */
   readonly isQuorate: boolean;
 }
 
@@ -27,7 +27,7 @@ export function toSentinelStatus(
     leader: isQuorate ? master : null,
     leaderAddress: address[0],
     term: Number(epoch),
-    // one that has not heard of a failover yet is on its way to those who have, if they hear it
+    // A sentinel that has not learned of a failover yet will join those that have, if they can reach it.
     view: {
       name: `${master} ${epoch}`,
       members: [
@@ -39,7 +39,7 @@ export function toSentinelStatus(
   };
 }
 
-/** Of names and values in turn. */
+/** Returns a field from a list of alternating names and values. */
 export function readSentinelField(reply: readonly string[], name: string): string {
   const position = reply.findIndex((each, index) => index % 2 === 0 && each === name);
   return position === -1 ? '' : (reply[position + 1] ?? '');

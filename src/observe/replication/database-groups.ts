@@ -1,22 +1,23 @@
 import { groupBySharedKeys } from '../union-find.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** The position of a replica that has copied nothing yet: the name of its history is its own, and nobody's. */
+/** The position of a replica that has not copied anything yet. No other server shares its history ID. */
 const NOTHING_COPIED = 1;
 
 /**
- * Which server has which database. PostgreSQL's say it; of Redis' it follows from their histories: a replica has that of its
- * master, a promoted one knows which it had before, and a master that begins anew is still the one it was.
+ * Groups servers by database. PostgreSQL servers report their database ID. For Redis, the groups follow from the
+ * histories: a replica has its master's history, a promoted replica remembers its previous one, and a master that
+ * starts a new history keeps its database.
  */
 export class DatabaseGroups {
-  /** by server, with what it had when it was heard last */
+  /** The database of each server, as of its last response. */
   readonly #byServer = new Map<string, string>();
   readonly #byHistory = new Map<string, string>();
-  /** those that a primary was seen of: of the others nobody has said yet whose they are */
+  /** The databases for which a primary has been seen. The others may still turn out to belong to one of these. */
   readonly #withPrimary = new Set<string>();
   readonly #areNamed: boolean;
 
-  /** @param areNamed the user has said which servers have one database: histories do not gainsay that */
+  /** @param areNamed true if the scenario lists the servers of one database, in which case the histories are ignored */
   constructor(areNamed: boolean) {
     this.#areNamed = areNamed;
   }
@@ -38,7 +39,7 @@ export class DatabaseGroups {
     if (role === 'primary') this.#withPrimary.add(ownDatabase);
   }
 
-  /** The servers of each database, as far as it is known. */
+  /** The servers of each known database. */
   get all(): readonly (readonly string[])[] {
     const assigned = [...this.#byServer].filter(([, database]) => this.#withPrimary.has(database));
     const groups = groupBySharedKeys(assigned, ([, database]) => [database]);

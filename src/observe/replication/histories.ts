@@ -1,10 +1,10 @@
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** Which histories came from which: a server may know the last one before its own only. */
+/** Tracks the ancestry of histories, because a server may know only the parent of its current history. */
 export class ReplicationHistories {
   readonly #branches = new Map<string, ReadonlyMap<string, number>>();
 
-  /** With where it has left each history before its own, as far as anybody has ever said. */
+  /** Adds the branch positions of all earlier histories that any server has ever reported. */
   complete(status: ReplicationStatus): ReplicationStatus {
     const branches = new Map(status.branches);
     for (const [earlier, branchPosition] of status.branches) {
@@ -17,7 +17,7 @@ export class ReplicationHistories {
   }
 }
 
-/** Up to which position a server has what the primary has; null: nobody knows. */
+/** Returns the position up to which a server has the same data as the primary, or null if it is unknown. */
 export function findSharedPosition(
   server: ReplicationStatus,
   primary: ReplicationStatus,
@@ -31,8 +31,9 @@ export function findSharedPosition(
 }
 
 /**
- * Two that write the same history were promoted at once: PostgreSQL numbers timelines, and both took the next number. They
- * have in common what they had before, as far as they had it from the same ones.
+ * Returns the shared position of two primaries that write the same history. They were promoted at the same time, and
+ * both took the next PostgreSQL timeline number. They share their earlier data up to the first branch position that
+ * differs.
  */
 function findSplitPosition(
   one: ReadonlyMap<string, number>,

@@ -7,16 +7,18 @@ import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
 import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** In one of its unix_socket_directories, called after its port. */
+/** The socket is in one of the unix_socket_directories, and is named after the port. */
 const SOCKET = /\/\.s\.PGSQL\.\d+$/;
 const PORT = 5432;
 
-/** Nobody listens, or nobody is served: starting, shutting down (errcodes-appendix: 57P0x). */
+/**
+ * The errors that mean that the server is not listening, is starting or is shutting down (errcodes-appendix, 57P0x).
+ */
 const DOWN_ERROR_CODES = ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', '57P01', '57P02', '57P03'];
 
 /**
- * The timeline of a replica is in three places: its receiver knows it while there is one, the control file has how far it
- * has replayed, and the last restart point.
+ * A replica's timeline has three sources: the WAL receiver while it runs, the replay position in the control file, and
+ * the last restart point.
  */
 const STATUS_QUERY = `
   select s.replica, (select system_identifier::text from pg_control_system()) as database,
@@ -37,14 +39,17 @@ interface PostgresStatusRow {
   readonly position: number;
 }
 
-/** A PostgreSQL server, asked through its own socket: no process for each question, and no way around a partition. */
+/**
+ * Opens a session that queries a PostgreSQL server through its Unix socket. This needs no process per query, and adds
+ * no path around a partition.
+ */
 export function openPostgres(node: StartedNode): DaemonSession<ReplicationStatus> {
   return new PostgresStatusSession(node);
 }
 
 class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   #client: pg.Client | null = null;
-  /** of the primary's timeline; what is written there never changes */
+  /** The cached history of the primary's timeline. A history file never changes. */
   #history: { readonly timeline: number; readonly branches: ReadonlyMap<string, number> } = {
     timeline: 1,
     branches: new Map(),
@@ -57,7 +62,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   protected async queryOnce(): Promise<DaemonResponse<ReplicationStatus>> {
     try {
       const client = (this.#client ??= await this.#connect());
-      // it may serve others, and nobody here
+      // Without a Unix socket, the server may still serve TCP clients.
       if (client === null) return isListening(this.node.initPid, PORT) ? null : 'down';
       const { rows } = await client.query<PostgresStatusRow>(STATUS_QUERY);
       const [row] = rows;
@@ -81,11 +86,11 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   protected disconnect(): void {
     const client = this.#client;
     this.#client = null;
-    // it would say goodbye to a server that does not listen
+    // Destroy the stream, because a normal close would send a message to a server that is not responding.
     (client as unknown as { connection: pg.Connection } | null)?.connection.stream.destroy();
   }
 
-  /** null: there is no socket */
+  /** Returns null if the server has no Unix socket. */
   async #connect(): Promise<pg.Client | null> {
     const socket = findListeningSocket(this.node, SOCKET);
     if (socket === null) return null;
@@ -94,7 +99,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
       ...{ user: 'postgres', database: 'postgres', application_name: 'chaos' },
     });
     this.#client = client;
-    // whoever asks next finds out
+    // The next query detects the error.
     client.on('error', () => {
       if (this.#client === client) this.#client = null;
     });
@@ -114,7 +119,10 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   }
 }
 
-/** A timeline history file: the earlier timelines, each with the position at which it was left ('1\t0/3000148\t...'). */
+/**
+ * Parses a timeline history file. It lists each earlier timeline with the position at which it ended
+ * ('1\t0/3000148\t...').
+ */
 export function parseTimelineHistory(text: string): ReadonlyMap<string, number> {
   const lines = text.matchAll(/^(\d+)\t([\dA-F]+)\/([\dA-F]+)/gim);
   return new Map(

@@ -1,6 +1,6 @@
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** INFO of Redis: 'name:value' lines under headings. */
+/** Parses the output of Redis INFO, which has 'name:value' lines under section headings. */
 export function parseRedisInfo(text: string): ReadonlyMap<string, string> {
   const lines = text.split(/\r?\n/).filter((line) => line.includes(':'));
   return new Map(
@@ -8,7 +8,10 @@ export function parseRedisInfo(text: string): ReadonlyMap<string, string> {
   );
 }
 
-/** Section 'replication'. A promoted replica begins a history of its own, and knows where it left the one before. */
+/**
+ * Reads the 'replication' section. A promoted replica starts a new history, and remembers where it left the previous
+ * one.
+ */
 export function toRedisServerStatus(info: ReadonlyMap<string, string>): ReplicationStatus | null {
   const history = info.get('master_replid');
   const isPrimary = info.get('role') === 'master';
@@ -20,23 +23,23 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
     role: isPrimary ? 'primary' : 'replica',
     history,
     position,
-    // the first byte that is not of the history before
+    // The offset is the first byte that is not part of the previous history.
     branches: branchOffset > 0 ? new Map([[before, branchOffset - 1]]) : new Map(),
   };
 }
 
 /**
- * Whether data were written since the last look. Neither count is enough: a save begins the changes anew, and a command that
- * writes may find nothing to do. Keys that expire do so everywhere.
+ * Detects whether data was written since the last poll. It needs two counters, because a save resets the change
+ * counter, and a write command may change nothing. Expired keys are ignored, because they expire on every server.
  */
 export class RedisWriteDetector {
   #count = 0;
   #before: { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
 
   /**
-   * @param info sections 'server', 'persistence' and 'commandstats'
-   * @param writing names of the commands that write
-   * @returns another number where something was written, or nobody knows
+   * @param info the 'server', 'persistence' and 'commandstats' sections
+   * @param writeCommands the names of the commands that write
+   * @returns a number that changes if data was written or may have been written
    */
   read(info: ReadonlyMap<string, string>, writeCommands: ReadonlySet<string>): number {
     const calls = [...info].reduce((sum, [name, value]) => {
@@ -46,7 +49,7 @@ export class RedisWriteDetector {
     }, 0);
     const counters = ['rdb_changes_since_last_save', 'rdb_saves', 'rdb_last_save_time'];
     const changes = counters.map((name) => info.get(name)).join(' ');
-    // one that was started again counts from the beginning
+    // The counters start from zero after a restart.
     const run = info.get('run_id') ?? '';
     const before = this.#before;
     const isSame = before?.run === run && (before.calls === calls || before.changes === changes);

@@ -5,7 +5,7 @@ import { RedisSession } from '../clients/redis-session-runtime.ts';
 import { parseRedisInfo, toRedisServerStatus, RedisWriteDetector } from './redis-info.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-/** A Redis server, asked how it replicates, and whether it has written anything. */
+/** Opens a session that queries a Redis server for its replication status, and for whether it has written data. */
 export function openRedis(node: StartedNode): DaemonSession<ReplicationStatus> {
   const writeDetector = new RedisWriteDetector();
   let lastClient: Redis | undefined;
@@ -15,7 +15,7 @@ export function openRedis(node: StartedNode): DaemonSession<ReplicationStatus> {
       writeCommands = await listWriteCommands(client);
       lastClient = client;
     }
-    // of one moment
+    // Read all sections in one transaction, so that they are consistent.
     const counterSections = writeCommands === null ? [] : ['server', 'persistence', 'commandstats'];
     const sections = ['replication', ...counterSections];
     const transaction = sections.reduce((multi, section) => multi.info(section), client.multi());
@@ -28,7 +28,7 @@ export function openRedis(node: StartedNode): DaemonSession<ReplicationStatus> {
   });
 }
 
-/** null: it has no such list (Redis before 6) */
+/** Returns null if the server cannot list them (before Redis 6). */
 async function listWriteCommands(client: Redis): Promise<ReadonlySet<string> | null> {
   try {
     return new Set((await client.call('ACL', 'CAT', 'write')) as readonly string[]);

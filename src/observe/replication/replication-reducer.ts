@@ -13,32 +13,32 @@ interface PositionSample {
   readonly position: number;
 }
 
-/** Answers of servers in, the signals of replication.ts out. */
+/** Turns the servers' responses into the signals of the `replication` observer. */
 export class ReplicationReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #responses: Map<string, DaemonResponse<ReplicationStatus>>;
   /**
-   * How far each server was at which round, oldest first, from what everybody has on: one that is away for a while lacks what
-   * was written meanwhile, and a new primary had it before it was one.
+   * Each server's position at each round, oldest first, starting from the position that all servers have. A server that
+   * was down lacks the writes of that period, and a new primary received them while it was still a replica.
    */
   readonly #positions: ReadonlyMap<string, PositionSample[]>;
-  /** the last word of each: one that is away comes back with it */
+  /** The last status of each server. A server that is down comes back with this state. */
   readonly #last = new Map<string, ReplicationStatus>();
   readonly #written: ReadonlyMap<string, WrittenData>;
-  /** the primary of the round before */
+  /** The primary in the previous round. */
   #previousPrimary: NamedReplicationStatus | undefined;
-  /** two primaries write the same history, each in its own way */
+  /** Whether two primaries write different data under the same history ID. */
   #hasDuplicateHistory = false;
   readonly #histories = new ReplicationHistories();
   readonly #numbered = new Set<string>();
   readonly #databases: DatabaseGroups;
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
-  /** the round that is told began then */
+  /** The start time of the round that is being published. */
   #roundStartNs = 0;
 
-  /** @param areNamed the scenario names the servers, as those of one database */
+  /** @param areNamed true if the scenario lists the servers of one database */
   constructor(id: string, servers: readonly string[], set: SetSignal, areNamed = false) {
     this.#id = id;
     this.#databases = new DatabaseGroups(areNamed);
@@ -48,7 +48,7 @@ export class ReplicationReducer {
     this.#written = new Map(servers.map((node) => [node, new WrittenData()]));
   }
 
-  /** @param sinceNs of no answer: since when there is none */
+  /** @param sinceNs if there is no response, the time since which it has been missing */
   onAnswer(
     node: string,
     rawResponse: DaemonResponse<ReplicationStatus>,
@@ -68,14 +68,14 @@ export class ReplicationReducer {
     this.#set(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
     const timeline = hasResponseData(response) ? response.timeline : null;
     if (timeline === undefined) return;
-    // databases without numbers have no such signal
+    // Databases without numbered timelines do not have this signal.
     if (timeline !== null) this.#numbered.add(node);
     if (this.#numbered.has(node)) {
       this.#set(instancePath(`${this.#id}.timeline`, node), timeline, tNs, sinceNs);
     }
   }
 
-  /** @param sinceNs when they were asked: what they leave open is not known from then on */
+  /** @param sinceNs the time of the queries, from which undetermined signals are unknown */
   onRound(tNs: number, sinceNs: number = tNs): void {
     this.#roundStartNs = sinceNs;
     this.#groupingProblem = this.#unobservedReason ?? this.#describeDatabaseMismatch();
@@ -94,7 +94,7 @@ export class ReplicationReducer {
     const [primary, ...otherPrimaries] = primaries.sort(compareLatestFirst);
     this.#hasDuplicateHistory = otherPrimaries.some(({ history }) => history === primary?.history);
     this.#publish('primaries', isKnown ? primaries.length : null, tNs);
-    // one that is silent may have been promoted since
+    // A server that does not respond may have been promoted in the meantime.
     const isLatest = otherPrimaries.every(({ history }) => primary?.branches.has(history) === true);
     this.#publish('primary', isKnown && isLatest ? (primary?.node ?? 'none') : null, tNs);
     const before = isSameWriter(this.#previousPrimary, primary) ? this.#previousPrimary : undefined;
@@ -130,12 +130,15 @@ export class ReplicationReducer {
     this.onRound(tNs);
   }
 
-  /** What keeps signals of the whole from being known: the servers that are watched have several databases. */
+  /** Set if the observed servers have several databases. It explains why the totals are unknown. */
   get several(): string | undefined {
     return this.#groupingProblem;
   }
 
-  /** Of every server that answers it is known which database it has: a replica has copied nothing at first. */
+  /**
+   * Whether the database of every responding server is known. It is not known for a new replica that has copied nothing
+   * yet.
+   */
   get arePlaced(): boolean {
     return [...this.#responses].every(
       ([node, response]) => !hasResponseData(response) || this.#databases.has(node),
@@ -143,7 +146,7 @@ export class ReplicationReducer {
   }
 
   #describeDatabaseMismatch(): string | undefined {
-    // whoever answers first is chance
+    // Sort the servers, because the order of the responses is random.
     const [first = [], ...others] = this.#databases.all.map((nodes) => [...nodes].sort()).sort();
     if (others.length === 0) return undefined;
     const each = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
@@ -159,17 +162,17 @@ export class ReplicationReducer {
       const response = this.#responses.get(node) ?? null;
       if (!hasResponseData(response)) continue;
       const { position } = response;
-      // it was rewound, or copied anew
+      // The server was rewound, or was cloned again.
       while ((samples.at(-1)?.position ?? -1) > position) samples.pop();
       if (samples.at(-1)?.position !== position) samples.push({ tNs, position });
     }
     if (primary === undefined || this.#last.size < this.#positions.size) return;
-    // where one has left the primary's history, not how far it got on its own
+    // For a diverged server, use the position where it left the primary's history, not its current position.
     const shared = [...this.#last].map(
       ([node, status]) => this.#computeGap({ node, ...status }, primary)?.sharedPosition ?? -1,
     );
     const minShared = Math.min(...shared);
-    // of those that nobody lacks anything of, the last one says since when
+    // Keep the last sample that all servers have reached, because it gives the start time.
     for (const samples of this.#positions.values()) {
       samples.splice(0, findFirstAfter(samples, minShared) - 1);
     }
@@ -190,7 +193,7 @@ export class ReplicationReducer {
     this.#publish(instancePath('parted', node), gap && gap.partedBytes, tNs);
   }
 
-  /** null: the primary had it before anybody looked. */
+  /** Returns null if the primary wrote the missing data before the first poll. */
   #lagNs(
     { sharedPosition, behindBytes }: ReplicationGap,
     primary: NamedReplicationStatus,
@@ -206,7 +209,7 @@ export class ReplicationReducer {
     return missing === 0 || first === undefined ? null : tNs - first.tNs;
   }
 
-  /** null: up to where they have the same is not known. */
+  /** Returns null if the shared position is unknown. */
   #computeGap(
     server: NamedReplicationStatus,
     primary: NamedReplicationStatus,
@@ -215,7 +218,7 @@ export class ReplicationReducer {
     const sharedPosition = isPrimary ? server.position : findSharedPosition(server, primary);
     if (sharedPosition === null) return null;
     const isSame = server.history === primary.history && (isPrimary || server.role === 'replica');
-    // it may follow either
+    // The replica may follow either primary.
     if (isSame && !isPrimary && this.#hasDuplicateHistory) return null;
     return {
       sharedPosition,
@@ -238,19 +241,19 @@ function isSameWriter(
   return a?.node === b?.node && a?.history === b?.history;
 }
 
-/** The place of the first one beyond a position; positions only grow. */
+/** Returns the index of the first sample after a position. The samples are in ascending order. */
 function findFirstAfter(samples: readonly PositionSample[], position: number): number {
   return partitionPoint(samples, (each) => each.position > position);
 }
 
-/** Of two histories the one that has left the other is the later one. */
+/** A history that branched from another one is the later of the two. */
 function compareLatestFirst(a: ReplicationStatus, b: ReplicationStatus): number {
   if (a.branches.has(b.history)) return -1;
   return b.branches.has(a.history) ? 1 : b.position - a.position;
 }
 
 interface ReplicationGap {
-  /** up to where both have the same */
+  /** The position up to which both servers have the same data. */
   readonly sharedPosition: number;
   readonly behindBytes: number;
   readonly partedBytes: number;

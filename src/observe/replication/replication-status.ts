@@ -1,18 +1,23 @@
 import type { ServerRole } from './replication.ts';
 
-/** What a server says of itself. Positions are bytes of its log since the beginning of the database. */
+/**
+ * The replication status that a server reports. Positions are byte offsets in its log since the database was created.
+ */
 export interface ReplicationStatus {
   readonly role: Exclude<ServerRole, 'down'>;
-  /** made once and copied with it, where there is such an id: histories of two databases have the same numbers */
+  /**
+   * The database ID, if there is one. Replicas copy it. It is needed because different databases use the same timeline
+   * numbers.
+   */
   readonly database?: string;
-  /** the history that it writes or follows, by its name: a promotion begins a new one */
+  /** The ID of the history that the server writes or follows. A promotion starts a new history. */
   readonly history: string;
-  /** where histories are numbered */
+  /** Set if the histories are numbered. */
   readonly timeline?: number;
-  /** what it has written (a primary) or received */
+  /** The position that a primary has written, or that a replica has received. */
   readonly position: number;
-  /** another number after each look since which data were written; absent: the position moves by nothing else */
+  /** A number that changes if data was written since the last poll. Absent if only writes advance the position. */
   readonly writes?: number;
-  /** of a primary: where its history has left each earlier one */
+  /** For a primary, the position at which its history branched from each earlier history. */
   readonly branches: ReadonlyMap<string, number>;
 }

@@ -8,11 +8,11 @@ import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { replicationChain } from './replication-chain.ts';
 
-/** What a server is by its own word; 'down': it does not run, or serves nobody. */
+/** The role that a server reports. 'down' means that it is not running or not accepting clients. */
 export const SERVER_ROLES = ['primary', 'replica', 'down'] as const;
 export type ServerRole = (typeof SERVER_ROLES)[number];
 
-/** Images whose daemons can be asked. */
+/** The images whose daemons this observer can query. */
 const REPLICATING_IMAGES = ['postgres', 'redis'] as const;
 export type ReplicatingImage = (typeof REPLICATING_IMAGES)[number];
 
@@ -25,7 +25,7 @@ const schema = z.strictObject({
 
 export type ReplicationParams = Readonly<z.output<typeof schema>>;
 
-/** Who copies whom, and how far behind: each server asked in its own node. */
+/** Observes replication roles and lag. Each server is queried from inside its node. */
 export const replication: ObserverKind<ReplicationParams> = {
   name: 'replication',
   about:
@@ -158,14 +158,14 @@ export function getServerNodes(params: ReplicationParams, topology: Topology): r
     .map((node) => node.name);
 }
 
-/** PostgreSQL counts its timelines; histories of Redis have names that say nothing. */
+/** PostgreSQL numbers its timelines. Redis histories have opaque IDs. */
 function hasNumberedTimelines(name: string, { nodes }: Topology): boolean {
   return nodes.find((node) => node.name === name)?.mappedImage !== 'redis';
 }
 
 export function getReplicatingImage(node: TopologyNode): ReplicatingImage | undefined {
   const { mappedImage, env } = node;
-  // a sentinel alone
+  // The node runs only a sentinel.
   if (env['REDIS_SERVER'] === 'off') return undefined;
   return REPLICATING_IMAGES.find((name) => name === mappedImage);
 }

@@ -6,12 +6,13 @@ interface LogPositionRange {
 }
 
 /**
- * Where in its log a server has written data. The position moves by other things too, where a server says so
- * (`ServerSeen.writes`): Redis sends heartbeats and published messages the same way as what is written.
+ * Tracks which parts of a server's log contain written data. If a server reports `ReplicationStatus.writes`, other
+ * traffic also advances its position. Redis, for example, sends heartbeats and published messages in the same stream as
+ * writes.
  */
 export class WrittenData {
   #before: ReplicationStatus | undefined;
-  /** in which nothing was written; in order, apart from each other */
+  /** The ranges without writes, sorted and disjoint. */
   #empty: LogPositionRange[] = [];
 
   record(status: ReplicationStatus): void {
@@ -31,7 +32,7 @@ export class WrittenData {
     this.#empty.push({ from, to: status.position });
   }
 
-  /** Bytes; those of a look that found something written count in full. */
+  /** Returns the number of written bytes. A polling interval with any write counts in full. */
   bytesBetween(from: number, to: number): number {
     const empty = this.#empty.reduce(
       (sum, each) => sum + Math.max(0, Math.min(to, each.to) - Math.max(from, each.from)),
@@ -40,7 +41,7 @@ export class WrittenData {
     return Math.max(0, to - from - empty);
   }
 
-  /** Nobody will ask for what was before. */
+  /** Discards the ranges before a position, which will not be queried again. */
   forgetUntil(position: number): void {
     const kept = this.#empty.findIndex(({ to }) => to > position);
     this.#empty.splice(0, kept === -1 ? this.#empty.length - 1 : kept);

@@ -1,11 +1,11 @@
 import type { BridgeVlan, NetworkDevice } from '../../net/node-network.ts';
 
-/** How a bridge with VLAN filtering tags frames: bridge-vlan(8). */
+/** The tagging rules of a bridge with VLAN filtering. See bridge-vlan(8). */
 
-/** Tags from here on are 802.1ad, which an 802.1Q bridge treats as payload. */
+/** Tag values from this number up represent 802.1ad tags, which an 802.1Q bridge treats as payload. */
 const DOT1AD_TAGS = 4096;
 
-/** A frame inside a bridge: its VLAN, and the tags that it carries besides. */
+/** The VLAN of a frame inside a bridge, and the frame's remaining tags. */
 export interface BridgedFrameVlan {
   readonly vlan: number;
   readonly tags: readonly number[];
@@ -22,7 +22,7 @@ export function enterVlan(
   return native && { vlan: native.first, tags };
 }
 
-/** The tags of the frame as it leaves a port, or undefined if the port is not in its VLAN. */
+/** Returns the frame's tags as it leaves a port, or undefined if the port is not in its VLAN. */
 export function leaveVlan(
   port: NetworkDevice,
   { vlan, tags }: BridgedFrameVlan,

@@ -1,17 +1,17 @@
 import type { RoutingOutcome } from './routes.ts';
 
-/** What some of a node's packets meet on their ways, as bits; 0: all are delivered. */
+/** Bit flags for the problems that some of a node's packets encounter. 0 means that all are delivered. */
 export const PATH_PROBLEM = { DROP: 1, LOOP: 2, UNKNOWN: 4 } as const;
 
-/** What one node does with packets for a prefix. */
+/** How one node forwards the packets for a prefix. */
 export interface Forwarding {
-  /** The vertices that get them. A vertex is a node, or one VRF of a node. */
+  /** The vertices that receive the packets. A vertex is a node, or one VRF of a node. */
   readonly next: readonly string[];
-  /** of MEETS, at the node itself */
+  /** The `PATH_PROBLEM` flags that apply at the node itself. */
   readonly meets: number;
-  /** for the signal of that name */
+  /** The value of the `via` signal. */
   readonly via: string | null;
-  /** Names the construct behind MEETS.UNKNOWN. */
+  /** Names the construct that causes `PATH_PROBLEM.UNKNOWN`. */
   readonly unsupported?: string;
 }
 
@@ -24,11 +24,11 @@ interface ForwardingVertex {
   problems: number;
 }
 
-/** Where all nodes send packets for one prefix. A change costs what lies upstream of it, not the whole lab. */
+/** The forwarding graph of all nodes for one prefix. A change recomputes only the vertices upstream of it. */
 export class ForwardingGraph {
   readonly #vertices = new Map<string, ForwardingVertex>();
 
-  /** @returns the nodes whose fate may be another one now */
+  /** @returns the nodes whose outcome may have changed */
   set(forwardings: readonly (readonly [node: string, Forwarding])[]): readonly string[] {
     const upstream = new Set<ForwardingVertex>();
     for (const [node, forwarding] of forwardings) {
@@ -57,7 +57,7 @@ export class ForwardingGraph {
     return meets & PATH_PROBLEM.DROP ? 'black-hole' : 'delivered';
   }
 
-  /** The constructs that make the fate of these nodes unknown. */
+  /** Returns the constructs that make the outcome for these nodes unknown. */
   unsupported(nodes: readonly string[]): readonly string[] {
     const downstream = new Set(nodes.map((node) => this.#vertex(node)));
     for (const vertex of downstream) {
@@ -68,7 +68,7 @@ export class ForwardingGraph {
   }
 
   #propagate(upstream: ReadonlySet<ForwardingVertex>): void {
-    // what cannot be sorted topologically leads into a circle
+    // A vertex that cannot be sorted topologically leads into a cycle.
     const pendingSuccessors = new Map<ForwardingVertex, number>();
     for (const vertex of upstream) {
       pendingSuccessors.set(

@@ -10,11 +10,11 @@ import { toTraceDestination, type TraceDestination, type RouteMatch } from './ro
 const LOCAL: Forwarding = { next: [], meets: 0, via: 'local' };
 const DISCARDED: Forwarding = { next: [], meets: PATH_PROBLEM.DROP, via: 'none' };
 
-/** How a packet entered a node. Each entry is a vertex of the forwarding graph. */
+/** How a packet entered a node. Each ingress is a vertex of the forwarding graph. */
 interface PacketIngress {
   /** The table of the VRF, or the main table. */
   readonly table: number;
-  /** false: the packet arrived on an interface that has IP forwarding turned off */
+  /** False if the packet arrived on an interface that has IP forwarding turned off. */
   readonly mayForward: boolean;
 }
 
@@ -33,11 +33,11 @@ export function getVertexNode(vertex: string): string {
   return end < 0 ? vertex : vertex.slice(0, end);
 }
 
-/** What one node does with packets, given its routes and the state of the lab. */
+/** Computes how one node forwards packets, from its routes and the state of the lab. */
 export class ForwardingTable {
   readonly #node: NodeKernelState;
   readonly #lab: LabNetwork;
-  /** Thousands of routes share a few next hops. */
+  /** A cache, because thousands of routes share a few next hops. */
   readonly #hops = new Map<string, ResolvedHop>();
 
   constructor(node: NodeKernelState, lab: LabNetwork) {
@@ -57,7 +57,7 @@ export class ForwardingTable {
     return hasChanged;
   }
 
-  /** The node's vertices in the forwarding graph of a destination. */
+  /** Returns the node's vertices in the forwarding graph of a destination. */
   vertices(destination: TraceDestination): readonly (readonly [string, Forwarding])[] {
     const node = this.#node;
     const vrfs = node.devices.flatMap(({ type }) => (type.kind === 'vrf' ? [type.table] : []));
@@ -92,7 +92,7 @@ export class ForwardingTable {
     if (action === 'broadcast' || action === 'anycast')
       return this.#unknown(`a route of type ${action}`);
     if (action === 'local') {
-      // The kernel takes the packet, but only sockets that accept packets from all VRFs get it.
+      // The kernel accepts the packet, but delivers it only to sockets that accept packets from all VRFs.
       const isForeign = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
       return isForeign
         ? this.#unknown('an address of the default VRF that is used from another VRF')

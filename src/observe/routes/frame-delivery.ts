@@ -1,23 +1,23 @@
 import type { DevicePort } from './lab-network.ts';
 
-/** What happens to the frames that leave an interface. */
+/** The outcome for the frames that leave an interface. */
 export interface FrameDelivery {
-  /** The wanted interfaces that at least some of the frames reach. */
+  /** The target interfaces that at least some of the frames reach. */
   readonly ends: readonly DevicePort[];
-  /** At least some of the frames reach none. */
+  /** Whether at least some of the frames reach no target. */
   readonly loses: boolean;
-  /** Names a construct on the path that is not understood. The other fields are then uncertain. */
+  /** Names an unsupported construct on the path. The other fields are then uncertain. */
   readonly unsupported?: string;
 }
 
 export const NOT_DELIVERED: FrameDelivery = { ends: [], loses: true };
 
-/** Frames enter a construct, such as a tunnel, that may take them anywhere. */
+/** Returns the outcome for frames that enter a construct, such as a tunnel, that may take them anywhere. */
 export function untraceable(unsupported: string): FrameDelivery {
   return { ends: [], loses: false, unsupported };
 }
 
-/** Frames pass a construct that may drop them. It does not matter if they are lost anyway. */
+/** Marks frames that pass a construct that may drop them. This has no effect if they are lost anyway. */
 export function mayDrop(delivery: FrameDelivery, unsupported: string | undefined): FrameDelivery {
   return unsupported === undefined || delivery.ends.length === 0
     ? delivery
@@ -28,7 +28,7 @@ export function isCertain({ ends, loses, unsupported }: FrameDelivery): boolean 
   return ends.length > 0 && !loses && unsupported === undefined;
 }
 
-/** Each frame is copied to all of these paths. One copy that arrives is enough. */
+/** Merges paths that each get a copy of every frame. One copy that arrives is enough. */
 export function mergeFloodedPaths(paths: readonly FrameDelivery[]): FrameDelivery {
   const certain = paths.filter(isCertain);
   if (certain.length > 0) return mergeBalancedPaths(certain);
@@ -38,7 +38,7 @@ export function mergeFloodedPaths(paths: readonly FrameDelivery[]): FrameDeliver
   return mergeBalancedPaths(possible);
 }
 
-/** Each of these paths gets some of the frames. */
+/** Merges paths that each get some of the frames. */
 export function mergeBalancedPaths(paths: readonly FrameDelivery[]): FrameDelivery {
   const unsupported = paths.find((path) => path.unsupported !== undefined)?.unsupported;
   const ends = new Map(paths.flatMap((path) => path.ends).map((end) => [end.device, end]));

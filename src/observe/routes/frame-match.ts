@@ -6,7 +6,7 @@ export interface TracedFrame {
   readonly kind: 'data' | 'request' | 'reply';
   readonly family: IpFamily;
   readonly source: string;
-  /** undefined: broadcast or multicast */
+  /** Undefined for broadcast and multicast. */
   readonly destination: string | undefined;
   /** VLAN tags, outermost first. */
   readonly tags: readonly number[];
@@ -14,12 +14,12 @@ export interface TracedFrame {
 
 export type FrameMatchExtent = 'all' | 'some' | 'none';
 
-/** Protocols between routers and switches. Their loss shows in the tables, and does not stop other packets. */
+/** Protocols between routers and switches. Their loss shows in the tables, and does not stop other packets directly. */
 const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
   'bpdu lacp vrrp ospf ospf-hello isis bfd bgp garp igmp mld corosync dhcp'.split(' '),
 );
 
-/** How many of the traced frames belong to a fault's frame class. A class that is not understood matches `some`. */
+/** Returns how many of the traced frames belong to a fault's frame class. An unsupported class matches `some`. */
 export function matchTracedFrames(match: FrameClass, frame: TracedFrame): FrameMatchExtent {
   const { protocol, sourceMacs, ...others } = match;
   if (sourceMacs?.includes(frame.source) === false) return 'none';

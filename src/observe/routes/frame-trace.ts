@@ -19,13 +19,13 @@ export interface TraceOptions {
   readonly visited: Set<string>;
   /** Called for each interface that hands the frame to its IP stack. */
   readonly arrive: (port: DevicePort) => FrameDelivery;
-  /** Follows the cabling and VLANs alone, as if all links were up and no port was blocked. */
+  /** Follows only the cabling and VLANs, as if all links were up and no port were blocked. */
   readonly ignoresState?: boolean;
   /** Takes into account that a bridge sends a frame only to the port in its MAC table. */
   readonly usesMacTables?: boolean;
 }
 
-/** Follows a frame through VLANs, bonds, macvlans, bridges and links, to the interfaces that take it. */
+/** Follows a frame through VLANs, bonds, macvlans, bridges and links, to the interfaces that accept it. */
 export function traceFrame(
   from: DevicePort,
   frame: TracedFrame,
@@ -41,7 +41,7 @@ export function traceFrame(
 class FrameTrace {
   loopAt: string | undefined;
   readonly #options: TraceOptions;
-  /** The bridges and VLANs that the frame is passing. */
+  /** The bridges and VLANs on the frame's current path. */
   readonly #bridges = new Set<string>();
 
   constructor(options: TraceOptions) {
@@ -85,7 +85,7 @@ class FrameTrace {
     }
   }
 
-  /** The checks that apply in both directions of an interface. */
+  /** Applies the checks that are the same in both directions of an interface. */
   #checkInterface(
     port: DevicePort,
     frame: TracedFrame,
@@ -170,7 +170,10 @@ class FrameTrace {
     return this.#checkInterface(port, frame, () => this.#passUp(port, frame));
   }
 
-  /** The kernel's order: VLAN interfaces first, then the bond, bridge or macvlans, then the IP stack. */
+  /**
+   * Passes a received frame up in the kernel's order: VLAN interfaces first, then the bond, bridge or macvlans, then
+   * the IP stack.
+   */
   #passUp(port: DevicePort, frame: TracedFrame): FrameDelivery {
     const { node, device } = port;
     const [outer, ...tags] = frame.tags;

@@ -28,7 +28,7 @@ export interface DevicePort {
 /** The last known kernel state of a node. */
 export class NodeKernelState {
   readonly name: string;
-  /** The lab file makes it a switch. */
+  /** Whether the lab file defines the node as a switch. */
   readonly isSwitch: boolean;
   readonly routes: RouteTables = new RouteTables();
   readonly neighbors: NeighborTables = new NeighborTables();
@@ -48,7 +48,7 @@ export class NodeKernelState {
     return this.devices.find((device) => device.index === index);
   }
 
-  /** The routing table for packets that arrive on an interface: the table of its VRF, or the main table. */
+  /** Returns the routing table for packets that arrive on an interface: the table of its VRF, or the main table. */
   getIngressTable({ master }: NetworkDevice): number {
     const type = this.device(master)?.type;
     return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
@@ -98,7 +98,7 @@ export class LabNetwork {
       .flatMap((key) => this.#wires.get(key)?.from.node ?? []);
   }
 
-  /** Whether none of a node's links has carrier, because it is off or unplugged. */
+  /** Returns whether none of a node's links has carrier, because it is off or unplugged. */
   isIsolated(node: NodeKernelState): boolean {
     return !node.devices.some(
       (device) => device.isUp && this.wireFrom({ node, device }) !== undefined,

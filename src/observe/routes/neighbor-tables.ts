@@ -1,9 +1,9 @@
 import type { TableEntry } from '../tables/table-mirror.ts';
 
-/** An entry of a node's neighbour cache, or of the MAC table of one of its bridges. */
+/** An entry in a node's neighbor cache, or in the MAC table of one of its bridges. */
 export interface NeighborEntry extends TableEntry {
   readonly mac: string;
-  /** The interface of the neighbour, or the bridge port. */
+  /** The ifindex of the neighbor's interface, or of the bridge port. */
   readonly index: number;
   readonly isPermanent: boolean;
 }
@@ -17,12 +17,12 @@ export function macKey(bridge: number, vlan: number, mac: string): string {
   return `${bridge} ${vlan} ${mac}`;
 }
 
-/** Names one entry of a node's tables, as something that a result depends on. */
+/** Returns the key that identifies one entry of a node's tables as a dependency of a trace. */
 export function toDependencyKey(node: string, key: string): string {
   return `${node} ${key}`;
 }
 
-/** The neighbour cache and MAC tables of one node. */
+/** The neighbor cache and MAC tables of one node. */
 export class NeighborTables {
   isKnown: boolean = false;
   readonly #entries = new Map<string, NeighborEntry>();

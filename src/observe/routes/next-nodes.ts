@@ -14,7 +14,7 @@ import {
 } from './frame-delivery.ts';
 import type { TraceDestination } from './route-tables.ts';
 
-/** Where the packets for a next hop go. */
+/** The nodes that receive the packets for a next hop. */
 export interface NextNodes extends FrameDelivery {
   /** The nodes on the link that have the next hop's address, reachable or not. */
   readonly holders: readonly string[];
@@ -22,7 +22,10 @@ export interface NextNodes extends FrameDelivery {
   readonly visited: ReadonlySet<string>;
 }
 
-/** Follows packets of a family from an interface to a neighbour. The neighbour's address may be of the other family. */
+/**
+ * Follows packets of one address family from an interface to a neighbor. The neighbor's address may be of the other
+ * family.
+ */
 export function findNextNodes(
   lab: LabNetwork,
   from: DevicePort,
@@ -68,7 +71,8 @@ class NeighborSearch {
       if (cached.isPermanent) return delivery;
       if (delivery.ends.length > 0 && macs.has(cached.mac))
         return this.#checkResolution(delivery, true);
-      // Packets follow the old entry until the kernel asks again. That happens only while there is traffic.
+      // Packets follow the old entry until the kernel resolves the address again. That happens only while there is
+      // traffic.
       const others = [...macs].map((mac) => this.#traceData(mac, false));
       if ([delivery, ...others].some(({ ends }) => ends.length > 0)) {
         return untraceable(
@@ -92,7 +96,10 @@ class NeighborSearch {
     return this.#trace(this.#from, 'data', mac, { arrive: reach, usesMacTables });
   }
 
-  /** No holder can be reached. The address may still be behind a proxy, or behind a construct such as a tunnel. */
+  /**
+   * Handles the case that no holder is reachable. The address may still be behind a proxy, or behind a construct such
+   * as a tunnel.
+   */
   #traceUnanswered(): FrameDelivery {
     const { family } = this.#neighbor;
     const arrive = (port: DevicePort): FrameDelivery => {
@@ -123,7 +130,7 @@ class NeighborSearch {
     for (const end of delivery.ends) {
       const request = this.#trace(from, 'request', undefined, only(end));
       const reply = this.#trace(end, 'reply', from.device.mac, only(from));
-      // If some packets are lost on the way there, a broken exchange only loses more.
+      // If some packets are already lost on the forward path, a broken exchange only loses more.
       if (!delivery.loses && ![request, reply].every(isCertain)) {
         const exchange = `${getResolutionProtocol(this.#neighbor.family)} between ${formatDevicePort(from)} and ${formatDevicePort(end)}`;
         return mayDrop(
@@ -139,7 +146,7 @@ class NeighborSearch {
     return delivery;
   }
 
-  /** Names a sysctl that makes the neighbour's behaviour depend on the source address. */
+  /** Names a sysctl that makes the neighbor's behavior depend on the source address. */
   #findSourceFilter(port: DevicePort, hasAnswered: boolean): string | undefined {
     const settings = [
       port.device.ip,
@@ -151,7 +158,10 @@ class NeighborSearch {
     return getArpIgnore(port) > 1 ? 'arp_ignore above 1' : undefined;
   }
 
-  /** IPv4 answers for every local address of the VRF unless arp_ignore is set. IPv6 answers only for the interface's own. */
+  /**
+   * IPv4 answers for every local address of the VRF unless arp_ignore is set. IPv6 answers only for addresses on the
+   * interface.
+   */
   #answers(port: DevicePort): boolean {
     if (this.#hasAddress(port)) return true;
     const { node, device } = port;

@@ -2,7 +2,7 @@ import type { RoutesChanged } from '../../events/routing-events.ts';
 import { ROUTE_TABLE, type Route, type RouteChange } from '../../net/route.ts';
 import type { NodeKernelState } from './lab-network.ts';
 
-/** Whether a route belongs in the event log. Routes for a node's own addresses do not. */
+/** Returns whether a route belongs in the event log. Routes for a node's own addresses do not. */
 export function isLoggedRoute(table: number, route: Route | null): route is Route {
   if (route === null || table === ROUTE_TABLE.LOCAL) return false;
   if (table === ROUTE_TABLE.RULES) return route.action === 'deny';

@@ -3,7 +3,7 @@ import { coveringPrefixes, toHostAddress, isHostPrefix } from '../../net/ip-pref
 import type { RoutingRule } from '../../net/node-network.ts';
 import { ROUTE_TABLE, type Route } from '../../net/route.ts';
 
-/** An address or prefix that packets are followed to. */
+/** An address or prefix to which packets are traced. */
 export interface TraceDestination {
   readonly prefix: string;
   readonly family: IpFamily;
@@ -75,7 +75,7 @@ export class RouteTables {
     return undefined;
   }
 
-  /** Whether the table of a match also has a less specific route for the destination. */
+  /** Returns whether the table of a match also has a less specific route for the destination. */
   hasShorterMatch({ table, prefix }: RouteMatch, { covering }: TraceDestination): boolean {
     return this.#longestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined;
   }

@@ -28,7 +28,7 @@ const PROBLEM_DESCRIPTIONS: Readonly<Record<RoutingProblem, string>> = {
 const PROBLEMS = Object.keys(PROBLEM_DESCRIPTIONS) as RoutingProblem[];
 const WORST_FIRST = [null, 'loop', 'black-hole', 'no-route'] as const;
 
-/** Turns routes, interfaces, neighbour tables and link faults into the signals of routes.ts. */
+/** Turns routes, interfaces, neighbor tables and link faults into the signals of the `routes` observer. */
 export class RoutesReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
   readonly #set: SetSignal;
@@ -37,14 +37,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   readonly #senders: ReadonlySet<string>;
   readonly #areNamed: boolean;
   readonly #tables: ReadonlyMap<string, ForwardingTable>;
-  /** nodes whose first table is still to come */
+  /** The nodes whose first table has not arrived yet. */
   readonly #pendingNodes: Set<string>;
   readonly #prefixes: TrackedPrefixes;
-  /** the senders that do not reach a prefix, and how many of them count in `unreachable` */
+  /** The senders that cannot reach each prefix, and how many of them count toward `unreachable`. */
   readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; pairs: number }>();
   readonly #prefixesByProblem = createSetsByProblem<TrackedPrefix>();
   readonly #incomplete = new Set<TrackedPrefix>();
-  /** the nodes that have had an address of a family: others send no such packets */
+  /** The nodes that have had an address of each family. Other nodes send no packets of that family. */
   readonly #nodesByFamily = { ipv4: new Set<string>(), ipv6: new Set<string>() };
   readonly #noticed = new Set<string>();
   #notify: ((message: string, tNs: number) => void) | undefined;
@@ -90,7 +90,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     this.#onPathsChanged(this.#lab.setObstacles(obstacles), tNs);
   }
 
-  /** Returns the event for the log, if any followed route has changed. */
+  /** Returns the event for the log, if any tracked route has changed. */
   onRoutes({ node: name, state, changes, network, tNs }: RoutesReport): RoutesChanged | undefined {
     const node = this.#lab.nodes.get(name);
     if (node === undefined) return undefined;
@@ -124,7 +124,10 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     };
   }
 
-  /** From now on, names each construct that makes a fate unknown, once. Constructs that were gone by now are not named. */
+  /**
+   * Starts to report each construct that makes an outcome unknown, once. Constructs that have already disappeared are
+   * not reported.
+   */
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
     for (const tracked of this.#prefixesByProblem.unknown) this.#notice(tracked, tNs);
@@ -139,7 +142,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     }
   }
 
-  /** For the first few prefixes that are not reached: which senders fail, and why. */
+  /** Explains which senders fail, and why, for the first few unreachable prefixes. */
   explain(): readonly string[] {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
     if (this.#prefixes.tracked.size === 0)
@@ -161,7 +164,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     return this.#lab.nodes.get(name)!;
   }
 
-  /** The table in which a node's followed packets start. */
+  /** Returns the table in which a node's traced packets start. */
   #sendersTable({ devices }: NodeKernelState): number {
     const type =
       this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
@@ -180,7 +183,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     this.#isVrfFound ||= this.#sendersTable(node) !== ROUTE_TABLE.MAIN;
   }
 
-  /** Returns the change as it belongs in the log, if it does. */
+  /** Applies a route change, and returns it if it belongs in the log. */
   #applyRoute(
     node: NodeKernelState,
     [table, prefix, route]: RouteChange,
@@ -219,7 +222,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (moved.length > 0) this.#trace(this.#prefixes.traced, moved, tNs);
   }
 
-  /** Updates what these nodes do with packets for the touched prefixes, and what all nodes do for new prefixes. */
+  /** Updates the forwarding of these nodes for the touched prefixes, and of all nodes for new prefixes. */
   #trace(touched: Iterable<TracedPrefix>, nodes: readonly string[], tNs: number): void {
     const untraced = this.#prefixes.takeUntraced();
     const moved = new Map<TrackedPrefix, Set<string>>();
@@ -250,7 +253,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const start = this.#getStartVertex(node);
       const outcomes = this.#isVrfFound ? graphs.map((graph) => graph.getOutcome(start)) : [null];
       const [outcome = 'delivered'] = WORST_FIRST.filter((each) => outcomes.includes(each));
-      // where nobody has that family, a prefix that was asked for is still not reached
+      // If no node has an address of this family, a listed prefix still counts as unreachable.
       const counts =
         nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
       const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#node(node));
@@ -265,7 +268,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       );
       this.#set(instancePath(`${this.#id}.fate`, node, written), outcome, tNs);
     }
-    // a prefix that all routers have given up is no black hole, though default routes still lead towards it
+    // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
     const isWithdrawn = written === undefined && own.routers.size === 0;
     const lost = isWithdrawn
       ? 0
@@ -282,7 +285,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (nodesByProblem.unknown.size > 0) this.#notice(tracked, tNs);
   }
 
-  /** The constructs that make the fate of a prefix unknown. */
+  /** Returns the constructs that make the outcome for a prefix unknown. */
   #unsupported(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
     const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) =>
@@ -315,7 +318,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 }
 
-/** The graphs of a prefix and of its more specific parts that are still routed. */
+/** Returns the graphs of a prefix and of its more specific parts that are still routed. */
 function getGraphs({ own, parts }: TrackedPrefix): readonly ForwardingGraph[] {
   return [own, ...parts.filter(({ routers }) => routers.size > 0)].map(({ graph }) => graph);
 }

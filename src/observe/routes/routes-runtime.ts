@@ -29,10 +29,11 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   const reducer = new RoutesReducer(id, params, topology, set);
   const nodes = topology.nodes.map(({ name }) => name);
   const neighbors = watchTables(NEIGHBORS, nodes, reducer, context);
-  // The daemons' own steps give the phases of a convergence.
+  // The daemons' routing steps give the phases of a convergence.
   const routers = monitorRouters(getRouterNodes(undefined, topology), context);
   context.beforeTimeline(async () => {
-    // The kernel does not announce changes of some sysctls and of legacy iptables, which start-up scripts make.
+    // Read the state again. Startup scripts change some sysctls and legacy iptables rules, for which the kernel sends
+    // no events.
     await linkNamespace.watchRoutes();
     await neighbors.known(linkNamespace.now());
     reducer.startNotices(linkNamespace.now(), (message, tNs) => {

@@ -9,7 +9,7 @@ import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { routesChain } from './routes-chain.ts';
 
-/** What becomes of a node's packets for a prefix. */
+/** The possible outcomes for a node's packets to a prefix. */
 export const ROUTING_OUTCOMES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
 export type RoutingOutcome = (typeof ROUTING_OUTCOMES)[number];
 

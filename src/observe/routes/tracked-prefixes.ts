@@ -3,31 +3,33 @@ import type { Route } from '../../net/route.ts';
 import { ForwardingGraph } from './forwarding-graph.ts';
 import { toTraceDestination, type TraceDestination } from './route-tables.ts';
 
-/** Addresses that all routes treat alike, but for more specific ones. */
+/** A range of addresses that all routes treat in the same way, except for more specific routes. */
 export interface TracedPrefix extends TraceDestination {
   readonly graph: ForwardingGraph;
   /** The tables, as 'node table', that route exactly this prefix to a gateway or discard it. */
   readonly routers: Set<string>;
-  /** those whose fate depends on it */
+  /** The tracked prefixes whose outcome depends on this prefix. */
   readonly wholes: TrackedPrefix[];
 }
 
-/** A prefix that signals tell of. Its fate is the worst of its own and those of its parts that somebody routes. */
+/**
+ * A prefix that is reported in signals. Its outcome is the worst outcome of the prefix itself and of its routed parts.
+ */
 export interface TrackedPrefix {
   readonly own: TracedPrefix;
   readonly parts: TracedPrefix[];
-  /** as the scenario has it; undefined: it was found in a table */
+  /** The prefix as written in the scenario. Undefined if it was discovered in a routing table. */
   readonly written: string | undefined;
 }
 
-/** Which prefixes are followed, and which of them a route bears on. */
+/** Keeps the set of tracked prefixes, and finds those that a route affects. */
 export class TrackedPrefixes {
   readonly tracked: Map<string, TrackedPrefix> = new Map();
-  /** those that are followed, and their parts */
+  /** The tracked prefixes and their parts. */
   readonly traced: Set<TracedPrefix> = new Set();
   readonly #areNamed: boolean;
   readonly #known = new Map<string, TracedPrefix>();
-  /** by a prefix, what a route for it can match */
+  /** The prefixes that a route can match, by the route's prefix. */
   readonly #covered = new Map<string, TracedPrefix[]>();
   readonly #untraced: TracedPrefix[] = [];
 
@@ -37,7 +39,7 @@ export class TrackedPrefixes {
       this.#track(this.#getOrCreate(toNetworkPrefix(written)), written);
   }
 
-  /** @param isSendersTable whether the followed packets start in this table, so that its prefixes are discovered */
+  /** @param isSendersTable whether the traced packets start in this table, so that its prefixes are discovered */
   onRoute(table: string, prefix: string, route: Route | null, isSendersTable: boolean): void {
     const isRouted = route?.hops.some(({ gateway }) => gateway !== null) === true;
     const hasExplicitRoute = isRouted || (route !== null && route.action !== 'forward');
@@ -57,7 +59,7 @@ export class TrackedPrefixes {
     return (this.#covered.get(prefix) ?? []).filter((each) => this.traced.has(each));
   }
 
-  /** What is new, or has begun or ceased to count, since the last time. */
+  /** Returns the prefixes that are new, or have become routed or unrouted, since the last call. */
   takeUntraced(): ReadonlySet<TracedPrefix> {
     return new Set(this.#untraced.splice(0));
   }

@@ -13,13 +13,13 @@ interface OvsConnections {
   readonly tables: OvsTables;
 }
 
-/** `sinceNs`: of one that has fallen silent, its last sign of life */
+/** For a switch that has stopped responding, `sinceNs` is the time of its last response. */
 type OvsStatusListener = (response: DaemonResponse<OvsStpStatus>, sinceNs?: number) => void;
 
 /**
- * Follows the database of a node's Open vSwitch, where ovs-vswitchd writes each change of the tree. The database keeps the last
- * word of a switch that is dead or frozen, so it counts only while both daemons answer. Only a node without power is 'down':
- * without its daemon the kernel goes on forwarding the flows that it has.
+ * Monitors a node's Open vSwitch database, to which ovs-vswitchd writes each spanning tree change. The database keeps
+ * the last state of a dead or frozen switch, so it is trusted only while both daemons respond. Only a node without
+ * power is 'down', because the kernel keeps forwarding its existing flows without the daemon.
  */
 export class OvsMonitor {
   readonly node: StartedNode;
@@ -27,7 +27,7 @@ export class OvsMonitor {
   readonly #onStatus: OvsStatusListener;
   #session: OvsConnections | null = null;
   #isPending = false;
-  /** when it was last known to be alive; null: it is not */
+  /** When the switch was last known to be alive. Null if it is not alive. */
   #aliveNs: number | null = null;
 
   constructor(node: StartedNode, now: () => number, onStatus: OvsStatusListener) {
@@ -40,7 +40,7 @@ export class OvsMonitor {
     return this.#aliveNs !== null;
   }
 
-  /** Call it at an interval, which is the time that the daemons have to answer. */
+  /** Checks that both daemons respond. Call it periodically. The interval is also the response timeout. */
   check(): void {
     const session = (this.#session ??= this.#open());
     if (session === null || this.#isPending) {
@@ -49,10 +49,10 @@ export class OvsMonitor {
     }
     this.#isPending = true;
     session.vswitchd.call('ofproto/list', [], (bridges) => {
-      // what the switch has written by now comes before this echo
+      // All updates that the switch has written so far arrive before the reply to this echo.
       session.database.call('echo', [], () => {
         this.#isPending = false;
-        // a switch that has just started has no bridge yet, and has not replaced the status of the one before it
+        // A switch that has just started has no bridge yet, and has not replaced the status of the previous process.
         if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
       });
     });

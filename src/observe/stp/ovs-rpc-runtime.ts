@@ -16,8 +16,8 @@ interface RpcListener {
 }
 
 /**
- * JSON-RPC 1.0 as the daemons of Open vSwitch speak it (RFC 7047 4). Results go to callbacks, not promises, so that they stay
- * in order with the updates that follow them.
+ * A JSON-RPC 1.0 client for the Open vSwitch daemons (RFC 7047 4). Results go to callbacks instead of promises, so that
+ * they stay in order with the updates that follow them.
  */
 export class OvsRpc {
   readonly #socket: Socket;
@@ -30,7 +30,7 @@ export class OvsRpc {
     this.#listener = listener;
     this.#socket = connect(path).setEncoding('utf8');
     this.#socket.on('data', (text: string) => this.#receive(text));
-    // 'close' follows
+    // The 'close' event follows and handles the failure.
     this.#socket.on('error', () => undefined);
     this.#socket.on('close', () => listener.onClose());
   }
@@ -41,7 +41,7 @@ export class OvsRpc {
     this.#socket.write(JSON.stringify({ id: this.#lastId, method, params }));
   }
 
-  /** The listener hears nothing more. */
+  /** Closes the connection without calling the listener again. */
   close(): void {
     this.#socket.removeAllListeners('close').destroy();
   }

@@ -6,15 +6,18 @@ export interface OvsPort {
   readonly role: PortRole | null;
 }
 
-/** The spanning tree as Open vSwitch has it in one node. */
+/** The spanning tree status of Open vSwitch in one node. */
 export interface OvsStpStatus {
-  /** by interface */
+  /** The ports, by interface name. */
   readonly ports: ReadonlyMap<string, OvsPort>;
-  /** its bridges that run RSTP or STP; identifiers as in BPDUs, null until the switch has told them */
+  /**
+   * The bridges that run RSTP or STP. The identifiers have the BPDU format, and are null until the switch has reported
+   * them.
+   */
   readonly bridges: readonly { readonly bridgeId: string | null; readonly rootId: string | null }[];
 }
 
-// values as RFC 7047 5.1 writes them
+// The value notation of RFC 7047 5.1.
 const uuid = z.tuple([z.literal('uuid'), z.string()]).transform(([, id]) => id);
 const map = z
   .tuple([z.literal('map'), z.array(z.tuple([z.string(), z.string()]))])
@@ -25,7 +28,7 @@ const setOf = (atom: z.ZodType<string>): z.ZodType<string[]> =>
     atom.transform((only) => [only]),
   ]);
 
-// columns of ovs-vswitchd.conf.db(5)
+// Columns from ovs-vswitchd.conf.db(5).
 const bridgeRow = z.object({
   ports: setOf(uuid),
   rstp_enable: z.boolean(),
@@ -54,13 +57,13 @@ export const MONITOR_REQUESTS: Readonly<Record<string, { columns: string[] }>> =
   Interface: { columns: Object.keys(interfaceRow.shape) },
 };
 
-/** A replica of what a switch's database says of the spanning tree. */
+/** A replica of the spanning tree data in a switch's database. */
 export class OvsTables {
   readonly #bridges = new Map<string, BridgeRow>();
   readonly #ports = new Map<string, PortRow>();
   readonly #interfaces = new Map<string, InterfaceRow>();
 
-  /** False: these are no table updates, so the replica is out of date. */
+  /** Applies table updates. Returns false if they are invalid, in which case the replica is out of date. */
   update(updates: unknown): boolean {
     const { data } = tableUpdates.safeParse(updates);
     if (data === undefined) return false;
@@ -104,7 +107,7 @@ function isStpEnabled(bridge: BridgeRow): boolean {
   return bridge.rstp_enable || bridge.stp_enable;
 }
 
-/** RSTP writes the priority apart from the system id extension: '8.000.aac1ab000001'. */
+/** RSTP separates the priority from the system ID extension: '8.000.aac1ab000001'. */
 function readIdentifiers({
   rstp_status: rapid,
   status,
@@ -116,7 +119,7 @@ function readIdentifiers({
   };
 }
 
-/** RSTP has one state for three of STP; the role tells them apart (802.1D-2004 table 17-1). */
+/** RSTP's Discarding state covers three STP states, which the role distinguishes (802.1D-2004 table 17-1). */
 const DISCARDING: Readonly<Record<PortRole, PortState>> = {
   root: 'listening',
   designated: 'listening',
@@ -140,7 +143,7 @@ function readStpPort({ status }: PortRow): OvsPort | undefined {
   return { state: oneOf(PORT_STATES, state), role: oneOf(PORT_ROLES, status.get('stp_role')) };
 }
 
-/** A port outside of the tree forwards whenever its link is up. */
+/** A port outside the tree forwards whenever its link is up. */
 function readPlainPort({ link_state: [link] }: InterfaceRow): OvsPort {
   if (link === undefined) return UNKNOWN_PORT;
   return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;

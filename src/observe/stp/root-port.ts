@@ -1,12 +1,15 @@
 import type { PortState } from './stp.ts';
 
-/** The priority vector of a configuration BPDU (802.1D-2004 17.5; the same order in 802.1D-1998), and how long it is good for. */
+/**
+ * The priority vector of a configuration BPDU (802.1D-2004 17.5, in the same order as in 802.1D-1998), and its
+ * lifetime.
+ */
 export interface RootVector {
   readonly rootId: string;
   readonly rootPathCost: number;
   readonly bridgeId: string;
   readonly portId: number;
-  /** lab ns: when it was sent or heard, and until when it is good */
+  /** When the BPDU was sent or received, and when it expires, in lab time. */
   readonly seenNs: number;
   readonly untilNs: number;
   readonly helloNs: number;
@@ -14,13 +17,16 @@ export interface RootVector {
 
 export interface StpPortInfo {
   state: PortState | null;
-  /** the last BPDU that was delivered to it */
+  /** The last BPDU that the port received. */
   received: RootVector | null;
 }
 
 const SILENT_HELLOS = 3;
 
-/** Negative: `a` is better. Identifiers are hexadecimal of fixed length, so text order is number order. */
+/**
+ * Returns a negative number if `a` is better. The identifiers are fixed-length hexadecimal, so they can be compared as
+ * strings.
+ */
 export function compareVectors(a: RootVector, b: RootVector): number {
   return (
     compareText(a.rootId, b.rootId) ||
@@ -36,10 +42,10 @@ function compareText(a: string, b: string): number {
 }
 
 /**
- * The root port of a bridge, 'none' when it is the root or has no path to one. The port itself is not in any BPDU;
- * but of the ports where a bridge hears a better bridge, the root port is the only one that does not block. When two
- * seem to be, one has been silent and another has taken over: bridges forget by timers of their own, a little
- * earlier than we do, and the one that still hears is it.
+ * Infers the root port of a bridge. Returns 'none' if the bridge is the root or has no path to it. No BPDU names the
+ * root port, but it is the only non-blocking port that receives superior BPDUs. If two ports qualify, one has gone
+ * silent and the other has taken over. Bridges expire information slightly earlier than chaos does, so the port that
+ * still receives BPDUs is chosen.
  */
 export function inferRootPort(
   advertised: RootVector | null,
@@ -56,7 +62,7 @@ export function inferRootPort(
     .filter(({ heard: received }) => newestNs - received.seenNs < SILENT_HELLOS * received.helloNs)
     .sort((a, b) => compareVectors(a.heard, b.heard));
   if (best !== undefined) return best.port;
-  // the real port is a bond or a VLAN on top of this interface
+  // The real port is a bond or a VLAN on top of this interface.
   const isHidden = [...ports.values()].some(
     ({ state, received }) =>
       state === null && received !== null && leadsToRoot(received, advertised),
@@ -68,7 +74,7 @@ function isActive(state: PortState | null): boolean {
   return state === 'listening' || state === 'learning' || state === 'forwarding';
 }
 
-/** A bridge's own claim is worse than what it hears on its root port, and of the same root. */
+/** On its root port, a bridge receives a vector that has the same root and is better than the one it advertises. */
 function leadsToRoot(received: RootVector, advertised: RootVector | null): boolean {
   return (
     advertised === null ||

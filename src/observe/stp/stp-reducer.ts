@@ -26,18 +26,18 @@ type Bpdu = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 /** A bridge as a member of one tree. */
 interface StpTreeMember {
   readonly ports: ReadonlyMap<string, StpPortInfo>;
-  /** it has sent or heard a BPDU: something is known of its place in the tree */
+  /** Whether the bridge has sent or received a BPDU in this tree. */
   known: boolean;
-  /** what its own BPDUs say */
+  /** The vector in the bridge's own BPDUs. */
   advertised: RootVector | null;
-  /** as a root: does it flag a topology change? */
+  /** Whether the bridge is a root and sets the topology change flag. */
   flagsChange: boolean;
 }
 
-/** A node with Open vSwitch, which says itself what it believes. */
+/** A node that runs Open vSwitch, which reports its spanning tree status directly. */
 interface OvsSwitchState {
   readonly location: LanLocation;
-  /** null: not known */
+  /** Null if unknown. */
   rootIds: readonly string[] | null;
 }
 
@@ -45,18 +45,18 @@ const HELLO_JITTER_NS = 100_000_000;
 const WITHOUT_POWER: OvsStpStatus = { ports: new Map(), bridges: [] };
 
 /**
- * Port states from link reports; roots, root ports and topology changes from BPDUs. What a bridge says is believed
- * for as long as another bridge would believe it: max_age less the message's age (802.1D 8.6.4), and one hello.
+ * Derives port states from link reports, and roots, root ports and topology changes from BPDUs. A BPDU is valid for as
+ * long as another bridge would keep it: max_age minus the message age (802.1D 8.6.4), plus one hello time.
  */
 export class StpReducer {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #totals: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', AggregateSignal>>;
-  /** port states by bridge */
+  /** The port states, by bridge. */
   readonly #states: ReadonlyMap<string, Map<string, PortState | null>>;
   readonly #locator: LanLocator;
   readonly #vlan: string | undefined;
-  /** Bridges that no link joins have a tree each, and so has each VLAN whose BPDUs are tagged. */
+  /** Each connected group of bridges has a separate tree, and so does each VLAN with tagged BPDUs. */
   readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
   readonly #nodeByMac = new Map<string, string>();
   readonly #getLinkEnds: LinkEndsLookup;
@@ -64,11 +64,11 @@ export class StpReducer {
   /** The states of bridge ports that are bonds or VLANs on top of links, by 'node:interface'. */
   readonly #stacked = new Map<string, PortState>();
   readonly #reportUnknown: ReportUnknown;
-  /** The MAC addresses of nodes that are not observed, as 'node address'. `undefined`: the scenario names its bridges. */
+  /** The MAC addresses of unobserved nodes, as 'node address'. Undefined if the scenario lists its bridges. */
   readonly #otherMacs: Set<string> | undefined;
-  /** One of these nodes runs a spanning tree, so the totals are unknown. */
+  /** Whether an unobserved node runs spanning tree, which makes the totals unknown. */
   #isIncomplete = false;
-  /** until when RSTP flags a topology change; null: it flags none */
+  /** The time until which RSTP flags a topology change. Null if it flags none. */
   #rapidChangeUntilNs: number | null = null;
   #changes = 0;
   #tcns = 0;
@@ -178,7 +178,7 @@ export class StpReducer {
     this.#setRoots(atNs, sinceNs);
   }
 
-  /** Frames come in order of time. */
+  /** Frames must arrive in chronological order. */
   onFrame(frame: ControlFrame): void {
     if (frame.body.protocol !== 'bpdu') return;
     this.#expire(frame.tNs, frame.tNs);
@@ -191,7 +191,7 @@ export class StpReducer {
     else this.#onBpduReceived(ends.to, location, frame.body, frame.tNs);
   }
 
-  /** What was said is forgotten without an event: call it now and then. */
+  /** Expires old BPDUs. Call it periodically, because no event signals the expiry. */
   tick(nowNs: number): void {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
   }
@@ -220,7 +220,7 @@ export class StpReducer {
   #portState(observed: LinkObservation, before: PortState | null): PortState | null {
     if (observed.gone) return 'disabled';
     if (observed.portState !== null) return PORT_STATES[observed.portState] ?? null;
-    // not (yet) a port of a bridge
+    // The interface is not a bridge port, or not yet.
     return before === null ? null : 'disabled';
   }
 
@@ -256,7 +256,10 @@ export class StpReducer {
     this.#setRoots(tNs);
   }
 
-  /** In RSTP any bridge flags a change, and a root port just falls silent after it: the flag lasts a hello time. */
+  /**
+   * In RSTP, any bridge can flag a change, and a root port just stops sending afterward. The flag therefore lasts one
+   * hello time.
+   */
   #flagRapidChange({ seenNs: heardNs, helloNs }: RootVector): void {
     if (this.#rapidChangeUntilNs === null) this.#changes += 1;
     this.#rapidChangeUntilNs = heardNs + helloNs + HELLO_JITTER_NS;
@@ -310,7 +313,7 @@ export class StpReducer {
     const getPortStates = (node: string): (PortState | null)[] => [
       ...(this.#states.get(node)?.values() ?? []),
     ];
-    // of a Linux bridge, an interface without a state is no port
+    // On a Linux bridge, an interface without a state is not a port.
     const isKnown =
       !this.#isIncomplete && ![...this.#switches.keys()].flatMap(getPortStates).includes(null);
     const states = [...[...this.#states.keys()].flatMap(getPortStates), ...this.#stacked.values()];
@@ -320,7 +323,7 @@ export class StpReducer {
     this.#totals.changing.set(count('listening', 'learning'), atNs, sinceNs);
   }
 
-  /** The roots that are believed in, for each tree that has any; null: a switch does not tell. */
+  /** Returns the advertised roots of each tree that has any. Returns null if a switch does not report its root. */
   #roots(): readonly ReadonlySet<string>[] | null {
     if (this.#isIncomplete) return null;
     const roots = new Map<LanLocation, Set<string>>();
@@ -332,7 +335,7 @@ export class StpReducer {
         if (advertised !== null && !this.#switches.has(node)) add(location, advertised.rootId);
       }
     }
-    // Open vSwitch has one tree, whose BPDUs are untagged
+    // Open vSwitch has one tree, whose BPDUs are untagged.
     if ((this.#vlan ?? '0') !== '0') return [...roots.values()];
     for (const { location, rootIds } of this.#switches.values()) {
       if (rootIds === null) return null;
@@ -341,7 +344,7 @@ export class StpReducer {
     return [...roots.values()];
   }
 
-  /** Of several trees: the most roots that one of them has, and the root where it is the same in all. */
+  /** With several trees, publishes the highest root count of any tree, and the root only if it is the same in all. */
   #setRoots(atNs: number, sinceNs: number = atNs): void {
     const roots = this.#roots();
     const names = (roots ?? []).map(([root = '', ...more]) =>
@@ -369,7 +372,7 @@ export class StpReducer {
   }
 }
 
-/** Null where it has several, or one that is no end of a link (a tunnel). */
+/** Returns null if the switch has several root ports, or one that is not a link endpoint, such as a tunnel. */
 function findOvsRootPort(
   { ports }: OvsStpStatus,
   linked: ReadonlyMap<string, unknown>,
@@ -379,7 +382,7 @@ function findOvsRootPort(
   return names.every((name) => linked.has(name)) ? getCommonValue(names) : null;
 }
 
-/** Null when they differ: there is no one answer. */
+/** Returns the value that all entries share, or null if they differ. */
 function getCommonValue(values: readonly (string | null)[]): string | null {
   return values.every((value) => value === values[0]) ? (values[0] ?? null) : null;
 }
@@ -395,7 +398,7 @@ function toRootVector(bpdu: Bpdu, tNs: number): RootVector {
   return { rootId, rootPathCost, bridgeId, portId, ...times };
 }
 
-/** 'aac1ab000001' of '8000.aac1ab000001' */
+/** Returns 'aac1ab000001' for '8000.aac1ab000001'. */
 function getBridgeMac(bridgeId: string): string {
   return bridgeId.slice(bridgeId.indexOf('.') + 1);
 }

@@ -13,17 +13,20 @@ import type { DiagramSignal, DiagramSignalState } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
 
-/** IFLA_BRPORT_STATE in order of its values (linux/if_bridge.h) */
+/** The values of IFLA_BRPORT_STATE, in numeric order (linux/if_bridge.h). */
 export const PORT_STATES = ['disabled', 'listening', 'learning', 'forwarding', 'blocking'] as const;
 export type PortState = (typeof PORT_STATES)[number];
 
 export const PORT_ROLES = ['root', 'designated', 'alternate', 'backup', 'disabled'] as const;
 export type PortRole = (typeof PORT_ROLES)[number];
 
-/** A change reaches us through the switch's database, one transaction at a time: a shorter state may never be written. */
+/**
+ * Changes arrive through the switch's database, one transaction at a time. A state that is shorter than this may never
+ * be written.
+ */
 const OVS_RESOLUTION_NS = 40_000_000;
 
-/** A root port is inferred from BPDUs, which come every hello time (2 s by default). */
+/** A root port is inferred from BPDUs, which are sent every hello time (2 s by default). */
 const HELLO_RESOLUTION_NS = 2_000_000_000;
 
 const schema = z.strictObject({
@@ -36,9 +39,9 @@ const schema = z.strictObject({
 export type StpParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Spanning tree (802.1D): port states from netlink events, the roots that bridges believe in from the BPDUs that
- * they send. A bridge that sends none (no designated port) is not heard, and does not count. Open vSwitch (RSTP or STP) tells
- * all that itself, and the roles of its ports.
+ * Observes spanning tree (802.1D). Port states come from netlink events, and each bridge's root from the BPDUs that it
+ * sends. A bridge without a designated port sends none, and is not counted. Open vSwitch (RSTP or STP) reports all of
+ * this directly, and also its port roles.
  */
 export const stp: ObserverKind<StpParams> = {
   name: 'stp',
@@ -145,7 +148,7 @@ export const stp: ObserverKind<StpParams> = {
   load: async () => (await import('./stp-runtime.ts')).startStp,
 };
 
-/** What a port does that does not forward. */
+/** The diagram labels for ports that do not forward. */
 const PORT_DIAGRAM_STATES: Partial<Readonly<Record<PortState, DiagramSignalState>>> = {
   blocking: { say: 'blocking', look: 'off' },
   listening: { say: 'listening', look: 'wait' },
@@ -176,13 +179,13 @@ export function getStpBridges(params: StpParams, topology: Topology): readonly s
   return params.bridges ?? getBridgeNames(withOvsAsBridges(topology));
 }
 
-/** Those of the observed bridges that are Open vSwitch. */
+/** Returns the observed bridges that run Open vSwitch. */
 export function getOvsBridges(params: StpParams, topology: Topology): readonly string[] {
   const all = new Set(topology.nodes.filter(runsOvs).map(({ name }) => name));
   return getStpBridges(params, topology).filter((name) => all.has(name));
 }
 
-/** To the spanning tree a node that starts Open vSwitch itself is a bridge, though it may be a host to everything else. */
+/** Treats each node that starts Open vSwitch as a bridge. Outside spanning tree, such a node may count as a host. */
 export function withOvsAsBridges(topology: Topology): Topology {
   const nodes = topology.nodes.map((node) => (runsOvs(node) ? { ...node, kind: 'bridge' } : node));
   return { ...topology, nodes };
@@ -195,12 +198,15 @@ function runsOvs(node: TopologyNode): boolean {
   return words.some((word) => /\b(?:openvswitch|ovs-vsctl)\b/.test(word));
 }
 
-/** The ports of a bridge that are ends of links, by interface name. */
+/** Returns the interface names of the bridge's ports that are link endpoints. */
 export function getBridgeLinkPorts(bridge: string, topology: Topology): readonly string[] {
   return getNodeEndpoints(topology, bridge).map((end) => end.interface);
 }
 
-/** `tree.sw3.root-port`; a name with dots can't be part of a path, so `tree.root-port["sw.3"]` */
+/**
+ * Returns a path such as `tree.sw3.root-port`. A name with dots cannot be a path segment, so it gives
+ * `tree.root-port["sw.3"]`.
+ */
 export function rootPortPath(id: string, bridge: string): string {
   const plain = /^[A-Za-z][\w-]*$/.test(bridge);
   return plain ? `${id}.${bridge}.root-port` : instancePath(`${id}.root-port`, bridge);

@@ -1,31 +1,33 @@
-/** An entry of a kernel's table, as an event or a dump tells of it. */
+/** An entry in a kernel table, from an event or a dump. */
 export interface TableEntry {
   readonly key: string;
-  /** false: it is gone */
+  /** False if the entry was deleted. */
   readonly present: boolean;
 }
 
-/** Who follows a table of each of several nodes. Times are lab ns. */
+/** Consumes one kernel table from each of several nodes. Times are lab time in nanoseconds. */
 export interface TableReducer<E> {
-  /** Also while the table is not known: what has been told then adds up to it when `onKnown` comes. */
+  /**
+   * Also called while the table is unknown. By the time of `onKnown`, the reported entries add up to the full table.
+   */
   onEntry(node: string, entry: E, tNs: number): void;
-  /** All entries have been told, and agree with a dump. */
+  /** Called when all entries have been reported and match a dump. */
   onKnown(node: string, tNs: number): void;
-  /** Changes were missed. */
+  /** Called when changes were missed. */
   onLost(node: string, tNs: number): void;
 }
 
 /**
- * A copy of a kernel's table, kept by events and held against dumps. The two come by different sockets, in no order: so a dump
- * counts only for the entries of which no event has told since it began.
+ * A copy of a kernel table that is updated by events and verified against dumps. Events and dumps arrive on different
+ * sockets in no defined order, so a dump applies only to entries that have had no event since it began.
  */
 export class TableMirror<E extends TableEntry> {
   readonly #entries = new Map<string, E>();
   readonly #hasChanged: (before: E, after: E) => boolean;
-  /** null: no dump is under way */
+  /** The keys that have had an event since the dump began. Null if no dump is in progress. */
   #touched: Set<string> | null = null;
 
-  /** @param hasChanged between the two in a way that an event should have told */
+  /** @param hasChanged returns whether the two entries differ in a way that should have caused an event */
   constructor(hasChanged: (before: E, after: E) => boolean) {
     this.#hasChanged = hasChanged;
   }
@@ -41,8 +43,8 @@ export class TableMirror<E extends TableEntry> {
   }
 
   /**
-   * To be called when all events up to the end of the dump have been applied. Gives the entries for which the dump counts, those
-   * that are gone too, and how many came, went or changed without an event.
+   * Call this after all events up to the end of the dump have been applied. Returns the entries that the dump applies
+   * to, including deleted ones, and the number that were added, deleted or changed without an event.
    */
   endDump(dump: readonly E[]): { readonly entries: readonly E[]; readonly missed: number } {
     const touched = this.#touched ?? new Set();

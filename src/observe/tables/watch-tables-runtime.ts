@@ -5,15 +5,18 @@ import { TableMirror, type TableEntry, type TableReducer } from './table-mirror.
 
 const SECOND_NS = 1e9;
 
-/** A table that the kernel has for each network namespace. `subscribe` and `dump` are called in that of a node. */
+/** A table that the kernel keeps per network namespace. `subscribe` and `dump` are called inside a node's namespace. */
 export interface KernelTable<E> {
   subscribe(): number;
   dump(): readonly E[];
   decode(event: NetlinkMessage): readonly E[];
   readonly hasChanged: (before: E, after: E) => boolean;
-  /** Beyond it (a loop of switches, a flood) a node's table is let go until the next dump, and is unknown. */
+  /**
+   * Above this rate, as in a switching loop or a flood, a node's table is unsubscribed and stays unknown until the next
+   * dump.
+   */
   readonly maxEventsPerSecond: number;
-  /** How often it is dumped; absent: only while it is not known. */
+  /** The interval between dumps. If absent, the table is dumped only while unknown. */
   readonly pollNs?: number;
 }
 
@@ -36,7 +39,8 @@ export function watchTables<E extends TableEntry>(
   let hasStarted = false;
   return {
     onReport(report: LinkNamespaceReport) {
-      // reports are held back until every watch has started, and a dump needs the events that came before it
+      // Start at the first report. Reports are buffered until every watch has started, and a dump needs the events that
+      // preceded it.
       if (!hasStarted)
         context.every(table.pollNs ?? SECOND_NS, refresh, context.linkNamespace.now());
       hasStarted = true;
@@ -60,7 +64,7 @@ interface TableWatchContext<E extends TableEntry> {
 interface TableSubscription {
   readonly id: string;
   readonly fd: number;
-  /** when the last dump began; null: there was none, and the table is not known */
+  /** When the last dump began. Null before the first dump, while the table is unknown. */
   dumpedNs: number | null;
 }
 
@@ -71,7 +75,7 @@ class NodeTable<E extends TableEntry> {
   readonly #stopFollowing: (() => void) | undefined;
   #subscription: TableSubscription | null = null;
   #subscriptions = 0;
-  /** no event was lost before this */
+  /** No event was lost before this time. */
   #completeUntilNs = 0;
   #window = { fromNs: 0, events: 0 };
 
@@ -80,7 +84,7 @@ class NodeTable<E extends TableEntry> {
     this.#shared = shared;
     this.#mirror = new TableMirror(shared.table.hasChanged);
     this.#subscribe();
-    // the old namespace was emptied and the new one is empty yet: nothing is missed
+    // The old namespace was emptied and the new one is still empty, so no change is missed.
     this.#stopFollowing = shared.context.lab.node(node).onNetnsReplaced?.(() => {
       this.#unsubscribe();
       this.#subscribe();
@@ -106,7 +110,7 @@ class NodeTable<E extends TableEntry> {
     }
   }
 
-  /** Dump the table, if it is polled or not known. */
+  /** Dumps the table if it is polled or unknown. */
   async refresh(): Promise<void> {
     const { table, reducer, context } = this.#shared;
     const subscription = this.#subscription ?? this.#subscribe();
@@ -138,7 +142,7 @@ class NodeTable<E extends TableEntry> {
     context.emit(tNs, { type: 'notice', message });
   }
 
-  /** Checks take every signal of the observer as unknown for that time. */
+  /** Reports a gap. Checks treat all of the observer's signals as unknown during it. */
   #reportGap(lost: number, sinceNs: number, tNs: number): void {
     const { context } = this.#shared;
     context.emit(tNs, { type: 'gap', source: context.id, lost, since: sinceNs });
@@ -146,7 +150,7 @@ class NodeTable<E extends TableEntry> {
 
   #subscribe(): TableSubscription {
     const { table, context, bySubscription } = this.#shared;
-    // reports of the socket before may be on their way, and descriptors are used again
+    // Use a new ID, because reports from the previous socket may still arrive, and file descriptors are reused.
     const id = `${context.id} ${this.#node} ${++this.#subscriptions}`;
     const fd = context.lab.node(this.#node).inNet(() => table.subscribe());
     bySubscription.set(id, this);

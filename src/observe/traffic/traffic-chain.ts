@@ -1,7 +1,7 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
 export function trafficChain(log: ChainLog): readonly ChainEvent[] {
-  /** Rates change at every look: only their first and last moment above zero is news. */
+  /** Rates change at every sample, so only changes from and to zero are reported. */
   const bounds = (name: string, began: string, ended: string): readonly ChainEvent[] =>
     log.changes(name, ({ keys: [link], from, to }) => {
       if (link === '' || (from !== 0 && to !== 0)) return undefined;

@@ -1,7 +1,7 @@
 import { instancePath } from '../signal-path.ts';
 import type { SetSignal } from '../observations.ts';
 
-/** What the reducer is fed with; a room's report of type 'traffic' is of this shape. Counters only grow. */
+/** The reducer's input. The link namespace's report of type 'traffic' has this shape. The counters never decrease. */
 export interface TrafficSample {
   readonly tNs: number;
   readonly segments: readonly {
@@ -19,7 +19,7 @@ const RATE_COUNTERS = [
   ['overflow', 'overflowed'],
 ] as const;
 
-/** Counters in, `<id>.rate`, `<id>.amplification` and so on out. */
+/** Turns link counters into signals such as `<id>.rate` and `<id>.amplification`. */
 export class TrafficReducer {
   readonly #id: string;
   readonly #links: readonly string[];
@@ -54,12 +54,12 @@ export class TrafficReducer {
     }
   }
 
-  /** A mean over an interval is true from its start. */
+  /** Publishes an average rate, dated from the start of its interval. */
   #publishRate(path: string, perSecond: number, sample: TrafficSample, last: TrafficSample): void {
     this.#set(path, roundToThousandths(perSecond), sample.tNs, last.tNs);
   }
 
-  /** Per direction: a frame that crosses a segment and comes back on it has gone round. */
+  /** Amplification is measured per direction. A frame that crosses a segment and comes back on it has looped. */
   #publishAmplification({ tNs, segments }: TrafficSample): void {
     let max = 0;
     for (const link of this.#links) {

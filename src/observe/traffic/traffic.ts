@@ -18,7 +18,7 @@ const schema = z.strictObject({
 
 export type TrafficParams = Readonly<z.output<typeof schema>>;
 
-/** What passes on the wires, from the counters of the wire room: exact, however many frames there are. */
+/** Observes link traffic through the counters in the link namespace, which are exact at any frame rate. */
 export const traffic: ObserverKind<TrafficParams> = {
   name: 'traffic',
   about: 'tracks the frame rate on each link, storm amplification and queue overflows',
@@ -86,7 +86,7 @@ export const traffic: ObserverKind<TrafficParams> = {
   load: async () => (await import('./traffic-runtime.ts')).startTraffic,
 };
 
-/** The ids of the links that are watched. */
+/** Returns the IDs of the observed links. */
 export function getTrafficLinks({ links }: TrafficParams, topology: Topology): readonly string[] {
   const observed = links?.flatMap((text) => findLinksByName(text, topology)) ?? topology.links;
   return observed.map(({ id }) => id);

@@ -4,24 +4,24 @@ import type { LanLocation } from '../lan-locator.ts';
 
 type VrrpAdvertisement = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
-/** A router that claims mastership: until when (lab ns), and from which address. */
+/** A router's claim to be master: its source address and its expiry, in lab time. */
 export interface VrrpMasterClaim {
   readonly source: string;
-  /** when its next advert is due, and how long after that we stop waiting for it */
+  /** When the next advertisement is due, and how much longer to wait for it. */
   readonly dueNs: number;
   readonly graceNs: number;
 }
 
-/** One virtual router: a VRID in one place, of one version of IP (RFC 9568 5.2.3). */
+/** One virtual router: a VRID in one location and one address family (RFC 9568 5.2.3). */
 export interface VrrpGroup {
   readonly family: IpFamily;
   readonly places: Set<LanLocation>;
-  /** a link on which it was heard first; '' before it was */
+  /** The link on which the group was first advertised. Empty before the first advertisement. */
   link: string;
   readonly addresses: Set<string>;
-  /** by router */
+  /** The claims, by router. */
   readonly claims: Map<string, VrrpMasterClaim>;
-  /** routers that hold its address, and how often one has taken it */
+  /** The routers that hold the virtual address, and the number of times that a router has acquired it. */
   holders: ReadonlySet<string>;
   transitions: number;
   sinceNs: number;
@@ -41,11 +41,14 @@ function createGroup(family: IpFamily, addresses: readonly string[]): VrrpGroup 
 }
 
 /**
- * The virtual routers that share a VRID. Bridges can change tags and tunnels can join LANs: where an advert is heard
- * again, there is the same group.
+ * The virtual routers that share a VRID. Bridges can change tags and tunnels can join LANs, so a group extends to every
+ * location that its advertisements reach.
  */
 export class VrrpGroups {
-  /** of an address that the scenario names; adverts need not list it (`virtual_ipaddress_excluded`) */
+  /**
+   * The group of the address that the scenario names. Advertisements may omit this address
+   * (`virtual_ipaddress_excluded`).
+   */
   readonly #named: VrrpGroup | null;
   #isNamedAdvertised = false;
   #all: VrrpGroup[];
@@ -59,7 +62,10 @@ export class VrrpGroups {
     return this.#all;
   }
 
-  /** The group that a router's own advert is for; `isNew`: something was learned of its addresses or of groups. */
+  /**
+   * Handles an advertisement that a router sends, and returns its group. `isNew` is true if the groups or their
+   * addresses have changed.
+   */
   onSent(
     frame: ControlFrame,
     advert: VrrpAdvertisement,
@@ -78,7 +84,7 @@ export class VrrpGroups {
     return { group, isNew: group.addresses.size !== before || known !== group };
   }
 
-  /** An advert on its way, or where it arrives. True: two groups turned out to be one. */
+  /** Handles an advertisement in transit or at its destination. Returns true if two groups were merged. */
   onForwarded(advert: VrrpAdvertisement, location: LanLocation): boolean {
     const existing = this.#findGroup(location, advert.family);
     const hasSender = (group: VrrpGroup): boolean =>
@@ -97,7 +103,10 @@ export class VrrpGroups {
     return this.#all.find((group) => group.family === family && group.places.has(location));
   }
 
-  /** The named group is where its address is advertised; while that is nowhere, it is wherever the VRID is. */
+  /**
+   * The named group is in the location where its address is advertised. Until the address is advertised, any location
+   * with the VRID matches.
+   */
   #matchNamedGroup(advert: VrrpAdvertisement, known: VrrpGroup | undefined): VrrpGroup | undefined {
     const named = this.#named;
     if (named === null || advert.family !== named.family) return undefined;

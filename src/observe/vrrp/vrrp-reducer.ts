@@ -24,20 +24,23 @@ import { getVrrpNodes, type VrrpParams } from './vrrp.ts';
 type VrrpFrameBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
 interface VrrpRouterState {
-  /** 'eth1' -> addresses without prefix length */
+  /** The addresses without prefix length, by interface name. */
   readonly addresses: Map<string, Set<string>>;
-  /** interfaces that are down or have no carrier: nobody gets an answer there */
+  /** The interfaces that are down or have no carrier, and therefore cannot answer. */
   readonly down: Set<string>;
 }
 
-/** Routers come up one by one, and two groups can turn out to be one: before that nothing is said of several. */
+/**
+ * The delay before a warning about several groups. Routers come up one by one, and two groups may still turn out to be
+ * one.
+ */
 const SETTLED_NS = 5_000_000_000;
 
 /**
- * Address, link and advert reports in, the signals of vrrp.ts out. A router holds the virtual address when it is
- * configured on an interface that is up with carrier: then it answers. Advert frames count where they enter a wire at
- * the router's own end, whatever bridges make of them later. Of several groups that the parameters leave, masters and
- * claimants are those of the one that is worst off, and the rest is known while it is the same in all.
+ * Turns address reports, link reports and advertisements into the signals of the `vrrp` observer. A router holds the
+ * virtual address if it is configured on an interface that is up and has carrier. Advertisements count when they enter
+ * the router's link, even if a bridge drops them later. If the parameters match several groups, `masters` and
+ * `claimants` show the group in the worst state, and the other signals are known only while all groups agree.
  */
 export class VrrpReducer {
   readonly #id: string;
@@ -47,13 +50,13 @@ export class VrrpReducer {
   readonly #routers: ReadonlyMap<string, VrrpRouterState>;
   readonly #groups: VrrpGroups;
   readonly #locator: LanLocator;
-  /** the LAN that `on` names */
+  /** The LAN that the `on` parameter selects. */
   readonly #lan: string | undefined;
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #reportUnknown: ReportUnknown;
   /** The addresses of nodes that are not observed, as 'node address'. */
   readonly #otherAddresses = new Set<string>();
-  /** One of these nodes is a router of the group, so the totals are unknown. */
+  /** Whether an unobserved node is a router of the group, which makes the totals unknown. */
   #isIncomplete = false;
   #isInitialized = false;
   #hasWarned = false;
@@ -108,7 +111,7 @@ export class VrrpReducer {
     this.#update(report.tNs);
   }
 
-  /** Frames come in order of time. */
+  /** Frames must arrive in chronological order. */
   onFrame(frame: ControlFrame): void {
     const { body } = frame;
     this.#expire(frame.tNs, frame.tNs);
@@ -133,7 +136,10 @@ export class VrrpReducer {
     if (claims !== wasClaiming || isNew) this.#setClaims(frame.tNs);
   }
 
-  /** Claims end without an event: call it now and then. Returns what is to be said of it, once. */
+  /**
+   * Expires old claims. Call it periodically, because no event signals the expiry. Returns a warning once if several
+   * groups match.
+   */
   tick(nowNs: number): string | undefined {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
     const groups = this.#selected().filter(({ places }) => places.size > 0);
@@ -146,7 +152,7 @@ export class VrrpReducer {
   /** The default of `nodes` misses a router that runs something other than keepalived, such as FRR's vrrpd. */
   #checkSender(node: string, advert: VrrpFrameBody, location: LanLocation, tNs: number): void {
     const has = (address: string): boolean => this.#otherAddresses.has(`${node} ${address}`);
-    // a fault can forge the source, but only a real router takes the virtual address
+    // A fault can forge the source address, but only a real router acquires the virtual address.
     const isOwnAdvert = has(advert.source) && advert.addresses.some(has);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
     const group = {
@@ -171,7 +177,7 @@ export class VrrpReducer {
     this.#set(`${this.#id}.${name}`, this.#isIncomplete ? null : value, atNs, sinceNs);
   }
 
-  /** The groups that the parameters do not rule out. */
+  /** Returns the groups that match the parameters. */
   #selected(): readonly VrrpGroup[] {
     return this.#groups.all.filter((group) => this.#isSelected(group));
   }
@@ -189,7 +195,10 @@ export class VrrpReducer {
     return vlan === undefined || isIn((_, vlans) => vlans === vlan);
   }
 
-  /** End the claims whose next advert is overdue at `overNs`: they ended when it did not come. */
+  /**
+   * Ends the claims whose next advertisement is overdue at `cutoffNs`. Each claim ends at the time when its
+   * advertisement was due.
+   */
   #expire(cutoffNs: number, atNs: number): void {
     const expired = this.#groups.all
       .flatMap(({ claims }) => [...claims].map(([node, claim]) => ({ claims, node, ...claim })))
@@ -258,7 +267,7 @@ export class VrrpReducer {
     return false;
   }
 
-  /** An address that several groups have is that of the group in whose place the interface is. */
+  /** If several groups use an address, it belongs to the group in the interface's location. */
   #belongsToGroup(group: VrrpGroup, address: string, node: string, name: string): boolean {
     const others = this.#groups.all.filter((each) => each.addresses.has(address));
     if (others.length < 2) return true;
@@ -267,12 +276,12 @@ export class VrrpReducer {
   }
 }
 
-/** The value that all have; undefined when they differ, or there is none. */
+/** Returns the value that all entries share, or undefined if they differ or the list is empty. */
 function getCommonValue<T extends SignalValue>(values: readonly T[]): T | undefined {
   return values.every((value) => value === values[0]) ? values[0] : undefined;
 }
 
-/** The count of the group that is furthest from one; unknown when one has none and another has several. */
+/** Returns the count that is furthest from 1. Returns null if one group has none and another has several. */
 function getWorstCount(counts: readonly number[]): number | null {
   if (counts.length === 0) return 0;
   const [min, max] = [Math.min(...counts), Math.max(...counts)];

@@ -10,7 +10,7 @@ import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 
-/** Who stops to claim does so between two adverts; their usual interval. */
+/** The usual advertisement interval. A router stops claiming mastership at some time between two advertisements. */
 const ADVERT_RESOLUTION_NS = 1_000_000_000;
 
 const schema = z.strictObject({
@@ -38,8 +38,8 @@ const schema = z.strictObject({
 export type VrrpParams = Readonly<z.output<typeof schema>>;
 
 /**
- * Who answers for the virtual address (address events: truth about ownership, even of a router whose daemon was
- * killed) and who claims it (adverts that enter a wire, RFC 3768 and 9568).
+ * Observes which routers hold the virtual address and which claim it. Address events show the real holders, even if a
+ * daemon was killed. Advertisements that enter a link show the claims (RFC 3768 and 9568).
  */
 export const vrrp: ObserverKind<VrrpParams> = {
   name: 'vrrp',
@@ -123,7 +123,9 @@ export const vrrp: ObserverKind<VrrpParams> = {
   load: async () => (await import('./vrrp-runtime.ts')).startVrrp,
 };
 
-/** The nodes that are watched: as given, else those that are set up for keepalived, else all that are no bridges. */
+/**
+ * Returns the observed nodes: those listed, or else those configured for keepalived, or else all nodes except bridges.
+ */
 export function getVrrpNodes(params: VrrpParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
   const routers = topology.nodes.filter(

@@ -11,7 +11,7 @@ import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type SeveredGroup } from './reachability.ts';
 
-/** What a fault does to one direction of a wire, the worst first. */
+/** The effects that a fault can have on one direction of a link, most severe first. */
 export const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
 export type LinkEffect = (typeof LINK_EFFECTS)[number];
 
@@ -19,35 +19,35 @@ export interface AffectedDirection {
   readonly link: string;
   readonly direction: Direction;
   readonly effects: readonly LinkEffect[];
-  /** names of steps, repetitions as one */
+  /** The step names. Repetitions of a step appear once. */
   readonly steps: readonly string[];
 }
 
-/** How far the faults of a plan reach. */
+/** The links and nodes that the faults of a plan affect. */
 export interface BlastRadius {
-  /** in the lab's order */
+  /** In lab order. */
   readonly directions: readonly AffectedDirection[];
-  /** nodes that faults act in, in the lab's order */
+  /** The targets of node faults, in lab order. */
   readonly nodes: readonly string[];
-  /** the most steps that may be in force together */
+  /** The largest set of steps that may be active at the same time. */
   readonly atOnce: readonly string[];
-  /** steps in force together that cut the most nodes from each other; null: none cuts anybody off */
+  /** The concurrent steps that disconnect the most node pairs, or null if no steps disconnect any. */
   readonly worst: {
     readonly steps: readonly string[];
     readonly severed: readonly SeveredGroup[];
   } | null;
 }
 
-/** Something that a fault does to a direction. */
+/** One effect of a fault on one link direction. */
 interface DirectionHit {
   readonly link: string;
   readonly direction: Direction;
   readonly effect: LinkEffect;
-  /** Ethernet sources, if only theirs are cut */
+  /** If set, only frames from these MAC addresses are cut. */
   readonly sources?: readonly string[];
 }
 
-/** Where the faults of the steps act, who is cut from whom while as many of them as possible are in force. Pure. */
+/** Computes where the faults act, and which nodes are disconnected in the worst combination of concurrent steps. */
 export function computeBlastRadius(
   steps: readonly PlannedStep[],
   topology: Topology,
@@ -84,14 +84,14 @@ export function computeBlastRadius(
   };
 }
 
-/** `cut[1]` and `cut[2]` are one step of the file. */
+/** `cut[1]` and `cut[2]` are repetitions of one step in the scenario. */
 function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
   return [...new Set(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')))];
 }
 
 type HitFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionHit[];
 
-/** Where a fault may act: what a signal will name may be any of its choices. */
+/** A target that a signal selects at run time may be any of its choices. */
 function getPossibleTargets({ live, target }: PlannedFault): readonly FaultTarget[] {
   return live === undefined ? [target] : Object.values(live.choices);
 }
@@ -106,7 +106,7 @@ function findSevered(
     .filter(({ live }) => live === undefined)
     .flatMap((fault) => filterCuts(getHits(fault, fault.target)));
   let found = reachability.without(blocked);
-  // of what signals name only one is hit: the worst
+  // A signal selects only one of the choices, so assume the worst one.
   for (const fault of all.filter(({ live }) => live !== undefined)) {
     const options = getPossibleTargets(fault).map((target) => {
       const together = [...blocked, ...filterCuts(getHits(fault, target))];
@@ -155,7 +155,7 @@ function toHits(desired: DesiredEffect): readonly DirectionHit[] {
     case 'cut':
       return [{ ...at, effect: 'cut' }];
     case 'carrier':
-      // without carrier nothing enters at that end, and nothing leaves there
+      // An interface without carrier neither sends nor receives.
       return [
         { ...at, effect: 'cut' },
         { ...at, direction: oppositeDirection(desired.direction), effect: 'cut' },

@@ -1,13 +1,13 @@
 import type { AttachedLab, Topology } from '../../lab/topology.ts';
 
-/** What acting in the nodes of a lab that runs already cannot give, whatever the lab. */
+/** The limitations that apply to every existing lab. */
 const GENERAL_LIMITATIONS: readonly string[] = [
   "link faults are applied where packets leave a node, so tools in the node see the nftables table 'chaos' and, while a fault needs it, an extra qdisc on the interface",
   'packets that wait in this qdisc slow down their sender; with TCP offload enabled, up to 64 kB sent at once count as one packet',
   'nodes are changed one by one, so a fault on several links is not atomic; delay, jitter and rate are read back from the qdisc, not measured from packets',
 ];
 
-/** What a person should know before faults are put into a lab that goes on afterwards; nothing of one of our own. */
+/** Returns the notices to show before faults are injected into an existing lab. A lab that chaos starts has none. */
 export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): readonly string[] {
   if (attached === undefined) return [];
   return [
@@ -17,7 +17,7 @@ export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): r
   ];
 }
 
-/** Of this lab; ends with the same reason in one line. */
+/** Describes the limitations of this lab. Endpoints with the same reason share a line. */
 function describeLabLimitations({ limits }: AttachedLab): readonly string[] {
   const endpointsByMessage = new Map<string, string[]>();
   for (const { end, bars, why: reason } of limits) {

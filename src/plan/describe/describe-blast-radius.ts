@@ -8,7 +8,7 @@ import {
 import type { SeveredGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
 
-/** more names and lines than this tell a reader nothing */
+/** Longer lists do not help the reader. */
 const MAX_NAMES = 6;
 const MAX_LINKS = 6;
 const MAX_SEVERED = 4;
@@ -20,7 +20,7 @@ const EFFECT_LABELS: Readonly<Record<LinkEffect, string>> = {
   joined: 'joined to another link',
 };
 
-/** How far the faults reach, as lines for people; none without faults. */
+/** Describes the blast radius as lines of text. Returns no lines if there are no faults. */
 export function describeBlastRadius(radius: BlastRadius, topology: Topology): readonly string[] {
   const { directions, nodes, atOnce, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];
@@ -68,7 +68,7 @@ function describeLinks(
   return rest > 0 ? [...lines, formatMore(rest, 'link')] : lines;
 }
 
-/** 'cut or impaired by steps …' */
+/** Formats 'cut or impaired by steps ...'. */
 function formatEffects({ effects, steps }: AffectedDirection): string {
   return `${LINK_EFFECTS.filter((effect) => effects.includes(effect))
     .map((effect) => EFFECT_LABELS[effect])

@@ -5,7 +5,7 @@ import type { Topology, TopologyLink } from '../../lab/topology.ts';
 import { formatQuantity } from '../../scenario/units.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** 'impair dci (sw-a ↔ sw-b): delay 20ms ±5ms' */
+/** Describes a fault, for example 'impair dci (sw-a ↔ sw-b): delay 20ms ±5ms'. */
 export function describeFault(
   fault: PlannedFault,
   topology: Topology,
@@ -17,7 +17,7 @@ export function describeFault(
   return `${text}${formatSlowerLinkNote(fault, topology, kinds[fault.kind])}`;
 }
 
-/** A rate above that of the link itself changes nothing, and links have one even where the lab file says nothing. */
+/** A rate limit above the link's own rate has no effect. Links have a rate even if the lab file sets none. */
 function formatSlowerLinkNote(
   { params, target }: PlannedFault,
   { links }: Topology,
@@ -44,7 +44,7 @@ function formatRandomPicks({ picked = [] }: PlannedFault): string {
   return picks.length === 0 ? '' : ` (${picks.join('; ')})`;
 }
 
-/** Where a fault acts: links with the ways that it hits, or ends. */
+/** Describes where a fault acts: on nodes, on endpoints, or on links and their directions. */
 export function describeTarget(
   { kind, params, target, live }: PlannedFault,
   topology: Topology,
@@ -79,7 +79,7 @@ export function describeTarget(
   return parts.join(', ');
 }
 
-/** 'sw-a → sw-b' */
+/** Formats a direction as 'sw-a → sw-b'. */
 export function formatNodeDirection(link: TopologyLink, { direction }: WireDirection): string {
   const [from, to] = direction === 'a>b' ? [link.a, link.b] : [link.b, link.a];
   return `${from.node} → ${to.node}`;

@@ -23,12 +23,12 @@ const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: s
     convergence: (text) => `convergence time of ${text}, after`,
   };
 
-/** A plan for people, as text: what would happen, when, and for how long. No line has trailing blanks. */
+/** Describes a plan as readable text: the steps, their times and their durations. No line has trailing spaces. */
 export function describePlan(plan: Plan, kinds: PluginKinds = allKinds): string {
   return `${describePlanLines(plan, kinds).join('\n')}\n`;
 }
 
-/** The same as lines. */
+/** Returns the lines of `describePlan`. */
 export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): readonly string[] {
   const { topology } = plan;
   const lab = `${topology.name}: ${pluralize(topology.nodes.length, 'node')}, ${pluralize(topology.links.length, 'link')} (${topology.file})`;
@@ -71,7 +71,7 @@ export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): re
   ];
 }
 
-/** `dual-master[bursts]` and `dual-master[flapping]` are one measure of the file. */
+/** `dual-master[bursts]` and `dual-master[flapping]` are one measure in the scenario. */
 function describeMeasures({ measures }: Plan): readonly string[] {
   const windows = new Map<string, string[]>();
   for (const { name, form, text, window } of measures) {
@@ -82,7 +82,7 @@ function describeMeasures({ measures }: Plan): readonly string[] {
   return [...windows].map(([label, texts]) => `${label}${texts.join(', ')}`);
 }
 
-/** A name in the margin, then its lines under each other; nothing where there is nothing to say. */
+/** Puts the name in the left margin and aligns the lines next to it. An empty section is omitted. */
 function formatSection(name: string, lines: readonly string[]): readonly string[] {
   return lines
     .filter((line) => line !== '')
@@ -105,7 +105,7 @@ function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): reado
   });
 }
 
-/** `+20s .. +5m20s`; of steps that only the run can time what their times count from, and for how long at most */
+/** Formats `+20s .. +5m20s`. For a step that is timed at run time, gives its reference point and maximum duration. */
 function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
   const limitSuffix = ends === undefined ? '' : ' at most';
   if (starts === undefined) {
@@ -159,7 +159,6 @@ function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly str
   return [`flapping: ${pluralize(active.length, 'time')}, ${on} on${off}`];
 }
 
-/** To the millisecond. */
 function roundToMs(ns: number): number {
   return Math.round(ns / 1e6) * 1e6;
 }
@@ -204,7 +203,7 @@ function describeCheck(check: PlannedCheck): string {
   }
 }
 
-/** What is known before the start; how long that takes on the wall depends on the kernel and its clock. */
+/** Only lab time is known in advance. The wall-clock time depends on the kernel and its clock. */
 function describeDuration({ ready, longestNs, wallLimitNs }: Plan): string {
   const limit =
     wallLimitNs === null ? '' : `; stopped after ${formatLength(wallLimitNs)} of real time`;

@@ -1,6 +1,6 @@
 import type { WindowBoundary } from '../plan.ts';
 
-/** 'cut.end + 3 s'; `length`: how people are told a duration in ns */
+/** Formats a window boundary, for example 'cut.end + 3 s'. */
 export function formatWindowBoundary(
   { of, edge, offsetNs }: WindowBoundary,
   formatLength: (ns: number) => string,

@@ -1,39 +1,39 @@
 import type { Topology } from '../../lab/topology.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** A direction of a wire that nothing passes; with `sources`, nothing of these Ethernet addresses. */
+/** A blocked link direction. With `sources`, only frames from these MAC addresses are blocked. */
 export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };
 
-/** These nodes no longer reach those, by no way over the wires of the lab. */
+/** The nodes in `from` have no path left to the nodes in `to`. */
 export interface SeveredGroup {
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** nor those these */
+  /** Whether the reverse direction is severed too. */
   readonly bothWays: boolean;
 }
 
-/** A wire from a node to another, and the keys of its two directions. */
+/** A link to a neighbor, with the keys of its two directions. */
 interface GraphEdge {
   readonly to: number;
   readonly there: string;
   readonly back: string;
 }
 
-/** These nodes have lost those. */
+/** The nodes in `from` no longer reach the nodes in `to`, both given as indexes. */
 interface LostReachability {
   readonly from: readonly number[];
   readonly to: readonly number[];
 }
 
 /**
- * Who can reach whom over wires, whatever the nodes make of it: a node is taken to forward. So a pair that is severed is
- * so for certain, and one that is not may still be, by routes or spanning trees.
+ * Computes which nodes can reach each other over links, assuming that every node forwards. A severed pair is therefore
+ * certainly disconnected. Other pairs may still be disconnected by routing or a spanning tree.
  */
 export class Reachability {
   readonly #names: readonly string[];
   readonly #edges: readonly (readonly GraphEdge[])[];
   readonly #macs: readonly ReadonlySet<string>[];
-  /** of each node: who was connected with it, itself included, in order */
+  /** For each node, the sorted nodes that it reaches without faults, including itself. */
   readonly #initiallyConnected: readonly (readonly number[])[];
 
   constructor({ nodes, links }: Topology) {
@@ -62,7 +62,7 @@ export class Reachability {
     this.#initiallyConnected = before;
   }
 
-  /** Ordered pairs that are severed, and who they are. */
+  /** Returns the number of ordered pairs that these blocks sever, and the severed groups. */
   without(blocked: readonly BlockedDirection[]): {
     readonly pairs: number;
     readonly severed: readonly SeveredGroup[];
@@ -80,7 +80,10 @@ export class Reachability {
     return { pairs, severed: this.#toGroups(lost) };
   }
 
-  /** Nodes that reach each other reach the same ones: one of them is asked for all, unless what it sends is singled out. */
+  /**
+   * Nodes that reach each other also reach the same other nodes, so one search covers them all. The exception is a node
+   * whose frames are blocked by source address.
+   */
   #findLost(
     fullyBlocked: ReadonlySet<string>,
     bySource: ReadonlyMap<string, ReadonlySet<string>>,
@@ -109,7 +112,7 @@ export class Reachability {
     return lost;
   }
 
-  /** @param way 'back': who reaches it */
+  /** With 'back', returns the nodes that reach `from` instead. */
   #findReachable(
     from: number,
     isBlocked: (key: string) => boolean,
@@ -127,7 +130,7 @@ export class Reachability {
     return reached;
   }
 
-  /** Nodes that have lost the same ones are told of together; two groups that have lost each other, once. */
+  /** Groups the nodes that lost the same destinations. Two groups that lost each other are reported once. */
   #toGroups(lost: readonly LostReachability[]): readonly SeveredGroup[] {
     const groups = new Map<string, LostReachability>();
     for (const { from, to } of lost) {
@@ -141,7 +144,7 @@ export class Reachability {
     return [...groups.values()].flatMap(({ from, to }): readonly SeveredGroup[] => {
       const [own, other] = [from.join(' '), to.join(' ')];
       if (reported.has(own)) return [];
-      // the others have lost exactly these
+      // Check whether the other group lost exactly this group.
       const bothWays = groups.get(own)?.from.join(' ') === other;
       if (bothWays) reported.add(other);
       return [{ from: names(from), to: names(to), bothWays }];

@@ -10,8 +10,8 @@ interface PathImpairment {
 }
 
 /**
- * What a step makes of a packet and its answer, a line a link: delay and loss are per direction, and people forget
- * that they meet twice. Faults of a class of frames are left out: they are not what users' packets meet.
+ * Describes a step's effect on a round trip, one line per link. Delay and loss apply per direction, and it is easy to
+ * forget that a round trip gets both. Filtered faults are left out, because they do not apply to general traffic.
  */
 export function describeRoundTrips(step: PlannedStep, kinds: PluginKinds): readonly string[] {
   const byLink = new Map<string, Map<string, PathImpairment>>();
@@ -48,7 +48,7 @@ function getImpairment(
     if (desired.kind === 'cut') impairment.lossRatio = 1;
     else if (desired.kind === 'send' || desired.kind === 'join') return undefined;
     else if (Object.keys(desired.match).length > 0) return undefined;
-    // a trace: what it makes of a round trip changes with every row
+    // The effect of a trace changes with every row.
     else if (desired.kind === 'impair' && desired.changes === true) return undefined;
     else if (desired.kind === 'impair') {
       impairment.delayNs += desired.impairment.delayNs ?? 0;
@@ -66,7 +66,7 @@ function getImpairment(
 function combine(a: PathImpairment, b: PathImpairment): PathImpairment {
   return {
     delayNs: a.delayNs + b.delayNs,
-    // independent: variances add
+    // The jitters are independent, so their variances add.
     jitterNs: Math.hypot(a.jitterNs, b.jitterNs),
     lossRatio: combineLossRatios(a.lossRatio, b.lossRatio),
   };

@@ -12,10 +12,9 @@ import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
 const argvSchema = commandLine();
 
-/** Where an act does not say how long its command may take. */
 export const DEFAULT_ACTION_TIMEOUT_NS = 60e9;
 
-/** `act: {argv, as, rc, within}`; undefined: none, or a problem */
+/** Plans `act: {argv, as, rc, within}`. Returns undefined if the step has no action, or after reporting a problem. */
 export function planAction(
   context: SignalPlanContext,
   path: YamlPath,
@@ -41,7 +40,7 @@ export function planAction(
   return { node, argv: command, rc: act.rc ?? 0, withinNs };
 }
 
-/** Parameters and `$$` as in the faults; undefined: a problem */
+/** Substitutes parameters and `$$`, as for faults. Returns undefined after reporting a problem. */
 function resolveCommand(
   { problems, params }: SignalPlanContext,
   path: YamlPath,
@@ -65,7 +64,7 @@ function resolveName(
   return name === undefined || typeof name === 'string' ? name : text;
 }
 
-/** `guard: {name, when, for, then}`; undefined: none, or a problem */
+/** Plans `guard: {name, when, for, then}`. Returns undefined if the step has no guard, or after reporting a problem. */
 export function planGuard(
   context: SignalPlanContext,
   path: YamlPath,

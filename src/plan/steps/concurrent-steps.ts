@@ -1,13 +1,12 @@
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
-/** Something about a step of a plan. */
 export interface WithStep {
   readonly step: PlannedStep;
 }
 
 /**
- * What is in force at once, at each moment at which that grows: the steps whose time is known and that are in force
- * then, and every step that only the run can time. In order of the plan.
+ * Yields the steps that may be active at each time when a fault becomes active, in plan order. These are the active
+ * steps with fixed times, plus all steps that are timed at run time.
  */
 export function* iterateActiveSteps<T extends WithStep>(
   items: readonly T[],
@@ -29,16 +28,16 @@ export function* iterateActiveSteps<T extends WithStep>(
   }
 }
 
-/** The largest sets of these steps that may all be in force together. */
+/** Returns the maximal subsets of these steps that may all be active at the same time. */
 export function findConcurrentSets<T extends WithStep>(
   items: readonly T[],
 ): readonly (readonly T[])[] {
-  // whose times are known are in force now, all of them
+  // The steps with fixed times are all active at this point.
   if (items.every(({ step }) => step.starts === undefined)) return [items];
   const canOverlap = (one: T, other: T): boolean =>
     one !== other && mayOverlap(one.step, other.step);
   const found: T[][] = [];
-  // Bron and Kerbosch, CACM 16 (1973), with a pivot: the maximal cliques of a graph
+  // Finds the maximal cliques with the Bron-Kerbosch algorithm with a pivot (CACM 16, 1973).
   const extend = (set: readonly T[], candidates: readonly T[], excluded: readonly T[]): void => {
     const pivot = candidates[0] ?? excluded[0];
     if (pivot === undefined) {
@@ -58,30 +57,30 @@ export function findConcurrentSets<T extends WithStep>(
 }
 
 /**
- * Of steps that only the run can time it is known when they follow each other, and little more: what might be in force
- * together is to go together. (Of two steps whose times are known the caller knows more.)
+ * Steps that are timed at run time may overlap unless one is known to follow the other. For two steps with fixed times,
+ * the caller has more exact information.
  */
 function mayOverlap(step: PlannedStep, other: PlannedStep): boolean {
   return !follows(other, step) && !follows(step, other);
 }
 
-/** It starts at or after the end of the other. */
+/** Returns whether `step` starts at or after the end of `before`. */
 function follows(step: PlannedStep, before: PlannedStep): boolean {
   const from = getStartAnchor(step);
   if (from === undefined) return false;
   if (from.of === before.id && from.edge === 'end') return true;
-  // a step lasts for so long at most, whatever else may end it
+  // This is the step's maximum duration. Other events can only end it earlier.
   const lengthNs = before.endNs - before.startNs;
   if (from.of === before.id) return from.offsetNs >= lengthNs;
   if (from.of === 'ready') return before.starts === undefined && from.offsetNs >= before.endNs;
-  // repetitions of what is triggered count from the start of the first one
+  // Repetitions of a triggered step count from the start of the first one.
   const other = before.starts?.type === 'edge' ? getStartAnchor(before) : undefined;
   return (
     other?.of === from.of && other.edge === from.edge && from.offsetNs >= other.offsetNs + lengthNs
   );
 }
 
-/** It starts no earlier than this, and exactly then where it waits for no condition. */
+/** Returns the earliest start of a step. It is the exact start unless the step waits for a condition. */
 function getStartAnchor({ starts, startNs }: PlannedStep): WindowBoundary | undefined {
   const boundary = starts?.type === 'when' ? starts.armed : starts;
   return (

@@ -7,7 +7,7 @@ import { evaluateDuration } from '../../scenario/expression/time.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** Draws a duration, ns; what is not above zero is for who asks to cut off. */
+/** Draws a duration in ns. The caller must clamp values that are zero or negative. */
 export type DurationDistribution = (random: RandomGenerator) => number;
 
 type DistributionArgument = 'duration' | 'number';
@@ -15,7 +15,7 @@ type DistributionArgument = 'duration' | 'number';
 interface DistributionDefinition {
   readonly takes: readonly DistributionArgument[];
   readonly example: string;
-  /** what is wrong with the values */
+  /** Returns an error message if the arguments are invalid. */
   validate(values: readonly number[]): string | undefined;
   draw(values: readonly number[], random: RandomGenerator): number;
 }
@@ -23,7 +23,7 @@ interface DistributionDefinition {
 const requirePositive = ([first = 0]: readonly number[]): string | undefined =>
   first > 0 ? undefined : 'the duration must be above 0s';
 
-/** By the names that they have in expressions. */
+/** The distributions by their names in expressions. */
 const distributions: Readonly<Record<string, DistributionDefinition>> = {
   exp: {
     takes: ['duration'],
@@ -59,13 +59,16 @@ const distributions: Readonly<Record<string, DistributionDefinition>> = {
   },
 };
 
-/** Box and Muller 1958. */
+/** Uses the Box-Muller transform (1958). */
 function standardNormal(random: RandomGenerator): number {
   const radius = Math.sqrt(-2 * Math.log(1 - uniform(random)));
   return radius * Math.cos(2 * Math.PI * uniform(random));
 }
 
-/** `exp(2s)`; 'none': it is no distribution; undefined: a problem */
+/**
+ * Parses a distribution such as `exp(2s)`. Returns 'none' if the text is not a distribution, and undefined after
+ * reporting a problem.
+ */
 export function parseDistributionAt(
   context: PlanContext,
   path: YamlPath,

@@ -5,13 +5,13 @@ import { iterateActiveSteps, findConcurrentSets, type WithStep } from './concurr
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** A step that could be refused: only what a fault wants of a wire's netem can be too much. */
+/** A step with its link impairments. Only impairments can conflict, because of the limits of netem. */
 interface StepImpairments extends WithStep {
   readonly step: PlannedStep;
   readonly impairments: readonly DesiredEffect[];
 }
 
-/** Refuse faults that are in force at the same moment and don't go together, however few or many steps they are of. */
+/** Reports incompatible faults that are active at the same time, whether they belong to one step or several. */
 export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
   const impairing: StepImpairments[] = steps
     .map((step) => ({ step, impairments: getStepImpairments(context, step) }))
@@ -19,7 +19,7 @@ export function reportFaultConflicts(context: PlanContext, steps: readonly Plann
   const reported = new Set<string>();
   const visited = new Set<string>();
   for (const candidates of iterateActiveSteps(impairing)) {
-    // a flap comes to the same moment again and again
+    // A flap produces the same set of steps many times.
     const key = candidates.map(({ step }) => step.id).join('\0');
     if (visited.has(key)) continue;
     visited.add(key);
@@ -28,7 +28,7 @@ export function reportFaultConflicts(context: PlanContext, steps: readonly Plann
   }
 }
 
-/** One message for each smallest part of these steps that is refused, until the rest goes together. */
+/** Reports one minimal conflict at a time, until the remaining steps are compatible. */
 function reportConflicts(
   context: PlanContext,
   reported: Set<string>,
@@ -43,7 +43,7 @@ function reportConflicts(
   }
 }
 
-/** Steps of which none can be left out; empty: all go together. */
+/** Returns a conflicting subset from which no step can be removed, or an empty list if all steps are compatible. */
 function findMinimalConflict(concurrent: readonly StepImpairments[]): readonly StepImpairments[] {
   if (getConflictReason(concurrent) === undefined) return [];
   let subset = concurrent;
@@ -63,7 +63,7 @@ function reportConflict(
   reported: Set<string>,
   subset: readonly StepImpairments[],
 ): void {
-  // repetitions of a step are one place in the file: one message
+  // Repetitions of a step share one position in the file, so they get one message.
   const key = subset.map(({ step }) => step.id.split('[')[0]).join(' ');
   const steps = subset.map(({ step }) => step);
   const last = steps.at(-1);
@@ -80,7 +80,7 @@ function reportConflict(
   problems.addAt(last.position, `${subject} cannot be active at the same time: ${reason}`);
 }
 
-/** What the faults of a step want of netem, and of rules that could do it as well. */
+/** Returns the impairments that a step's faults request from netem or from equivalent rules. */
 export function getStepImpairments(
   { kinds }: PlanContext,
   step: PlannedStep,
@@ -89,7 +89,7 @@ export function getStepImpairments(
     const kind = kinds.faults[fault.kind];
     if (kind === undefined) return [];
     const name = formatFaultName(step, index);
-    // what a signal will name may be any of them
+    // A signal may select any of the choices.
     const liveDirections = Object.values(fault.live?.choices ?? {}).flatMap(
       ({ directions }) => directions,
     );

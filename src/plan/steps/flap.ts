@@ -9,14 +9,17 @@ import { parseDurationAt } from '../plan-context.ts';
 import type { PlanContext } from '../plan-context.ts';
 import type { StepWindow } from './timed-step.ts';
 
-/** A flap that changes more often than this in one window is a mistake in its unit. */
+/** More changes than this in one window indicate a wrong unit. */
 const MAX_TRANSITIONS = 100_000;
-/** What is drawn shorter than this is not worth two edges. */
+/** Random periods are raised to this minimum, because shorter ones are not worth two transitions. */
 const MIN_PERIOD_NS = 1_000_000;
 
 type RandomDuration = (random: RandomGenerator) => number;
 
-/** The whole window, or the `on` times of a flap; the last one ends with the window, so that it ends off. */
+/**
+ * Returns the whole window, or the `on` periods of a flap. The last period is cut at the end of the window, so that the
+ * fault ends cleared.
+ */
 export function planActivePeriods(
   context: PlanContext,
   path: YamlPath,
@@ -57,7 +60,7 @@ function drawDuration(length: number | RandomDuration, random: RandomGenerator):
   return Math.max(MIN_PERIOD_NS, Math.round(length(random)));
 }
 
-/** A duration, or a distribution of durations. */
+/** Parses a duration or a distribution of durations. */
 function parsePeriod(
   context: PlanContext,
   path: YamlPath,

@@ -13,7 +13,10 @@ import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { targetKeys } from '../target/resolve-target.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
 
-/** The faults of a step, for each of its windows: what is picked is picked anew, all else is the same. */
+/**
+ * Returns a function that plans a step's faults for one of its windows. Random targets are picked again for each
+ * window. Everything else is reused.
+ */
 export function createFaultPlanner(
   context: SignalPlanContext,
   path: YamlPath,
@@ -29,7 +32,7 @@ export function createFaultPlanner(
 
 interface FaultPlanScope {
   readonly context: SignalPlanContext;
-  /** the id of the step's window */
+  /** The ID of the step's window. */
   readonly window: string;
 }
 
@@ -39,7 +42,7 @@ function planFaults(
   step: StepData,
 ): readonly PlannedFault[] {
   const keys = getFaultKeys(step);
-  // a key that is no kind is a slip of another sort, and said below
+  // A key that is not a fault kind is a different mistake, which is reported below.
   const areKinds = keys.every((key) => Object.hasOwn(scope.context.kinds.faults, key));
   if (areKinds) rejectMultipleFaults(scope.context.problems, path, keys);
   const single = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
@@ -76,7 +79,7 @@ function planFault(
   const substituted = substituteParams(problems, path, value, params) as Readonly<
     Record<string, unknown>
   >;
-  // what is missing then would be said once more, as if it had never been written
+  // Stop here, or a value that failed to substitute would also be reported as missing.
   if (problems.count > problemCount) return undefined;
   const isTarget = ([key]: readonly [string, unknown]): boolean =>
     kind.saysWhere !== true && targetKeys.includes(key);
@@ -115,7 +118,7 @@ function planFault(
   return resolvedTarget && { kind: name, params: resolved.params, ...resolvedTarget };
 }
 
-/** What parameters that name parts of the lab mean there. */
+/** Resolves the parameters that refer to parts of the lab. */
 function resolveLabReferences(
   context: PlanContext,
   path: YamlPath,

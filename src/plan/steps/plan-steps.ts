@@ -12,7 +12,7 @@ import { isIncluded } from '../plan-context.ts';
 import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { resolveStepTimes } from './step-times.ts';
 
-/** The steps that `only:` leaves in. */
+/** Returns the steps that `only:` does not exclude. */
 export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, StepData> {
   const steps = context.scenario.data.timeline ?? [];
   return new Map(
@@ -22,7 +22,7 @@ export function getIncludedSteps(context: PlanContext): ReadonlyMap<number, Step
   );
 }
 
-/** The timeline with everything resolved, in order of time. */
+/** Resolves the timeline, and sorts it by time. */
 export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
   const { scenario, kinds, topology } = context;
   const steps = resolveStepTimes(context, getIncludedSteps(context)).flatMap(
@@ -56,14 +56,14 @@ function describeAction({ node, argv, rc }: PlannedAction): string {
   return `run on ${node}: ${argv.join(' ')}${expected}`;
 }
 
-/** Those whose start only the run knows come last, in the order in which they can come at the latest. */
+/** Steps whose start is decided at run time come last, ordered by their latest possible start. */
 function compareByStart(a: PlannedStep, b: PlannedStep): number {
   const [liveA, liveB] = [a.starts !== undefined, b.starts !== undefined];
   if (liveA !== liveB) return liveA ? 1 : -1;
   return (a.latest ?? a).startNs - (b.latest ?? b).startNs;
 }
 
-/** Some faults must not last long by mistake, and some have an end. */
+/** Some faults have a maximum duration, either as a safety limit or because they end by themselves. */
 function isTooLong(
   { problems, kinds }: PlanContext,
   path: YamlPath,

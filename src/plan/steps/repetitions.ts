@@ -10,7 +10,9 @@ import type { StepWindow } from './timed-step.ts';
 
 const MAX_REPETITIONS = 10_000;
 
-/** `times: 5, every: 30s`: windows `cut[1]` to `cut[5]`; without it the one window. */
+/**
+ * Expands `times: 5, every: 30s` to the windows `cut[1]` to `cut[5]`. Without these keys, returns the single window.
+ */
 export function expandRepetitions(
   context: PlanContext,
   path: YamlPath,
@@ -29,7 +31,7 @@ export function expandRepetitions(
   return Array.from({ length: n }, (_, i) => createRepetition(first, i, i * everyNs));
 }
 
-/** A trigger fires once: the second and later windows count from the start of the first. */
+/** A trigger fires once, so later windows count from the start of the first. */
 function createRepetition(first: StepWindow, index: number, shiftNs: number): StepWindow {
   const { latest, starts } = first;
   const { id } = first;
@@ -46,7 +48,7 @@ function createRepetition(first: StepWindow, index: number, shiftNs: number): St
   };
 }
 
-/** The names of the windows of a repeated step. */
+/** Returns the window names of a repeated step. */
 export function getRepetitionNames({ id, times }: StepData, params: Params): readonly string[] {
   if (times === undefined) return [];
   try {
@@ -55,7 +57,7 @@ export function getRepetitionNames({ id, times }: StepData, params: Params): rea
       (_, i) => `${id}[${String(i + 1)}]`,
     );
   } catch (error) {
-    // said where that step itself is timed
+    // The error is reported when that step's times are resolved.
     if (error instanceof ExpressionError) return [];
     throw error;
   }

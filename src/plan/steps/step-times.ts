@@ -14,7 +14,7 @@ import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
 import { findStepSpan } from './timed-step.ts';
 import type { PlannedTimePoint, StepSpan, StepWindow, TimedStep } from './timed-step.ts';
 
-/** When every step happens. Steps may refer to each other in any order, not in a circle. */
+/** Resolves the times of all steps. Steps may refer to each other in any order, but not in a cycle. */
 export function resolveStepTimes(
   context: SignalPlanContext,
   steps: ReadonlyMap<number, StepData>,
@@ -22,16 +22,16 @@ export function resolveStepTimes(
   return new StepTimeResolver(context, steps).resolveAll();
 }
 
-/** Reads the moments of steps; each step is timed when another one asks for it, or at last. */
+/** Resolves step times on demand, and caches them. */
 class StepTimeResolver {
   readonly #context: SignalPlanContext;
   readonly #steps: ReadonlyMap<number, StepData>;
   readonly #resolved = new Map<number, readonly StepWindow[]>();
-  /** the steps that wait for the one being timed */
+  /** The steps that are being resolved, used to detect cycles. */
   readonly #inProgress: number[] = [];
-  /** of steps, by their names */
+  /** The index of each step by name. */
   readonly #indices: ReadonlyMap<string, number>;
-  /** of all windows; they are many, and asked for at each moment */
+  /** The names of all windows. Cached because there may be many, and every time expression needs them. */
   #names: ReadonlySet<string> | undefined;
 
   constructor(context: SignalPlanContext, steps: ReadonlyMap<number, StepData>) {
@@ -49,7 +49,7 @@ class StepTimeResolver {
     }));
   }
 
-  /** Those that others count from come first: a chain of thousands is longer than a stack is deep. */
+  /** Puts dependencies first, because recursing through a chain of thousands of steps would overflow the stack. */
   #sortByDependencies(): readonly number[] {
     const order = new Set<number>();
     const visited = new Set<number>();
@@ -61,7 +61,7 @@ class StepTimeResolver {
       visited.add(index);
       stack.push(...needed);
       if (needed.length > 0) continue;
-      // what stands in a ring is timed in the order of the file, and refused there
+      // Steps in a cycle are left out here. They are resolved in file order, which reports the cycle.
       if (this.#getDependencies(index).every((at) => order.has(at))) order.add(index);
       stack.pop();
     }
@@ -133,7 +133,7 @@ class StepTimeResolver {
     return undefined;
   }
 
-  /** How long it lasts, at most where `ends` says more. */
+  /** Returns the step's duration. If `ends` is set, this is the maximum duration. */
   #resolveEnd(
     path: YamlPath,
     step: StepData,
@@ -166,7 +166,7 @@ class StepTimeResolver {
     return { lengthNs, ends: { type: 'edge', ...until } };
   }
 
-  /** No later than this, ns since ready. */
+  /** Returns the latest possible time, in ns since ready. */
   #latestNs(moment: PlannedTimePoint): number {
     if (typeof moment === 'number') return moment;
     const { of, edge, offsetNs } = moment;
@@ -181,7 +181,7 @@ class StepTimeResolver {
     return this.#latestNs(start.armed) + start.atMostNs;
   }
 
-  /** The moment that is written at `path`; a bare step means `bare` of its edges. */
+  /** Parses the point in time at `path`. A bare step name means its `defaultBoundary`. */
   #parseTimePoint(
     path: YamlPath,
     text: string | undefined,

@@ -1,28 +1,28 @@
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
-/** The window of a step, once for each repetition: `cut`, or `cut[2]`. */
+/** The window of a step or of one repetition, such as `cut` or `cut[2]`. */
 export type StepWindow = Pick<
   PlannedStep,
   'id' | 'starts' | 'ends' | 'latest' | 'startNs' | 'endNs'
 >;
 
-/** A step of the file with the windows that it gets; none when something is wrong with it. */
+/** A scenario step with its windows. An invalid step has no windows. */
 export interface TimedStep {
   readonly index: number;
   readonly data: StepData;
   readonly windows: readonly StepWindow[];
 }
 
-/** ns since ready; or an edge that only the run knows */
+/** A time in ns since ready, or a boundary that is known only at run time. */
 export type PlannedTimePoint = number | WindowBoundary;
 
-/** A window that may be of several repetitions: which of them begins it and which ends it. */
+/** A window that may cover several repetitions, with the IDs of the first and the last one. */
 export type StepSpan = StepWindow & {
   readonly boundaries: { readonly start: string; readonly end: string };
 };
 
-/** The window that a name means: a step, one of its repetitions, or all of them from first to last. */
+/** Returns the window for a name: a step, one repetition, or all repetitions from first to last. */
 export function findStepSpan(name: string, windows: readonly StepWindow[]): StepSpan | undefined {
   const exact = windows.find((window) => window.id === name);
   if (exact !== undefined) return { ...exact, boundaries: { start: name, end: name } };

@@ -5,13 +5,12 @@ import type { PlannedEnd, PlannedStart } from '../plan.ts';
 import type { SignalPlanContext } from '../plan-context.ts';
 import type { PlannedTimePoint } from './timed-step.ts';
 
-/** The moment that is written at a path, where a bare step means its end. */
+/** Parses the point in time at `path`. A bare step name means the end of that step. */
 export type TimePointParser = (path: YamlPath, text: string) => PlannedTimePoint | undefined;
 
-/** Where `when` does not say how long it waits. */
 const DEFAULT_TRIGGER_TIMEOUT_NS = 120e9;
 
-/** `when: {that, hold, after, at-most}` */
+/** Plans `when: {that, hold, after, at-most}`. */
 export function planStartTrigger(
   context: SignalPlanContext,
   path: YamlPath,
@@ -29,13 +28,13 @@ export function planStartTrigger(
     type: 'when',
     conditions,
     ...wait,
-    // nothing has happened before ready that a signal could still be telling of
+    // No fault acts before ready, so signals cannot be stale without `after`.
     ...(when.after !== undefined && { leftoverNs: getConditionStalenessNs(conditions, context) }),
     armed: typeof armed === 'object' ? armed : { of: 'ready', edge: 'start', offsetNs: armed },
   };
 }
 
-/** `until: {that, hold, at-most}` */
+/** Plans `until: {that, hold, at-most}`. */
 export function planEndCondition(
   context: SignalPlanContext,
   path: YamlPath,

@@ -7,7 +7,7 @@ import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** Why a want of a wire cannot be had where both ends of a link are the nodes' own. */
+/** The desired states that are impossible if a link connects two nodes directly, with the reasons. */
 const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string>>> = {
   carrier:
     'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',
@@ -15,10 +15,10 @@ const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string
   join: 'is not supported: chaos cannot join the links of an existing lab',
 };
 
-/** Where a run on a lab that runs already happens. */
+/** The driver, kernel and clock of every run on an existing lab. */
 const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' } as const;
 
-/** Refuse what cannot be had of a lab that runs already, and where this one does not allow it; by name, with why. */
+/** Reports each step with a fault that existing labs in general, or this lab in particular, cannot support. */
 export function validateAttachedSteps(
   { topology, kinds, problems }: PlanContext,
   steps: readonly PlannedStep[],

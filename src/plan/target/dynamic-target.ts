@@ -17,13 +17,15 @@ import { resolveTarget, targetKeys } from './resolve-target.ts';
 export interface FaultTargetInput {
   readonly kind: FaultKind<unknown>;
   readonly params: unknown;
-  /** the target keys as written */
+  /** The target keys from the scenario. */
   readonly written: Readonly<Record<string, unknown>>;
-  /** this window's own */
+  /** The random stream of this window. */
   readonly random: RandomGenerator;
 }
 
-/** Where a fault acts: as written, as chance picks it, or as a signal will name it. */
+/**
+ * Resolves where a fault acts: on a fixed target, on a random pick, or on a target that a signal selects at run time.
+ */
 export function planFaultTarget(
   context: SignalPlanContext,
   path: YamlPath,
@@ -57,7 +59,7 @@ export function planFaultTarget(
   return found && { target: found, ...pickedField };
 }
 
-/** `{pick: 2, of: [a, b, c]}`, or of the nodes of a group; in the order in which they stand there. */
+/** Resolves `{pick: 2, of: [a, b, c]}`, where `of` may also be a group. The picked names keep their original order. */
 function pickTargets(
   { problems, groups }: SignalPlanContext,
   path: YamlPath,
@@ -96,14 +98,14 @@ function pickTargets(
   return { key, names: inOrder, of: names.length };
 }
 
-/** A parameter that is a plain number. */
+/** Returns the value of a parameter that is a plain number. */
 function toCount(value: unknown): number | undefined {
   return isMapWith(value, 'dimension') && value['dimension'] === 'count'
     ? Number(value['value'])
     : undefined;
 }
 
-/** `{now: gw.master}`: every value that names something in the lab, and what the fault would then act on. */
+/** Resolves `{now: gw.master}` to a target for each signal value that names something in the lab. */
 function planLiveTarget(
   context: SignalPlanContext,
   path: YamlPath,
@@ -145,7 +147,7 @@ function parseTargetSignal(context: SignalPlanContext, text: string): KnownSigna
   });
 }
 
-/** A node by its name, or a port of a node that the signal's own path names (`tree.sw3.root-port`). */
+/** Resolves a signal value to a node, or to a port of the node in the signal's path (`tree.sw3.root-port`). */
 function findTargetName(path: string, value: string, topology: Topology): string | undefined {
   if (topology.nodes.some(({ name }) => name === value)) return value;
   const segments = new Set(path.split(/[.[\]",]+/));

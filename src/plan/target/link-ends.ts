@@ -7,7 +7,7 @@ import type { YamlPath } from '../../scenario/yaml.ts';
 import type { Direction, WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PlanContext } from '../plan-context.ts';
 
-/** An end by its endpoint; where the link is known, by its node too. */
+/** Finds a link end by its endpoint name, or by its node name if that is unique among `links`. */
 export function findLinkEnd(
   text: string,
   links: readonly TopologyLink[],
@@ -34,7 +34,10 @@ export function findLinkEnd(
   return undefined;
 }
 
-/** The direction of a link that leads to a node, a group or an end: by its own ends, else by what lies behind them. */
+/**
+ * Returns the direction of a link that leads to a node, a group or an endpoint. It tries the link's ends first, then
+ * the nodes behind them.
+ */
 export function resolveDirectionToward(
   { topology, problems, groups }: PlanContext,
   path: YamlPath,
@@ -68,7 +71,7 @@ export function resolveDirectionToward(
   return undefined;
 }
 
-/** The nodes that can be reached from an end of a link without that link. */
+/** Returns the nodes that are reachable from one end of a link without using that link. */
 function findNodesBehind(
   end: TopologyEndpoint,
   excluded: TopologyLink,

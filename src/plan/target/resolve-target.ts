@@ -29,7 +29,7 @@ const targetDescriptions = {
   direction: "with 'end': only the packets that the node receives (in) or sends (out)",
 } as const;
 
-/** Where a fault acts, as written: the same keys for every kind. */
+/** The keys of a fixed target. They are the same for every fault kind. */
 const targetSchema: z.ZodType<TargetSpec> = z.strictObject({
   link: oneOrList.optional().describe(targetDescriptions.link),
   end: oneOrList.optional().describe(targetDescriptions.end),
@@ -47,7 +47,7 @@ const pickedTargetSchema = z
   .strictObject({ pick: z.union([z.int().min(1), z.string()]), of: oneOrList })
   .describe("a random choice of 'pick' names from 'of', determined by the seed");
 
-/** The same with what is decided later or by chance (live-target.ts): what may be written. */
+/** The target keys that a scenario accepts, including random and signal-selected targets (see `planFaultTarget`). */
 export const targetInputSchema: z.ZodType = z.strictObject({
   link: z
     .union([oneOrList, liveTargetSchema, pickedTargetSchema])
@@ -70,17 +70,16 @@ export const targetInputSchema: z.ZodType = z.strictObject({
 
 export const targetKeys: readonly string[] = ['link', 'end', 'node', 'toward', 'direction'];
 
-/** What a target is read from. */
 interface TargetResolutionInput {
   readonly context: PlanContext;
-  /** of the fault */
+  /** The path of the fault. */
   readonly path: YamlPath;
   readonly kind: FaultKind<unknown>;
   readonly params: unknown;
   readonly text: TargetSpec;
 }
 
-/** The directions of wires (or the endpoints, for what acts in nodes) that a fault acts on. */
+/** Resolves a fault's target to link directions, or to endpoints or nodes for a node fault. */
 export function resolveTarget(
   context: PlanContext,
   path: YamlPath,
@@ -118,7 +117,10 @@ export function resolveTarget(
   return text.end === undefined ? resolveLinksTarget(input) : resolveEndsTarget(input);
 }
 
-/** What acts in nodes; their wires in both directions, where the kind wants something of them too. */
+/**
+ * Resolves the nodes of a node fault. If the fault also affects links, both directions of the nodes' links are
+ * included.
+ */
 function resolveNodesTarget(
   { context: { topology, problems, groups }, path, text }: TargetResolutionInput,
   kind: NodeFaultKind<unknown>,
@@ -142,7 +144,7 @@ function resolveNodesTarget(
   return { directions, endpoints: [], nodes: [...nodes] };
 }
 
-/** Every end of some nodes: with a fault on all of them a node is cut off, or hears badly, whatever way it is spoken to. */
+/** Returns all link ends of the target nodes, so that the fault affects every path to them. */
 function findNodeEnds({
   context,
   path,
@@ -206,10 +208,10 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
     const [out, into] = side === 'a' ? [forward, backward] : [backward, forward];
     if (text.direction === 'out') return [out];
     if (text.direction === 'in') return [into];
-    // carrier belongs to the end at which a direction enters: one end is one direction
+    // Carrier belongs to the end at which a direction enters the link, so one end maps to one direction.
     return isCarrierFault(kind, params) ? [out] : [out, into];
   });
-  // both ends of a link are the same two directions
+  // Both ends of a link give the same two directions, so remove duplicates.
   const unique = new Map(
     directions.map((direction) => [`${direction.link} ${direction.direction}`, direction]),
   );

@@ -2,14 +2,14 @@ import { outputTail, type RequestFailure } from '../requests/failure.ts';
 import { matchResponse, matchTruncated } from '../requests/match-response.ts';
 
 interface FinishedCommand {
-  /** null: a signal ended the program. */
+  /** Null if a signal terminated the program. */
   readonly code: number | null;
   readonly signal: string | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** A node's `exec` keeps this much of each output stream. */
+/** A node's `exec` truncates each output stream to this size. */
 const MAX_OUTPUT_BYTES = 2 ** 20;
 
 /** POSIX reserves these exit codes in shells, `env` and `timeout`. The dynamic loader also exits with 127. */
@@ -19,15 +19,18 @@ const NOT_STARTED_CODES: ReadonlyMap<number, string> = new Map([
 ]);
 
 /**
- * The message of dash, bash or BusyBox ash about a program that it cannot start. In a pipeline such as
- * `missing | grep x`, the exit code does not show this.
+ * Matches the error that dash, bash or BusyBox ash prints when it cannot start a program. In a pipeline such as
+ * `missing | grep x`, the exit code does not show this error.
  */
 const SHELL_ERROR =
   /^(?:\S+: (?:line )?\d+|(?:\S*\/)?(?:ba|da|a)?sh): (?:exec: )?\S+: (?:(?:command |cannot execute: required file )?not found|Permission denied|No such file or directory|\S+: bad interpreter.*)$/m;
 
-/** The messages of interpreters that cannot open their script. They exit with 1 or 2, as a script that ran may do. */
+/**
+ * Errors of interpreters that cannot open their script. They exit with 1 or 2, which a script that did run could also
+ * return.
+ */
 const SCRIPT_ERRORS: readonly RegExp[] = [
-  // dash: line 0 is the command line, and `.` reads another script
+  // In dash, line 0 is the command line, and `.` reads another script.
   /^\S+: (?:0|\d+: \.): (?:cannot|Can't) open .+$/m,
   // BusyBox ash
   /^(?:(?:\S*\/)?a?sh|\S+: (?:\.|source)(?:: line \d+)?): can't open '.+$/m,
@@ -35,7 +38,7 @@ const SCRIPT_ERRORS: readonly RegExp[] = [
   /^Can't open perl script .+$/m,
 ];
 
-/** The messages of coreutils, util-linux and BusyBox wrappers, such as `timeout`, that cannot start their program. */
+/** Errors of coreutils, util-linux and BusyBox wrappers, such as `timeout`, that cannot start their program. */
 const WRAPPER_ERRORS: readonly RegExp[] = [
   /^\S+: (?:failed to run command|failed to execute|can't execute) .+: (?:No such file or directory|Permission denied)$/m,
   /^(?:\S*\/)?(?:env|nice|xargs): .+: (?:No such file or directory|Permission denied)$/m,

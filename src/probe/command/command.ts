@@ -25,7 +25,7 @@ const schema = z.strictObject({
 
 export type CommandParams = Readonly<z.output<typeof schema>>;
 
-/** Whatever a program of the node can tell: a process each time, so keep its rate low. */
+/** Runs a program in a node. Each request starts a process, so the rate should be low. */
 export const command: ProbeKind<CommandParams> = {
   name: 'command',
   about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',

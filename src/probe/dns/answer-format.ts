@@ -3,7 +3,7 @@ import { canonicalAddress } from '../../net/ip-address.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 
-/** The signal `answer` is 'none' or an address of the record type, in its canonical spelling. */
+/** Returns the format of the `answer` signal: 'none', or an address of the record type in canonical form. */
 export function createAnswerFormat(
   type: 'A' | 'AAAA',
   sites: Readonly<Record<string, string>>,

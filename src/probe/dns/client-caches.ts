@@ -3,18 +3,18 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import type { DnsProbeParams } from './dns.ts';
 
 export interface ClientCache {
-  /** undefined: its last lookup failed */
+  /** Undefined if the client's last lookup failed. */
   readonly address: string | undefined;
   readonly firstAddress: string | undefined;
   readonly expiresNs: number;
-  /** Its last lookup has no result. */
+  /** Set if the client's last lookup has no result. */
   readonly isUnknown?: true;
 }
 
-/** What each client of a class believes the address to be. Clients are numbered from 0. */
+/** Tracks the cached address of each simulated DNS client. Clients are numbered from 0. */
 export class ClientCaches {
   readonly #policy: DnsProbeParams['cache'];
-  /** undefined: none of its lookups has ended yet */
+  /** An entry is undefined until the client's first lookup ends. */
   readonly #caches: (ClientCache | undefined)[];
 
   constructor({ clients, cache }: Pick<DnsProbeParams, 'clients' | 'cache'>) {
@@ -22,24 +22,24 @@ export class ClientCaches {
     this.#caches = Array.from({ length: clients }, () => undefined);
   }
 
-  /** The clients that have to ask. */
+  /** Returns the clients that need a new lookup. */
   findExpired(nowNs: number): readonly number[] {
     return [...this.#caches.keys()].filter(
       (client) => (this.#caches[client]?.expiresNs ?? nowNs) <= nowNs,
     );
   }
 
-  /** A lookup has ended; without an answer it has failed. */
+  /** Records a finished lookup. An undefined `answer` means that the lookup failed. */
   store(client: number, queriedNs: number, answer: DnsAddress | undefined): void {
     const previous = this.#caches[client];
-    // lookups overlap where answers are slow: what the client has got meanwhile stands
+    // Lookups overlap when answers are slow. Keep the result that the client received in the meantime.
     if (
       previous !== undefined &&
       (previous.address !== undefined || answer === undefined) &&
       queriedNs < previous.expiresNs
     )
       return;
-    // real clients did not all start at once: first answers are of all ages, evenly
+    // Real clients do not start at the same time, so spread the ages of the first answers evenly.
     const remainingRatio =
       previous?.firstAddress === undefined ? (client + 1) / this.#caches.length : 1;
     this.#caches[client] = {
@@ -49,7 +49,7 @@ export class ClientCaches {
     };
   }
 
-  /** A lookup has ended without a result. The client's address is unknown until its next lookup ends. */
+  /** Records a lookup that ended without a result. The client's address is unknown until its next lookup ends. */
   storeUnknown(client: number, queriedNs: number): void {
     const previous = this.#caches[client];
     if (previous !== undefined && queriedNs < previous.expiresNs) return;
@@ -62,7 +62,7 @@ export class ClientCaches {
     };
   }
 
-  /** The share of all clients. It is null while the address of any client is unknown. */
+  /** Returns the fraction of clients that match, or null while the address of any client is unknown. */
   ratioWhere(predicate: (cache: ClientCache) => boolean): number | null {
     const known = this.#caches
       .filter((cache) => cache !== undefined)

@@ -7,11 +7,11 @@ import {
 } from '../../observe/decode/dns-message.ts';
 import type { RequestFailure } from '../requests/failure.ts';
 
-/** RFC 1035, 4.1.1 */
+/** See RFC 1035, section 4.1.1. */
 const RCODE_NAMES = ['NOERROR', 'FORMERR', 'SERVFAIL', 'NXDOMAIN', 'NOTIMP', 'REFUSED'];
 
 export interface DnsResponse {
-  /** The query ID. undefined: the message is not a DNS response. */
+  /** The query ID, or undefined if the message is not a DNS response. */
   readonly id: number | undefined;
   readonly result: DnsAddress | RequestFailure;
 }
@@ -22,7 +22,7 @@ export function evaluateDnsResponse(message: Buffer): DnsResponse {
     return { id: undefined, result: notUnderstood('the response is not a DNS response') };
   }
   const { id, isTruncated, rcode } = header;
-  // A server may leave the question out of an error response.
+  // A server may omit the question from an error response.
   if (rcode !== 0) {
     const detail = `the server answered ${RCODE_NAMES[rcode] ?? `with error code ${rcode}`}`;
     return { id, result: { problem: 'answer', detail } };

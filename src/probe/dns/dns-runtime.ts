@@ -51,7 +51,8 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   };
 
   const sendQueries: SendRequest = async (signal) => {
-    // caches go by when a request was due: a timer that is a little early would keep an answer for one request more
+    // Caches use the scheduled time of a request. Otherwise, a timer that fires slightly early would keep an answer for
+    // one extra request.
     firstNs ??= linkNamespace.now();
     const queriedNs = Math.round((linkNamespace.now() - firstNs) / intervalNs) * intervalNs;
     const waiting = new Set(caches.findExpired(queriedNs));
@@ -87,20 +88,23 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   });
 };
 
-/** Sends a query for each client, with its number as the id, and gives answers as they come. Closes the socket. */
+/**
+ * Sends one query per client, with the client number as the query ID, and yields responses as they arrive. Closes the
+ * socket at the end.
+ */
 async function* lookUp(
   socket: Socket,
   clients: readonly number[],
   { name, type }: DnsProbeParams,
   signal: AbortSignal,
 ): AsyncGenerator<DnsResponse> {
-  // errors after the first have no other listener
+  // Errors after the first one have no other listener.
   socket.on('error', () => undefined);
   try {
     await once(socket, 'connect', { signal });
     const messages = on(socket, 'message', { signal }) as AsyncIterable<[Buffer]>;
     for (const client of clients) {
-      // an ICMP error about one query fails the sending of the next
+      // An ICMP error for one query makes the next send fail.
       socket.send(buildAddressQuery(client, name, type), (error) => {
         if (error !== null) socket.emit('error', error);
       });

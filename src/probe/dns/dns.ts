@@ -13,7 +13,7 @@ import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/re
 import { createAnswerFormat } from './answer-format.ts';
 import { dnsChain } from './dns-chain.ts';
 
-/** All may ask at one moment, and a server's socket holds some 250 queries by default. */
+/** All clients may query at the same time, and a server's socket buffers about 250 queries by default. */
 const MAX_CLIENTS = 200;
 const MAX_LOOKUPS_PER_S = 2000;
 const DOMAIN_NAME = /^(?=.{1,253}\.?$)[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
@@ -52,7 +52,10 @@ const schema = z.strictObject({
 
 export type DnsProbeParams = Readonly<z.output<typeof schema>>;
 
-/** One class of clients. In each request all of them need the name, and those whose answer has expired ask the server. */
+/**
+ * Simulates a group of DNS clients. Every client needs the name in each request, and clients with an expired answer
+ * query the server.
+ */
 export const dns: ProbeKind<DnsProbeParams> = {
   name: 'dns',
   about:

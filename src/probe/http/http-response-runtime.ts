@@ -10,7 +10,7 @@ import type { HttpParams } from './http.ts';
 const FIRST_REDIRECT_STATUS = 300;
 const FIRST_ERROR_STATUS = 400;
 
-/** Synchronous, because the thread pool would make the order of events depend on the host. */
+/** These are synchronous, because the thread pool would make the order of events depend on the host. */
 const DECOMPRESSORS = new Map([
   ['gzip', gunzipSync],
   ['x-gzip', gunzipSync],
@@ -31,7 +31,7 @@ interface DecodedBody {
 
 type ExpectedHttpResponse = Pick<HttpParams, 'status' | 'expect'>;
 
-/** Resolves to null if the request succeeded. Rejects with errors of the connection and of the HTTP parser. */
+/** Sends the request, and resolves to null if it succeeded. Rejects with connection errors and HTTP parser errors. */
 export function sendRequest(
   request: ClientRequest,
   expected: ExpectedHttpResponse,

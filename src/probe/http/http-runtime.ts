@@ -38,7 +38,7 @@ export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
   });
 };
 
-/** RFC 9110, 7.2: with the port, unless it is the usual one. */
+/** Returns the value of the Host header. It includes the port unless that is the default (RFC 9110, section 7.2). */
 export function formatAuthority({ address, family }: SocketAddress, port: number): string {
   const host = family === 'ipv6' ? `[${address}]` : address;
   return port === DEFAULT_PORT ? host : `${host}:${String(port)}`;

@@ -34,7 +34,6 @@ const schema = z.strictObject({
 
 export type HttpParams = Readonly<z.output<typeof schema>>;
 
-/** Requests to a web server of the lab. */
 export const http: ProbeKind<HttpParams> = {
   name: 'http',
   about:

@@ -7,7 +7,10 @@ import type { IcmpParams } from './icmp.ts';
 const ICMP_HEADER_BYTES = 8;
 const ECHO_REQUEST = { ipv4: 8, ipv6: 128 } as const;
 
-/** The sequence number of RFC 792 has 16 bits; ours has 32 and follows the header. A ping socket gives no IP header. */
+/**
+ * The RFC 792 sequence number has only 16 bits, so the probe puts a 32-bit one after the header. A ping socket does not
+ * return the IP header.
+ */
 export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const path = resolveSocketPath(context.lab, params, 0);
   const { target } = path;

@@ -11,7 +11,9 @@ import type { ProbeKind } from '../probe.ts';
 
 export type IcmpParams = PacketProbeParams;
 
-/** Echo requests (RFC 792, 4443) at a fixed rate; needs nothing at the other end, measures the way there and back. */
+/**
+ * Sends echo requests (RFC 792, RFC 4443) at a fixed rate and measures the round trip. The destination needs no server.
+ */
 export const icmp: ProbeKind<IcmpParams> = {
   name: 'icmp',
   about: 'sends ICMP echo requests (pings) at a fixed rate, and measures loss and round-trip time',

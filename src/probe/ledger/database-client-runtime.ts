@@ -11,19 +11,19 @@ import { getMemberAddresses } from './read-members-runtime.ts';
 
 export interface DatabaseClientOptions {
   readonly name: string;
-  /** its place among the clients */
+  /** The position in the list of clients. */
   readonly index: number;
   readonly port: number;
   readonly params: LedgerParams;
   readonly adapter: DatabaseAdapter;
-  /** what its records stand under in the store */
+  /** The key under which the records are stored. */
   readonly ledger: string;
   readonly context: WatchContext;
-  /** a request begins; what this gives is called with what came of it */
+  /** Called when a request begins. Returns a callback for its outcome. */
   readonly onBegin: () => (done: CompletedRequest) => void;
-  /** it was time for a request, and the one before is not answered */
+  /** Called when a request is due but the previous one is still pending. */
   readonly onStalled: () => void;
-  /** it was time for one, and the client's node has no power */
+  /** Called when a request is due but the client's node is powered off. */
   readonly onPoweredOff: (client: string) => void;
 }
 
@@ -36,7 +36,7 @@ export interface CompletedRequest extends ClientRequestOutcome {
 interface ClientRequestOutcome {
   readonly told: DatabaseRequestOutcome;
   readonly problem?: string;
-  /** with what was read */
+  /** For a read, this includes the value that was returned. */
   readonly operation: DatabaseOperation;
 }
 
@@ -46,8 +46,8 @@ interface MemberTarget {
 }
 
 /**
- * An application with one connection: it asks at a rate, one thing after the other, gives up after its timeout, and connects
- * anew, to the next member if it has several, when something has failed.
+ * Simulates an application with one connection. It sends one request at a time at a fixed rate, and gives up on a
+ * request after the timeout. After a failure it reconnects, to the next member if it has several.
  */
 export class DatabaseClient {
   readonly #options: DatabaseClientOptions;
@@ -56,7 +56,7 @@ export class DatabaseClient {
   readonly #targets: readonly MemberTarget[];
   #isStopped = false;
   #pending: Promise<void> | null = null;
-  /** which of its targets it asks */
+  /** Selects the current target. */
   #targetIndex = 0;
   #turn = 0;
   #record = 1;
@@ -76,7 +76,7 @@ export class DatabaseClient {
     });
   }
 
-  /** Begins nothing more; what is under way has its time. */
+  /** Stops sending requests, and waits for the pending one. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#pending;
@@ -94,7 +94,10 @@ export class DatabaseClient {
     } else this.#options.onStalled();
   }
 
-  /** A record; with registers, a write and a read of one of them after each. A read-only client reads the registers in turn. */
+  /**
+   * Returns the next operation. With registers, each append is followed by a write and a read of one register. A
+   * read-only client reads the registers in turn.
+   */
   #nextOperation(): DatabaseOperation {
     const { name, index, params } = this.#options;
     const turn = this.#turn++;
@@ -127,7 +130,7 @@ export class DatabaseClient {
     if (shouldSwitchTarget || params.reconnect) this.#connection.close();
   }
 
-  /** What was never sent, because there was no connection, was surely not applied. */
+  /** Executes an operation. If it was never sent because there was no connection, it was definitely not applied. */
   #execute(operation: DatabaseOperation, { paths }: MemberTarget): Promise<ClientRequestOutcome> {
     const { name, params } = this.#options;
     let isSent = false;
@@ -159,7 +162,7 @@ export class DatabaseClient {
   }
 }
 
-/** On its member's node a client tries the loopback addresses first, because no network fault affects them. */
+/** A client on the member's node tries the loopback addresses first, because no network fault affects them. */
 function resolveMemberPaths(
   lab: StartedLab,
   client: string,
@@ -173,7 +176,7 @@ function resolveMemberPaths(
     : [resolveSocketPath(lab, { from: client, to: member }, port)];
 }
 
-/** Gives what was asked, with what was read. */
+/** Performs the operation, and returns it with the value that was read. */
 async function perform(
   session: DatabaseSession,
   operation: DatabaseOperation,

@@ -13,7 +13,7 @@ import type {
   DatabaseSession,
 } from '../../database/database.ts';
 
-/** The one connection that a client has to a store, made when it is needed and none is there. */
+/** A client's single connection to a database. It is opened on demand. */
 export class DatabaseConnection {
   readonly #node: StartedNode;
   readonly #adapter: DatabaseAdapter;
@@ -28,7 +28,7 @@ export class DatabaseConnection {
     this.#ledger = ledger;
   }
 
-  /** A new connection uses the first of `paths` that accepts it. */
+  /** Returns the current session, or connects over the first of `paths` that works. */
   async session(paths: readonly SocketEndpoints[]): Promise<DatabaseSession> {
     if (this.#session !== null && this.#socket?.destroyed === false) return this.#session;
     this.close();
@@ -60,7 +60,7 @@ export class DatabaseConnection {
     [this.#session, this.#socket] = [null, null];
   }
 
-  /** What an error says; `isAnswer`: it is the store's own, and the connection is as good as before. */
+  /** Classifies an error. `isAnswer` is true if the database sent the error, so the connection is still usable. */
   classifyError(error: unknown): DatabaseErrorInfo & { readonly isAnswer: boolean } {
     const answer = this.#adapter.classifyError(error);
     if (answer !== undefined) return { ...answer, isAnswer: true };

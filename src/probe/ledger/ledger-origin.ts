@@ -46,7 +46,7 @@ export function findLedgerOrigin(
   }
 }
 
-/** The first stale read, the write of the value that it returned, and a newer value. */
+/** Returns the first stale read, the write of the value that it returned, and a newer value. */
 function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   const operations = extractRegisterOperations(log);
   const [first] = findStaleReads(operations);
@@ -67,7 +67,7 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   };
 }
 
-/** The contradiction is complete with the last answer. Earlier operations may be arbitrarily old. */
+/** The violation is complete with the last response. Earlier operations may be arbitrarily old. */
 function findOperationsOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
   const last = proof
     .filter(({ completedNs }) => completedNs !== Infinity)
@@ -86,7 +86,7 @@ function toOperationEvent(operation: RegisterOperation): ChainEvent {
   return { atNs: operation.invokedNs, text: formatRegisterOperation(operation) };
 }
 
-/** A crash or a resync can change the fate of a record long after its write, so later events stay relevant. */
+/** A crash or a resync can change the outcome of a record long after its write, so later events stay relevant. */
 function findRecordsOrigin(
   records: readonly RecordOutcome[],
   outcome: string,

@@ -64,8 +64,8 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
 };
 
 /**
- * What the records of this run stand under in the store. A container can have the data of an earlier run, whose records have the
- * same names and numbers: what was lost now would still be there from then.
+ * Returns the key under which this run stores its records. A container can hold records of an earlier run with the same
+ * names and numbers, which would hide a lost record. Its key is therefore unique.
  */
 export function createLedgerKey(
   id: string,
@@ -87,16 +87,19 @@ function createRemoveRecordsAction(
   return { do: 'remove-records', store, ledger, port, members: memberLocations };
 }
 
-/** Writes down what clients ask and are told, and tells in signals what follows from it. */
+/** Records the clients' requests and their outcomes, and publishes the resulting signals. */
 class LedgerRecorder {
   readonly #params: LedgerParams;
   readonly #context: WatchContext;
   readonly #tracker: RequestTracker;
   readonly #requests: LedgerRequestEvent[] = [];
-  /** by client: when its last write (if it is read-only: read) was acknowledged, or its first request began */
+  /**
+   * For each client, the time of its last acknowledged write (or read, for a read-only client). Initially the start of
+   * its first request.
+   */
   readonly #lastSuccessNs = new Map<string, number>();
   #closedNs: number | null = null;
-  /** acknowledged in this second */
+  /** The number of writes acknowledged in the current second. */
   #writes = 0;
 
   constructor(params: LedgerParams, ok: ProbeOk, context: WatchContext) {
@@ -108,7 +111,7 @@ class LedgerRecorder {
       const nowNs = context.linkNamespace.now();
       context.set(`${context.id}.writes`, this.#writes, nowNs);
       this.#writes = 0;
-      // how long it will have been is known when it is over; the time before it says nothing of it
+      // The length of an outage is only known when it ends, so the signal is unknown until then.
       for (const [client, sinceNs] of this.#lastSuccessNs) {
         if (!this.#isOutage(nowNs - sinceNs)) continue;
         context.set(instancePath(`${context.id}.outage`, client), null, nowNs, sinceNs);
@@ -125,12 +128,12 @@ class LedgerRecorder {
     };
   };
 
-  /** What could not even be asked was not served either: `ok` would not miss a client that waits. */
+  /** Counts a request that could not be sent as failed. Otherwise, `ok` would not notice a client that is waiting. */
   readonly stalled = (): void => {
     this.#tracker.failed(this.#tracker.begin());
   };
 
-  /** The same, and nobody was told anything. */
+  /** Counts a request of a powered-off client as failed, with no outcome for the client. */
   readonly off = (client: string): void => {
     this.stalled();
     const { id, linkNamespace, set } = this.#context;
@@ -162,7 +165,7 @@ class LedgerRecorder {
     this.#lastSuccessNs.set(client, nowNs);
   }
 
-  /** The time since the last acknowledged write was an outage, if it was long. */
+  /** Publishes the time since the last acknowledged write as an outage, if it is long enough. */
   #publishOutage(client: string, nowNs: number): void {
     const { id, set } = this.#context;
     const sinceNs = this.#lastSuccessNs.get(client) ?? nowNs;
@@ -178,7 +181,7 @@ class LedgerRecorder {
     return this.#tracker.known(toNs);
   }
 
-  /** No client asks any more. */
+  /** Records that all clients have stopped. */
   close(): void {
     const { id, linkNamespace } = this.#context;
     const nowNs = linkNamespace.now();
@@ -188,7 +191,7 @@ class LedgerRecorder {
     this.#context.emit(nowNs, { type: 'store-closed', ledger: id });
   }
 
-  /** What is known only now holds for the whole run. */
+  /** Publishes the signals that are only known at the end. They apply to the whole run. */
   end(contents: readonly DatabaseContentEvent[]): void {
     const { id, linkNamespace, set } = this.#context;
     const nowNs = linkNamespace.now();
@@ -220,7 +223,7 @@ class LedgerRecorder {
       else if (isTested && linearizable === 'yes') publish('linearizable', true);
     }
     publish('acked', told.acked);
-    // of a store that could not be read, or never acknowledged anything, nothing is known
+    // The remaining signals stay unknown if a member could not be read or no write was acknowledged.
     if (told.acked === 0 || members.some(({ isRead }) => !isRead)) return;
     publish('lost', 0);
     if (lost !== null) publish('lost', lost.count, lost.fromNs);

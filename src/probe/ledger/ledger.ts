@@ -19,7 +19,7 @@ import { findLedgerOrigin } from './ledger-origin.ts';
 export interface LedgerParams extends RequestParams {
   readonly store: DatabaseName;
   readonly from: readonly string[];
-  /** whom each client asks, the first one that serves it: for all, or by client */
+  /** The members that a client tries, in order. This is one list for all clients, or a list per client. */
   readonly to: readonly string[] | Readonly<Record<string, readonly string[]>>;
   readonly port?: number | undefined;
   readonly members?: readonly string[] | undefined;
@@ -28,7 +28,7 @@ export interface LedgerParams extends RequestParams {
   readonly 'read-only'?: readonly string[] | undefined;
   readonly retry: boolean;
   readonly reconnect: boolean;
-  /** ns */
+  /** In nanoseconds. */
   readonly settle: number;
   readonly keep: boolean;
 }
@@ -49,7 +49,7 @@ const targetsSchema = z
     return z.NEVER;
   });
 
-/** Users of a database: what they were told, against what it holds in the end. */
+/** Simulates database clients, and compares the outcomes they saw with the data that is stored at the end. */
 export const ledger: ProbeKind<LedgerParams> = {
   name: 'ledger',
   about:
@@ -153,7 +153,7 @@ function isList(to: LedgerParams['to']): to is readonly string[] {
   return Array.isArray(to);
 }
 
-/** Whose content counts in the end. */
+/** Returns the nodes whose data is checked at the end of the run. */
 export function getLedgerMembers(params: LedgerParams): readonly string[] {
   const written = params.from.flatMap((client) => getClientTargets(params, client));
   return params.members ?? [...new Set(written)].filter((name) => !isAddress(name));
@@ -304,7 +304,7 @@ function registerSignals(id: string, resolutionNs: number): readonly SignalSpec[
   ];
 }
 
-/** What each client was told of its last write. */
+/** Describes how the topology diagram shows the outcome of each client's last request. */
 function getClientDisplays(id: string, params: LedgerParams): readonly DiagramSignal[] {
   return params.from.map((from) => {
     const [to, secondTarget] = getClientTargets(params, from);

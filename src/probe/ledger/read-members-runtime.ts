@@ -12,20 +12,20 @@ import { DatabaseConnection } from './database-connection-runtime.ts';
 export interface ReadMembersOptions {
   readonly members: readonly string[];
   readonly port: number;
-  /** ns; how long they may take to hold the same */
+  /** How long to wait for all members to have the same data, in nanoseconds. */
   readonly settle: number;
   readonly adapter: DatabaseAdapter;
-  /** what the records stand under in the store */
+  /** The key under which the records are stored. */
   readonly ledger: string;
   readonly context: WatchContext;
 }
 
 const POLL_INTERVAL_MS = 500;
 const READ_TIMEOUT_MS = 10_000;
-/** IPv4 last: the last problem is the one that is told, and a node may have no IPv6. */
+/** IPv4 comes last, because only the last error is reported and a node may not have IPv6. */
 const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
 
-/** What each member holds, asked in its own node, until all hold the same or their time is over. */
+/** Reads each member's records from inside its node. Repeats until all members agree or `settle` has passed. */
 export async function readMembers(
   options: ReadMembersOptions,
 ): Promise<readonly DatabaseContentEvent[]> {
@@ -39,7 +39,7 @@ export async function readMembers(
   }
 }
 
-/** Where a member may listen for those in its own node. */
+/** Returns the addresses on which a member may accept connections from its own node. */
 export function getMemberAddresses(lab: StartedLab, member: string): readonly SocketAddress[] {
   return [resolveTargetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
 }

@@ -8,7 +8,10 @@ type NodePair = Pick<ReachSignal, 'from' | 'to'>;
 const NONE = 'none';
 const ABOUT = `groups of 'senders > receivers' joined by '; ', or '${NONE}'`;
 
-/** The value of the signal `cut`. Senders that miss the same receivers form a group: 'a, b > c; c > a, b'. */
+/**
+ * Formats the value of the `cut` signal. Senders that cannot reach the same receivers form a group: 'a, b > c; c > a,
+ * b'.
+ */
 export function formatCut(cut: readonly NodePair[]): string {
   if (cut.length === 0) return NONE;
   const rows = groupBy(cut, ({ from }) => from);
@@ -18,7 +21,10 @@ export function formatCut(cut: readonly NodePair[]): string {
     .join('; ');
 }
 
-/** Each set of pairs has exactly one spelling, which follows the order of `pairs`. */
+/**
+ * Returns the format of the `cut` signal. Each set of pairs has exactly one spelling, which follows the order of
+ * `pairs`.
+ */
 export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
   const nodes = [...new Set(pairs.flatMap(({ from, to }) => [from, to]))];
   const closestNode = (name: string): string =>
@@ -42,7 +48,7 @@ export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
   };
 }
 
-/** undefined: the text does not consist of groups. */
+/** Returns undefined if the text is not a list of groups. */
 function parsePairs(text: string): readonly NodePair[] | undefined {
   const groups = splitAndTrim(text, ';').map((group) => splitAndTrim(group, '>'));
   if (groups.length === 0 || groups.some((sides) => sides.length !== 2)) return undefined;

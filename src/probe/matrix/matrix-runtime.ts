@@ -15,14 +15,14 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const pairs = listMatrixPairs(id, params);
   const tracker = new MatrixTracker(id, pairs, intervalNs, set);
   const withoutRoute = new Set<PacketStream>();
-  /** by the ids of their streams */
+  /** Keyed by stream ID. */
   const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
 
   for (const pair of pairs) {
     const flow = toFlowParams(pair, params);
     const flowContext = createPairContext(pair, tracker, context);
     const stream = openUdpStream(flow, [pair.to], flowContext);
-    // no route is an answer here: the flow starts all the same, and its packets are lost until there is one
+    // A missing route is a valid result here. The flow starts anyway, and its packets are lost until a route exists.
     const connect = (): boolean => {
       if (!stream.connect()) withoutRoute.add(stream);
       return true;
@@ -68,7 +68,10 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   };
 };
 
-/** Of all that a flow says only `ok` is kept: a thousand pairs would fill the log with their seconds. */
+/**
+ * Returns a context that keeps only the flow's `ok` signal. The per-second events of a thousand pairs would flood the
+ * log.
+ */
 function createPairContext(
   pair: ReachSignal,
   tracker: MatrixTracker,

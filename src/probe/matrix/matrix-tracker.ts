@@ -8,11 +8,14 @@ export interface PairChange {
   readonly sentNs: number;
 }
 
-/** The signals of a whole matrix. A loss is known later than an arrival, so changes of its pairs wait to be put in order. */
+/**
+ * Publishes the signals of the whole matrix. A loss is detected later than an arrival, so pair changes are buffered and
+ * sorted by send time.
+ */
 export class MatrixTracker {
   readonly #id: string;
   readonly #pairs: readonly ReachSignal[];
-  /** packets that are due at one moment leave one after the other, within this */
+  /** Packets that are due at the same time are sent one after another, within this period. */
   readonly #roundNs: number;
   readonly #set: SetSignal;
   readonly #reaches = new Map<ReachSignal, boolean>();
@@ -29,7 +32,7 @@ export class MatrixTracker {
     this.#waiting.push(change);
   }
 
-  /** No change from before `decidedToNs` is still to come. */
+  /** Publishes the buffered changes. The caller guarantees that all changes before `decidedToNs` have been added. */
   advance(decidedToNs: number, nowNs: number): void {
     const rounds = this.#groupIntoRounds();
     this.#waiting = [];

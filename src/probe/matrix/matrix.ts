@@ -13,13 +13,13 @@ import type { ProbeKind, ReachSignal } from '../probe.ts';
 import { createCutFormat } from './cut-format.ts';
 import { matrixChain } from './matrix-chain.ts';
 
-/** 32 nodes with each other; a pair takes two of the engine's 4096 open files. */
+/** Enough for a full mesh of 32 nodes. Each pair uses two of the engine's 4096 file descriptors. */
 const MAX_PAIRS = 1000;
 const MAX_PACKETS_PER_S = 20_000;
 
 const nodesSchema = z.union([z.string(), z.array(z.string()).min(1)]);
 
-/** Row by row. */
+/** Returns the pairs, ordered by sender and then by receiver. */
 export function listMatrixPairs(id: string, params: MatrixParams): readonly ReachSignal[] {
   const senders = [...new Set([params.from].flat())];
   const receivers = [...new Set([params.to ?? senders].flat())];
@@ -30,7 +30,7 @@ export function listMatrixPairs(id: string, params: MatrixParams): readonly Reac
   );
 }
 
-/** Of one pair, as the probe `udp` has it. */
+/** Returns the `udp` probe parameters for one pair. */
 export function toFlowParams(
   { from, to }: ReachSignal,
   { addresses, ...params }: MatrixParams,
@@ -55,7 +55,7 @@ const schema = z.strictObject({
 
 export type MatrixParams = Readonly<z.output<typeof schema>>;
 
-/** A flow one way for each ordered pair, so that a cut in one direction shows as such. */
+/** Sends a one-way flow for each ordered pair, so that a one-way cut is visible as such. */
 export const matrix: ProbeKind<MatrixParams> = {
   name: 'matrix',
   about:

@@ -15,15 +15,15 @@ const SLOT_US = 100_000;
 const LOST = -1;
 
 export interface PacketDelay {
-  /** Send time, relative to the start of the second. */
+  /** The send time, relative to the start of the second. */
   readonly offsetNs: number;
-  /** null: the packet did not arrive in time. */
+  /** Null if the packet did not arrive in time. */
   readonly delayNs: number | null;
 }
 
 export interface EncodedDelays {
   readonly delays: string;
-  /** Length of a slot. Absent if each slot is the send time of its packets. */
+  /** The length of a slot. Absent if each slot is the exact send time of its packets. */
   readonly delaySlotNs?: number;
 }
 
@@ -32,7 +32,7 @@ export interface DelaySample extends PacketDelay {
   readonly count: number;
 }
 
-/** @param packets in send order */
+/** Encodes the delays of one second. The packets must be in send order. */
 export function encodeDelays(packets: readonly PacketDelay[]): EncodedDelays {
   const isGrouped = packets.length > MAX_INDIVIDUAL_PACKETS;
   const slotUs = isGrouped ? SLOT_US : 1;
@@ -69,7 +69,8 @@ function formatHistogram(counts: ReadonlyMap<number, number>): string {
 }
 
 /**
- * @param range the exact extremes of the second, which replace the rounded values of their buckets
+ * Decodes the output of `encodeDelays`.
+ * @param range the exact minimum and maximum of the second, which replace the rounded values of their buckets
  * @throws Error if the string is malformed
  */
 export function decodeDelays(
@@ -115,7 +116,7 @@ function matchOrThrow(syntax: RegExp, text: string): RegExpExecArray {
   return match;
 }
 
-/** The largest difference between a decoded delay and the measured delay: 1 % plus 1 µs. */
+/** Returns the maximum difference between a decoded delay and the measured delay: 1 % plus 1 µs. */
 export function delayErrorNs(delayNs: number): number {
   return delayNs * BUCKET_GROWTH + 1e3;
 }

@@ -3,7 +3,7 @@ import type { PacketBatch } from './packet-tracker.ts';
 
 type PacketDisorder = Pick<FlowDisordered, 'count' | 'from' | 'to'>;
 
-/** Finds packets that come twice or after a later one: not lost, but impaired by RFC 6412. */
+/** Detects duplicate and out-of-order packets. They are not lost, but RFC 6412 counts them as impaired. */
 export class PacketOrder {
   #highest = -1;
 
@@ -13,7 +13,7 @@ export class PacketOrder {
       sequence,
       atNs: receivedNs[i] ?? 0,
     }));
-    // several receivers are read one after the other
+    // Multiple receivers are read one after another, so sort by arrival time.
     for (const { sequence, atNs } of arrivals.sort((a, b) => a.atNs - b.atNs)) {
       if (sequence > this.#highest) this.#highest = sequence;
       else disorder = { count: (disorder?.count ?? 0) + 1, from: disorder?.from ?? atNs, to: atNs };

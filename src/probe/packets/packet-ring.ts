@@ -1,12 +1,12 @@
 export const PACKET_STATE = {
-  /** no such packet (not yet sent, or forgotten) */
+  /** The packet has not been sent yet, or has been dropped from the ring. */
   none: 0,
   pending: 1,
   received: 2,
   lost: 3,
-  /** lost, and arrived after all */
+  /** The packet counted as lost, but arrived later. */
   late: 4,
-  /** the probe could not send it or could not evaluate the response */
+  /** The probe could not send the packet or could not evaluate the response. */
   unknown: 5,
 } as const;
 
@@ -14,7 +14,7 @@ export type PacketState = (typeof PACKET_STATE)[keyof typeof PACKET_STATE];
 
 const INITIAL_CAPACITY = 1024;
 
-/** Consecutive packets by sequence number: a ring over typed arrays that grows when it must. */
+/** A growable ring buffer of consecutive packets, indexed by sequence number. */
 export class PacketRing {
   #sentNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
   #delayNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
@@ -22,12 +22,12 @@ export class PacketRing {
   #first = 0;
   #end = 0;
 
-  /** the oldest sequence number that is known */
+  /** The oldest sequence number in the ring. */
   get first(): number {
     return this.#first;
   }
 
-  /** the sequence number that comes next */
+  /** The next sequence number. */
   get end(): number {
     return this.#end;
   }

@@ -2,9 +2,12 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import { encodeDelays, type EncodedDelays, type PacketDelay } from './delay-samples.ts';
 import { PacketRing, PACKET_STATE } from './packet-ring.ts';
 
-/** What became of packets since the last report; the room's 'stream' reports are of this shape. Lab ns. */
+/**
+ * The packets sent and received since the last report. The 'stream' reports of the link namespace have this shape.
+ * Times are lab time.
+ */
 export interface PacketBatch {
-  /** sequence numbers are consecutive from here */
+  /** The entries of `sentNs` are numbered consecutively from here. */
   readonly firstSequence: number;
   readonly sentNs: Float64Array;
   readonly sendErrors: readonly { readonly sequence: number }[];
@@ -12,28 +15,28 @@ export interface PacketBatch {
   readonly unknown?: readonly number[];
   readonly receivedSequence: Uint32Array;
   readonly receivedNs: Float64Array;
-  /** whatever was sent before this moment, or received before it, is in this batch or an earlier one */
+  /** Every packet sent or received before this time is in this batch or an earlier one. */
   readonly completeToNs: number;
 }
 
 export interface PacketTrackerOptions {
-  /** a packet that takes longer is lost */
+  /** A packet that takes longer counts as lost. */
   readonly timeoutNs: number;
-  /** ok while lost / sent over the window is below it */
+  /** `ok` is true while the loss ratio in the window is below this value. */
   readonly lossBelow: number;
-  /** the trailing window (from - window, now], by time of sending; 0: each packet by itself */
+  /** The length of the trailing window, by send time. With 0, each packet is evaluated individually. */
   readonly windowNs: number;
-  /** by so much may a packet be sent before it was due: it counts in the second that it was due in (default 0) */
+  /** How early a packet may be sent and still count in the second in which it was due. Defaults to 0. */
   readonly earlyNs?: number;
 }
 
-/** Packets sent in [startNs, endNs); lost is what was sent and not received in time. */
+/** Statistics of the packets sent in [startNs, endNs). A packet that was sent but not received in time is lost. */
 export interface PacketSecond {
   readonly startNs: number;
   readonly endNs: number;
   readonly sent: number;
   readonly received: number;
-  /** arrived, but after the timeout: lost as well */
+  /** Packets that arrived after the timeout. They also count as lost. */
   readonly late: number;
   /** Packets without a result, if any. They are not included in `sent`. */
   readonly unknown?: number;
@@ -42,13 +45,16 @@ export interface PacketSecond {
   readonly delayMaxNs: number | null;
 }
 
-/** `sentNs`: from when it is so (a time of sending); `knownNs`: when that was known. A null value is unknown. */
+/**
+ * Receives a tracker's results. A value applies from the send time `sentNs`, and became known at `knownNs`. Null means
+ * unknown.
+ */
 export interface PacketTrackerSink {
   ok(value: boolean | null, sentNs: number, knownNs: number): void;
   answered(value: boolean | null, sentNs: number, knownNs: number): void;
-  /** the fate of each packet of this second is known (`late` is not yet complete) */
+  /** Called when the outcome of every packet in this second is known. `late` may still grow. */
   decided(second: PacketSecond, knownNs: number): void;
-  /** nothing more is expected of this second */
+  /** Called when the statistics of this second are final. */
   closed(second: PacketSecond, knownNs: number, delays: EncodedDelays): void;
 }
 
@@ -67,28 +73,28 @@ interface OpenSecond {
   decided: boolean;
 }
 
-/** A second stays open for late packets for so many timeouts. */
+/** A second stays open for late packets for this many timeouts. */
 const LATE_TIMEOUTS = 2;
 
 /**
- * The account of a stream of numbered packets. Packets are judged in the order of their sending: a packet is lost
- * when it could not be sent, or has not arrived within the timeout. Duplicates count once. Work is per batch, over
- * typed arrays; memory is what the window, the timeout and the open seconds need.
+ * Tracks a stream of numbered packets, and evaluates them in send order. A packet is lost if it could not be sent or
+ * did not arrive within the timeout. Duplicates count once. Packets are processed in batches of typed arrays, and kept
+ * only as long as the window, the timeout or an open second needs them.
  */
 export class PacketTracker {
   readonly #options: PacketTrackerOptions;
   readonly #sink: PacketTrackerSink;
   readonly #packets: PacketRing = new PacketRing();
   #seconds: OpenSecond[] = [];
-  /** the first packet whose fate is not known */
+  /** The first packet whose outcome is unknown. */
   #cursor = 0;
-  /** the first packet of the trailing window, and what is in it up to the cursor */
+  /** The first packet of the trailing window. The counters below cover the window up to the cursor. */
   #windowFirst = 0;
   #windowSent = 0;
   #windowLost = 0;
   #windowUnknown = 0;
   #windowFull: boolean;
-  /** all that was sent before is here */
+  /** All packets sent before this time have been added. */
   #completeToNs = -Infinity;
   #lastOk: boolean | null = null;
   #lastAnswered: boolean | null = null;
@@ -130,16 +136,13 @@ export class PacketTracker {
     this.#dropOldPackets();
   }
 
-  /** Is it known what became of every packet that was sent before? */
+  /** Returns whether the outcome of every packet sent before `ns` is known. */
   isDecidedTo(ns: number): boolean {
     if (this.#completeToNs < ns) return false;
     return this.#cursor === this.#packets.end || this.#packets.getSentNs(this.#cursor) >= ns;
   }
 
-  /**
-   * The stream is over. Packets that might still arrive in time are taken out of the account: they are neither lost
-   * nor received.
-   */
+  /** Ends the stream. Packets that could still arrive in time are excluded, and count as neither lost nor received. */
   finish(nowNs: number): void {
     for (; this.#cursor < this.#packets.end; this.#cursor += 1) {
       if (this.#packets.getState(this.#cursor) !== PACKET_STATE.pending) {
@@ -180,7 +183,8 @@ export class PacketTracker {
   #receive(sequence: number, receivedNs: number): void {
     const packets = this.#packets;
     const state = packets.getState(sequence);
-    if (state !== PACKET_STATE.pending && state !== PACKET_STATE.lost) return; // forgotten, or a duplicate
+    // Already dropped from the ring, or a duplicate.
+    if (state !== PACKET_STATE.pending && state !== PACKET_STATE.lost) return;
     const sentNs = packets.getSentNs(sequence);
     const delayNs = receivedNs - sentNs;
     const second = this.#findSecond(sentNs);
@@ -223,7 +227,10 @@ export class PacketTracker {
     this.#sink.ok(ok, sentNs, knownNs);
   }
 
-  /** Moves the window so that it ends with this packet. Before the first window is full there is no verdict. */
+  /**
+   * Moves the window so that it ends with this packet, and returns whether its loss is acceptable. The result is not
+   * used until the first window is full.
+   */
   #advanceWindow(sentNs: number, answered: boolean | null): boolean | null {
     const packets = this.#packets;
     this.#windowSent += 1;
@@ -233,7 +240,7 @@ export class PacketTracker {
       const state = packets.getState(this.#windowFirst);
       this.#windowFull = true;
       this.#windowFirst += 1;
-      if (state === PACKET_STATE.none) continue; // taken out of the account by finish()
+      if (state === PACKET_STATE.none) continue; // Excluded by `finish`.
       this.#windowSent -= 1;
       if (state === PACKET_STATE.unknown) this.#windowUnknown -= 1;
       else if (state !== PACKET_STATE.received) this.#windowLost -= 1;
@@ -275,7 +282,7 @@ export class PacketTracker {
     }
   }
 
-  /** The second of this moment; seconds in which nothing was sent are there too. */
+  /** Returns the second that contains `sentNs`, creating it and any empty seconds before it. */
   #openSecond(sentNs: number): OpenSecond {
     const startNs = this.#secondStartNs(sentNs);
     const last = this.#seconds.at(-1);
@@ -290,7 +297,7 @@ export class PacketTracker {
     return this.#seconds[(this.#secondStartNs(sentNs) - firstNs) / NS_PER_S];
   }
 
-  /** Of the second that a packet counts in. */
+  /** Returns the start of the second in which a packet counts. */
   #secondStartNs(sentNs: number): number {
     const dueNs = sentNs + (this.#options.earlyNs ?? 0);
     return Math.floor(dueNs / NS_PER_S) * NS_PER_S;

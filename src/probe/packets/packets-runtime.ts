@@ -13,34 +13,39 @@ import { PacketTracker } from './packet-tracker.ts';
 import { PacketOrder } from './packet-order.ts';
 import { MIN_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
 
-/** The packets and sockets of a probe; the room's worker sends and receives, it knows no protocol. */
+/**
+ * The packet and sockets of a probe. The worker of the link namespace sends and receives on them without knowing the
+ * protocol.
+ */
 export interface PacketStream {
-  /** the node that sends */
+  /** The node that sends. */
   readonly from: StartedNode;
   readonly sender: NodeSocket;
-  /** the address that it sends to */
+  /** The destination address. */
   readonly to: string;
-  /** give `sender` its destination; false while there is no route to it */
+  /** Connects `sender` to the destination. Returns false while there is no route. */
   readonly connect: () => boolean;
-  /** may be the same */
+  /** May include `sender`. */
   readonly receivers: readonly NodeSocket[];
   readonly packet: Uint8Array;
-  /** where the sequence number is in what is sent, and in what the receiving socket gives */
+  /** The offset of the sequence number in the sent packet. `receiveOffset` is its offset in the received data. */
   readonly sendOffset: number;
   readonly receiveOffset: number;
   readonly trace?: TraceSpec;
-  /** 'rtt' or 'delay' */
+  /** Either 'rtt' or 'delay'. */
   readonly delayName: string;
 }
 
-/** Time stamps are the kernel's, so a late drain costs nothing but that signals are known later. */
+/** The kernel timestamps the packets, so draining late only delays the signals. */
 const DRAIN_INTERVAL_NS = 500_000_000;
-/** Only root may have a larger receive buffer than net.core.rmem_max, which by default holds twice as many small packets. */
+/**
+ * Only root may exceed net.core.rmem_max. With its default value, a receive buffer holds twice this many small packets.
+ */
 const MAX_PACKETS_PER_DRAIN = 250;
 const MIN_START_DELAY_NS = 50_000_000;
-/** how often a node that has started again is asked for a route */
+/** How often to check for a route after a node has restarted. */
 const RECONNECT_INTERVAL_NS = 50_000_000;
-/** a worker that does not answer is no reason to hang: its own failure ends the run */
+/** Prevents a hang if the worker does not answer. A worker failure ends the run anyway. */
 const FINAL_REPORT_TIMEOUT_MS = 2_000;
 /** Send errors that say nothing about the network. A full queue (EAGAIN, ENOBUFS) or a missing route is packet loss. */
 const LOCAL_ERRORS: ReadonlyMap<number, string> = new Map(
@@ -67,7 +72,7 @@ export function startPackets(
     linkNamespace.startStream(toStreamSpec(params, stream, id, linkNamespace.now()));
   };
   begin();
-  // nothing is known of a probe that has no route yet
+  // The signals stay unknown until the probe has a route.
   if (!sending.begun) context.every(NS_PER_S, begin);
   const stopReconnecting = reconnectAfterRestart(stream, context);
   const lastReport = new AbortController();
@@ -99,7 +104,7 @@ export function startPackets(
       sending.stopped = true;
       const nowNs = linkNamespace.now();
       linkNamespace.stopStream(id);
-      // it is reported once more, up to the end; after that the worker has no use for its sockets
+      // The worker sends one last report. After that, it no longer uses the sockets.
       const { signal } = lastReport;
       if (sending.begun)
         await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
@@ -110,7 +115,10 @@ export function startPackets(
   };
 }
 
-/** A node that starts again in another namespace has new sockets, which know no destination; routes take their time. */
+/**
+ * Reconnects the sender after its node restarts in a new namespace. The new sockets are unconnected, and routes take
+ * time to appear. Returns a function that stops this.
+ */
 function reconnectAfterRestart(
   { from, connect }: PacketStream,
   context: WatchContext,
@@ -143,8 +151,8 @@ function toStreamSpec(
     id,
     sendFd: sender.fd,
     receiveFds: receivers.map(({ fd }) => fd),
-    // all probes of one rate send at one instant, on the grid of whole seconds: the worker wakes once for all of them
-    // (in the embedded kernel a wake-up costs more than a packet)
+    // Start on a whole second, so that all probes with the same rate send together and the worker wakes once for all of
+    // them. In the embedded kernel, a wake-up costs more than a packet.
     firstAtNs: Math.ceil((nowNs + MIN_START_DELAY_NS) / NS_PER_S) * NS_PER_S,
     intervalNs,
     packet,
@@ -157,7 +165,7 @@ function toStreamSpec(
 
 const IP_HEADER_BYTES = { ipv4: 20, ipv6: 40 } as const;
 
-/** What is behind the IP header of a packet of the size that is asked for. */
+/** Returns the size of the IP payload for the configured packet size. */
 export function getPayloadBytes({ size, to }: PacketProbeParams, family: IpFamily): number {
   const minBytes = MIN_PACKET_BYTES[family];
   if (size >= minBytes) return size - IP_HEADER_BYTES[family];

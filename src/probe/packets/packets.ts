@@ -6,11 +6,11 @@ import type { ParamRejection } from '../../scenario/rejection.ts';
 import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
 import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoints.ts';
 
-/** What the packet probes (icmp, udp) have in common. */
-/** IP header, ICMP or UDP header (8), our sequence number (4) */
+/** The parameters that the `icmp` and `udp` probes share. */
+/** The IP header, the ICMP or UDP header (8 bytes) and the sequence number (4 bytes). */
 export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
 
-/** The keys of both kinds, as written in YAML (`ok` is the plan's, not the kind's). */
+/** The schema fields of `PacketProbeParams`. The `ok` key is not here, because the plan handles it for all kinds. */
 export const packetProbeShape = {
   ...endpointsShape,
   rate: rate({ min: 1, max: 10_000 })
@@ -26,12 +26,12 @@ export const packetProbeShape = {
 
 export type PacketProbeParams = Readonly<z.output<z.ZodObject<typeof packetProbeShape>>>;
 
-/** What an account finds out (`sinkOf` in account-run.ts), and what it means to people. */
+/** Descriptions of the signals that `createTrackerSink` publishes. */
 export interface TrackerSignalDescriptions {
   readonly ok: string;
   readonly answered: string;
   readonly loss: string;
-  /** the name of its signal; mean and most of a second */
+  /** The name of the delay signal, and the descriptions of its mean and maximum per second. */
   readonly delay: readonly [name: string, mean: string, most: string];
 }
 
@@ -53,7 +53,7 @@ export function trackerSignals(
   ];
 }
 
-/** Signals of a packet probe; `delay` is what its delay is called, `about` which delay that is. */
+/** Returns the signals of a packet probe. `delay` is the name of the delay signal, and `about` describes it. */
 export function packetSignals(
   id: string,
   { from, to, rate: perSecond }: PacketProbeParams,
@@ -81,7 +81,7 @@ export function validatePacketParams(
   return { message, path: ['size'] };
 }
 
-/** The signals that probes of packets and of requests have in common. */
+/** Says whether higher or lower is better, for the signals that packet probes and request probes share. */
 export const PACKET_DIRECTIONS: SignalPreferences = {
   ok: 'higher',
   answered: 'higher',

@@ -3,10 +3,13 @@ import type { WatchContext } from '../../observe/watch.ts';
 import type { PacketTrackerSink, PacketTracker } from './packet-tracker.ts';
 
 const POLL_INTERVAL_MS = 50;
-/** What is sent is reported by the half second. */
+/** Sent packets are reported every half second. */
 const MAX_REPORT_DELAY_NS = 1_000_000_000;
 
-/** Until it is known what became of all that was sent before `toNs`: no later than a timeout after that. */
+/**
+ * Waits until the outcome of every packet sent before `toNs` is known. This takes at most one timeout plus the report
+ * delay.
+ */
 export async function waitUntilDecided(
   tracker: Pick<PacketTracker, 'isDecidedTo' | 'timeoutNs'>,
   toNs: number,
@@ -17,7 +20,10 @@ export async function waitUntilDecided(
     await wait(POLL_INTERVAL_MS, undefined, { signal });
 }
 
-/** Gives what an account finds out as signals and records of a probe; `delayName`: 'rtt', 'delay', 'latency'. */
+/**
+ * Returns a sink that publishes a tracker's results as probe signals and events. `delayName` is 'rtt', 'delay' or
+ * 'latency'.
+ */
 export function createTrackerSink(context: WatchContext, delayName: string): PacketTrackerSink {
   const { id, set } = context;
   return {

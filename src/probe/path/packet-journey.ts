@@ -5,17 +5,17 @@ import type { PacketSighting } from '../../wire/link-namespace.ts';
 export interface JourneyContext {
   readonly sender: string;
   readonly getEnds: LinkEndsLookup;
-  /** Did a switch drop what came in at this port? */
+  /** Returns whether a switch was dropping frames that arrived at this port. */
   readonly wasBlocked: (port: TopologyEndpoint, atNs: number) => boolean;
 }
 
-/** A copy of the packet on one wire. Floods make a tree of these. */
+/** One copy of the packet on one link. Flooding turns the hops into a tree. */
 interface PacketHop {
   readonly link: string;
   readonly to: TopologyEndpoint;
   readonly ttl: number;
   readonly previous: HopOrigin;
-  /** 1 the first time that this copy is on this wire in this direction */
+  /** How many times this copy has crossed this link in this direction, starting at 1. */
   readonly round: number;
 }
 
@@ -26,17 +26,17 @@ interface HopArrival {
   readonly tNs: number;
 }
 
-/** Twice is what a trunk sees of a packet that is routed between VLANs twice. */
+/** Two rounds are not a loop: a trunk carries a packet twice if it is routed between VLANs twice. */
 const LOOP_ROUNDS = 3;
-/** More than a TTL of 64 allows; a ring of switches never stops. */
+/** More than a TTL of 64 allows. The limit is needed because a switching loop never ends. */
 const MAX_HOPS_PER_PORT = 64;
 
-/** Where one packet and its copies went, put together from sightings in their order. */
+/** Reconstructs the path of one packet and its copies from sightings, which must be added in order. */
 export class PacketJourney {
   readonly #context: JourneyContext;
-  /** by the port that the wire leads to */
+  /** Keyed by the port at the end of the link. */
   readonly #entered = new Map<TopologyEndpoint, PacketHop[]>();
-  /** by node */
+  /** Keyed by node name. */
   readonly #arrivals = new Map<string, HopArrival[]>();
   readonly #arrived = new Set<PacketHop>();
   #givenUpNs = Infinity;
@@ -48,12 +48,15 @@ export class PacketJourney {
     this.#context = lab;
   }
 
-  /** null: copies of unknown origin may have looped, or a part of the journey was not seen, as in an encrypted tunnel. */
+  /**
+   * Null if copies of unknown origin may have looped, or if part of the journey was not visible, as in an encrypted
+   * tunnel.
+   */
   get hasLooped(): boolean | null {
     return this.#hasLooped || (this.#isUncertain ? null : false);
   }
 
-  /** How many copies have entered a link. A flooded packet has more than the links of its way. */
+  /** The number of copies that have entered a link. For a flooded packet, this exceeds the length of its path. */
   get copies(): number {
     return this.#copies;
   }
@@ -63,7 +66,7 @@ export class PacketJourney {
     return this.#arrived.size < this.#copies;
   }
 
-  /** True if a copy was seen to arrive at `node` by `atNs`. */
+  /** Returns whether a copy was seen to arrive at `node` by `atNs`. */
   hasReached(node: string, atNs: number): boolean {
     return this.#arrivalsAt(node, atNs, 0).length > 0;
   }
@@ -75,7 +78,10 @@ export class PacketJourney {
     else this.#leave(sighting, ends.to);
   }
 
-  /** The links passed by the copy that `node` received at `atNs`; null where the sightings allow no way, or several. */
+  /**
+   * Returns the links crossed by the copy that `node` received at `atNs`. Returns null unless the sightings identify
+   * exactly one path.
+   */
   findPathTo(node: string, atNs: number): readonly string[] | null {
     if (atNs >= this.#givenUpNs) return null;
     const hops = traceBack(this.#findOrigin(node, atNs, 0));
@@ -85,7 +91,7 @@ export class PacketJourney {
   #enter({ link, ttl, tNs }: PacketSighting, node: string, to: TopologyEndpoint): void {
     const entered = this.#entered.get(to) ?? [];
     const before = this.#findOrigin(node, Infinity, ttl);
-    // a duplicate on the heels of its original has no way of its own
+    // A duplicate that directly follows its original takes the same path.
     if (before !== 'unknown' && entered.some((hop) => hop.previous === before && hop.ttl === ttl))
       return;
     const earlier =
@@ -103,7 +109,7 @@ export class PacketJourney {
   #leave({ link, ttl, tNs }: PacketSighting, to: TopologyEndpoint): void {
     const entered = this.#entered.get(to) ?? [];
     if (!entered.some((hop) => hop.ttl === ttl)) {
-      // it never entered this wire: a fault has joined two of them
+      // The packet never entered this link, so a fault has cross-connected two links.
       entered.push({ link, to, ttl, previous: 'unknown', round: 1 });
       this.#entered.set(to, entered);
       this.#copies += 1;
@@ -119,7 +125,7 @@ export class PacketJourney {
     return (this.#arrivals.get(node) ?? []).filter(({ hop, tNs }) => tNs <= atNs && hop.ttl >= ttl);
   }
 
-  /** Which of the copies that have reached a node is the one that goes on with this TTL? */
+  /** Finds which of the copies that reached `node` is being forwarded with this TTL. */
   #findOrigin(node: string, atNs: number, ttl: number): HopOrigin {
     const { sender, wasBlocked } = this.#context;
     const arrivals = this.#arrivalsAt(node, atNs, ttl);
@@ -127,7 +133,7 @@ export class PacketJourney {
     const admitted = arrivals
       .filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs))
       .map(({ hop }) => hop);
-    // a copy with a higher TTL is of a segment that the packet has since been routed out of
+    // A copy with a higher TTL belongs to a segment that the packet has since been routed out of.
     const minTtl = Math.min(...admitted.map((hop) => hop.ttl));
     const candidates = admitted.filter((hop) => hop.ttl === minTtl);
     const latest = candidates.pop() ?? 'unknown';

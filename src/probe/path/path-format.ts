@@ -6,12 +6,15 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 const SEPARATOR = ' > ';
 const ABOUT = `link names joined by '${SEPARATOR}'`;
 
-/** The value of the signal `way` for these link ids. */
+/** Formats link IDs as a value of the `way` signal. */
 export function formatLinkPath(ids: readonly string[]): string {
   return ids.join(SEPARATOR);
 }
 
-/** A way is an unbroken sequence of links from the sender to a receiver. It may pass a link more than once. */
+/**
+ * Returns the format of the `way` signal: a connected sequence of links from the sender to a receiver. A link may occur
+ * more than once.
+ */
 export function createPathFormat(
   sender: string,
   receivers: readonly string[],
@@ -61,7 +64,7 @@ function parseLinkNames(text: string): readonly string[] {
     .filter((name) => name !== '');
 }
 
-/** The shortest way over the links that the text most likely means, in its order or in reverse. */
+/** Returns the shortest path over the links that the text most likely means, in the given order or in reverse. */
 function suggestPath(
   text: string,
   sender: string,
@@ -98,7 +101,7 @@ function findPathVia(
   return rest && [...path, ...rest.links];
 }
 
-/** Searches breadth first for the nearest of `targets`. */
+/** Finds the nearest of `targets` by breadth-first search. */
 function findShortestPath(
   from: string,
   targets: readonly string[],

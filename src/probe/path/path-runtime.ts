@@ -5,7 +5,7 @@ import { openUdpStream } from '../udp/udp-runtime.ts';
 import { PathTracker } from './path-tracker.ts';
 import { toUdpParams, getReceivers, type PathParams } from './path.ts';
 
-/** in the IP header */
+/** The offset of the TTL or hop limit in the IP header. */
 const TTL_OFFSET = { ipv4: 8, ipv6: 7 } as const;
 
 export const startPath: StartProbe<PathParams> = (params, ok, context) => {

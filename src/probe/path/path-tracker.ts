@@ -9,12 +9,12 @@ import { PacketJourney, type JourneyContext } from './packet-journey.ts';
 import { getReceivers, type PathParams } from './path.ts';
 import { formatLinkPath } from './path-format.ts';
 
-/** IFLA_BRPORT_STATE */
+/** The forwarding value of IFLA_BRPORT_STATE. */
 const FORWARDING = 3;
 
 interface TracedPacket {
   readonly sentNs: number;
-  /** it never left its node */
+  /** Set if the packet never left its node. */
   isUnsent?: true;
   isPathPublished?: true;
   received?: {
@@ -24,19 +24,22 @@ interface TracedPacket {
   };
 }
 
-/** Turns the reports of a traced stream into signals, packet by packet in the order of sending. */
+/** Turns the reports of a traced stream into signals, one packet at a time in send order. */
 export class PathTracker {
   readonly #id: string;
   readonly #timeoutNs: number;
   readonly #set: SetSignal;
   readonly #receivers: readonly string[];
   readonly #minHops: ReadonlyMap<string, number>;
-  /** ids of the links of `over`, by the names that they have there */
+  /** The IDs of the links in `over`, keyed by the names used there. */
   readonly #countedLinks: ReadonlyMap<string, string | undefined>;
   readonly #journeyContext: JourneyContext;
-  /** by port: when it began and ceased to block */
+  /** For each port, the times at which it started and stopped blocking. */
   readonly #blocking = new Map<string, { readonly tNs: number; readonly isBlocked: boolean }[]>();
-  /** Both by sequence number, from `#firstOpen` on. A packet may be seen before its sending is reported. */
+  /**
+   * Both maps are keyed by sequence number, from `#firstOpen` on. A packet may be sighted before it is reported as
+   * sent.
+   */
   readonly #packets = new Map<number, TracedPacket>();
   readonly #journeys = new Map<number, PacketJourney>();
   #firstOpen = 0;
@@ -130,7 +133,7 @@ export class PathTracker {
     return journey;
   }
 
-  /** Of several copies the first one counts. */
+  /** Records an arrival. If several copies arrive, the first one counts. */
   #receive(sequence: number, node: string, atNs: number): void {
     const packet = this.#packets.get(sequence);
     if (packet === undefined || atNs > packet.sentNs + this.#timeoutNs) return;
@@ -156,7 +159,7 @@ export class PathTracker {
   }
 }
 
-/** To each node that wires lead to, breadth first. */
+/** Returns the minimum hop count to each reachable node, by breadth-first search. */
 function computeMinHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
   const directedLinks = links.flatMap(({ a, b }) => [
     { near: a.node, far: b.node },

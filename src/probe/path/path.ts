@@ -11,27 +11,29 @@ import { pathChain } from './path-chain.ts';
 import { createPathFormat } from './path-format.ts';
 
 export interface PathParams extends Omit<UdpParams, 'to' | 'size'> {
-  /** several: they all hold `address`, or may come to hold it */
+  /** If there are several nodes, each one holds `address` or may take it over. */
   readonly to: string | readonly string[];
-  /** links whose crossings are counted */
+  /** The links whose crossings are counted. */
   readonly over?: readonly string[] | undefined;
 }
 
-/** Small enough to be captured whole, and never to be fragmented. */
+/** Small enough to be captured in full and never fragmented. */
 const PACKET_BYTES = 84;
 
 export function getReceivers({ to }: PathParams): readonly string[] {
   return [...new Set([to].flat())];
 }
 
-/** The same flow to one receiver, as the probe `udp` has it. */
+/** Returns the `udp` probe parameters for the flow to one receiver. */
 export function toUdpParams(to: string, params: PathParams): UdpParams {
   return { ...params, to, size: PACKET_BYTES };
 }
 
 const { size: _, ...flowShape } = udpShape;
 
-/** A flow whose very packets are seen on the wires: unlike traceroute it knows of switches, tunnels and each single packet. */
+/**
+ * Traces the packets of a flow across the links. Unlike traceroute, it sees switches, tunnels and every single packet.
+ */
 export const path: ProbeKind<PathParams> = {
   name: 'path',
   about:

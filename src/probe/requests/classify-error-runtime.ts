@@ -4,7 +4,7 @@ import { hasErrorCode, classifyNetworkError } from '../../linux/socket/tcp-socke
 import type { RequestFailure } from './failure.ts';
 
 /**
- * Classifies an error of a request. Only errors that the network or the peer can cause are failed requests.
+ * Classifies the error of a request. Only errors that the network or the peer can cause count as failed requests.
  * @param hadResult whether an earlier request of the probe succeeded or failed
  */
 export function classifyRequestError(error: unknown, hadResult: boolean): RequestFailure {

@@ -1,4 +1,4 @@
-/** Why a request failed. The request was made, so the failure is a measurement. */
+/** Reasons why a request failed. The request was sent, so the failure is a valid measurement. */
 export const FAILURE_PROBLEMS = [
   'refused',
   'unreachable',
@@ -10,7 +10,7 @@ export const FAILURE_PROBLEMS = [
   'exit',
 ] as const;
 
-/** Why a request has no result. It counts as neither a success nor a failure. */
+/** Reasons why a request has no result. It counts as neither a success nor a failure. */
 export const UNKNOWN_PROBLEMS = [
   'not-started',
   'crashed',
@@ -21,10 +21,9 @@ export const UNKNOWN_PROBLEMS = [
 
 export type RequestProblem = (typeof FAILURE_PROBLEMS)[number] | (typeof UNKNOWN_PROBLEMS)[number];
 
-/** A request that did not succeed. */
 export interface RequestFailure {
   readonly problem: RequestProblem;
-  /** The reason, for users: 'exit code 3, expected 0'. */
+  /** The reason as shown to users, such as 'exit code 3, expected 0'. */
   readonly detail?: string | undefined;
   readonly exitCode?: number | undefined;
   /** The end of the program's output or of the response. */
@@ -37,18 +36,20 @@ export function isUnknownProblem(problem: unknown): boolean {
   return UNKNOWN_PROBLEMS.some((unknown) => unknown === problem);
 }
 
-/** The end of an output, short enough for the event log. undefined if the output is blank. */
+/** Returns the end of the output, short enough for the event log, or undefined if the output is blank. */
 export function outputTail(output: string): string | undefined {
   return exactTail(output.trim());
 }
 
-/** Like `outputTail`, but keeps the white space at both ends, which can decide whether `expect` matches. */
+/** Like `outputTail`, but keeps leading and trailing whitespace, which can decide whether `expect` matches. */
 export function exactTail(text: string): string | undefined {
   if (text === '') return undefined;
   return text.length > MAX_OUTPUT_CHARACTERS ? `...${text.slice(-MAX_OUTPUT_CHARACTERS)}` : text;
 }
 
-/** One line that continues "a request ...": 'failed: exit code 3, expected 0; last output: "no quorum"' */
+/**
+ * Returns one line that continues "a request ...", such as 'failed: exit code 3, expected 0; last output: "no quorum"'.
+ */
 export function formatRequestFailure({
   problem,
   detail,

@@ -5,17 +5,17 @@ import { PacketTracker, type PacketTrackerSink } from '../packets/packet-tracker
 import type { ProbeOk } from '../probe.ts';
 import type { RequestParams } from './requests.ts';
 
-/** How often what is known is judged: the account needs it in order of sending. */
+/** How often buffered results are passed to the `PacketTracker`, which needs them in send order. */
 const FLUSH_INTERVAL_NS = 500_000_000;
-/** Timers go by whole milliseconds, and may be early by one. */
+/** Timers have millisecond resolution, and may fire one millisecond early. */
 const TIMER_TOLERANCE_NS = 2_000_000;
 
-/** Requests as packets that come back: `<id>.ok`, `answered`, `loss` and `latency`. */
+/** Tracks requests like round-trip packets, and publishes `<id>.ok`, `answered`, `loss` and `latency`. */
 export class RequestTracker {
   readonly #context: WatchContext;
   readonly #packets: PacketTracker;
   #isFinished = false;
-  /** since the last judgement */
+  /** The send times since the last flush. */
   #sentNs: number[] = [];
   #firstSequence = 0;
   #failed: { readonly sequence: number }[] = [];
@@ -37,7 +37,7 @@ export class RequestTracker {
     });
   }
 
-  /** A request begins now; gives its number. */
+  /** Records the start of a request, and returns its sequence number. */
   begin(): number {
     this.#sentNs.push(this.#context.linkNamespace.now());
     return this.#firstSequence + this.#sentNs.length - 1;
@@ -47,17 +47,17 @@ export class RequestTracker {
     this.#answered.push({ sequence, atNs: this.#context.linkNamespace.now() });
   }
 
-  /** It failed before its time was over; what takes longer is found out here. */
+  /** Records a failure before the timeout. The tracker detects timeouts itself. */
   failed(sequence: number): void {
     this.#failed.push({ sequence });
   }
 
-  /** The request has no result. It counts as neither answered nor lost. */
+  /** Records a request without a result. It counts as neither answered nor lost. */
   unknown(sequence: number): void {
     this.#unknown.push(sequence);
   }
 
-  /** Until it is known what became of every request that was begun before. */
+  /** Waits until the outcome of every request that began before `toNs` is known. */
   known(toNs: number): Promise<void> {
     return waitUntilDecided(this.#packets, toNs, this.#context);
   }
@@ -86,7 +86,7 @@ export class RequestTracker {
   }
 }
 
-/** At less than one request a second, what was found in a second holds until the next one in which a request is due. */
+/** Wraps a sink for rates below 1/s, so that the values of one second stay valid until the next request is due. */
 export function holdUntilNextRequest(
   sink: PacketTrackerSink,
   intervalNs: number,

@@ -1,7 +1,7 @@
 import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 import { formatRequestFailure } from './failure.ts';
 
-/** Explanations for the values of `problem` that do not speak for themselves. */
+/** Explanations for the values of `problem` that are not self-explanatory. */
 const DETAILS: ReadonlyMap<unknown, string> = new Map([
   ['exit', 'the command had an unexpected exit code'],
   ['answer', 'the response was not as expected'],

@@ -18,7 +18,10 @@ import type { RequestParams } from './requests.ts';
  */
 export type SendRequest = (signal: AbortSignal) => Promise<RequestFailure | RequestProblem | null>;
 
-/** Ask at a fixed rate on the lab clock, whatever becomes of the requests before; `close` ends what they stand on. */
+/**
+ * Sends requests at a fixed rate in lab time, without waiting for earlier ones. `close` releases their resources when
+ * the probe stops.
+ */
 export function startRequests(
   params: RequestParams,
   ok: ProbeOk,
@@ -52,7 +55,7 @@ export function startRequests(
     clearTimeout(timer);
     pending.delete(controller);
     if (isStopped) return;
-    // The account detects timeouts itself, and counts a response that arrives late.
+    // The tracker detects timeouts itself, and counts a response that arrives late.
     if (failure === null) tracker.answered(sequence);
     if (signal.aborted) {
       if (failure?.output !== undefined) results.addTimeoutOutput(failure.output, sentNs);
@@ -136,7 +139,7 @@ class RequestResults {
   }
 }
 
-/** On the grid of whole seconds, as packets are. */
+/** Calls the callback at the given rate. The first call is on a whole second, as for packet probes. */
 export function scheduleAtRate(rate: number, context: WatchContext, callback: () => void): void {
   const firstNs = Math.ceil(context.linkNamespace.now() / NS_PER_S) * NS_PER_S;
   context.every(Math.round(NS_PER_S / rate), callback, firstNs);

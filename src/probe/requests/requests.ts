@@ -9,15 +9,15 @@ import {
 } from '../packets/packets.ts';
 import { FAILURE_PROBLEMS, UNKNOWN_PROBLEMS } from './failure.ts';
 
-/** What the probes that ask and wait for an answer (command, http, tcp) have in common. */
+/** The parameters that request probes (`command`, `http`, `tcp`) share. */
 export interface RequestParams {
-  /** requests per second */
+  /** Requests per second. */
   readonly rate: number;
-  /** a request that takes longer has failed, ns */
+  /** A request that takes longer counts as failed. In nanoseconds. */
   readonly timeout: number;
 }
 
-/** Keys as written in YAML; defaults are those of the kind. */
+/** Returns the schema fields of `RequestParams`, with the defaults of one probe kind. */
 export function requestShape(defaults: { readonly rate: number; readonly timeout: number }): {
   readonly [K in keyof RequestParams]: z.ZodType<RequestParams[K]>;
 } {
@@ -46,7 +46,10 @@ function isValidRegex(text: string): boolean {
   }
 }
 
-/** What an account of requests finds out; `failed`: 'that failed' */
+/**
+ * Returns the signals that a `RequestTracker` publishes. `failed` completes the description of `loss`, as in 'that
+ * failed'.
+ */
 export function responseSignals(
   id: string,
   { rate: perSecond }: RequestParams,
@@ -66,7 +69,7 @@ export function responseSignals(
   });
 }
 
-/** `what`: 'GET /health of server' */
+/** Returns the signals of a request probe. `subject` describes the request, as in 'GET /health on server'. */
 export function requestSignals(
   id: string,
   params: RequestParams & { readonly session?: boolean },

@@ -1,15 +1,15 @@
 /**
- * What a service answers, as text: in the encoding that it names, or in UTF-8. An answer that is no UTF-8 is shown by its bytes
- * (Latin-1), as protocols that are not text have them.
+ * Decodes a response in its declared charset, or in UTF-8. Falls back to Latin-1 for invalid data, so that binary
+ * protocols can be matched byte by byte.
  */
 export class ResponseText {
-  /** False if the service names an unknown encoding. The text is then read as UTF-8. */
+  /** False if the declared charset is unknown. The text is then decoded as UTF-8. */
   readonly hasKnownCharset: boolean;
   readonly #decoder: InstanceType<typeof TextDecoder>;
   #decoded: string | null = '';
   #bytes = '';
 
-  /** @param contentType of HTTP: 'text/html; charset=iso-8859-1' */
+  /** @param contentType an HTTP Content-Type, such as 'text/html; charset=iso-8859-1' */
   constructor(contentType = '') {
     const decoder = createDecoder(/;\s*charset="?([^";\s]+)/iu.exec(contentType)?.[1]);
     this.hasKnownCharset = decoder !== undefined;
@@ -23,7 +23,7 @@ export class ResponseText {
   add(data: Uint8Array): void {
     this.#bytes += Buffer.from(data).toString('latin1');
     try {
-      // a character may be in two parts
+      // A character may be split across two chunks.
       if (this.#decoded !== null) this.#decoded += this.#decoder.decode(data, { stream: true });
     } catch {
       this.#decoded = null;

@@ -6,8 +6,8 @@ import type { RequestProblem } from './failure.ts';
 import type { SendRequest } from './requests-runtime.ts';
 
 /**
- * One connection for all requests, one after the other; lost, it is opened anew with the next one. Tells whether it is open,
- * and how it was lost: `<id>.session` and `<id>.lost`.
+ * A single connection that carries all requests, one at a time. If it is lost, the next request reconnects. Publishes
+ * its state as `<id>.session` and `<id>.lost`.
  */
 export class ProbeSession {
   readonly #context: WatchContext;
@@ -30,7 +30,7 @@ export class ProbeSession {
     });
   }
 
-  /** The connection, which may be on its way. */
+  /** The current connection, which may still be connecting. */
   get socket(): Socket {
     return this.#socket ?? this.open();
   }
@@ -44,7 +44,7 @@ export class ProbeSession {
     socket.once('connect', () => {
       isOpen = true;
       this.#publish('session', 'open');
-      // of a session that nobody could ever open it is not known whether it would have been lost
+      // `lost` stays unknown until the session has been open once.
       this.#publish('lost', this.#lost);
     });
     socket.once('error', (error) => {
@@ -59,7 +59,10 @@ export class ProbeSession {
     return socket;
   }
 
-  /** An answer is waited for as long as the connection lives: TCP sends again what was lost. */
+  /**
+   * Wraps `send` to allow one request at a time. A request waits for its response as long as the connection lives,
+   * because TCP retransmits lost data.
+   */
   serialize(send: SendRequest): SendRequest {
     return async (signal) => {
       // The node may have been off only between two requests.
@@ -72,7 +75,7 @@ export class ProbeSession {
       }
       if (this.#isWaiting) return 'stalled';
       this.#isWaiting = true;
-      // nobody waits for ever for a connection that does not come to be
+      // Give up a connection attempt at the timeout.
       signal.addEventListener('abort', () => {
         if (this.#socket?.connecting === true) this.#socket.destroy();
       });

@@ -5,7 +5,7 @@ import { matchesExpected, matchTruncated, MAX_RESPONSE_BYTES } from '../requests
 import type { TcpParams } from './tcp.ts';
 
 /**
- * Sends one request on a connection that is open or connecting. Without `expect`, a connection is enough.
+ * Sends one request on a connection that is open or connecting. Without `expect`, a successful connection is enough.
  * @param waitMs how long after this call a match may still wait for the server to close the connection
  */
 export function runTcpExchange(
@@ -58,7 +58,10 @@ export function runTcpExchange(
   });
 }
 
-/** Could more data undo this match? A final newline counts as the end for `$`, because line protocols keep the connection open. */
+/**
+ * Returns whether more data could undo this match. A final newline counts as the end for `$`, because line protocols
+ * keep the connection open.
+ */
 function dependsOnEnd(text: string, expect = ''): boolean {
   // Escapes and character classes are single tokens, so `\$` and `[$]` are not anchors.
   const tokens: readonly string[] = expect.match(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?[=!]|./gs) ?? [];

@@ -9,7 +9,7 @@ import { runTcpExchange } from './tcp-exchange-runtime.ts';
 import type { TcpParams } from './tcp.ts';
 
 const PORTS = { first: 30_000, count: 2_000 };
-/** what our own server is sent, and sends back */
+/** The request and response when the probe uses the built-in echo server. */
 const ECHO_EXCHANGE = { send: 'chaos\n', expect: 'chaos\n' } as const;
 /** The wait for the end of a response stops before the timeout, which would count as a failure. */
 const WAIT_RATIO = 0.9;

@@ -28,7 +28,7 @@ const schema = z.strictObject({
 
 export type TcpParams = Readonly<z.output<typeof schema>>;
 
-/** Connections as users have them: one for each request, or one that has to live through everything. */
+/** Opens one TCP connection per request, or one long-lived connection that must survive all faults. */
 export const tcp: ProbeKind<TcpParams> = {
   name: 'tcp',
   about:

@@ -15,13 +15,13 @@ import type { UdpParams } from './udp.ts';
 
 const UDP_HEADER_BYTES = 8;
 const PORTS = { first: 20_000, count: 10_000 };
-/** ip_local_port_range, from which those of users come */
+/** The default ip_local_port_range, from which real clients get their source ports. */
 const SOURCE_PORTS = { first: 32_768, count: 28_232 };
 
 export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
   startPackets(params, ok, context, openUdpStream(params, [params.to], context));
 
-/** The sockets of a flow, with a receiving one in each node of `receivers`. */
+/** Opens the sockets of a flow, with a receiving socket in each node of `receivers`. */
 export function openUdpStream(
   params: UdpParams,
   receivers: readonly string[],
@@ -56,7 +56,10 @@ export function openUdpStream(
   };
 }
 
-/** The same in every run, so that a flow takes the same way again; those of probes that are called alike are far apart. */
+/**
+ * Derives the source ports from the probe ID, so that a flow takes the same path in every run. Similar IDs get very
+ * different ports.
+ */
 export function listSourcePorts(id: string): readonly number[] {
   let mixed = fnv1a(id);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
@@ -64,7 +67,7 @@ export function listSourcePorts(id: string): readonly number[] {
   return listCandidatePorts((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
 }
 
-/** In all of these nodes, or in none. */
+/** Opens a socket in every node. If one fails, closes the others. */
 function openReceivers(
   nodes: readonly StartedNode[],
   port: number,

@@ -23,7 +23,7 @@ export const udpShape = {
 
 export type UdpParams = Readonly<z.output<z.ZodObject<typeof udpShape>>>;
 
-/** Datagrams one way, from a socket in `from` to a socket in `to`: both are ours, on one clock, so delay is exact. */
+/** Sends one-way datagrams. chaos owns both sockets and they share a clock, so the delay is exact. */
 export const udp: ProbeKind<UdpParams> = {
   name: 'udp',
   about: 'sends one-way UDP packets at a fixed rate, and measures loss and one-way delay',

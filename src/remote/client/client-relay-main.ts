@@ -3,13 +3,15 @@ import { relayWithHeartbeat } from '../heartbeat.ts';
 import { serializeError, type SerializedError } from '../serialized-error.ts';
 import { startRemoteServer, type ConnectOptions } from './start-server.ts';
 
-/** What the carrier tells the command, beside the messages that it carries. */
+/** Status events that the client relay sends to the chaos command, separately from the relayed messages. */
 export type RelayEvent =
   | { readonly type: 'line'; readonly text: string }
   | { readonly type: 'connected'; readonly about: string }
   | { readonly type: 'ended'; readonly error: SerializedError };
 
-/** The program that holds the connection at home, between its standard streams and the lab host. Gives why that has ended. */
+/**
+ * Connects to the lab host and relays between it and the standard streams. Returns the reason why the connection ended.
+ */
 async function relay(options: ConnectOptions): Promise<ChaosError> {
   const { name, timeoutMs } = options;
   const print = (text: string): void =>
@@ -31,7 +33,7 @@ async function relay(options: ConnectOptions): Promise<ChaosError> {
   });
 }
 
-// what the terminal sends is for the command, which needs the connection to act on it
+// Terminal signals are meant for the chaos command, which needs the connection to handle them.
 for (const signal of ['SIGINT', 'SIGQUIT', 'SIGTSTP', 'SIGHUP', 'SIGTERM'])
   process.on(signal, () => undefined);
 

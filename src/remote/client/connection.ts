@@ -12,22 +12,22 @@ import { deserializeError, type SerializedError } from '../serialized-error.ts';
 import type { RelayEvent } from './client-relay-main.ts';
 import type { ConnectOptions } from './start-server.ts';
 
-/** A second Ctrl-C means "at once": a host that has not got it is not waited for. */
+/** A second Ctrl-C means "stop now", so do not wait long for a host that has not received it. */
 const KILL_TIMEOUT_MS = 5000;
 
-/** Calls to a lab host, as long as a command lasts. */
+/** A connection for remote calls to a lab host. It lasts for one command. */
 export class LabHostConnection implements AsyncDisposable {
-  /** the options that lead there */
+  /** The command-line options that select this host. */
   readonly argv: readonly string[];
   readonly name: string;
-  /** by what, and which installation answers; known with the first answer */
+  /** Describes the transport and the remote installation. It is set by the time of the first response. */
   about = '';
   readonly #relay: ChildProcess;
   readonly #channels: ChannelMultiplexer;
   readonly #lost = new AbortController();
   readonly #ended: Promise<void>;
 
-  /** What keeps it from being made is thrown by the first call. */
+  /** If the connection cannot be established, the first call throws the error. */
   constructor(options: ConnectOptions, print: (line: string) => void) {
     const { name, configFile } = options;
     this.name = name;
@@ -39,12 +39,12 @@ export class LabHostConnection implements AsyncDisposable {
     this.#ended = this.#listen(print).then((error) => this.disconnect(error));
   }
 
-  /** what a command that is shown ends with: ' --on lab' */
+  /** The suffix for commands that are shown to the user, such as ' --on lab'. */
   get commandSuffix(): string {
     return ` ${formatShellCommand(this.argv)}`;
   }
 
-  /** aborted with the reason, once there is no connection any more */
+  /** Aborted with the reason when the connection is lost. */
   get lost(): AbortSignal {
     return this.#lost.signal;
   }
@@ -56,7 +56,7 @@ export class LabHostConnection implements AsyncDisposable {
     return this.#channels.open(name, request);
   }
 
-  /** A call that has one answer. */
+  /** Makes a call that has a single response. */
   async call<N extends keyof RemoteCalls>(
     name: N,
     request: RemoteCalls[N]['request'],
@@ -65,7 +65,7 @@ export class LabHostConnection implements AsyncDisposable {
     return await channel.next();
   }
 
-  /** Interrupts reach what a channel stands for, until this is disposed of. */
+  /** Forwards interrupts over a channel, until the result is disposed. */
   forwardInterrupts(
     interrupts: Interrupts,
     channel: Pick<Channel<ControlCommand, unknown>, 'send'>,
@@ -95,13 +95,13 @@ export class LabHostConnection implements AsyncDisposable {
     this.#relay.kill('SIGKILL');
   }
 
-  /** Waits until the lab host has cleared up. */
+  /** Waits until the lab host has cleaned up. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#relay.stdin?.end();
     await this.#ended;
   }
 
-  /** Gives why it has ended. */
+  /** Handles incoming messages, and returns the reason why the connection ended. */
   async #listen(print: (line: string) => void): Promise<ChaosError> {
     const lostError = (detail: string): ChaosError =>
       new ChaosError('cannot-run-here', `lost the connection to ${this.name}: ${detail}`);
@@ -123,7 +123,7 @@ export class LabHostConnection implements AsyncDisposable {
     }
   }
 
-  /** Its "here" is not where it is read. */
+  /** Adds the host name to a remote error, because "here" in its text means the lab host. */
   #toRemoteError(error: SerializedError): ChaosError {
     const hint = error.hint === undefined ? undefined : this.#toRemoteHint(error.hint);
     return deserializeError({ ...error, message: `${this.name}: ${error.message}`, hint });

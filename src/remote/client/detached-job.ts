@@ -5,17 +5,20 @@ import type { JobSpec, JobRunSpec } from '../calls.ts';
 import { followRemoteRun, requirePlainName } from './follow-run.ts';
 import type { LabHost } from './lab-host.ts';
 
-/** Runs that a lab host makes by itself. To ask for one is to follow it from its start, whenever that is or was. */
+/**
+ * A `Runner` for a job that a lab host executes on its own. `run` follows a run from its start, whether that is in the
+ * past or the future.
+ */
 export class DetachedJob implements Runner {
   readonly isDetached = true;
   readonly lost: AbortSignal;
   readonly job: JobSpec;
   readonly runs: readonly JobRunSpec[];
   readonly #host: LabHost;
-  /** by the names of runs: which is followed next */
+  /** The next attempt to follow, keyed by run name. */
   readonly #next: ReadonlyMap<string, { readonly run: number; attempt: number }>;
 
-  /** @param id undefined: the only one */
+  /** Finds a job by ID. An undefined ID selects the only job. */
   static async find(host: LabHost, id: string | undefined): Promise<DetachedJob> {
     using channel = host.connection.open('attach', id ?? null);
     const job = (await channel.next()) as JobSpec;

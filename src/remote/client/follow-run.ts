@@ -18,8 +18,8 @@ type RunChannel = Channel<ControlCommand, RunUpdate>;
 type PreparedUpdate = Extract<RunUpdate, { type: 'prepared' }>;
 
 /**
- * What `run` is at home for a run on a lab host: it is shown as it goes on, its logs are fetched, and verdict and reports are made of
- * them here. Where they do not come whole, nothing of the run is in its directory.
+ * The client side of a run on a lab host. It shows the progress, downloads the logs, and then evaluates the run and
+ * writes the reports locally. If the download is incomplete, the run directory is left empty.
  */
 export async function followRemoteRun(
   connection: LabHostConnection,
@@ -38,7 +38,7 @@ export async function followRemoteRun(
   for (; first.type !== 'prepared'; first = await updates.next()) {
     if (first.type === 'line') caller.log(first.text);
   }
-  // tables are called after it
+  // Table files are named after the plan.
   requirePlainName(first.run.plan.name);
   using reserved = acquireRunDirectory(out, requirePlainName(first.name), caller.environment);
   const directory = prepareRunDirectory(reserved.path);
@@ -55,7 +55,7 @@ export async function followRemoteRun(
   }
 }
 
-/** A name that the lab host gives to something that is made here. */
+/** Rejects a name from the lab host that is not a plain file name, because it is used to create local files. */
 export function requirePlainName(name: string): string {
   if (/^[^.//][^/]*$/u.test(name)) return name;
   throw new ChaosError(
@@ -94,10 +94,10 @@ async function fetchRun(
 ): Promise<FinishedRun> {
   using channel = connection.open('fetch', end.directory);
   await receiveArchive(channel, directory, {
-    // a log that is a link would put a file of this machine into the report
+    // A log that is a link would put a local file into the report.
     isExpected: (name, isLink) =>
       isLink ? name.startsWith('lab/') : RECORD_FILES.includes(name.split('/')[0] ?? ''),
-    // no program of the lab host gets the rights of this user
+    // Drop setuid and setgid, so that no program from the lab host gets this user's privileges.
     modeMask: 0o1777,
   });
   const evaluated = evaluateRunDirectory(directory, { isOver: true });

@@ -14,7 +14,10 @@ import { ScratchDirectory } from '../scratch.ts';
 import type { LabHostConnection } from './connection.ts';
 import { uploadFiles } from './upload-files.ts';
 
-/** `--install`: kernels and images of this machine that the lab host lacks. It may have no compiler, and no way to an archive. */
+/**
+ * Implements `--install`: copies the local kernels and images that the lab host lacks. The host may have no compiler
+ * and no access to a package archive.
+ */
 export class LabHostInstaller {
   readonly #connection: LabHostConnection;
   readonly #kernels: readonly string[];
@@ -44,10 +47,10 @@ export class LabHostInstaller {
     }
   }
 
-  /** One lab after the other: runs that start at once mostly need the same. */
+  /** Handles one lab at a time, because concurrent runs usually need the same images. */
   installImages(topology: Topology, kernel: KernelName, caller: Caller): Promise<void> {
     const installation = this.#queue.then(() => this.#installImages(topology, kernel, caller));
-    // a failure is that of its own lab, and the next one tries anew
+    // A failure only affects its own lab. The next lab tries again.
     this.#queue = installation.catch(() => undefined);
     return installation;
   }

@@ -21,7 +21,7 @@ export interface LabHostOptions extends ConnectOptions {
   readonly reports: RemoteReportsDirectory;
 }
 
-/** Another machine for the labs of a command. Files are read, runs judged and people spoken to here. */
+/** A remote machine that runs the labs of a command. Reading files, evaluating runs and printing output stay local. */
 export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   readonly connection: LabHostConnection;
   readonly lost: AbortSignal;
@@ -31,7 +31,10 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   readonly #labs: LabUploader;
   readonly #installer: LabHostInstaller | undefined;
 
-  /** One that cannot be reached is `lost` from the start: runs that were asked of it are then told like all that have no result. */
+  /**
+   * Connects to a lab host. An unreachable host is returned with `lost` already aborted, so its runs are reported like
+   * any run without a result.
+   */
   static async connect(options: LabHostOptions, print: (line: string) => void): Promise<LabHost> {
     const connection = new LabHostConnection(options, print);
     try {
@@ -73,12 +76,12 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     environment: Readonly<Record<string, string>>,
   ): Promise<LoadedLab> {
     const lab = await this.connection.call('runningLab', { name, environment });
-    // what any other lab binds is sent from here
+    // For any other lab, the bound files would be uploaded from this machine.
     assert(lab.topology.attached !== undefined);
     return lab;
   }
 
-  /** With `--install`, those that are here and not there. */
+  /** With `--install`, copies the images that exist locally but not on the lab host. */
   async installImages(
     topology: Topology,
     { driver, kernel }: Pick<RunSetup, 'driver' | 'kernel'>,
@@ -88,7 +91,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     await this.#installer?.installImages(topology, kernel, caller);
   }
 
-  /** Have there all that a run needs of this machine. Gives it as the lab host is to be asked for it. */
+  /** Uploads the local files that a run needs, and returns the request to send to the lab host. */
   async sendRun(request: RunRequest, caller: Caller): Promise<RunRequest> {
     const { topology, home } = await this.#labs.upload(
       request.plan.topology,
@@ -136,7 +139,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     return finished;
   }
 
-  /** @param lab undefined: the only one that is up */
+  /** Connects to a running lab. An undefined name selects the only lab. */
   talkTo(lab: string | undefined): LabConnection {
     const channel = this.connection.open('talk', lab ?? null);
     return {
@@ -151,7 +154,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   }
 }
 
-/** The lock of a lab is beside its file, which is here. */
+/** Updates the lab's lock file, which is next to the lab file on this machine. */
 function lockPackages(
   { file, nodes, attached }: Topology,
   { directory }: FinishedRun,

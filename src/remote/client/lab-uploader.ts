@@ -11,22 +11,22 @@ import type { LabHostConnection } from './connection.ts';
 import { uploadFiles } from './upload-files.ts';
 
 export interface UploadedLab {
-  /** it binds files of the lab host */
+  /** The topology, with binds that point to files on the lab host. */
   readonly topology: Topology;
   readonly home: ClientContext;
 }
 
 interface UploadedSource {
-  /** on the lab host */
+  /** The path on the lab host. */
   readonly path: string;
-  /** by names that begin with that of the source */
+  /** The symbolic links. Their names start with the name of the source. */
   readonly links: ClientContext['links'];
 }
 
-/** Each has files open at both ends. */
+/** Each upload keeps files open on both machines. */
 const MAX_CONCURRENT_UPLOADS = 8;
 
-/** Sends what labs bind, and nothing that lies beside it; once, however many runs there are. */
+/** Uploads the files that labs bind, and nothing next to them. Each source is uploaded once for all runs. */
 export class LabUploader {
   readonly #connection: LabHostConnection;
   readonly #sources = new Map<string, Promise<UploadedSource>>();
@@ -43,7 +43,7 @@ export class LabUploader {
       packages: {},
       links: [],
     };
-    // the lab host has named its files, and has them
+    // The files of an existing lab are already on the lab host.
     if (lab.attached !== undefined) return { topology: lab, home: clientInfo };
     const topology = withoutSpecialFiles(lab);
     const { copies } = planCopies(topology);

@@ -14,18 +14,20 @@ function readManifest(directory: string): PackageManifest {
   return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as PackageManifest;
 }
 
-/** `id` names the sources: many builds have one version. */
+/** Returns the version and build ID. The ID identifies the sources, because many builds share a version. */
 export function getLocalBuild(): { readonly version: string; readonly id: string } {
   return { version: readManifest(packageRoot).version, id: buildId() };
 }
 
-/** The program with the packages that it runs on, as a directory of that name: the lab host needs no registry. */
+/**
+ * Lists the program and its dependencies under the directory `name`, so that the lab host needs no package registry.
+ */
 export function* listBuildMembers(
   name: string,
   root: string = packageRoot,
 ): Generator<ArchiveMember, void> {
   const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
-  // no labs and scenarios: in a checkout the user's own may be among them
+  // Skip labs and scenarios, because a checkout may contain the user's own.
   for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
     yield* listMembers(join(root, part), join(name, part), isWanted);
   }
@@ -34,10 +36,13 @@ export function* listBuildMembers(
   }
 }
 
-/** Where each package is to be, and where it is here: in our node_modules, in a project's, or behind a link. */
+/**
+ * Maps the target path of each dependency to its local directory, which may be in the node_modules of chaos or of a
+ * project, or behind a link.
+ */
 function resolveDependencies(root: string): ReadonlyMap<string, string> {
   const layout = new Map([['.', realpathSync(root)]]);
-  // a map is iterated with what is added to it meanwhile
+  // The iteration also visits entries that are added during the loop.
   for (const [target, directory] of layout) {
     const { dependencies, optionalDependencies } = readManifest(directory);
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
@@ -53,7 +58,7 @@ function resolveDependencies(root: string): ReadonlyMap<string, string> {
   return layout;
 }
 
-/** Where Node looks for a package, the nearest place first. */
+/** Returns the paths where Node looks for a package, nearest first. */
 function listModulePaths(name: string, from: string): readonly string[] {
   const parents = dirname(from) === from ? [] : listModulePaths(name, dirname(from));
   return [join(from, 'node_modules', name), ...parents];

@@ -14,27 +14,28 @@ import type { SshCommand } from '../ssh/ssh-command.ts';
 import { listBuildMembers, getLocalBuild } from './local-build.ts';
 
 export interface ConnectOptions extends SshDestination {
-  /** bring what is missing there */
+  /** Whether to install missing components on the lab host. */
   readonly install: boolean;
-  /** after so long without a heartbeat either side takes the other for gone */
+  /** After this long without a heartbeat, each side considers the other dead. */
   readonly timeoutMs: number;
 }
 
 export interface StartedServer {
   readonly command: SshCommand;
-  /** for people: by what, and which installation answers */
+  /** Describes the transport and the remote installation, for display. */
   readonly about: string;
 }
 
-/** What far/start.sh has said, by the first word of each line. */
+/** The status lines of start.sh, keyed by their first word. */
 type StartupReport = Map<string, string>;
 
 const PLATFORM = `${type()} ${machine()}`;
-/** A login may take its time, however short heartbeats are. */
+/** A login can be slow, even if the heartbeat timeout is short. */
 const MIN_LOGIN_TIMEOUT_MS = 30_000;
 
 /**
- * Log in, and start this very build there: all in one connection, so that nobody is asked for a password twice.
+ * Logs in and starts this exact build on the lab host. It uses a single connection, so the user enters a password only
+ * once.
  * @throws ChaosError 'cannot-run-here' | 'usage'
  */
 export async function startRemoteServer(
@@ -42,14 +43,14 @@ export async function startRemoteServer(
   print: (line: string) => void,
 ): Promise<StartedServer> {
   const script = buildStartScript(options);
-  // the same to every login shell, csh and fish too
+  // This line works in every login shell, including csh and fish.
   const line = `exec sh -c 'eval "$(timeout 60 head -c ${script.length})"'`;
   const hops = resolveHops(options);
   const loginOutput = new LoginOutput(print);
   const ssh2Result = await startWithSsh2(hops, line, loginOutput.append);
   const command = typeof ssh2Result === 'string' ? startWithOpenSsh(hops, line) : ssh2Result;
   command.errors.setEncoding('utf8').on('data', loginOutput.append);
-  // an end that comes too early is explained below
+  // An early exit is reported below.
   command.output.on('error', () => undefined).write(script);
   const startup = await followStartup(command, options, loginOutput, print);
   const directory = startup.get('starts');
@@ -73,7 +74,10 @@ function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
   ]);
 }
 
-/** Until the script starts the keeper, or ends. The keeper sends nothing but beats until it is asked. */
+/**
+ * Reads the script's output until it starts the server relay or exits. The relay sends only heartbeats until the first
+ * call.
+ */
 async function followStartup(
   command: SshCommand,
   { name, timeoutMs }: ConnectOptions,
@@ -138,7 +142,7 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
   await send(Buffer.alloc(0));
 }
 
-/** That of the engine is nodejs.org's, and one file; a distribution's may need its libraries. */
+/** Prefers the engine's Node, a single file from nodejs.org. A distribution's Node may need shared libraries. */
 async function findPortableNode(): Promise<string> {
   const { findEngineNodeDirectory: engineNode } = await import('../../runner/images/lab-images.ts');
   const directory = engineNode(process.env);

@@ -1,7 +1,7 @@
 import { sendArchive, type ArchiveMember } from '../tar-stream.ts';
 import type { LabHostConnection } from './connection.ts';
 
-/** Gives the directory that they are in on the lab host, until the connection ends. */
+/** Uploads files, and returns the directory that holds them on the lab host until the connection ends. */
 export async function uploadFiles(
   connection: LabHostConnection,
   members: Iterable<ArchiveMember>,
@@ -10,7 +10,7 @@ export async function uploadFiles(
   signal?.throwIfAborted();
   using channel = connection.open('files', null);
   const abort = (): void => channel.close();
-  // of its own: Node warns of a signal with more than ten listeners
+  // Use a derived signal, because Node warns about a signal with more than ten listeners.
   const derivedSignal = signal && AbortSignal.any([signal]);
   derivedSignal?.addEventListener('abort', abort);
   try {

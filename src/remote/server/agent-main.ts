@@ -1,4 +1,4 @@
-// The program that answers calls on a lab host. When its input ends, so does all that it has begun and not detached.
+// Handles remote calls on a lab host. When its input ends, it stops all work that is not detached.
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { RemoteCalls } from '../calls.ts';
 import { ChannelMultiplexer, type Channel } from '../channel.ts';
@@ -29,7 +29,7 @@ async function serve(): Promise<void> {
     pending.add(work);
   };
   for (const signal of ['SIGTERM', 'SIGHUP']) process.on(signal, () => process.stdin.destroy());
-  // however the input ends
+  // Clean up even if the input ends with an error.
   await channels.listen(process.stdin, { onOpen }).catch(() => undefined);
   channels.fail(new ChaosError('interrupted', 'the connection was closed'));
   await Promise.all(pending);

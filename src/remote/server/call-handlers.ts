@@ -30,7 +30,7 @@ type CallHandlers = {
   ) => void | Promise<void>;
 };
 
-/** What the lab host does for each call of one connection. */
+/** Returns the handlers for the remote calls of one connection. */
 export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns): CallHandlers {
   const environment = process.env;
   const fetched = new Set<string>();

@@ -2,7 +2,10 @@ import { EventEmitter } from 'node:events';
 import { Interrupts } from '../../runner/interrupts.ts';
 import type { ControlCommand } from '../calls.ts';
 
-/** What home says while something goes on. The end of its channel is a SIGTERM: nobody waits for the work any more. */
+/**
+ * Receives the client's commands during a call. The end of the channel counts as SIGTERM, because the client no longer
+ * waits for the result.
+ */
 export class ControlCommands extends EventEmitter<{ start: []; resume: [] }> {
   readonly interrupts: Interrupts = new Interrupts();
 

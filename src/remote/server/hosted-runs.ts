@@ -17,21 +17,24 @@ import type { ControlCommands } from './control-commands.ts';
 export interface RunSubscriber {
   readonly emit: (update: RunUpdate) => void;
   readonly interrupts: Interrupts;
-  /** undefined: nobody is there to give any */
+  /** Undefined if no client is connected. */
   readonly commands?: ControlCommands;
 }
 
-/** Runs that are made for another machine. In the end the page of all runs here has those that are kept. */
+/**
+ * Executes runs for another machine. When disposed, it updates the dashboards of the runs that are kept on this
+ * machine.
+ */
 export class HostedRuns implements Disposable {
   readonly #scratch: () => string;
   readonly #kept = new Set<string>();
 
-  /** @param scratch gives the directory for runs that are not kept */
+  /** @param scratch returns the directory for runs that are not kept */
   constructor(scratch: () => string) {
     this.#scratch = scratch;
   }
 
-  /** Tells all but its end. */
+  /** Executes a run, and emits all updates except the final one. */
   async run(
     request: RunRequest,
     reports: RemoteReportsDirectory,
@@ -43,7 +46,7 @@ export class HostedRuns implements Disposable {
     const print = (text: string): void => emit({ type: 'line', text });
     const follow = async (prepared: RunFile): Promise<RunProgress> => {
       emit({ type: 'prepared', run: prepared, name: basename(directory) });
-      // an interrupt is thrown by the run
+      // The run itself throws on an interrupt.
       if (commands)
         await once(commands, 'start', { signal: interrupts.signal }).catch(() => undefined);
       return {

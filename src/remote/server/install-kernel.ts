@@ -6,8 +6,9 @@ import { toEmbeddedKernel, type KernelInfo } from '../../kernel/find-kernel.ts';
 import { kernelCache } from '../../kernel/package-paths.ts';
 
 /**
- * Put a kernel that was built elsewhere into this user's cache.
- * @returns why it does not start here, as with an older C library: it would be in the way of one that does
+ * Copies a kernel that was built on another machine into this user's cache. A kernel that does not boot here, for
+ * example because the C library is older, is not installed, since it would hide a working one.
+ * @returns the reason why the kernel does not boot, or undefined on success
  */
 export async function installUploadedKernel(directory: string): Promise<string | undefined> {
   const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as KernelInfo;
@@ -16,7 +17,7 @@ export async function installUploadedKernel(directory: string): Promise<string |
   if (problem !== undefined) return problem;
   const target = join(kernelCache(), digest);
   makeCacheDirectory(target);
-  // by info.json it is found
+  // Copy info.json last, because it makes the kernel discoverable.
   for (const name of ['linux', 'info.json']) {
     const temporary = join(target, `${name}.${process.pid}`);
     copyFileSync(join(directory, name), temporary);

@@ -1,4 +1,5 @@
-// The program that does the runs of `chaos run --detach`. Argument: the job's directory, which is whole when its input ends.
+// Executes the runs of `chaos run --detach`. The argument is the job directory, which is complete when standard input
+// ends.
 import { text } from 'node:stream/consumers';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { Interrupts } from '../../runner/interrupts.ts';
@@ -11,7 +12,7 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
   const { order, atOnce, retries, reports } = directory.job;
   using runs = new HostedRuns(() => directory.path);
 
-  /** Gives whether the host has spoiled it. */
+  /** Returns whether a slow host invalidated the run. */
   const runAttempt = async (index: number, attemptIndex: number): Promise<boolean> => {
     const writeOutcome = directory.createOutcomeWriter(index, attemptIndex);
     try {

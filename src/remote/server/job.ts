@@ -28,18 +28,20 @@ import {
 import { deserializeError, type SerializedError } from '../serialized-error.ts';
 
 const POLL_INTERVAL_MS = 100;
-/** After its last run a job writes the page of all runs. */
+/** A job still writes the dashboard after its last run. */
 const EXIT_TIMEOUT_MS = 10_000;
 
 type AttemptOutcome = RemoteRunEnd | { readonly type: 'error'; readonly error: SerializedError };
 
 interface JobFile {
   readonly job: JobSpec;
-  /** the process that does its runs */
+  /** The process that executes the runs. */
   readonly worker: Pick<ProcessInfo, 'pid' | 'startTicks'>;
 }
 
-/** A detached job as its directory has it: job.json, N.json for each run, and of each attempt its news and its outcome. */
+/**
+ * The directory of a detached job. It holds job.json, N.json for each run, and the updates and outcome of each attempt.
+ */
 export class JobDirectory {
   readonly path: string;
   readonly job: JobSpec;
@@ -53,7 +55,7 @@ export class JobDirectory {
   }
 
   get isRunning(): boolean {
-    // the lock knows of a restart of the machine, after which the numbers may be those of another process
+    // The lock detects a reboot, after which the PID and start time may belong to another process.
     return isAlive(this.#worker) && isLocked(scratchLockPath(this.path));
   }
 
@@ -61,7 +63,10 @@ export class JobDirectory {
     return this.#read(`${index}.json`);
   }
 
-  /** Gives what writes news down. A full disk ends them, and not the run, which has its own words for that. */
+  /**
+   * Returns a function that appends updates to a file. A full disk stops the updates but not the run, which reports
+   * that problem itself.
+   */
   createUpdateWriter(index: number, attempt: number): (update: RunUpdate) => void {
     let hasSpace = true;
     return (update) => {
@@ -78,7 +83,10 @@ export class JobDirectory {
     };
   }
 
-  /** Gives what writes it down, into space that is taken now: that the disk was full must not be lost for that reason. */
+  /**
+   * Returns a function that writes the outcome. The space is reserved now, so that a "disk full" error can still be
+   * recorded.
+   */
   createOutcomeWriter(index: number, attempt: number): (outcome: AttemptOutcome) => void {
     const path = join(this.path, `${index}-${attempt}.outcome`);
     writeFileWithPathInError(`${path}.new`, ' '.repeat(8192));
@@ -88,7 +96,7 @@ export class JobDirectory {
     };
   }
 
-  /** From the start of a run to its end, which is waited for. */
+  /** Yields all updates of a run from its start, and waits for new ones until it ends. */
   async *followUpdates(
     index: number,
     attempt: number,
@@ -119,7 +127,7 @@ export class JobDirectory {
     if (this.isRunning) process.kill(this.#worker.pid, 'SIGINT');
   }
 
-  /** Unless it goes on, or a run of it is not among those that were fetched. */
+  /** Removes the job, unless it is still running or has a run that was not fetched. Returns whether it did. */
   async removeIfDone(fetched: ReadonlySet<string>): Promise<boolean> {
     const deadlineMs = performance.now() + EXIT_TIMEOUT_MS;
     while (fetched.size > 0 && this.isRunning && performance.now() < deadlineMs)
@@ -132,7 +140,7 @@ export class JobDirectory {
         (outcome) =>
           outcome.type === 'end' && !fetched.has(outcome.directory) && exists(outcome.directory),
       );
-    // what is left is scratch
+    // Without the job file, the directory is cleaned up like any scratch directory.
     if (!hasUnfetchedRun) rmSync(join(this.path, JOB_FILE), { force: true });
     return !hasUnfetchedRun;
   }
@@ -158,7 +166,7 @@ function listJobs(): readonly JobDirectory[] {
     .sort((a, b) => a.job.id.localeCompare(b.job.id));
 }
 
-/** @param id null: the only one */
+/** Finds a job by ID. A null ID selects the only job. */
 export function findJob(id: string | null): JobDirectory {
   const jobs = listJobs();
   const found = id === null && jobs.length === 1 ? jobs[0] : jobs.find(({ job }) => job.id === id);
@@ -184,7 +192,9 @@ export function findJob(id: string | null): JobDirectory {
   });
 }
 
-/** Hand the scratch directory, with the files that were sent, to a process that outlives the connection. Gives the job's id. */
+/**
+ * Hands the scratch directory, with the uploaded files, to a process that outlives the connection. Returns the job ID.
+ */
 export async function startJob(
   spec: JobSpec,
   nextRun: () => Promise<JobRunSpec>,
@@ -200,13 +210,13 @@ export async function startJob(
     stdio: ['pipe', 'pipe', 'ignore', scratch.lock()],
   });
   try {
-    // it listens to signals by then
+    // The first output means that the process has installed its signal handlers.
     await new Promise((resolve, reject) => {
       child.stdout?.once('data', resolve);
       child.once('error', reject).once('exit', () => reject(new Error('the job did not start')));
     });
     const { pid, startTicks } = readProcess(child.pid!)!;
-    // two commands of one second differ in it
+    // The suffix distinguishes jobs that start in the same second.
     const job = { ...spec, id: `${spec.id}-${path.slice(-4)}` };
     writeFileWithPathInError(
       join(path, 'job.new'),

@@ -1,11 +1,12 @@
-// The program that holds the connection on a lab host, and has the agent do the work. sshd tells nobody of a connection that is
-// cut, and sends no signal for one that is closed. Argument: the timeout of the heartbeat in seconds.
+// The server relay holds the connection on a lab host, and starts the agent that does the work. It is needed because
+// sshd does not report a broken connection, and sends no signal for a closed one. The argument is the heartbeat timeout
+// in seconds.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { relayWithHeartbeat } from '../heartbeat.ts';
 
-/** More than runs and labs give themselves to end in good order. */
+/** Longer than the time that runs and labs allow for a clean shutdown. */
 const GRACE_MS = 90_000;
 const FLUSH_MS = 1000;
 
@@ -23,5 +24,5 @@ void relayWithHeartbeat(
 await once(agent, 'close');
 if (agent.exitCode !== 0) (await import('../scratch.ts')).sweepScratch();
 process.stdout.write('', () => process.exit());
-// over a connection that is cut it never gets out
+// The write never completes on a broken connection.
 setTimeout(() => process.exit(), FLUSH_MS);

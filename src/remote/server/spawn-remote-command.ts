@@ -11,7 +11,7 @@ import { splitStreamLines } from '../lines.ts';
 import { deserializeError } from '../serialized-error.ts';
 import { ControlCommands } from './control-commands.ts';
 
-/** Have a command do its part here: in a process group of its own, which gets signals as from a terminal. */
+/** Runs the server part of a CLI command in a new process group, which receives signals as it would from a terminal. */
 export async function spawnRemoteCommand(
   request: unknown,
   channel: Channel<RemoteCommandUpdate, ControlCommand>,

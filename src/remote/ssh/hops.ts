@@ -4,30 +4,32 @@ import { userInfo } from 'node:os';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { groupBy } from '../../collections/group-by.ts';
 
-/** Where a user wants to go. */
 export interface SshDestination {
-  /** `[user@]host[:port]`, an alias, or an ssh:// URI */
+  /** `[user@]host[:port]`, an alias, or an ssh:// URI. */
   readonly name: string;
-  /** `ssh -F` */
+  /** The file for `ssh -F`. */
   readonly configFile: string | undefined;
 }
 
 /** The lab host, or a jump host on the way to it. */
 export interface SshHop {
-  /** as it was written */
+  /** The name as the user wrote it. */
   readonly name: string;
-  /** the last arguments of an `ssh` that goes there */
+  /** The final arguments of an `ssh` command that connects to this host. */
   readonly argv: readonly string[];
   readonly host: string;
   readonly port: number;
   readonly user: string;
-  /** of ssh_config(5), by its name in lower case */
+  /** Returns the values of an ssh_config(5) keyword, given in lower case. */
   values(keyword: string): readonly string[];
 }
 
 const MAX_HOPS = 8;
 
-/** The way there, the lab host last. OpenSSH itself says what its configuration comes to, with Include, Match and wildcards. */
+/**
+ * Returns the hops to the lab host, which comes last. OpenSSH itself evaluates the configuration, including Include,
+ * Match and wildcards.
+ */
 export function resolveHops({ name, configFile }: SshDestination): readonly SshHop[] {
   const hops: SshHop[] = [];
   for (let names = [name]; names.length > 0;) {
@@ -37,7 +39,7 @@ export function resolveHops({ name, configFile }: SshDestination): readonly SshH
         hint: 'check for a loop: a ProxyJump setting may also match the jump host itself',
       });
     }
-    // of a list only the first one is reached by its own ProxyJump
+    // In a list of jump hosts, only the first one uses its own ProxyJump setting.
     const first = hops[0]!;
     names = first.values('proxyjump').flatMap((list) => expandSshTokens(list, first).split(','));
   }
@@ -81,12 +83,12 @@ function resolveHop(name: string, configFile: string | undefined): SshHop {
   return { name, argv, host, port: Number(port), user, values };
 }
 
-/** OpenSSH itself would wait for minutes. */
+/** Returns the configured timeout or a short default. OpenSSH's own default is several minutes. */
 export function connectTimeoutSeconds(hop: SshHop): number {
   return Number(hop.values('connecttimeout')[0]) || 20;
 }
 
-/** The usual TOKENS of ssh_config(5). With another a key file is not found, and left to OpenSSH. */
+/** Expands the common TOKENS of ssh_config(5). A key file with any other token is not found, and is left to OpenSSH. */
 export function expandSshTokens(text: string, hop: SshHop): string {
   const { host, port, user } = hop;
   const { homedir, username } = userInfo();

@@ -3,7 +3,7 @@ import ssh2, { type AnyAuthMethod, type IdentityCallback, type ParsedKey } from 
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { expandSshTokens, type SshHop } from './hops.ts';
 
-/** The keys that OpenSSH would offer to a host, as far as nobody has to be asked for anything: the agent's, then files. */
+/** Returns the keys that OpenSSH would offer to a host without prompting: first the agent's keys, then key files. */
 export async function listIdentities(hop: SshHop): Promise<AnyAuthMethod[]> {
   const [preferred = 'publickey'] = hop.values('preferredauthentications');
   if (hop.values('pubkeyauthentication')[0] === 'false' || !preferred.startsWith('publickey'))
@@ -15,7 +15,7 @@ export async function listIdentities(hop: SshHop): Promise<AnyAuthMethod[]> {
   const agentKeys = (await listAgentKeys(socket)).filter(
     (key) => !isIdentitiesOnly || containsKey(key, configuredKeys),
   );
-  // a server takes only so many tries
+  // Offer the configured keys first, because a server limits the number of attempts.
   agentKeys.sort(
     (a, b) => Number(containsKey(b, configuredKeys)) - Number(containsKey(a, configuredKeys)),
   );
@@ -34,7 +34,7 @@ function containsKey(key: ParsedKey, keys: readonly ParsedKey[]): boolean {
   return keys.some((other) => other.getPublicSSH().equals(key.getPublicSSH()));
 }
 
-/** undefined: there is none, it has a passphrase, or it is in hardware */
+/** Returns undefined if the key is missing, has a passphrase, or is stored in hardware. */
 function readKey(file: string): ParsedKey | undefined {
   const key = readOrDefault(undefined, () => ssh2.utils.parseKey(readFileSync(file)));
   return key instanceof Error ? undefined : key;
@@ -55,7 +55,7 @@ function listAgentKeys(socket: string): Promise<ParsedKey[]> {
   });
 }
 
-/** An agent of which only some keys are offered. */
+/** An SSH agent that offers only the given keys. */
 class FilteredAgent extends ssh2.OpenSSHAgent {
   readonly #keys: ParsedKey[];
 

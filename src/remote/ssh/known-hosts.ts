@@ -2,23 +2,23 @@ import { spawnSync } from 'node:child_process';
 import type { SshHop } from './hops.ts';
 
 export interface KnownKey {
-  /** 'ssh-ed25519'; or a marker: '@revoked', '@cert-authority' */
+  /** A key type such as 'ssh-ed25519', or a marker: '@revoked' or '@cert-authority'. */
   readonly type: string;
   readonly base64: string;
 }
 
-/** What known_hosts calls it. */
+/** Returns the name of the host in known_hosts. */
 export function getKnownHostsName(hop: SshHop): string {
   return (
     hop.values('hostkeyalias')[0] ?? (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
   );
 }
 
-/** ssh-keygen finds them, by hashed names and patterns too. */
+/** Uses ssh-keygen, which also matches hashed names and patterns. */
 export function findKnownKeys(hop: SshHop): readonly KnownKey[] {
   const files = ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((keyword) => hop.values(keyword))
-    // `ssh -G` quotes no space in a path
+    // `ssh -G` does not quote spaces in paths.
     .flatMap((list) => list.split(/ (?=\/)/u));
   return files
     .map((file) =>

@@ -2,11 +2,11 @@ const MAX_CHARACTERS = 8192;
 const SHOW_AFTER_MS = 2000;
 
 /**
- * What `ssh`, banners and the user's shell say before our program runs. It explains a failure; otherwise it is shown only where the
- * login waits after it, as for a key that is to be touched or an address that is to be opened.
+ * Collects the output of `ssh`, banners and the login shell before chaos starts, to explain a failure. The output is
+ * also shown if the login stalls, for example because the user must touch a key or open a URL.
  */
 export class LoginOutput {
-  /** the end of it */
+  /** The end of the output. */
   text = '';
   #print: ((line: string) => void) | undefined;
   #unshown = '';
@@ -21,7 +21,7 @@ export class LoginOutput {
     this.text = `${this.text}${text}`.slice(-MAX_CHARACTERS);
     this.#unshown = `${this.#unshown}${text}`.slice(-MAX_CHARACTERS);
     this.#timer ??= setTimeout(() => this.#show(), SHOW_AFTER_MS);
-    // the next prompt is there at once
+    // The next prompt follows immediately.
     if (text.includes('please try again')) this.#show();
   };
 

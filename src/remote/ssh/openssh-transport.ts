@@ -6,7 +6,7 @@ import { formatShellCommand } from '../../report/format-values.ts';
 import { connectTimeoutSeconds, type SshHop } from './hops.ts';
 import type { SshCommand } from './ssh-command.ts';
 
-/** Whatever the configuration says, which is made for logins. */
+/** These override the user's configuration, which is written for interactive logins. */
 const FORCED_OPTIONS = [
   'StrictHostKeyChecking=yes',
   'NoHostAuthenticationForLocalhost=no',
@@ -15,21 +15,24 @@ const FORCED_OPTIONS = [
   'ClearAllForwardings=yes',
   'ForwardAgent=no',
   'ForwardX11=no',
-  // it would go to the background, and leave a client that Ctrl-C ends
+  // A master would move to the background and leave a client that Ctrl-C terminates.
   'ControlMaster=no',
 ];
 
-/** It asks for passwords at our terminal, and so gets its keys; ssh leaves alone the signals that it finds ignored. */
+/**
+ * ssh prompts for passwords on this terminal, so it also receives terminal signals. It keeps ignoring signals that are
+ * ignored when it starts.
+ */
 const IGNORE_TERMINAL_SIGNALS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
 
-/** Start a command by the system's `ssh`. That it got no connection shows by its end. */
+/** Starts a command with the system's `ssh`. If the connection fails, the command simply ends. */
 export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshCommand {
-  // by SIGTERM it sets the terminal back, should it be asking
+  // On SIGTERM, ssh restores the terminal if it is showing a prompt.
   const [program, ...argv] = dieWithParent(
     [...IGNORE_TERMINAL_SIGNALS, ...buildSshCommand(hops, ['-T']), command],
     'TERM',
   );
-  // a client of a master listens to Ctrl-C in any case, and needs no terminal
+  // A client of a control master always reacts to Ctrl-C, and needs no terminal.
   const detached = hasControlMaster(hops);
   const child = spawn(program, argv, { detached });
   const ended = once(child, 'close');
@@ -42,10 +45,10 @@ export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshC
   };
 }
 
-/** Not ProxyJump, which would not give our options to jump hosts. */
+/** Uses ProxyCommand, because ProxyJump would not pass these options to jump hosts. */
 function buildSshCommand(hops: readonly SshHop[], flags: readonly string[]): readonly string[] {
   const hop = hops.at(-1)!;
-  // behind another host the time would run while its password is typed
+  // Behind a jump host, the timeout would run while the user types that host's password.
   const isDirect = hops.length === 1 && hop.values('proxycommand').length === 0;
   const options = [
     ...FORCED_OPTIONS,

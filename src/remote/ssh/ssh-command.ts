@@ -1,12 +1,12 @@
 import type { Readable } from 'node:stream';
 import type { StreamPair } from '../heartbeat.ts';
 
-/** A command on the lab host. Its connection lasts as long as this process. */
+/** A command that runs on the lab host over SSH. Its connection lasts as long as this process. */
 export interface SshCommand extends StreamPair {
-  /** its standard error, with that of `ssh` */
+  /** The standard error of the command and of `ssh`. */
   readonly errors: Readable;
-  /** when all that it has said is read */
+  /** Resolves when all output has been read. */
   readonly ended: Promise<unknown>;
-  /** whoever is at the terminal may still be asked for a password, and take their time */
+  /** True if the user may still be prompted for a password, which can take any amount of time. */
   readonly mayPrompt: boolean;
 }

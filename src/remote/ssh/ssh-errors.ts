@@ -10,7 +10,10 @@ export function unreachableError(hop: SshHop, reason: string): ChaosError {
   );
 }
 
-/** Why no command was started, from what `ssh` or the shell over there has said; and what to do. */
+/**
+ * Turns the output of `ssh` or the remote shell into an error that says why the command did not start, and how to fix
+ * it.
+ */
 export function diagnoseSshFailure(hops: readonly SshHop[], output: string): ChaosError {
   const last = hops.at(-1)!;
   const findHop = (name: string): SshHop =>
@@ -55,7 +58,7 @@ export function diagnoseSshFailure(hops: readonly SshHop[], output: string): Cha
       `check the user name. Load your key with ssh-add, or install it with ${formatShellCommand(['ssh-copy-id', ...hop.argv])}`,
     );
   }
-  // only the first one is connected to from here
+  // This machine only connects directly to the first hop.
   const [, reason] = /^ssh: ((?:connect to host|Could not resolve).*)/mu.exec(output) ?? [];
   if (reason !== undefined) return unreachableError(hops[0] ?? last, reason);
   const lines = output.split('\n').filter((line) => line.trim() !== '');

@@ -6,10 +6,10 @@ import { findKnownKeys, type KnownKey } from './known-hosts.ts';
 import { unreachableError } from './ssh-errors.ts';
 import type { SshCommand } from './ssh-command.ts';
 
-/** An agent may ask before it signs: as long as sshd waits for that (LoginGraceTime). */
+/** An SSH agent may ask for confirmation before it signs. Wait as long as sshd does (LoginGraceTime). */
 const LOGIN_TIMEOUT_MS = 120_000;
 
-/** What ssh2 would silently do without. */
+/** Settings that ssh2 would silently ignore. */
 const OPENSSH_ONLY_KEYWORDS = [
   'ProxyCommand',
   'ControlPath',
@@ -23,9 +23,10 @@ const OPENSSH_ONLY_KEYWORDS = [
 ];
 
 /**
- * Start a command by ssh2, where every host shows a key that is known for it and takes one of the user's.
- * @returns otherwise why not: OpenSSH has more ways, and the last word on host keys
- * @throws ChaosError 'cannot-run-here' where the network does not lead there
+ * Starts a command with ssh2. This works if every host presents a known key and accepts one of the user's keys.
+ * @returns the command, or the reason to fall back to OpenSSH, which supports more methods and has the final say on
+ * host keys
+ * @throws ChaosError 'cannot-run-here' if the host is unreachable
  */
 export async function startWithSsh2(
   hops: readonly SshHop[],
@@ -83,17 +84,19 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
     forceIPv6: family === 'inet6',
     readyTimeout: LOGIN_TIMEOUT_MS,
     algorithms: selectAlgorithms(hop, known),
-    // without it ssh2 takes any key
+    // Without a verifier, ssh2 accepts any host key.
     hostVerifier: (key: Buffer) => known.some(({ base64 }) => base64 === key.toString('base64')),
     authHandler: identities,
   };
 }
 
-/** Those of ssh2 that the user's configuration allows; of a host's several keys one that is known. */
+/**
+ * Limits ssh2 to the algorithms that the user's configuration allows, and to host key types that are in known_hosts.
+ */
 function selectAlgorithms(hop: SshHop, known: readonly KnownKey[]): Algorithms {
   const allowed = (keyword: string): string[] =>
     hop.values(keyword).flatMap((list) => list.split(','));
-  // ssh2 throws for a name that it lacks, and takes patterns, though its types do not say so
+  // The ssh2 library throws on an unsupported name. It accepts patterns, although its type declarations omit them.
   const only = (names: readonly string[]): never =>
     ({ remove: new RegExp(`^(?!(?:${names.join('|')})$)`) }) as never;
   const isKnown = (algorithm: string): boolean =>
@@ -109,7 +112,7 @@ function selectAlgorithms(hop: SshHop, known: readonly KnownKey[]): Algorithms {
 function logIn(client: Client, hop: SshHop, config: ConnectConfig): Promise<void> {
   return new Promise((resolve, reject) => {
     client.on('handshake', startConnectTimeout(hop, reject));
-    // a later error closes the channel, too
+    // A later error also closes the channel.
     client.on('ready', resolve).on('error', reject);
     client.on('close', () => reject(new Error('the connection was closed')));
     client.connect(config).setNoDelay(true);
@@ -130,7 +133,7 @@ function openChannel(
   });
 }
 
-/** Gives what is to be called when it has come. */
+/** Rejects after the connect timeout. Returns a function that cancels the timer. */
 function startConnectTimeout(hop: SshHop, reject: (error: Error) => void): () => void {
   const seconds = connectTimeoutSeconds(hop);
   const timer = setTimeout(

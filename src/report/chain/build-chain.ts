@@ -20,14 +20,17 @@ import { createChainLog } from './chain-log.ts';
 import type { ChainSource } from './chain-source.ts';
 import { activeStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';
 
-/** What a person reads under a check; the page and events.ndjson have the rest. */
+/** Limits that keep the chain under a check readable. The HTML report and events.ndjson have the other events. */
 const MAX_STEP_EVENTS = 3;
 const MAX_OBSERVED_EVENTS = 7;
 const MAX_VALUES = 3;
 
 type TypedChainEvent = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
 
-/** What the log holds from the faults before a check's decisive violation to its end. undefined: the check did not fail. */
+/**
+ * Builds the chain of events from the faults before a check's decisive violation to the end of that violation. Returns
+ * undefined if the check did not fail.
+ */
 export function buildChain(check: CheckResult, source: ChainSource): ReportChain | undefined {
   if (check.outcome !== 'fail' && check.outcome !== 'known') return undefined;
   const violation = findDecisiveViolation(check);
@@ -47,7 +50,7 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
     ...event,
     type: 'step',
   }));
-  // what came before the previous violation ended is the story of that one
+  // Events before the end of the previous violation belong to that violation.
   const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
   const since = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
   // An observer that polls reports a cause up to one interval late, which may be after its effect.
@@ -86,7 +89,10 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   };
 }
 
-/** The first period in which the condition of an `eventually` check was met in time, but for less than its `hold`. */
+/**
+ * Returns the first period that met the condition of an `eventually` check in time, but was shorter than its `hold`
+ * time.
+ */
 function findShortHold(
   { fromNs }: Span,
   { name }: CheckResult,
@@ -110,7 +116,10 @@ function findShortHold(
   );
 }
 
-/** The time to look at for a violation: the violation itself, or the origin of a signal that is only known at the end. */
+/**
+ * Returns the span that explains a violation: the violation itself, or the origin of a signal that is only known at the
+ * end of the run.
+ */
 export function findRelevantSpan(violation: Span, check: CheckResult, source: ChainSource): Span {
   const { fromNs, toNs } =
     findFirstOrigin(findBlamedHistories(violation, check, source), source) ?? violation;
@@ -145,7 +154,7 @@ function findFirstOrigin(
   return origins.sort((a, b) => a.fromNs - b.fromNs)[0];
 }
 
-/** The coarsest resolution among the signals of an observer or probe, in ns. */
+/** Returns the coarsest resolution among the signals of an observer or probe. */
 function coarsestResolutionNs(id: string, { context: { histories } }: ChainSource): number {
   return [...histories.values()]
     .filter(({ name }) => getSignalOwner(name) === id)
@@ -164,7 +173,10 @@ function findDecisiveViolation({
   return violations.toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))[0];
 }
 
-/** A check's window cuts a violation short: its signals may have gone wrong long before. */
+/**
+ * Returns when the blamed signals last changed. This can be long before the violation, which is clipped to the check's
+ * window.
+ */
 function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
   const changedNs = Math.max(
     0,
@@ -173,7 +185,10 @@ function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
   return changedNs > 0 ? changedNs : violation.fromNs;
 }
 
-/** Since when the steps have acted that do at a moment, or the last one before it. */
+/**
+ * Returns the start of the earliest step that is active at `atNs`. If none is active, uses the last step before that
+ * time.
+ */
 function findLeadInStartNs(atNs: number, source: ChainSource): number {
   const before = activeStepSpans(source)
     .filter(({ fromNs }) => fromNs <= atNs)
@@ -182,8 +197,9 @@ function findLeadInStartNs(atNs: number, source: ChainSource): number {
 }
 
 /**
- * What the rules tell, the most telling first. They take turns, so that one busy protocol does not crowd out the others, and those
- * whose signals made the violation have two turns for one. Other probes only suffered too, and are not asked.
+ * Returns the events of all chain rules, most relevant first. The rules take turns, so that one busy protocol does not
+ * crowd out the others. Rules whose signals caused the violation get twice as many turns. Other probes are skipped,
+ * because they only show more symptoms.
  */
 function collectObservedEvents(
   span: Span,
@@ -217,13 +233,13 @@ function collectObservedEvents(
       })),
     )
     .sort((a, b) => a.turn - b.turn);
-  // two observers may have seen the same
+  // Two observers may report the same event.
   return [
     ...new Map(interleaved.map(({ event }) => [`${event.atNs} ${event.text}`, event])).values(),
   ];
 }
 
-/** By the distance to the beginning or the end of an outage. */
+/** Sorts events by their distance to the start or the end of an outage. */
 function sortByDistance(
   events: readonly TypedChainEvent[],
   { fromNs, toNs }: Span,
@@ -276,7 +292,7 @@ function collectCheckEvents(
       text: `the time limit (${formatNs(allowedNs)}) expires`,
     });
   }
-  // else it was only the window that ended, or what is known
+  // Without a signal change, the violation ended only because the window or the known data ended.
   const hasEnded = blamed.some(
     (history) => history.fromNs.includes(toNs) && valueAt(history, toNs) !== null,
   );

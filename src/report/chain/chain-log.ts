@@ -5,7 +5,7 @@ import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';
 
-/** What the rule of the observer or probe with this id is given of a span of the run. */
+/** Returns the view of a time span that the chain rule of an observer or probe receives. */
 export function createChainLog(id: string, span: Span, source: ChainSource): ChainLog {
   const { histories } = source.context;
   return {
@@ -25,7 +25,7 @@ export function createChainLog(id: string, span: Span, source: ChainSource): Cha
   };
 }
 
-/** undefined: the signal is neither this path nor an instance of it */
+/** Returns the keys of a signal instance, or undefined if the signal is neither `path` nor an instance of it. */
 function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | undefined {
   if (signal !== path && !signal.startsWith(`${path}[`)) return undefined;
   const [, first = '', , second = ''] = signal.split('"');
@@ -34,11 +34,11 @@ function parseSignalKeys(signal: string, path: string): SignalChange['keys'] | u
 
 interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
   readonly atNs: number;
-  /** before `atNs` where the signal was unknown in between */
+  /** Earlier than `atNs` if the signal was unknown just before the change. */
   readonly earliestNs: number;
 }
 
-/** A value that is only known again is no change. */
+/** Yields the changes between known values. Returning from unknown to the same value is not a change. */
 function* knownChanges({ fromNs, values }: SignalHistory, span: Span): Generator<KnownChange> {
   const last = lastStepAt(fromNs, span.toNs);
   for (let i = lastStepAt(fromNs, span.fromNs - 1) + 1; i <= last; i++) {

@@ -4,7 +4,7 @@ import type { RunEvent } from '../../events/events.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { FrameTransit } from '../frame-transits.ts';
 
-/** What chains of events are made from. */
+/** The data from which chains of events are built. */
 export interface ChainSource {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];

@@ -2,7 +2,7 @@ import { formatCount } from '../../check/format.ts';
 import { alignColumns } from '../columns.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 
-/** A chain as plain text, an event a line. */
+/** Formats a chain as plain text, with one line per event. */
 export function formatChainLines(chain: ReportChain | undefined): readonly string[] {
   if (chain === undefined) return [];
   const rows = chain.events.map((event) => [formatChainEventTime(event), formatChainEvent(event)]);

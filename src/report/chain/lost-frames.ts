@@ -8,7 +8,7 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { NON_DELAYING_QUANTITIES, type FrameTransit } from '../frame-transits.ts';
 import type { ChainSource } from './chain-source.ts';
 
-/** Protocols are made to bear the loss of one frame. */
+/** Protocols are designed to tolerate the loss of a single frame. */
 const MIN_CONSECUTIVE_LOSSES = 2;
 
 interface LossStreak extends WireDirection {
@@ -17,7 +17,7 @@ interface LossStreak extends WireDirection {
   count: number;
 }
 
-/** `losses` of ChainLog. */
+/** Implements `ChainLog.losses`. */
 export function findLostFrames(
   protocol: string,
   name: (summary: string) => string | undefined,
@@ -45,14 +45,17 @@ export function findLostFrames(
   );
 }
 
-/** Frames are missing from the log, of all wires or of one. */
+/** An event that marks frames missing from the log, for all links or for one. */
 type CaptureGap = Extract<RunEvent, { type: 'gap' | 'frames-left-out' }>;
 
 function isCaptureGap(event: RunEvent): event is CaptureGap {
   return event.type === 'frames-left-out' || (event.type === 'gap' && event.source === 'capture');
 }
 
-/** A frame whose fate is not known ends a streak, and so does a hole in which one may have passed. */
+/**
+ * Finds runs of consecutive lost frames. A frame with an unknown outcome ends a streak. So does a capture gap, during
+ * which a frame may have been delivered.
+ */
 function findLossStreaks(
   frames: readonly FrameTransit[],
   gaps: readonly CaptureGap[],
@@ -78,9 +81,12 @@ function findLossStreaks(
   return streaks.filter(({ count }) => count >= MIN_CONSECUTIVE_LOSSES);
 }
 
-/** Frames that say the same cannot be told apart: where they wait in a wire, one that left late passes for a later one. */
+/**
+ * Returns true if a fault may have delayed the frames. Identical frames cannot be distinguished, so a delayed frame can
+ * be mistaken for a later one.
+ */
 function mayBeDelayed(streak: LossStreak, { result }: ChainSource): boolean {
-  // a run that ended early lacks the doses of its last faults
+  // A run that ended early has no verification of its last faults.
   if (result.endReason !== 'completed') return true;
   return result.dose.faults.some(
     ({ window, doses }) =>

@@ -3,7 +3,7 @@ import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
 
-/** When each step acted: its faults were in force, or its command ran. */
+/** Returns the periods in which each step's faults were active or its command ran. */
 export function activeStepSpans({
   context: { times },
 }: ChainSource): readonly (Span & { readonly id: string })[] {
@@ -14,7 +14,10 @@ export function activeStepSpans({
   );
 }
 
-/** The edges of steps that acted in a span, with their beginning however long before. */
+/**
+ * Returns the start and end events of the steps that were active in a span. A start is included even if it is before
+ * the span.
+ */
 export function collectStepEvents(span: Span, source: ChainSource): readonly ChainEvent[] {
   const { run, context } = source;
   if (run.noFaults) return [];
@@ -32,7 +35,7 @@ export function collectStepEvents(span: Span, source: ChainSource): readonly Cha
   });
 }
 
-/** What no observer is needed for: daemons and nodes that ended or started, and records that were lost. */
+/** Returns the events that need no observer: daemons that started or exited, nodes that went down, and lost records. */
 export function collectLabEvents(span: Span, { events }: ChainSource): readonly ChainEvent[] {
   return events.flatMap((event) => {
     const atNs = event.t;

@@ -7,8 +7,8 @@ import type { PageLane } from './page-data.ts';
 type LaneValues = Pick<PageLane, 'name' | 'type' | 'steps'>;
 
 /**
- * The values of a lane that mean an outage or another fault, such as `false` for `ping.ok` and `true` for `arp.conflict`.
- * The list is empty if no value is known to be bad.
+ * Returns the values of a lane that mean an outage or another fault, such as `false` for `ping.ok` and `true` for
+ * `arp.conflict`. The list is empty if no value is known to be bad.
  */
 export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValue[] {
   const direction = getSignalDirection(lane.name, plan);
@@ -39,8 +39,8 @@ function declaredValue(direction: SignalPreference): boolean | undefined {
 }
 
 /**
- * The value that `ready`, `always` and `never` require, if they agree. It overrides the declared direction: in an isolation
- * test with `never: ping.ok`, a working ping is the fault.
+ * Returns the value that `ready`, `always` and `never` require, if they agree. It overrides the declared direction: in
+ * an isolation test with `never: ping.ok`, a working ping is the fault.
  */
 function requiredValue(path: string, { ready, checks }: Plan): boolean | undefined {
   const required = new Set([
@@ -54,7 +54,7 @@ function requiredValue(path: string, { ready, checks }: Plan): boolean | undefin
   return required.size === 1 ? required.has(true) : undefined;
 }
 
-/** The values that the signal must have for the expression to have the given value. */
+/** Returns the values that the signal must have for the expression to have the given value. */
 function impliedValues(path: string, expression: Expression, value: boolean): readonly boolean[] {
   if (expression.type === 'signal') return expression.path === path ? [value] : [];
   if (expression.type === 'not') return impliedValues(path, expression.of, !value);

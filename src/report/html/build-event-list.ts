@@ -13,12 +13,12 @@ import type { PageLane, PageLine } from './page-data.ts';
 import { findLastingChanges } from './probe-noise.ts';
 
 const MAX_LINES = 20_000;
-/** this close to a fault's edge or a violation, ms, every line is worth more than far from them */
+/** Lines within this time of a fault's start or end, or of a violation, have priority. */
 const NEAR_MS = 3000;
-/** of a check that is violated all the time */
+/** The limit per check, for checks that are violated again and again. */
 const MAX_VIOLATIONS = 300;
 
-/** what counts frames, before what acts on them: every fault has it */
+/** Matches the counters that precede the action in every fault's nftables rules. */
 const COUNTERS = /counter name "[^"]*"; /gu;
 
 const PHASE_MESSAGES: Readonly<Record<RunPhase, string>> = {
@@ -46,7 +46,9 @@ interface EventListSource {
   readonly lanes: readonly PageLane[];
 }
 
-/** What happened, line by line: changes of the signals that are shown, faults, phases, and control frames. */
+/**
+ * Builds the report's event list from changes of the visible signals, faults, phases, control frames and daemon logs.
+ */
 export function buildEventList({ source, histories, report, lanes }: EventListSource): {
   readonly lines: readonly PageLine[];
   readonly leftOut: number;
@@ -86,11 +88,11 @@ interface EventLineContext {
   readonly shown: ReadonlySet<string>;
   readonly histories: SignalHistories;
   readonly topology: Topology;
-  /** See `lastingChanges`. */
+  /** See `findLastingChanges`. */
   readonly lasting: ReadonlyMap<string, ReadonlySet<number>>;
-  /** The description of each step, by id. */
+  /** The description of each step, by ID. */
   readonly descriptions: ReadonlyMap<string, string>;
-  /** The `boundKey` of the start and the end of each step. */
+  /** The `boundaryKey` of the start and the end of each step. */
   readonly stepBounds: ReadonlySet<string>;
 }
 
@@ -149,7 +151,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
       };
     }
     case 'request-failed':
-      // Without details, the change of the signal `problem` says the same.
+      // Without details, this line would only repeat the change of the `problem` signal.
       if (event.detail === undefined && event.output === undefined) return undefined;
       return { t, kind: 'signal', text: `${event.probe}: request ${formatRequestFailure(event)}` };
     case 'skipped':
@@ -188,7 +190,7 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
   }
 }
 
-/** Where there are too many, those that are nearest to what went wrong, and to what was done. */
+/** Limits the number of lines, preferring those nearest to violations and faults. */
 function limitLines(
   lines: readonly PageLine[],
   report: Report,
@@ -206,10 +208,10 @@ function limitLines(
   return { lines: chosen, leftOut: lines.length - chosen.length };
 }
 
-/** longer than any run, ms: what is of another rank is further away than anything of this one */
+/** Longer than any run, so that a line's priority class always outweighs its distance. */
 const RANK_OFFSET_MS = 1e12;
 
-/** When faults began and ended, and when violations did, in order, ms. */
+/** Returns the sorted start and end times of faults and violations. */
 function keyTimesMs({ faults, checks }: Report): Float64Array {
   const boundaries = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
   const violations = checks
@@ -219,7 +221,10 @@ function keyTimesMs({ faults, checks }: Report): Float64Array {
   return Float64Array.from([...boundaries, ...violations].filter((ms) => ms !== null)).sort();
 }
 
-/** How far a moment is from the nearest of these; for moments that are asked for in order. */
+/**
+ * Returns a function that gives the distance from a time to the nearest of `times`. It must be called with ascending
+ * times.
+ */
 function createDistanceLookup(times: Float64Array): (ms: number) => number {
   let next = 0;
   return (ms) => {

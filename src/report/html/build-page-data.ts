@@ -12,11 +12,11 @@ import type { PageData, PageStep } from './page-data.ts';
 import { buildPlots } from './plots.ts';
 import { buildFrameTracks } from './tracks.ts';
 
-/** Everything that the page shows, as a function of the run. */
+/** Builds all data that the HTML report shows. The result depends only on the run. */
 export function buildPageData(source: ReportSource, report: Report): PageData {
   const { run, events, result } = source;
   const { histories, times } = source.context;
-  // a lab that never became ready has nothing but its set-up to show, which lies before 0
+  // A lab that never became ready can show only its setup, which lies before time 0.
   const span = { fromNs: times.ready ? 0 : Math.min(0, events[0]?.t ?? 0), toNs: result.endNs };
   const activeSpans = [...times.steps.values()].flatMap(({ active }) => active);
   const lanes = buildLanes({ histories, plan: run.plan, report, span });

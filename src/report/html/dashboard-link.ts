@@ -1,7 +1,7 @@
 /**
- * The link from a report to the dashboard. A report cannot test whether a file exists, so it records where it was written:
- * the directory names from the dashboard's directory down to the run directory, such as ['reports', 'nightly', 'flaky-wan-1'].
- * It shows the link only while its URL still matches that path.
+ * The name of the meta element that links a report to the dashboard. A report cannot test whether a file exists, so it
+ * records where it was written: the directory names from the dashboard's directory down to the run directory, such as
+ * ['reports', 'nightly', 'flaky-wan-1']. It shows the link only while its URL still matches that path.
  */
 
 export const DASHBOARD_META = 'chaos-dashboard';

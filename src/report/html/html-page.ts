@@ -1,25 +1,25 @@
 import { createHash } from 'node:crypto';
 import { escapeMarkupAndQuotes } from '../escape-markup.ts';
 
-/** What the build made of a folder `page`: main.tsx and page.css. */
+/** The build output of a `page` folder, from main.tsx and page.css. */
 export interface PageAssets {
   readonly script: string;
   readonly style: string;
-  /** the script asks the server that the page came from for what is new: `chaos serve` */
+  /** Set if the script polls its server for updates, as under `chaos serve`. */
   readonly asksServer?: true;
 }
 
 export interface HtmlPage {
   readonly title: string;
-  /** JSON that the script finds in the element `data` */
+  /** The JSON that the script reads from the element with the ID `data`. */
   readonly data: unknown;
-  /** markup for who has scripts switched off */
+  /** The markup for browsers that have JavaScript disabled. */
   readonly plain: string;
 }
 
 /**
- * A page as one file that needs no network and no server. Its own script and style are the only ones that it lets run, by
- * hash; the data is JSON that no parser of HTML can mistake for markup.
+ * Renders a page as a single file that needs no network or server. The content security policy allows only the page's
+ * script and style, by hash. The data is escaped so that an HTML parser cannot mistake it for markup.
  */
 export function renderHtmlPage({ title, data, plain }: HtmlPage, assets: PageAssets): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
@@ -58,7 +58,7 @@ function cspHash(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
 }
 
-/** No '<' in it, and none of the two line ends that JSON allows and scripts did not. */
+/** Escapes '<' and the two line separators that are valid in JSON but were not valid in older JavaScript. */
 function toEmbeddedJson(data: unknown): string {
   return JSON.stringify(data)
     .replaceAll('<', '\\u003c')

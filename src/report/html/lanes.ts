@@ -11,14 +11,16 @@ import type { Report } from '../report.ts';
 import { findBadValues } from './bad-values.ts';
 import type { PageLane } from './page-data.ts';
 
-/** More changes than this become buckets. A page draws as many as its screen has columns: the rest is there for who zooms in. */
+/**
+ * A lane with more changes is reduced to buckets. The limit is well above the width of a screen, to allow zooming in.
+ */
 const MAX_STEPS = 20_000;
-/** the same for all lanes together, and what each of very many has all the same */
+/** The limit for all lanes together, and the minimum that each lane gets when there are very many. */
 const MAX_TOTAL_STEPS = 800_000;
 const MIN_STEPS_PER_LANE = 3000;
-/** a signal that nobody asked about and that changes more often says nothing as a lane */
+/** A signal that the scenario does not reference gets no lane if it changes more often than this. */
 const MAX_UNREFERENCED_CHANGES = 400;
-/** the value of a bucket in which more than one value was held */
+/** The value of a bucket in which the signal had more than one value. */
 export const MIXED_BUCKET = '~';
 
 interface LaneSource {
@@ -28,9 +30,7 @@ interface LaneSource {
   readonly span: Span;
 }
 
-/**
- * The signals that are drawn as lanes: states, counts and conditions that a check or a measure reads, or that changed.
- */
+/** Builds a lane for each state, count and boolean signal that changed or that a check or measure reads. */
 export function buildLanes({ histories, plan, report, span }: LaneSource): PageLane[] {
   const referenced = referencedSignals(plan);
   const probes = new Set(plan.probes.map(({ id }) => id));
@@ -41,7 +41,8 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
     const steps = laneSteps(history, span);
     const isReferenced = referenced.has(history.name);
     const changes = steps.length / 2 - 1;
-    // loss and delay of a probe are plots; one value a packet is no lane unless a check asks for it
+    // A probe's loss and delay are shown as plots. Its per-packet signals get a lane only if the scenario references
+    // them.
     if (!isReferenced && type !== 'state' && probes.has(getSignalOwner(history.name))) continue;
     if (!isReferenced && (changes < 1 || changes > MAX_UNREFERENCED_CHANGES)) continue;
     const described = report.signals.find((signal) => signal.name === history.name);
@@ -64,13 +65,13 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
   return lanes.map((lane) => ({ ...lane, steps: limitSteps([...lane.steps], span, maxSteps) }));
 }
 
-/** What checks, measures, ready and settled read. */
+/** Returns the signals that checks, measures, `ready` and `settled` read. */
 export function referencedSignals(plan: Plan): ReadonlySet<string> {
   const read = [...plan.ready.that, ...plan.settled, ...plan.measures, ...plan.checks];
   return new Set(read.flatMap(({ expression }) => getSignalPaths(expression)));
 }
 
-/** What of it lies in the span; the first step is moved to its start. */
+/** Returns the part of a history that lies in the span. The first step is moved to the start of the span. */
 export function laneSteps({ fromNs, values }: SignalHistory, span: Span): SignalValue[] {
   const startMs = span.fromNs / 1e6;
   const steps: SignalValue[] = [];
@@ -83,7 +84,7 @@ export function laneSteps({ fromNs, values }: SignalHistory, span: Span): Signal
   return steps.length === 0 ? [startMs, null] : steps;
 }
 
-/** As they are, or bucketed where there are more than can be seen. */
+/** Returns the steps unchanged, or reduced to buckets if there are too many. */
 export function limitSteps(
   steps: SignalValue[],
   span: Span,
@@ -92,7 +93,7 @@ export function limitSteps(
   return steps.length / 2 - 1 > maxSteps ? bucketSteps(steps, span, maxSteps / 2) : steps;
 }
 
-/** One value a bucket: the one that was held all through it, or MANY. */
+/** Reduces each bucket to one value: the value that lasted for the whole bucket, or `MIXED_BUCKET`. */
 function bucketSteps(steps: readonly SignalValue[], span: Span, buckets: number): SignalValue[] {
   const widthMs = (span.toNs - span.fromNs) / 1e6 / buckets;
   const out: SignalValue[] = [];

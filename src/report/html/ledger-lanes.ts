@@ -8,7 +8,7 @@ import type { PageLane } from './page-data.ts';
 
 const RESPONSE_LABELS = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
 
-/** A lane for each client: what it was told of each record, and which of those that it was told are kept are not. */
+/** Builds a lane for each client. It shows the response to each write, and which acknowledged writes were lost. */
 export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): PageLane[] {
   return tallies.flatMap((tally) =>
     tally.clients.map(({ client, told: responses, lost }): PageLane => {
@@ -39,7 +39,7 @@ function toLaneSteps(
     const value = outcome.class === 'lost' ? 'lost' : RESPONSE_LABELS[outcome.told];
     const atMs = Math.max(span.fromNs, outcome.invokedNs) / 1e6;
     if (steps.at(-1) === value || outcome.invokedNs > span.toNs) continue;
-    // of what was before the span only the last counts
+    // Keep only the last value from before the span.
     if (steps.at(-2) === atMs) steps.splice(-2);
     steps.push(atMs, value);
   }

@@ -1,12 +1,12 @@
 import type { ReportCheck, ReportSpan } from '../report.ts';
 import type { OmittedViolations } from './page-data.ts';
 
-/** People go through so many, one by one. */
+/** The number of violations that a reader can step through individually. */
 const MAX_VIOLATIONS = 500;
-/** parts of the run that a wide screen shows apart */
+/** The number of time slices that a wide screen can distinguish. */
 const COLUMNS = 3000;
 
-/** The check as the page has it, and what it leaves out, as spans to be drawn. */
+/** Limits the violations of a check for the HTML report. The omitted violations are merged into spans for drawing. */
 export function limitViolations(
   check: ReportCheck,
   run: ReportSpan,

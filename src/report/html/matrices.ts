@@ -5,10 +5,10 @@ import { findProbeKind } from '../../probe/registry.ts';
 import { limitSteps, laneSteps } from './lanes.ts';
 import type { PageMatrix } from './page-data.ts';
 
-/** of all pairs of a matrix together */
+/** The limit for all pairs of a matrix together. */
 const MAX_STEPS = 200_000;
 
-/** One for each probe that says who reaches whom. */
+/** Builds a reachability matrix for each probe that tests pairs of nodes. */
 export function buildMatrices(plan: Plan, histories: SignalHistories, span: Span): PageMatrix[] {
   return plan.probes.flatMap(({ id, kind, params }) => {
     const signals = findProbeKind(kind)?.reaches?.(id, params);

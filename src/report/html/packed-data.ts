@@ -1,8 +1,8 @@
 import type { PageData, PageLane, PageLine, PagePlot, PageSeries, PageTrack } from './page-data.ts';
 
 /**
- * The same as a file holds it. What repeats is in it once, and a moment is the µs since the one before: a third of the bytes, as
- * JSON that any browser reads.
+ * The stored form of the page data. Repeated values are stored once, and each time is the µs since the previous one.
+ * This needs a third of the bytes and is still plain JSON.
  */
 export interface PackedPageData extends Omit<PageData, 'lanes' | 'log' | 'plots' | 'tracks'> {
   readonly lanes: readonly PackedLane[];
@@ -12,17 +12,17 @@ export interface PackedPageData extends Omit<PageData, 'lanes' | 'log' | 'plots'
 }
 
 interface PackedLog {
-  /** all that lines say, each once */
+  /** The distinct lines, without their times. */
   readonly said: readonly Omit<PageLine, 't'>[];
   readonly times: readonly number[];
-  /** of each line: which of `said` */
+  /** For each line, the index of its content. */
   readonly which: readonly number[];
 }
 
 interface PackedLane extends Omit<PageLane, 'steps'> {
   readonly values: readonly (PageLane['steps'][number] | undefined)[];
   readonly times: readonly number[];
-  /** of each step: which of `values` */
+  /** For each step, its index in `values`. */
   readonly which: readonly number[];
 }
 
@@ -87,7 +87,7 @@ export function unpackPageData(data: PackedPageData): PageData {
   };
 }
 
-/** Its steps are made when they are first asked for: hundreds of lanes are below the window when a page opens. */
+/** Unpacks the steps lazily, because hundreds of lanes may be off screen when the page opens. */
 function unpackLane({ values, times, which, ...lane }: PackedLane): PageLane {
   let steps: PageLane['steps'][number][] | undefined;
   return {
@@ -117,7 +117,7 @@ function unpackLog({ said: entries, times, which }: PackedLog): PageLine[] {
   });
 }
 
-/** Each value once, and for each item which it is. */
+/** Returns the distinct items, and for each item its index among them. */
 function deduplicate<T>(
   items: readonly T[],
   getKey: (item: T) => unknown,

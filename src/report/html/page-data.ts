@@ -1,16 +1,19 @@
 import type { Report, ReportSpan } from '../report.ts';
 import type { PageNetwork } from './network/network-data.ts';
 
-/** What report.html embeds: plain JSON, small however long the run was. Times in ms since ready. */
+/**
+ * The data that report.html embeds. It is plain JSON and stays small for a run of any length. Times are in ms since
+ * ready.
+ */
 export interface PageData {
   readonly report: Report;
-  /** nothing is decided yet: `chaos serve` shows it as it grows */
+  /** Set while `chaos serve` shows a run that has no result yet. */
   readonly isGoingOn?: true;
-  /** the span that the timeline shows at first */
+  /** The span that the timeline shows initially. */
   readonly span: ReportSpan;
-  /** for each check of the report: the signals that made its violations */
+  /** For each check of the report, the signals that caused its violations. */
   readonly blamed: readonly (readonly string[])[];
-  /** for each check of the report: its violations beyond those that are in it */
+  /** For each check of the report, the violations that were omitted from it. */
   readonly further: readonly OmittedViolations[];
   readonly recoveryFromMs: number | null;
   readonly steps: readonly PageStep[];
@@ -18,13 +21,13 @@ export interface PageData {
   readonly lanes: readonly PageLane[];
   readonly plots: readonly PagePlot[];
   readonly log: readonly PageLine[];
-  /** lines far from faults and violations that were left out to keep the file small */
+  /** The number of lines far from faults and violations that were omitted to keep the file small. */
   readonly logLeftOut: number;
   readonly network: PageNetwork;
   readonly matrices?: readonly PageMatrix[];
 }
 
-/** Who reaches whom, as one probe has found it. */
+/** The reachability between pairs of nodes, as measured by one probe. */
 export interface PageMatrix {
   readonly probe: string;
   readonly pairs: readonly PagePair[];
@@ -33,14 +36,14 @@ export interface PageMatrix {
 export interface PagePair extends Pick<PageLane, 'steps'> {
   readonly from: string;
   readonly to: string;
-  /** for how long it is known not to have been reached */
+  /** The total time for which the pair is known to have been unreachable. */
   readonly cutMs: number;
 }
 
-/** Of a check that was violated more often than anybody looks at one by one. */
+/** The violations of a check beyond those that the report lists individually. */
 export interface OmittedViolations {
   readonly count: number;
-  /** neighbours are joined where no picture could show them apart */
+  /** Spans that are too close to be drawn separately are merged. */
   readonly spans: readonly ReportSpan[];
 }
 
@@ -50,39 +53,42 @@ export interface PageStep {
   readonly kinds: readonly string[];
   readonly target: string;
   readonly span: ReportSpan;
-  /** when its faults were in force */
+  /** The periods in which the step's faults were active. */
   readonly active: readonly ReportSpan[];
 }
 
-/** A boolean, count or state signal. `steps` is flat: time, value, time, value; a value holds until the next time. */
+/** A boolean, count or state signal. */
 export interface PageLane {
   readonly name: string;
-  /** the observer or probe that it belongs to */
+  /** The observer or probe that publishes the signal. */
   readonly owner: string;
   readonly about: string;
   readonly type: 'boolean' | 'count' | 'state';
   readonly unit: string;
   readonly summary: string;
-  /** a check or a measure reads it */
+  /** True if a check or a measure reads the signal. */
   readonly asked: boolean;
   /** The values that mean an outage or another fault. They are drawn in red. */
   readonly badValues?: readonly (number | string | boolean | null)[];
-  /** its states are what clients were told of their records, and have colours of their own */
+  /** Set if the states are the results of a ledger client's writes, which have fixed colors. */
   readonly toned?: true;
-  /** several values changed too fast to be drawn: null is not known, '~' is many values in one bucket */
+  /**
+   * Alternating times and values. Each value lasts until the next time. null means unknown, and '~' means that the
+   * value changed too fast to be drawn.
+   */
   readonly steps: readonly (number | string | boolean | null)[];
 }
 
-/** Control frames of one protocol that entered one direction of a link. */
+/** The control frames of one protocol that entered one direction of a link. */
 export interface PageTrack {
-  /** 'vrrp, sw-a to sw-b' */
+  /** For example 'vrrp, sw-a to sw-b'. */
   readonly name: string;
-  /** 'sw-a:eth3 -> sw-b:eth3' */
+  /** For example 'sw-a:eth3 -> sw-b:eth3'. */
   readonly about: string;
   readonly summary: string;
   readonly passedMs: readonly number[];
   readonly lostMs: readonly number[];
-  /** entered, and nobody knows whether they left */
+  /** The times of frames whose delivery is unknown. */
   readonly unknownMs: readonly number[];
 }
 
@@ -97,7 +103,7 @@ export interface PagePlot {
 export interface PageSeries {
   readonly name: string;
   readonly fromMs: readonly number[];
-  /** holds from fromMs[i] to fromMs[i + 1]; null is not known */
+  /** Each value lasts from `fromMs[i]` to `fromMs[i + 1]`. null means unknown. */
   readonly value: readonly (number | null)[];
   readonly low?: readonly (number | null)[];
   readonly high?: readonly (number | null)[];
@@ -107,12 +113,13 @@ export interface PageSeries {
 export interface PageLine {
   readonly t: number;
   /**
+   * The less obvious kinds are:
    * - daemon: a line from a daemon's log
    * - probe: a short change of a probe signal, such as one lost ping
-   * - detail: how a fault was applied, such as its nftables rule
+   * - detail: the implementation of a fault, such as its nftables rule
    */
   readonly kind: 'signal' | 'fault' | 'frame' | 'daemon' | 'run' | 'probe' | 'detail';
-  /** whose line it is, where it is one node's */
+  /** The node that the line belongs to, if any. */
   readonly node?: string;
   readonly text: string;
 }

@@ -13,7 +13,7 @@ import { referencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
 import { delayIntervals, lossIntervals } from './probe-intervals.ts';
 
-/** More points than a screen has columns are joined: means of neighbours, with the lowest low and the highest high. */
+/** A longer series is downsampled to the mean, minimum and maximum of adjacent points. */
 const MAX_POINTS = 2400;
 const MAX_OTHER_PLOTS = 6;
 
@@ -22,11 +22,11 @@ interface PlotSource {
   readonly histories: SignalHistories;
   readonly plan: Plan;
   readonly span: Span;
-  /** when faults were: no effect is drawn before its cause */
+  /** The periods with active faults. They ensure that no effect is drawn before its cause. */
   readonly activeSpans: readonly Span[];
 }
 
-/** Loss and delay of the probes by the second, then other quantities that a check or a measure reads. */
+/** Builds the plots: per-second loss and delay of the probes, then other quantities that a check or measure reads. */
 export function buildPlots(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
   const seconds = source.events.filter((event) => event.type === 'probe');
@@ -108,7 +108,7 @@ function delaySeries(
   };
 }
 
-/** Signals with a quantity as value that somebody asked about, and that no probe plot shows already. */
+/** Plots the numeric signals that the scenario references and that no probe plot already shows. */
 function buildOtherPlots(source: PlotSource, probes: ReadonlySet<string>): PagePlot[] {
   const { histories, plan, span } = source;
   const referenced = referencedSignals(plan);
@@ -140,7 +140,10 @@ function historySeries(history: SignalHistory, { fromNs, toNs }: Span): PageSeri
   };
 }
 
-/** @param edges no group reaches over one of these, ms */
+/**
+ * Merges adjacent points if there are too many.
+ * @param boundaries times in ms that no merged point may cross
+ */
 function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSeries {
   const { name, fromMs, toMs, value, low = value, high = value } = series;
   const groupSize = Math.ceil(fromMs.length / MAX_POINTS);

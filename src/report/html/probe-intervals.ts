@@ -2,7 +2,7 @@ import { lastStepAt, type SignalHistory } from '../../check/signal-history.ts';
 import type { Span } from '../../check/value-intervals.ts';
 import type { ProbeSecond } from '../../events/events.ts';
 
-/** A second of a probe, or the part of one up to an edge of a fault. */
+/** One second of a probe, or the part of it up to the start or end of a fault. */
 interface ProbeInterval<T> extends Span {
   readonly value: T | null;
 }
@@ -10,8 +10,8 @@ interface ProbeInterval<T> extends Span {
 const NS_PER_S = 1e9;
 
 /**
- * Loss by the second. Where a fault begins or ends within one, that second has parts, so that nothing is lost before its cause: when each
- * packet was sent that nobody answered is in the history of `answered`.
+ * Returns the loss in one second. If a fault starts or ends within it, the second is split, so that no loss appears
+ * before its cause. The send times of lost packets come from the history of `answered`.
  */
 export function lossIntervals(
   second: ProbeSecond,
@@ -34,7 +34,7 @@ export function lossIntervals(
   });
 }
 
-/** When packets were sent that had no answer: each `everyNs` while `answered` is false. */
+/** Returns the send times of unanswered packets: one per `intervalNs` while `answered` is false. */
 function lostPacketTimes(
   { fromNs, values }: SignalHistory,
   span: Span,
@@ -45,7 +45,7 @@ function lostPacketTimes(
     const [from = 0, to = span.toNs] = [fromNs[i], fromNs[i + 1]];
     if (from >= span.toNs) break;
     if (values[i] !== false) continue;
-    // the next one that was answered may have been sent a little early
+    // The next answered packet may have been sent slightly early.
     for (let ns = from; ns < Math.min(to - intervalNs / 2, span.toNs); ns += intervalNs) {
       if (ns >= span.fromNs) lost.push(ns);
     }
@@ -53,12 +53,13 @@ function lostPacketTimes(
   return lost;
 }
 
-/** What an idle wire adds to the longest delay of a second by itself. */
+/** The normal variation of the maximum delay per second on a link without faults. */
 const NOISE = { ratio: 1.2, ns: 1e6 } as const;
 
 /**
- * The seconds, for their delays. Of a second in which a fault began or ended there is only what all its packets took together:
- * where that is more than in one of its neighbours, it is shown while most faults were in force, and the rest is not known.
+ * Returns the intervals of the delay plot. Delays are only known per second. If a second contains a fault boundary and
+ * its delay is higher than in an adjacent second, the delay is assigned to the part with the most active faults. The
+ * rest of that second is unknown.
  */
 export function delayIntervals(
   seconds: readonly ProbeSecond[],

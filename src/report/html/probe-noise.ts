@@ -8,7 +8,7 @@ import type { Plan } from '../../plan/plan.ts';
 
 /** A probe signal with more changes than this would fill the event list. */
 const MAX_CHANGES = 20;
-/** A value is lasting if it is held for this long, and for more than two packets. */
+/** A value is lasting if it stays for this long, and for more than two packets. */
 const LASTING_NS = 500e6;
 const LASTING_PACKETS = 2.5;
 /** If a signal has more lasting changes than this, only its longer episodes count as lasting. */

@@ -5,7 +5,7 @@ import { packPageData } from './packed-data.ts';
 import type { PageData } from './page-data.ts';
 import { formatResultLabel } from './result-label.ts';
 
-/** report.html */
+/** Renders report.html. */
 export function renderReportHtml(data: PageData, assets: PageAssets): string {
   const { run, verdict, checks } = data.report;
   const title = `${formatResultLabel(data)}: ${run.scenario}`;

@@ -1,7 +1,7 @@
 import { OUTCOME_LABELS } from '../format-values.ts';
 import type { PageData } from './page-data.ts';
 
-/** The verdict in a word; a run that goes on has none. */
+/** Returns the label of a run's result, or 'Running' for a run in progress. */
 export function formatResultLabel({
   isGoingOn,
   report,

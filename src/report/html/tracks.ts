@@ -5,10 +5,10 @@ import type { Plan } from '../../plan/plan.ts';
 import type { FrameTransit } from '../frame-transits.ts';
 import type { PageTrack } from './page-data.ts';
 
-/** more than this, and only a part of the frames that passed are drawn; what was lost always is */
+/** Above this limit, only a sample of the delivered frames is drawn. Lost frames are always drawn. */
 const MAX_TICKS = 3000;
 
-/** Control frames on the links that faults act on, by protocol and direction: which came through, and which did not. */
+/** Builds a track of delivered and lost control frames for each protocol and direction on the links with faults. */
 export function buildFrameTracks(
   frames: readonly FrameTransit[],
   plan: Plan,
@@ -30,7 +30,7 @@ export function buildFrameTracks(
     );
 }
 
-/** ARP asks again and again; the protocols that decide something come first. */
+/** ARP repeats its requests constantly, so the protocols that make decisions are listed first. */
 function isChatter({ name }: PageTrack): boolean {
   return name.startsWith('arp');
 }

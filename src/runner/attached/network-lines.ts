@@ -1,17 +1,17 @@
 /**
- * What the network of a node is set to, as lines that stay the same while nobody changes it: for comparing. iproute2 shows
- * settings and what protocols, timers and counters have come to in one object; only settings are taken.
+ * Converts a node's network configuration to stable text lines that can be compared. iproute2 mixes settings with
+ * protocol state, timers and counters in one object. Only the settings are kept.
  */
 
 type IprouteObject = Readonly<Record<string, unknown>>;
 
-/** What one call of `ip -j` or `tc -j` after the other has printed: a list each, on a line of its own. */
+/** Parses the output of consecutive `ip -j` or `tc -j` calls. Each call prints one JSON array on a separate line. */
 export function parseJsonLists(stdout: string): readonly IprouteObject[] {
   const lines = stdout.split('\n').filter((line) => line.trim() !== '');
   return lines.flatMap((line) => JSON.parse(line) as readonly IprouteObject[]);
 }
 
-/** What `ip link set` sets, or a link was made with: ip/ipaddress.c prints much more beside it. */
+/** The settings of `ip link set` and `ip link add`. ip/ipaddress.c prints many other fields. */
 const LINK_SETTINGS: readonly string[] = [
   ...['link', 'link_index', 'link_netnsid', 'mtu', 'xdp', 'master', 'linkmode', 'group', 'txqlen'],
   ...[
@@ -25,19 +25,19 @@ const LINK_SETTINGS: readonly string[] = [
   ],
 ];
 
-/** Flags that follow the far end. */
+/** Flags that depend on the peer. */
 const CARRIER_FLAGS: readonly string[] = ['LOWER_UP', 'NO-CARRIER', 'M-DOWN', 'RUNNING', 'DORMANT'];
 
 /**
- * What kinds of links have come to by themselves, among their settings: STP of bridges, LACP and active ports of bonds,
- * queues of taps that programs have open (ip/iplink_*.c, iptuntap.c; settings are all that can be given to `ip link`).
+ * The runtime state that each link kind reports among its settings: STP on bridges, LACP and active ports on bonds, and
+ * open queues on taps. Anything that `ip link` accepts counts as a setting (ip/iplink_*.c, iptuntap.c).
  */
 const STATE_KEYS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   bridge: [
     ...['bridge_id', 'root_id', 'root_port', 'root_path_cost', 'fdb_n_learned'],
     ...['topology_change', 'topology_change_detected'],
     ...['hello_timer', 'tcn_timer', 'topology_change_timer', 'gc_timer'],
-    // the kernel shortens it while the topology changes
+    // The kernel shortens this during a topology change.
     'ageing_time',
   ],
   'port of bridge': [
@@ -63,7 +63,7 @@ interface LinkInfoKinds {
   readonly info_slave_kind?: string;
 }
 
-/** Of `ip -j -details link show`: 'br0: up', 'br0: bridge stp_state 0'. */
+/** Converts the output of `ip -j -details link show` to lines such as 'br0: up' and 'br0: bridge stp_state 0'. */
 export function formatLinkSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
     const { linkinfo = {}, flags } = link as {
@@ -91,13 +91,16 @@ function kindSettings(kind: string, data: unknown = {}): readonly string[] {
     .map(([key, value]) => `${kind} ${formatFields({ [key]: value })}`);
 }
 
-/** How long it lasts, what has been found out about it, and which address of its subnet was there first. */
+/** Address lifetimes, duplicate address detection state, and whether the address is secondary in its subnet. */
 const ADDRESS_STATE_KEYS: readonly string[] = [
   ...['valid_life_time', 'preferred_life_time', 'deprecated', 'secondary'],
   ...['tentative', 'optimistic', 'dadfailed'],
 ];
 
-/** Of `ip -j address show`, the address first; without those that the kernel makes up anew now and then (RFC 8981). */
+/**
+ * Converts the output of `ip -j address show` to lines that start with the address. Omits temporary addresses, which
+ * the kernel regenerates (RFC 8981).
+ */
 export function formatAddressSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
     const { ifname, addr_info: addresses = [] } = link as {
@@ -113,7 +116,7 @@ export function formatAddressSettings(links: readonly IprouteObject[]): readonly
   });
 }
 
-/** What `ip route` says of age and use (rta_cacheinfo), and of the far end. */
+/** A route's age and usage (rta_cacheinfo). The next constant lists the state flags of a next hop. */
 const ROUTE_STATE_KEYS: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
 const NEXTHOP_STATE_FLAGS: readonly string[] = [
   'linkdown',
@@ -123,7 +126,7 @@ const NEXTHOP_STATE_FLAGS: readonly string[] = [
   'rt_offload',
 ];
 
-/** Of `ip -j route show`, without those by which the kernel knows its own addresses. */
+/** Converts the output of `ip -j route show`. Omits the `local` table, which the kernel derives from the addresses. */
 export function formatRouteSettings(routes: readonly IprouteObject[]): readonly string[] {
   return routes
     .filter(({ table }) => table !== 'local')
@@ -143,10 +146,13 @@ function withoutRouteState(route: IprouteObject): IprouteObject {
   };
 }
 
-/** Who holds it, and what it has passed on unclassified: q_htb.c prints that counter without being asked for any. */
+/**
+ * The reference count and the count of unclassified packets. q_htb.c prints that counter even when statistics are not
+ * requested.
+ */
 const QDISC_STATE_KEYS: readonly string[] = ['refcnt', 'direct_packets_stat'];
 
-/** Of `tc -j qdisc show`. */
+/** Converts the output of `tc -j qdisc show`. */
 export function formatQdiscSettings(qdiscs: readonly IprouteObject[]): readonly string[] {
   return qdiscs.map((qdisc) => {
     const { options, ...rest } = qdisc as IprouteObject & { readonly options?: IprouteObject };
@@ -154,11 +160,11 @@ export function formatQdiscSettings(qdiscs: readonly IprouteObject[]): readonly 
   });
 }
 
-/** Sets and maps of nft(8) that packets add to, or that forget: what is in them is no setting. */
+/** Matches nft(8) sets and maps that packets update or whose elements expire. Their elements are not settings. */
 const DYNAMIC_SET =
   /^\t(?:set|map) [^\n]* \{\n(?:\t\t[^\n]*\n)*?\t\tflags [^\n]*(?:dynamic|timeout)[^\n]*\n(?:\t\t[^\n]*\n)*?\t\}/gmu;
 
-/** Of `nft --stateless list ruleset`. */
+/** Converts the output of `nft --stateless list ruleset`. */
 export function formatNftRules(ruleset: string): readonly string[] {
   return ruleset
     .replaceAll(DYNAMIC_SET, (set) => set.replace(/^\t\telements = \{[^}]*\}\n/mu, ''))
@@ -170,7 +176,7 @@ function omitKeys(object: IprouteObject, keys: readonly string[]): IprouteObject
   return Object.fromEntries(Object.entries(object).filter(([key]) => !keys.includes(key)));
 }
 
-/** 'dst default gateway 10.0.0.1': as a person would write it. */
+/** Formats an object in command-line style: 'dst default gateway 10.0.0.1'. */
 function formatFields(object: IprouteObject): string {
   const formatValue = (value: unknown): string =>
     typeof value === 'string' ? value : JSON.stringify(value);

@@ -19,15 +19,15 @@ import {
 } from './network-lines.ts';
 
 /**
- * What a node of a lab that runs already is like: everything that a fault could have left, in lines. Counters and timers
- * are left out, and what the lab changes by itself: routes of routing protocols, what programs write as they go.
+ * A snapshot of a node in an existing lab: text lines, by category, for everything that a fault could leave behind. It
+ * omits counters, timers and normal changes in the lab, such as dynamic routes and variable data files.
  */
 export type NodeSnapshot = Readonly<Record<string, readonly string[]>>;
 
 export type LabSnapshot = ReadonlyMap<string, NodeSnapshot>;
 
 interface NetworkQuery {
-  /** for sh(1), in the node's network namespace; files and programs are the machine's, and so is /sys */
+  /** A sh(1) script that runs in the node's network namespace. It sees the host's files, programs and /sys. */
   readonly script: string;
   readonly lines: (stdout: string) => readonly string[];
 }
@@ -35,7 +35,7 @@ interface NetworkQuery {
 const sorted = (lines: readonly string[]): readonly string[] => [...lines].sort();
 const plainLines = (stdout: string): readonly string[] => stdout.trimEnd().split('\n');
 
-/** Of whom people have routes that stay: not routing protocols, and not DHCP or RA. */
+/** Lists only persistent routes, not those from routing protocols, DHCP or router advertisements. */
 const ROUTES_SCRIPT = ['-4', '-6']
   .map(
     (family) =>
@@ -44,8 +44,8 @@ const ROUTES_SCRIPT = ['-4', '-6']
   .join(' && ');
 
 /**
- * On each interface with a queue, there and where frames come in and leave; one that has gone meanwhile has none. All that
- * containers have by default is `noqueue`, which takes none.
+ * Lists the root, ingress and egress filters of each interface that has a qdisc. An interface that has just disappeared
+ * has none. Containers use `noqueue` by default, which accepts no filters.
  */
 const FILTERS_SCRIPT = `set -f
 for name in $(tc qdisc show | sed -n '/^qdisc noqueue/!s/.* dev \\([^ ]*\\).*/\\1/p' | sort -u); do
@@ -54,7 +54,7 @@ done`;
 
 const ADDRESSES = 'addresses';
 
-/** What is asked for is one line of the report each. */
+/** Each category becomes at most one line in the report. */
 const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   'nftables rules': { script: 'nft --stateless list ruleset', lines: formatNftRules },
   'queueing disciplines': {
@@ -76,7 +76,7 @@ const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
   },
   'routing rules': { script: 'ip -4 rule show && ip -6 rule show', lines: plainLines },
   'kernel settings': {
-    // which congestion controls there are is the machine's to say: it loads them when anybody asks
+    // The available congestion control algorithms belong to the host, which loads them on demand.
     script: `grep -r '' /proc/sys/net/ipv4 /proc/sys/net/ipv6 2>/dev/null |
       grep -v -e stable_secret -e /route/ -e /tcp_available_ | sort`,
     lines: plainLines,
@@ -84,18 +84,20 @@ const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
 };
 
 const MAX_OUTPUT_BYTES = 64 << 20;
-/** Variable data, as hier(7) has it, and what shells and vtysh remember: written by programs as they go. */
+/**
+ * Files that programs write during normal operation: variable data as defined by hier(7), and shell and vtysh history.
+ */
 const VARIABLE_DATA =
   /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
 const MAX_HASHED_FILE_BYTES = 1 << 20;
 
-/** Docker's word for a difference from the image (GET /containers/{id}/changes). */
+/** A difference between a container and its image (GET /containers/{id}/changes). */
 interface DockerFileChange {
   readonly Path: string;
   readonly Kind: number;
 }
 
-/** The others are added (1) and deleted (2). */
+/** The other kinds are added (1) and deleted (2). */
 const MODIFIED = 0;
 
 export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
@@ -108,7 +110,7 @@ export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
       states.set(name, { container: [State.Status] });
       continue;
     }
-    // where no file differs from the image's, Docker says 'null', and dockerode gives the bytes of that
+    // If no file differs from the image, Docker responds with 'null', and dockerode returns that as raw bytes.
     const response: unknown = await handle.changes();
     const changes = Array.isArray(response) ? (response as readonly DockerFileChange[]) : [];
     try {
@@ -116,7 +118,7 @@ export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
     } catch (error) {
       const { State: now } = await handle.inspect();
       if (now.Running && now.Pid === State.Pid) throw error;
-      // it has ended while we looked
+      // The container stopped while it was being read.
       states.set(name, { container: [now.Status] });
     }
   }
@@ -144,7 +146,7 @@ async function readNodeSnapshot(
   };
 }
 
-/** @throws ChaosError 'cannot-run-here' with what a program of the machine has said */
+/** @throws ChaosError 'cannot-run-here' with the error output of the script */
 function runInNetworkNamespace(node: string, pid: number, script: string): Promise<string> {
   const argv = [`--net=/proc/${String(pid)}/ns/net`, 'sh', '-c', script];
   return new Promise((resolve, reject) => {
@@ -161,10 +163,13 @@ function runInNetworkNamespace(node: string, pid: number, script: string): Promi
   });
 }
 
-/** Titles that programs give themselves change with what they do: 'postgres: user db 10.0.0.2(44321) idle'. */
+/**
+ * Matches the stable part of a process title. The rest changes with the activity: 'postgres: user db 10.0.0.2(44321)
+ * idle'.
+ */
 const TITLE = /^[^ /]+(?=: )/u;
 
-/** Command lines, each once: who has just been started again is who he was. */
+/** Returns the distinct command lines in a node. PIDs are omitted, so a restarted process counts as unchanged. */
 function listCommandLines(pid: number): readonly string[] {
   const all = processesSharingNetns(pid).flatMap((entry) => {
     const argv = readArgv(entry.pid);
@@ -175,9 +180,9 @@ function listCommandLines(pid: number): readonly string[] {
   return [...new Set(all)].sort();
 }
 
-/** What differs from the image, with what is in it. */
+/** Lists the files that differ from the image, with their metadata and checksums. */
 function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): readonly string[] {
-  // each directory above a file that differs is named with it
+  // Docker also lists each parent directory of a changed file.
   const parentDirectories = new Set(changes.map(({ Path }) => dirname(Path)));
   return changes
     .filter(
@@ -198,8 +203,9 @@ function describeFile(path: string): string {
 }
 
 /**
- * 'r1: queueing disciplines: + kind tbf ...': what was there all the time and is not there any more, and the other way
- * round. What comes and goes between two readings of one side (a check script, a lease) is the lab's own.
+ * Compares snapshots from before and after a run: 'r1: queueing disciplines: + kind tbf ...'. A line counts as changed
+ * only if it is in all snapshots of one side and in none of the other. Transient lines, such as a check script or a
+ * lease, are normal activity.
  */
 export function diffLabSnapshots(
   before: readonly LabSnapshot[],
@@ -226,7 +232,6 @@ const MAX_LINES = 4;
 
 type SnapshotLines = readonly string[];
 
-/** One list for each reading. */
 function linesPerSnapshot(
   states: readonly LabSnapshot[],
   node: string,
@@ -235,7 +240,7 @@ function linesPerSnapshot(
   return states.map((state) => state.get(node)?.[category] ?? []);
 }
 
-/** '- old', '+ new' */
+/** Returns the differences as '- old' and '+ new'. */
 function changedLines(
   before: readonly SnapshotLines[],
   after: readonly SnapshotLines[],
@@ -251,7 +256,7 @@ function changedLines(
   return inOrder(before.at(-1)) === inOrder(after.at(-1)) ? [] : ['the order has changed'];
 }
 
-/** In each reading of the one side, and in none of the other. */
+/** Returns the lines that are in every snapshot of `side` and in no snapshot of `other`. */
 function onlyIn(
   side: readonly SnapshotLines[],
   other: readonly SnapshotLines[],
@@ -263,10 +268,13 @@ function onlyIn(
   );
 }
 
-/** 'r1: addresses: - 10.0.0.100/24 on eth1 scope global' */
+/** Extracts the address from a line such as '- 10.0.0.100/24 on eth1 scope global'. */
 const addressIn = (line: string): string => line.split(' ')[1] ?? '';
 
-/** Left one node and came to another: daemons move them (VRRP, Pacemaker), and need not move them back. */
+/**
+ * Finds the addresses that moved from one node to another. Daemons (VRRP, Pacemaker) move them, and need not move them
+ * back.
+ */
 function findFloatingAddresses(
   before: readonly LabSnapshot[],
   after: readonly LabSnapshot[],

@@ -5,7 +5,10 @@ import { diffLabSnapshots, readLabSnapshot, type LabSnapshot } from './node-snap
 const GRACE_MS = 3000;
 const POLL_INTERVAL_MS = 200;
 
-/** What the nodes of a lab are like now; the function then says how they differ, once daemons have had a moment. */
+/**
+ * Takes snapshots of a lab's nodes. The returned function lists the changes since then, after giving the daemons time
+ * to settle.
+ */
 export async function watchNodes(lab: AttachedLab): Promise<() => Promise<readonly string[]>> {
   const before = [await readLabSnapshot(lab)];
   await sleep(POLL_INTERVAL_MS);

@@ -3,7 +3,7 @@ import type { TopologyNode } from '../../lab/topology.ts';
 import { readBoundContents } from './bound-files.ts';
 
 export interface BoundCertificate {
-  /** of its file, in the node */
+  /** The path of the file inside the node. */
   readonly path: string;
   readonly subject: string;
   readonly validFromMs: number;
@@ -14,7 +14,10 @@ const PEM = /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFI
 /** A DER certificate starts with an ASN.1 sequence. */
 const SEQUENCE = 0x30;
 
-/** The X.509 certificates that a node binds: DER files, and PEM blocks in any file, such as a chain or an OpenVPN profile. */
+/**
+ * Reads the X.509 certificates that a node binds: DER files, and PEM blocks in any file, such as a chain or an OpenVPN
+ * profile.
+ */
 export function readBoundCertificates(node: TopologyNode): readonly BoundCertificate[] {
   return Array.from(readBoundContents(node), ({ target, bytes }) => {
     const blocks = bytes.toString('latin1').match(PEM) ?? (bytes[0] === SEQUENCE ? [bytes] : []);
@@ -27,13 +30,13 @@ function parseCertificate(data: string | Buffer, path: string): BoundCertificate
     const { subject, validFrom, validTo } = new X509Certificate(data);
     return {
       path,
-      // Node gives undefined for a certificate that only has alternative names
+      // Node.js returns undefined for a certificate that only has alternative names.
       subject: (subject as string | undefined)?.replaceAll('\n', ', ') ?? 'no subject',
       validFromMs: Date.parse(validFrom),
       validToMs: Date.parse(validTo),
     };
   } catch {
-    // not a certificate, whatever the date
+    // The data is not a certificate.
     return undefined;
   }
 }

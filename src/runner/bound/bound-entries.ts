@@ -13,23 +13,24 @@ import type { Stats } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Topology, TopologyBind, TopologyNode } from '../../lab/topology.ts';
 
-/** Something at or below what a lab binds. */
+/** A file, directory or link at or below the source of a bind. */
 export interface BoundEntry {
-  /** on the machine */
+  /** The path on the host. */
   readonly path: string;
-  /** below what is bound; '' is that itself */
+  /** The path relative to the bind source. It is '' for the source itself. */
   readonly relativePath: string;
   /**
-   * Links are followed, for they may lead out of what is bound. One that leads nowhere (of an editor, or to a place in the node), or
-   * back to where it is, stays a link. `other`: a socket, a pipe or a device, which belongs to the machine.
+   * Symbolic links are followed, because they may point outside the bind source. A dangling link (an editor's, or one
+   * to a path in the node) or a cyclic link stays a link. `other` is a socket, pipe or device, which belongs to the
+   * host.
    */
   readonly type: 'directory' | 'file' | 'link' | 'other';
   readonly status: Stats;
 }
 
 /**
- * What a node gets of a file or a directory that its lab binds: without runs of ours, whose directories may lie in there.
- * @param above directories that are not entered: those on the way to it
+ * Walks the entries that a node receives from a bind source. Skips run directories inside it.
+ * @param ancestors the directories on the current path, which are not entered again
  */
 export function* walkBoundEntries(
   source: string,
@@ -55,7 +56,7 @@ export function* walkBoundEntries(
   }
 }
 
-/** What the lab file binds at a path in the node, as it is on this machine: the last one covers the others. */
+/** Finds the host file that is bound at a path in the node. Later binds hide earlier ones. */
 export function findBoundFile({ binds }: TopologyNode, path: string): BoundEntry | undefined {
   for (const { source, target } of binds.toReversed()) {
     const relativePath = relative(target, path);
@@ -79,12 +80,11 @@ function inodeKey({ dev, ino }: Stats): string {
   return `${String(dev)}:${String(ino)}`;
 }
 
-/** Does it hold a run of ours? */
 export function isRunDirectory(path: string): boolean {
   return ['run.json', 'engine.json'].every((name) => existsSync(join(path, name)));
 }
 
-/** The lab without binds of a single socket, pipe or device. */
+/** Returns the topology without binds whose source is a socket, pipe or device. */
 export function withoutSpecialFiles(topology: Topology): Topology {
   const isKept = ({ source }: TopologyBind): boolean => {
     const status = statFollowingLinks(source);
@@ -94,7 +94,7 @@ export function withoutSpecialFiles(topology: Topology): Topology {
   return { ...topology, nodes };
 }
 
-/** @param run the directory of the run that the copy is for: it may lie in what is copied */
+/** @param runDirectory the run that the copy is for. It is skipped if it lies inside the source. */
 export function copyBoundFiles(from: string, to: string, runDirectory: string): void {
   const modes: (readonly [path: string, mode: number])[] = [];
   for (const { path, relativePath, type, status } of walkBoundEntries(from, '', [
@@ -107,6 +107,6 @@ export function copyBoundFiles(from: string, to: string, runDirectory: string): 
     } else if (type === 'file') copyFileSync(path, copy);
     else if (type === 'link') symlinkSync(readlinkSync(path), copy);
   }
-  // the innermost first: nobody may write into some of them
+  // Set the modes from the inside out, because some directories are read-only.
   for (const [path, mode] of modes.reverse()) chmodSync(path, mode);
 }

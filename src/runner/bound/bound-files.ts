@@ -7,17 +7,17 @@ import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.
 import type { BoundFiles } from '../../service/service.ts';
 import { walkBoundEntries, findBoundFile } from './bound-entries.ts';
 
-/** What daemons read as text: files of theirs, whatever they are called, and others by their names. */
+/** Matches configuration files, by directory or by extension. */
 const CONFIGURATION =
   /^\/etc\/(?:frr|keepalived|haproxy|nginx|bird|corosync|conntrackd|dnsmasq\.d)\/|^\/etc\/(?:hosts|resolv\.conf)$|\.(?:conf|cfg|cnf|ini|nft|rules)$/u;
-/** keys, which are no text */
+/** Key files, which are binary. */
 const BINARY = /\/authkey$/u;
 const SHEBANG = '#!';
-/** `sh setup.sh` needs no first line that names its shell */
+/** A script that is run as `sh setup.sh` needs no shebang. */
 const SCRIPT_NAME = /\.(?:sh|bash|py|pl)$/u;
-/** more of it is no configuration, and copied without a look */
+/** A larger file is not a configuration file, and is copied unchanged. */
 const MAX_TEXT_BYTES = 2 ** 20;
-/** Node reads no larger file at once (fs.readFile), and a node's copy is written from memory */
+/** The limit of `fs.readFile`. A node's copy of a file is written from memory. */
 const MAX_BOUND_FILE_BYTES = 2 ** 31 - 1;
 const MAX_FILES = 5000;
 const OWNER_WRITE = 0o200;
@@ -25,7 +25,7 @@ const ANY_EXECUTE = 0o111;
 
 interface BoundFile {
   readonly file: string;
-  /** in the node */
+  /** The path inside the node. */
   readonly target: string;
   readonly node: TopologyNode;
   readonly type: 'file' | 'other';
@@ -33,15 +33,15 @@ interface BoundFile {
 }
 
 /**
- * Files that a lab gives to its nodes come from any editor, and daemons take them byte for byte: a byte-order mark belongs
- * to the first keyword then, and a carriage return to the last. Configurations and scripts get the form that is read there.
+ * Converts copies of configuration files and scripts to UTF-8 with Unix line endings. Daemons read files byte for byte,
+ * so a byte-order mark would become part of the first keyword, and a carriage return part of the last.
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
   for (const { file, target, type, bytes } of walkBoundFiles(topology, directory)) {
     const normalized =
       type === 'file' && mayBeText(bytes) ? normalizeText(target, file) : undefined;
     if (normalized?.text === undefined) continue;
-    // a copy that nobody may write to is one, too
+    // The copy may be read-only.
     const { mode } = statSync(file);
     chmodSync(file, mode | OWNER_WRITE);
     writeFileSync(file, normalized.text);
@@ -50,8 +50,8 @@ export function normalizeBoundFiles(topology: Topology, directory: string): void
 }
 
 /**
- * What is said of what a lab binds, before anything runs: once a file.
- * @throws ChaosError 'invalid' where a file may not be read
+ * Returns the warnings about a lab's bound files, at most one per file.
+ * @throws ChaosError 'invalid' if a file is not readable
  */
 export function boundFileNotices(topology: Topology): readonly IgnoredSetting[] {
   const notices = new Map<string, IgnoredSetting>();
@@ -88,7 +88,7 @@ function describeProblem({ file, target, type, bytes }: BoundFile): string | und
   return `is saved ${normalized.was}; ${consequence}`;
 }
 
-/** What `read` gives; what keeps us from the file is told at its node. */
+/** Calls `read`, and reports a file access error at the node's position in the lab file. */
 function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, read: () => T): T {
   try {
     return read();
@@ -108,7 +108,10 @@ function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, rea
   }
 }
 
-/** undefined: it is as daemons want it, or no text of theirs. Without `text` nobody can say what it means. */
+/**
+ * Returns the original format of a file and its normalized text. Returns undefined if the file needs no change, or is
+ * not a configuration file or script. `text` is absent if the encoding is unknown.
+ */
 function normalizeText(
   target: string,
   file: string,
@@ -133,13 +136,13 @@ function normalizeText(
   return { was: originalFormat.join(' and '), text: unixText };
 }
 
-/** What daemons will find in a file: as `rewriteTexts` leaves it. */
+/** Reads a file as daemons will see it after `normalizeBoundFiles`. */
 export function readNormalizedText(file: string): string {
   const bytes = readFileSync(file);
   return tryDecodeText(bytes, file)?.replaceAll(/\r\n?/gu, '\n') ?? bytes.toString('latin1');
 }
 
-/** What a node's daemons will find in the files that the lab binds. */
+/** Returns a function that reads a node's bound files as its daemons will see them. */
 export function createBoundFileReader(node: TopologyNode): BoundFiles {
   return (path) => {
     const file = findBoundFile(node, path);
@@ -147,7 +150,7 @@ export function createBoundFileReader(node: TopologyNode): BoundFiles {
   };
 }
 
-/** Every regular file that a node binds, with its path in the node. Empty and very large files have no bytes. */
+/** Yields every regular file that a node binds, with its path in the node. Empty and very large files have no bytes. */
 export function* readBoundContents(
   node: TopologyNode,
 ): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
@@ -159,7 +162,7 @@ export function* readBoundContents(
   }
 }
 
-/** Is `copy` what `rewriteTexts` leaves of what lies at `source` now? */
+/** Returns true if `copy` matches the current content of `source`, after normalization. */
 export function isSameBoundCopy(source: string, copy: string): boolean {
   const [sourceEntries, copyEntries] = [source, copy].map((path) =>
     [...walkBoundEntries(path)].filter(({ type }) => type !== 'other'),
@@ -184,14 +187,14 @@ function mayBeText(bytes: number): boolean {
   return bytes > 0 && bytes <= MAX_TEXT_BYTES;
 }
 
-/** @param directory what relative sources start at */
+/** @param directory the base of relative bind sources */
 function* walkBoundFiles(
   { nodes }: Pick<Topology, 'nodes'>,
   directory: string,
 ): Iterable<BoundFile> {
   for (const node of nodes) {
     for (const bind of node.binds) {
-      // a large directory is no reason to pass over the configuration that is bound after it
+      // The limit applies per bind, so a large directory cannot hide a configuration file that is bound after it.
       let count = 0;
       const source = resolve(directory, bind.source);
       const entries = walkBoundEntries(source)[Symbol.iterator]();

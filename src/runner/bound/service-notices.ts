@@ -7,10 +7,10 @@ import { findBoundFile } from './bound-entries.ts';
 import { createBoundFileReader } from './bound-files.ts';
 
 const ANY_EXECUTE = 0o111;
-/** Where images have their programs. */
+/** Matches the directories in which images install their programs. */
 const IMAGE_PROGRAM_PATH = /^\/(?:s?bin|lib|usr\/(?!local\/))/;
 
-/** What of the files that a lab binds will do nothing, as far as they themselves tell. */
+/** Returns warnings about bound files that will have no effect, based only on the files themselves. */
 export function serviceNotices({ nodes }: Topology): readonly IgnoredSetting[] {
   return nodes.flatMap((node) => [...configurationNotices(node), ...scriptNotices(node)]);
 }
@@ -22,7 +22,7 @@ function configurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
   });
 }
 
-/** Scripts that the node is to run and nobody may: a download has lost its mode. */
+/** Warns about scripts that a node runs but that are not executable. Downloads often lose the file mode. */
 function scriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
   const programs = new Set([node.settings?.command?.[0], ...node.exec.map(([first]) => first)]);
   return [...programs].flatMap((program = '') => {
@@ -36,7 +36,7 @@ function scriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
   });
 }
 
-/** Programs of this machine that a scenario's operator would run in nodes, which have none of its files. */
+/** Warns about action steps that run a program that exists on the host but not in the node. */
 export function hostProgramNotices({ topology, steps }: Plan): readonly IgnoredSetting[] {
   if (topology.attached !== undefined) return [];
   return steps.flatMap(({ act }) => {

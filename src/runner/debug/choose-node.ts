@@ -2,7 +2,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 
-/** Images without daemons or routes, where there is little to look at. */
+/** Images without daemons or routes, which have little to inspect. */
 const PLAIN_IMAGES = ['', 'bridge', 'linux'];
 
 /** @throws ChaosError 'usage' */
@@ -16,8 +16,8 @@ export function checkNodeExists({ topology }: Plan, name: string): void {
 }
 
 /**
- * The node for a shell when the user names none: preferably a node that runs daemons, and among those a node on a faulty link.
- * The target of a node fault comes last, because it may be stopped.
+ * Chooses the node for a shell when the user names none. Prefers nodes that run daemons, and among those a node on a
+ * faulty link. The target of a node fault comes last, because it may be stopped.
  */
 export function chooseDefaultNode({ topology, steps }: Plan, openSteps: readonly string[]): string {
   const targets = steps

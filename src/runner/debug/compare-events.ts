@@ -3,9 +3,9 @@ import type { RunEvent } from '../../events/events.ts';
 
 /** The result of comparing a replay with its stored run up to a moment. */
 export interface EventComparison {
-  /** the number of events that are equal, counted from the start */
+  /** The number of equal events at the start. */
   readonly equal: number;
-  /** the first pair that differs; a side is undefined if that run has no more events before the moment */
+  /** The first pair that differs. A side is undefined if that run has no more events before the moment. */
   readonly difference?: {
     readonly atNs: number;
     readonly stored: RunEvent | undefined;
@@ -31,7 +31,7 @@ export function compareEvents(
   }
 }
 
-/** An event at the moment itself may be the hold, so it does not count. */
+/** Excludes events at exactly `untilNs`, because they may be caused by the hold. */
 function eventsUntil(events: readonly RunEvent[], untilNs: number): readonly RunEvent[] {
   const end = events.findIndex(({ t }) => t >= untilNs);
   return end < 0 ? events : events.slice(0, end);

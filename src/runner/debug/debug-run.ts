@@ -25,7 +25,7 @@ export interface DebugTarget {
 
 /** A replay whose timeline has stopped. */
 export interface HeldReplay {
-  /** its name in `chaos lab list` */
+  /** The lab's name in `chaos lab list`. */
   readonly lab: string;
   readonly run: RunFile;
   readonly isReady: boolean;
@@ -76,8 +76,8 @@ export async function readDebugTarget(
 }
 
 /**
- * Replays a run up to the moment, and holds its lab until `use` returns. The replay lives in a temporary directory, so no history
- * or gate sees it.
+ * Replays a run up to the moment, and holds its lab until `use` returns. The replay is written to a temporary
+ * directory, so it does not appear in a history or a gate.
  */
 export async function withHeldReplay<T>(
   target: DebugTarget,

@@ -4,11 +4,11 @@ import { parseTimeReference, getTimeReferenceHint } from '../../plan/time-refere
 import type { RunEvent } from '../../events/events.ts';
 import type { ReportCheck } from '../../report/report.ts';
 
-/** Where `chaos debug` stops a replay. */
+/** The point at which `chaos debug` stops a replay. */
 export interface DebugMoment {
-  /** since ready; in a run that never became ready, 0 is when it gave up */
+  /** The time since ready. In a run that never became ready, 0 is the moment of the ready timeout. */
   readonly atNs: number;
-  /** 'near the end of step "deaf"'; empty for a time that the user gave */
+  /** For example, 'near the end of step "deaf"'. Empty for a time that the user gave. */
   readonly description: string;
   /** The stored run never became ready, so it has no time since ready. */
   readonly isBeforeReady?: true;
@@ -17,17 +17,17 @@ export interface DebugMoment {
 export interface RunToDebug {
   readonly events: readonly RunEvent[];
   readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome' | 'violations'>[];
-  /** the ids of all planned steps */
+  /** The IDs of all planned steps. */
   readonly steps: readonly string[];
 }
 
-/** The distance from the edge of a step or violation. The engine needs some time to stop the timeline. */
+/** The distance from the start or end of a step or violation. The engine needs some time to stop the timeline. */
 const MARGIN_NS = 100e6;
 /** With this much delay, a step that is scheduled for exactly the given time has started. */
 const JUST_AFTER_NS = 1e6;
 
 /**
- * @param at a time or a step; undefined: the first violation
+ * @param at a time or a step. Undefined selects the first violation.
  * @throws ChaosError 'usage', with the valid choices
  */
 export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMoment {
@@ -71,7 +71,7 @@ function momentWithoutReady(hasWaited: boolean, at: string | undefined): DebugMo
   });
 }
 
-/** The end of the observation. After it, the lab is torn down. */
+/** Returns the end of the observation. After it, the lab is torn down. */
 function findEndNs(events: readonly RunEvent[]): number {
   const end = events.find(
     (event) => event.type === 'phase' && ['settled', 'tear-down'].includes(event.phase),

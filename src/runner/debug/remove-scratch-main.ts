@@ -13,7 +13,7 @@ if (directory !== undefined) {
     if (removeScratch(directory, process.env)) break;
     await sleep(1000);
   }
-  // A lab whose holder recorded a failure stays, so that `chaos lab list` can show the reason.
+  // A lab with a recorded failure stays, so that `chaos lab list` can show the reason.
   for (const lab of listHeldLabs(process.env)) {
     if (!lab.isHeld && lab.failure === null) removeStaleLab(lab.directory);
   }

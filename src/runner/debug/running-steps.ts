@@ -3,13 +3,13 @@ import type { RunEvent } from '../../events/events.ts';
 /** A step that has started and has not ended. */
 export interface UnfinishedStep {
   readonly id: string;
-  /** false: a flapping step between two of its active periods */
+  /** False for a flapping step between two of its active periods. */
   readonly isActive: boolean;
-  /** the latest row of a trace, if the step has moved to one since it became active */
+  /** The latest row of a trace, if the step has moved to a row since it became active. */
   readonly row?: number;
 }
 
-/** The steps that are open after these events, in the order in which they started. */
+/** Returns the steps that are still running after these events, in the order in which they started. */
 export function findUnfinishedSteps(events: readonly RunEvent[]): readonly UnfinishedStep[] {
   const unfinished = new Map<string, UnfinishedStep>();
   for (const event of events) {

@@ -10,8 +10,8 @@ import { openUndoRegistry } from '../run-directory.ts';
 type Environment = Caller['environment'];
 
 /**
- * A temporary run directory. It is removed on disposal. If this process is killed, a shell that waits for the end of a pipe
- * starts remove-scratch-main.ts.
+ * Creates a temporary run directory that is removed on disposal. If this process is killed, a shell that waits for a
+ * pipe to close starts remove-scratch-main.ts.
  */
 export function createScratchDirectory(
   environment: Environment,
@@ -39,7 +39,9 @@ export function createScratchDirectory(
   };
 }
 
-/** Keeps the directory, and returns false, while its journal is needed to undo changes outside the sandbox. */
+/**
+ * Removes the directory. Keeps it and returns false while its journal is needed to undo changes outside the sandbox.
+ */
 export function removeScratch(path: string, environment: Environment): boolean {
   const activeRuns = openUndoRegistry(environment).list();
   if (activeRuns.some(({ run }) => run.runDirectory === path)) return false;

@@ -35,10 +35,12 @@ import type { Topology } from '../../lab/topology.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Another one where the way is another in which they are made. */
+/** Increase this when the way in which the images are built changes. */
 const FORMAT_VERSION = '3';
 
-/** Images of this version, these among them; undefined where they have not been built. */
+/**
+ * Finds this version's container image set that includes the needed images. Returns undefined if it has not been built.
+ */
 export function findContainerImages(
   environment: Environment,
   needed: readonly string[] = [],
@@ -50,7 +52,7 @@ export function findContainerImages(
     .find(({ disk, archive }) => existsSync(disk) && existsSync(archive));
 }
 
-/** Versions by Debian package of what containers made of images of this version run. */
+/** Returns the Debian package versions of the built-in images that a lab's containers run. */
 export function containerPackageVersions({ nodes }: Topology): Readonly<Record<string, string>> {
   const stored = listUsableImages(process.env);
   const versions = nodes.flatMap((node) => {
@@ -68,7 +70,7 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
   return Object.fromEntries(versions.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** @throws ChaosError 'cannot-run-here' when they have not been built */
+/** @throws ChaosError 'cannot-run-here' if the images have not been built */
 export function requireContainerImages(
   environment: Environment,
   needed: readonly string[] = [],
@@ -80,7 +82,7 @@ export function requireContainerImages(
   });
 }
 
-/** Names what the containers of a lab start from, where we have made it. */
+/** Returns the digest of a lab's container image set, or undefined if it has not been built. */
 export function containerImagesDigest(environment: Environment, lab: Topology): string | undefined {
   const found = findContainerImages(environment, listContainerImages(lab));
   return found === undefined ? undefined : basename(dirname(found.disk));
@@ -90,7 +92,7 @@ function imagePaths(directory: string): ContainerImages {
   return { disk: join(directory, 'images.ext4'), archive: join(directory, 'images.tar') };
 }
 
-/** Of what the file trees are made from; of other people's images of the trees themselves. */
+/** Hashes the recipes of built-in images and the layers of third-party images. */
 function imageSetDigest(names: readonly string[], environment: Environment): string {
   const digest = createHash('sha256').update(FORMAT_VERSION);
   // Images that were built without the opt-in may contain replaced versions.
@@ -105,7 +107,7 @@ function imageSetDigest(names: readonly string[], environment: Environment): str
   return digest.digest('hex').slice(0, 16);
 }
 
-/** Those of other people that nobody has fetched. */
+/** Returns the third-party images that have not been pulled or imported. */
 export function findMissingImages(
   environment: Environment,
   needed: readonly string[],
@@ -118,9 +120,9 @@ function imageCacheDirectory(environment: Environment): string {
 }
 
 /**
- * Make of the file trees of our images what a Docker starts from: a disk that runs share, and an archive of the same
- * images. Trees that are missing are made first.
- * @throws ChaosError 'cannot-run-here' without the programs, as an ordinary user, or when a step fails
+ * Builds the files that a Docker daemon starts from: a disk that runs share, and an archive of the same images. Missing
+ * built-in images are built first.
+ * @throws ChaosError 'cannot-run-here' if a program is missing, the user is not root, or a step fails
  */
 export async function buildContainerImages(
   environment: Environment,
@@ -154,7 +156,10 @@ export async function buildContainerImages(
   return requireContainerImages(environment, needed);
 }
 
-/** Trees of ours that are missing are made first. @throws ChaosError 'not-found' for one of other people that is not here */
+/**
+ * Returns the layers of each image. Missing built-in images are built first.
+ * @throws ChaosError 'not-found' if a third-party image is not installed
+ */
 async function prepareImageLayers(
   names: readonly string[],
   environment: Environment,

@@ -21,8 +21,9 @@ interface DockerProblem {
 }
 
 /**
- * What each place for the Docker of a lab has here, and what it lacks: for choosing, and for `chaos doctor`.
- * @param images those that the lab is made of
+ * Checks each way of running a lab's Docker daemon, and lists its missing requirements. Used to choose one, and by
+ * `chaos doctor`.
+ * @param images the images that the lab uses
  */
 export async function checkDockerAvailability(
   needs: KernelRequirements,
@@ -76,7 +77,7 @@ function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
   return { works: false, detail, ...(fix !== undefined && { fix }) };
 }
 
-/** What is built or installed once. */
+/** Checks the components that are built or installed once. */
 function installationProblems(
   images: readonly string[],
   environment: Environment,
@@ -105,7 +106,7 @@ function installationProblems(
   };
 }
 
-/** What stands against containerlab, or against our wires, on the kernel of this machine. */
+/** Returns the host kernel features that containerlab or the links need but that are missing. */
 function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[] {
   const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name: what }) => ({
     what: `the host kernel has no ${what}`,
@@ -114,7 +115,7 @@ function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[]
   return [...problems, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
 }
 
-/** Wires are moved into namespaces of containers that are the machine's. */
+/** Root is needed to move link ends into the namespaces of the host's containers. */
 function privilegeProblems(): readonly DockerProblem[] {
   return process.getuid?.() === 0 ? [] : [{ what: "entering the host's containers requires root" }];
 }

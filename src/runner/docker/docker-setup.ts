@@ -16,14 +16,14 @@ import { requireContainerImages } from './container-images.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What the containers of a run ask of its sandbox. */
+/** The sandbox requirements of a run's containers. */
 export interface DockerSetup {
   readonly sandbox: Pick<SandboxOptions, 'docker' | 'containers'>;
-  /** it has something that does not end with its sandbox: a watchdog sees to it (undo.ndjson) */
+  /** True if the run changes something that outlives its sandbox. A watchdog undoes those changes (undo.ndjson). */
   readonly needsWatchdog: boolean;
 }
 
-/** Write down for the engine where its Docker is: its own file in the directory of the run. */
+/** Writes the location of the run's Docker daemon to a file in the run directory, for the engine. */
 export function prepareDocker({ directory, run }: PreparedRun, environment: Environment): void {
   const { docker, plan } = run;
   if (docker)
@@ -57,7 +57,7 @@ export function resolveDockerSetup(
   { directory, run }: PreparedRun,
   environment: Environment,
 ): DockerSetup {
-  // the engine is beside the lab's processes, and none of them is ours to end
+  // The engine runs next to the lab's processes, and must not end any of them.
   if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
   const { place } = readDockerLocation(directory);

@@ -1,20 +1,19 @@
-/** A clock that is corrected bit by bit is off by less between two looks. */
+/** A clock that is slewed drifts less than this between two polls. */
 const MIN_JUMP_MS = 20;
 const TRIES = 4;
 
-/** What the clocks say, ms. */
+/** Functions that return the time in milliseconds. */
 export interface ClockSources {
-  /** of the machine's wall clock */
   readonly wall: () => number;
-  /** goes on evenly, but not while the machine sleeps */
+  /** Advances evenly, but not while the machine is suspended. */
   readonly monotonic: () => number;
 }
 
 const SYSTEM_CLOCKS: ClockSources = { wall: Date.now, monotonic: () => performance.now() };
 
 /**
- * Sees when the wall clock is set, or the machine has slept. Kernel time stamps of frames are of that clock: until the
- * wire room looks at it again, they are off by as much.
+ * Detects when the wall clock is set or the machine was suspended. Kernel timestamps of frames use that clock, so they
+ * are wrong by the same amount until the link namespace reads the clock again.
  */
 export class ClockJumpDetector {
   readonly #clocks: ClockSources;
@@ -25,7 +24,7 @@ export class ClockJumpDetector {
     this.#offsetMs = this.#measureOffset();
   }
 
-  /** By how much it was set since the last time, ms; 0: it was not. */
+  /** Returns the size of the jump since the last call in milliseconds, or 0 if there was none. */
   poll(): number {
     const offsetMs = this.#measureOffset();
     const jumpMs = Math.round(offsetMs - this.#offsetMs);
@@ -33,7 +32,7 @@ export class ClockJumpDetector {
     return Math.abs(jumpMs) < MIN_JUMP_MS ? 0 : jumpMs;
   }
 
-  /** Whoever is interrupted between two clocks compares two moments: the quickest of some tries counts. */
+  /** Preemption between the two clock reads distorts the offset, so the fastest of several attempts is used. */
   #measureOffset(): number {
     const { wall, monotonic } = this.#clocks;
     let best = { tookMs: Infinity, distanceMs: 0 };

@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import type { OutOfMemory } from '../../events/events.ts';
 import type { SandboxEnd } from './supervise-sandbox.ts';
 
-/** How often a kernel of this machine has ended a process to get memory, for itself or a control group: proc(5), vmstat. */
+/** Returns the number of OOM kills on this machine, including those in cgroups. See vmstat in proc(5). */
 export function readOomKillCount(): number {
   return Number(/^oom_kill (\d+)$/m.exec(readFileSync('/proc/vmstat', 'utf8'))?.[1] ?? 0);
 }
 
 /**
- * Did a run end, or lose a daemon, because there was no memory left?
- * @param said by the kernel that the run was in, beside its messages
+ * Detects whether a run ended, or lost a daemon, because it ran out of memory.
+ * @param kernelOutput the console output of the run's kernel
  */
 export function detectOutOfMemory(
   kernelOutput: string,
@@ -24,7 +24,7 @@ export function detectOutOfMemory(
     const victims = new Set(names.map(([, name = '']) => name));
     return { type: 'out-of-memory', guestMemoryMb, killed: [...victims] };
   }
-  // whom else the machine has ended is not ours to say
+  // The counter covers the whole machine, so it is evidence only if the engine itself was killed.
   if (exit.signal !== 'SIGKILL' || killed !== null || killedMeanwhile === 0) return undefined;
   return { type: 'out-of-memory', guestMemoryMb: null, killed: ['the engine'] };
 }

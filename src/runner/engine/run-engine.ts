@@ -14,18 +14,18 @@ import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
 
 const STALL_AFTER_MS = 30_000;
-/** In one moment of lab time there is something to do for each. */
+/** Each node adds work to a single instant of lab time. */
 const STALL_AFTER_PER_NODE_MS = 200;
 
 export interface EngineEnd {
   readonly footprint: Footprint;
-  /** SHA-256 of events.ndjson, as the engine wrote it */
+  /** The SHA-256 of events.ndjson, as the engine wrote it. */
   readonly digest: string | null;
-  /** the engine failed by a fault of ours: where the details are */
+  /** The path of the details file if the engine had an internal error. */
   readonly bug: string | null;
 }
 
-/** The engine raises the lab and plays the steps, from its start to its end, whichever that is. */
+/** Runs the engine, which starts the lab and executes the timeline. Waits until it ends for any reason. */
 export async function runEngineInSandbox(
   prepared: PreparedRun,
   { environment, interrupts }: Caller,
@@ -67,8 +67,8 @@ export async function runEngineInSandbox(
 }
 
 /**
- * What the sandbox said besides messages explains an end that the engine could not explain itself. Gives the file when
- * that end is our bug: the engine gave up, and neither we nor the watchdog nor the user ended it.
+ * Saves the sandbox's output, which can explain an end that the engine could not report. Returns the file's path for an
+ * internal error: the engine gave up without being stopped by the runner, the watchdog or the user.
  */
 function saveEngineOutput(directory: string, sandbox: Sandbox, end: SandboxEnd): string | null {
   const { exit, killed, done } = end;

@@ -13,19 +13,21 @@ import { startWatchdog } from './start-watchdog.ts';
 
 export interface RunningEngine extends AsyncDisposable {
   readonly sandbox: Sandbox;
-  /** it acts outside of its sandbox, and what it does there is undone by a watchdog */
+  /** True if the run makes changes outside its sandbox, which a watchdog undoes. */
   readonly hasWatchdog: boolean;
-  /** Ends it if it has not ended. Gives what was left outside of the sandbox, and is undone now. */
+  /** Kills the engine if it is still running. Undoes and returns the changes that it left outside the sandbox. */
   end(): Promise<JournalReplayResult>;
 }
 
 export interface EngineProgram {
-  /** under dist/ */
+  /** The path relative to dist/. */
   readonly module: string;
   readonly stallAfterMs: number;
 }
 
-/** Start an engine in the sandbox that run.json says, after the watchdog that outlives it. */
+/**
+ * Starts an engine in the sandbox that run.json specifies. A watchdog, if needed, starts first and outlives the engine.
+ */
 export async function startEngine(
   prepared: PreparedRun,
   program: EngineProgram,

@@ -11,28 +11,33 @@ import { toProcessRef } from '../../undo/refs.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
 import { cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 
-/** Of a run that acts outside a sandbox: it undoes what is left of it when this process or the engine is no more. */
+/** Undoes a run's changes outside the sandbox if this process or the engine dies. */
 export interface Watchdog {
   readonly pid: number;
-  /** To be said as soon as the engine is started: the leader of a session of its own. */
+  /** Call this as soon as the engine has started. The engine is a session leader. */
   engineStarted(pid: number): void;
-  /** The engine has ended, whichever way. Gives what was left and is undone now: nothing after an ordinary end. */
+  /**
+   * Call this after the engine has ended. Returns the leftovers that were undone. There are none after a normal end.
+   */
   end(): Promise<JournalReplayResult>;
 }
 
 export interface WatchdogOptions {
-  /** absolute; the engine's journal is in it */
+  /** The absolute path of the directory that contains the engine's journal. */
   readonly runDirectory: string;
   readonly runs: ActiveRunRegistry;
 }
 
-/** Before the engine is started. It survives this process, closed terminals and ended sessions. */
+/**
+ * Starts the watchdog, which must happen before the engine starts. It survives this process, a closed terminal and the
+ * end of the session.
+ */
 export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Promise<Watchdog> {
   const run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
   const file = runs.add(run);
   const program = join(distDirectory(), 'undo', 'watchdog-main.js');
   const child = spawn(process.execPath, [program, file], {
-    // a session of its own: setsid(2)
+    // Start a new session with setsid(2).
     detached: true,
     cwd: '/',
     env: { PATH: SYSTEM_PATH, LANG: 'C.UTF-8' },
@@ -65,7 +70,7 @@ class WatchdogProcess implements Watchdog {
 
   engineStarted(pid: number): void {
     const engine = readProcess(pid);
-    // what has ended by now has not acted
+    // An engine that has already exited has made no changes.
     if (engine === undefined) return;
     this.#run = { ...this.#run, engine: toProcessRef(engine) };
     writeActiveRun(this.#file, this.#run);
@@ -83,7 +88,7 @@ class WatchdogProcess implements Watchdog {
       readonly type: string;
     };
     if (last.type === 'undone') return { undone: last.undone, failures: last.failures };
-    // somebody has killed it
+    // The watchdog was killed, so undo the changes here.
     return cleanUpAbandonedRun(this.#file, this.#run, 'runner');
   }
 }

@@ -9,24 +9,24 @@ import type { Footprint } from '../machine/fingerprint.ts';
 import type { HostLog } from '../host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
 
-/** How long the engine may take to end in good order once it has been asked. */
+/** The time that the engine gets to shut down cleanly after a stop request. */
 const GRACE_MS = 20_000;
 const POLL_INTERVAL_MS = 500;
 const PROGRESS_INTERVAL_MS = 250;
 
-/** Looking at every process of the machine takes its time: no more than a fiftieth of it all. */
+/** Scanning all processes is slow, so it may use at most 1/50 of the time. */
 const SCAN_PAUSE_FACTOR = 50;
 
-/** what set-up, tear-down and a slow machine may take on top of the lab time */
+/** The time allowed on top of the lab time for setup, teardown and a slow machine. */
 const MARGIN_MS = 10 * 60_000;
-/** Hundreds of routers that meet for the first time are minutes of work, and more beside others. */
+/** The initial convergence of hundreds of routers takes minutes, and longer next to other runs. */
 const MARGIN_PER_NODE_MS = 10_000;
 
-/** A timer of Node that is set for longer (a week of lab time makes a limit of four) fires at once. */
+/** A longer Node.js timer fires immediately. One week of lab time gives a limit of four weeks, which exceeds this. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface SupervisionContext {
-  /** of the run, as people know it */
+  /** The path of the run directory on the host, for messages. */
   readonly directory: string;
   readonly run: RunFile;
   readonly environment: Caller['environment'];
@@ -35,21 +35,24 @@ export interface SupervisionContext {
   readonly hostLog: HostLog;
   readonly interrupts: Interrupts;
   readonly progress: RunProgress;
-  /** it acts outside of its sandbox, and what it does there is undone by a watchdog */
+  /** True if the run makes changes outside its sandbox, which a watchdog undoes. */
   readonly hasWatchdog: boolean;
 }
 
 export interface SandboxEnd {
   readonly exit: SandboxExit;
-  /** why we killed it; null: it ended by itself */
+  /** The reason why the runner killed the sandbox, or null if it ended by itself. */
   readonly killed: string | null;
-  /** it was asked to end before its time */
+  /** True if the engine was asked to stop early. */
   readonly wasStopRequested: boolean;
-  /** the engine said that it was done */
+  /** The engine's `done` message, if it sent one. */
   readonly done: Extract<EngineMessage, { type: 'done' }> | null;
 }
 
-/** Follow a sandbox to its end: messages to the terminal, wall-clock facts to host.ndjson, interrupts to the engine. */
+/**
+ * Supervises a sandbox until it ends. Passes its messages to the progress listener, records host events in host.ndjson,
+ * and forwards interrupts to the engine.
+ */
 export async function superviseSandbox(context: SupervisionContext): Promise<SandboxEnd> {
   const { run, sandbox, footprint, hostLog, interrupts, progress } = context;
   let done: SandboxEnd['done'] = null;
@@ -103,7 +106,10 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
   }
 }
 
-/** Everything has a limit: the scenario's own, or four times what it can take at most. */
+/**
+ * Returns the wall-clock limit of a run: the scenario's limit, or four times its longest possible duration plus a
+ * margin.
+ */
 export function wallLimitMs(
   plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>,
 ): number {
@@ -113,14 +119,14 @@ export function wallLimitMs(
   return Math.min(limitMs, MAX_TIMER_MS);
 }
 
-/** The limits on wall time and lab time. The time in a hold does not count. */
+/** Enforces the limits on wall time and lab time. Time in a hold does not count. */
 class RunTimeLimits implements Disposable {
   readonly #stopper: EngineStopper;
   #wallLeftMs: number;
-  /** in warp an engine that forgot to end would run for years */
+  /** With the warp clock, an engine that fails to stop would run for years of lab time. */
   #labLimitMs: number;
   #sinceMs = 0;
-  /** undefined during a hold */
+  /** Undefined during a hold. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(plan: Plan, stopper: EngineStopper) {
@@ -164,11 +170,14 @@ function parseMessage(line: string): EngineMessage | undefined {
   try {
     return JSON.parse(line) as EngineMessage;
   } catch {
-    return undefined; // cut off by a kill
+    return undefined; // The line was truncated by a kill.
   }
 }
 
-/** Progress is a beat per lab second, thousands a wall second in warp: a few of them say as much. */
+/**
+ * Records engine messages in host.ndjson. Progress beats are throttled, because the warp clock produces thousands per
+ * second.
+ */
 function createMessageRecorder(
   hostLog: HostLog,
   directory: string,
@@ -188,14 +197,14 @@ function createMessageRecorder(
   };
 }
 
-/** The engine knows the directory by another name. */
+/** The runner formats this message, because the engine sees the directory under a different path. */
 function describeLogFailure(code: string, directory: string): string {
   if (code === 'ENOSPC') return `no space left in ${directory}`;
   if (code === 'EDQUOT') return `disk quota exceeded in ${directory}`;
   return `cannot write to events.ndjson in ${directory} (${code})`;
 }
 
-/** Asks the engine to end, waits its grace, kills it; a second interrupt kills at once. */
+/** Asks the engine to stop, and kills it after the grace period. A second interrupt kills it immediately. */
 class EngineStopper {
   readonly #context: SupervisionContext;
   #grace: NodeJS.Timeout | undefined;

@@ -9,10 +9,10 @@ import { readRunFile } from '../run-directory.ts';
 import { removeLab, type LabHolder } from './lab-directory.ts';
 import { LabSocketRelay } from './relay.ts';
 
-/** containers take a second each */
+/** Each container takes about a second to stop. */
 const GRACE_MS = 60_000;
 
-/** Bring the lab in `directory` up and stay until it is told to end; then its directory is removed. */
+/** Starts the lab in `directory` and keeps it running until it is asked to stop. Then removes the directory. */
 export async function holdLab(
   directory: string,
   caller: Caller,
@@ -27,7 +27,7 @@ export async function holdLab(
   try {
     await hold(directory, caller, onReady);
   } catch (error) {
-    // its directory stays: `lab list` says what became of it
+    // The directory stays, so that `chaos lab list` can show the failure.
     writeHolder(directory, { ...holder, failure: errorMessage(error) });
     throw error;
   }
@@ -78,7 +78,7 @@ async function hold(directory: string, caller: Caller, onReady: () => void): Pro
   removeLab(directory);
 }
 
-/** The first signal asks, then there is a grace; the second one kills. */
+/** The first signal requests a stop with a grace period. The second one kills the lab. */
 function stopOnInterrupt(sandbox: Sandbox, { interrupts, log }: Caller): () => void {
   let grace: NodeJS.Timeout | undefined;
   const stopListening = interrupts.listen({

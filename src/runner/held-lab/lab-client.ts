@@ -5,10 +5,10 @@ import { shortSocketPath } from '../../linux/socket/socket-path.ts';
 import type { LabReply, LabRequest } from '../../events/lab-control.ts';
 import type { HeldLab } from './lab-directory.ts';
 
-/** One request to a lab that is up. */
+/** A connection to a running lab, used for one request. */
 export interface LabConnection {
   send(request: LabRequest): void;
-  /** until the lab closes the connection */
+  /** Ends when the lab closes the connection. */
   readonly replies: AsyncIterable<LabReply>;
   close(): void;
 }

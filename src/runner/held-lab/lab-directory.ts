@@ -11,18 +11,18 @@ import { suggestName } from '../../scenario/suggest-name.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A lab that `chaos lab up` holds. Its directory has run.json, control.sock, holder.json, logs/. */
+/** A lab that `chaos lab up` keeps running. Its directory contains run.json, control.sock, holder.json and logs/. */
 export interface HeldLab {
   readonly name: string;
   readonly directory: string;
   readonly socket: string;
-  /** somebody holds it, or is bringing it up; otherwise the lab is gone, and this is what is left of it */
+  /** True while a process is starting or running the lab. Otherwise only the lab's files remain. */
   readonly isHeld: boolean;
-  /** the process that holds it; null while it is being prepared, and when it is gone */
+  /** The process that holds the lab. Null while the lab is being prepared, and after it has ended. */
   readonly pid: number | null;
   readonly file: string;
   readonly startedAt: string;
-  /** why it is gone, as its holder said; null: he did not, or it is not gone */
+  /** The failure that the holder process recorded, if any. */
   readonly failure: string | null;
 }
 
@@ -32,7 +32,7 @@ export interface LabHolder {
   readonly failure: string | null;
 }
 
-/** The directory of all held labs. */
+/** Returns the parent directory of all held labs. */
 export function labsDirectory(environment: Environment): string {
   return userRuntimePath(environment, 'chaos-labs');
 }
@@ -43,7 +43,7 @@ export function makeLabsDirectory(environment: Environment): string {
   return directory;
 }
 
-/** Every lab with a directory, those with a dead holder included. */
+/** Lists every lab that has a directory, including those whose holder process has died. */
 export function listHeldLabs(environment: Environment): HeldLab[] {
   const parent = labsDirectory(environment);
   return listOwnedEntries(parent)
@@ -70,26 +70,26 @@ function readHeldLab(directory: string, name: string): HeldLab[] {
   }
 }
 
-/** Beside its directory, because that comes and goes. */
+/** The lock file is next to the lab directory, because the directory is removed and recreated. */
 export function labLockPath(directory: string): string {
   return join(dirname(directory), `.${basename(directory)}.lock`);
 }
 
 /**
- * Take the name of a lab, for as long as the descriptor is open in whatever process. Undefined where somebody has it: to
- * look and to take are one step.
+ * Atomically reserves a lab's name. The lock lasts while any process has the returned descriptor open. Returns
+ * undefined if the name is taken.
  */
 export function tryLockLab(directory: string): number | undefined {
   return acquireLockFile(labLockPath(directory));
 }
 
-/** What a lab has outside of its processes goes: by who holds it, or once nobody does. */
+/** Removes a lab's files. Only the holder may call this while the lab is held. */
 export function removeLab(directory: string): void {
   removeTree(directory);
   rmSync(labLockPath(directory), { force: true });
 }
 
-/** What a lab that is gone has left; false: somebody has brought it up again since we looked. */
+/** Removes the files of a lab that has ended. Returns false if the lab has been started again in the meantime. */
 export function removeStaleLab(directory: string): boolean {
   const lock = tryLockLab(directory);
   if (lock === undefined) return false;
@@ -98,7 +98,7 @@ export function removeStaleLab(directory: string): boolean {
   return true;
 }
 
-/** The lab that a user means: by name, or the only one there is. */
+/** Finds a running lab by name. Without a name, returns the only running lab. */
 export function findHeldLab(environment: Environment, name: string | undefined): HeldLab {
   const labs = listHeldLabs(environment).filter((lab) => lab.isHeld);
   const names = labs.map((lab) => lab.name);

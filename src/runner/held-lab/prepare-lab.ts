@@ -12,17 +12,17 @@ import { resolveRunSetup, type RunRequest } from '../run.ts';
 import { makeLabsDirectory, tryLockLab } from './lab-directory.ts';
 
 export interface PreparedLab extends PreparedRun {
-  /** whoever has it open holds the lab */
+  /** The descriptor of the lock file. Any process that has it open holds the lab. */
   readonly lock: number;
 }
 
 export interface LabRunOptions extends Omit<PlacementRequest, 'clock'> {
   readonly name: string;
-  /** as the user named it: a lab file or a scenario */
+  /** The lab file or scenario, as the user named it. */
   readonly file: string;
 }
 
-/** A lab without a scenario: a run that stops where its lab is up. */
+/** Creates the request for a lab without a scenario. Such a run goes no further than starting the lab. */
 export function createLabRunRequest(
   { text, topology }: LoadedLab,
   { name, file, driver, docker, kernel }: LabRunOptions,
@@ -35,13 +35,13 @@ export function createLabRunRequest(
   return {
     ...{ name, plan: createEmptyPlan(topology), scenarioText: '', labText: text },
     ...{ noFaults: true, pauseAt: null },
-    // people work with it in their own time
+    // The lab is used interactively, so it runs in real time.
     place: { driver, docker, kernel, clock: 'real' },
     command: ['chaos', 'lab', 'up', file, '--driver', driver],
   };
 }
 
-/** The first steps of such a run; `holdLab` has the others. */
+/** Performs the first steps of a lab run. `holdLab` performs the rest. */
 export async function prepareLab(request: RunRequest, caller: Caller): Promise<PreparedLab> {
   const { name, command, home: client } = request;
   const parts = await resolveRunSetup(request, caller);
@@ -65,7 +65,7 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   return { ...prepared, lock };
 }
 
-/** A plan in which nothing is watched and nothing happens. */
+/** Returns a plan without observers, probes, steps or checks. */
 function createEmptyPlan(topology: Topology): Plan {
   return {
     schema: 'chaos.plan/1',

@@ -13,11 +13,11 @@ import {
 
 export interface RegisteredRun extends Disposable {
   readonly name: string;
-  /** where `chaos lab` commands connect */
+  /** The socket that `chaos lab` commands connect to. */
   readonly socket: string;
 }
 
-/** Makes a held run known to `chaos lab list|shell|exec`, under a free name that starts with `wanted`. */
+/** Registers a held run for `chaos lab list|shell|exec`, under a free name that starts with `baseName`. */
 export function registerHeldRun(
   runDirectory: string,
   baseName: string,

@@ -6,22 +6,22 @@ import type { Sandbox } from '../../kernel/sandbox.ts';
 import type { EngineMessage } from '../../events/engine-message.ts';
 import { encodeRelayEnd, encodeRelayLines, type RelayLine } from '../../events/relay-line.ts';
 
-/** Joins whoever connects to a lab's socket with the lab, through the standard streams of its engine. */
+/** Relays connections on a lab's socket to the lab, through the standard streams of its engine. */
 export class LabSocketRelay {
   readonly #sandbox: Sandbox;
   readonly #connections = new Map<number, Socket>();
   readonly #onRequest: ((line: string) => void) | undefined;
   #lastConnectionId = 0;
-  /** the first of them has been sent, and not been heard yet */
+  /** The send queue. Its first line has been sent but not yet acknowledged. */
   #queue: readonly RelayLine[] = [];
 
-  /** @param onRequest sees each line of a client before the lab does */
+  /** @param onRequest called with each line from a client before the lab receives it */
   constructor(sandbox: Sandbox, onRequest?: (line: string) => void) {
     this.#sandbox = sandbox;
     this.#onRequest = onRequest;
   }
 
-  /** Resolves when it listens, with a function that closes the socket and its connections. */
+  /** Starts listening. Resolves to a function that closes the socket and its connections. */
   async listen(socketPath: string): Promise<() => void> {
     rmSync(socketPath, { force: true });
     const server = createServer((socket) => this.#accept(socket));
@@ -72,7 +72,7 @@ export class LabSocketRelay {
       this.#enqueue(encodeRelayLines(conversation, Buffer.from(`${line}\n`)));
     });
     requests.on('error', () => undefined);
-    // `close` follows
+    // A `close` event follows the error.
     socket.on('error', () => undefined);
     socket.once('close', () => {
       if (this.#connections.delete(conversation)) this.#enqueue([encodeRelayEnd(conversation)]);

@@ -21,18 +21,22 @@ export interface RunHoldsContext {
   readonly hostLog: HostLog;
   readonly progress: RunProgress;
   readonly environment: Caller['environment'];
-  /** called when the engine is told to leave a hold */
+  /** Called when the engine is released from a hold. */
   readonly onRelease: (cause: HoldCause) => void;
 }
 
-/** Tells the engine to hold the lab after its last event. `RunHolds` releases it at once unless the run has failed. */
+/**
+ * Tells the engine to hold the lab after its last event. `RunHolds` releases it immediately unless the run has failed.
+ */
 export function requestKeepLab(runDirectory: string): Disposable {
   const path = join(runDirectory, KEEP_LAB_FILE);
   writeFileSync(path, '');
   return { [Symbol.dispose]: () => rmSync(path, { force: true }) };
 }
 
-/** The runner's side of engine/lab-hold.ts. It lists a held lab, relays commands to it, and records them in host.ndjson. */
+/**
+ * The runner's side of a lab hold. It registers the held lab, relays commands to it, and records them in host.ndjson.
+ */
 export class RunHolds implements Disposable {
   readonly #context: RunHoldsContext;
   readonly #relay: LabSocketRelay;
@@ -46,12 +50,12 @@ export class RunHolds implements Disposable {
     this.#relay = new LabSocketRelay(context.sandbox, (line) => this.#record(line));
   }
 
-  /** undefined: the lab is not held */
+  /** Undefined if the lab is not held. */
   get cause(): HoldCause | undefined {
     return this.#cause;
   }
 
-  /** Returns false for a message that has nothing to do with a hold. */
+  /** Returns false for a message that is not related to a hold. */
   handleMessage(message: EngineMessage): boolean {
     this.#relay.handleMessage(message);
     if (message.type === 'held') {
@@ -64,7 +68,7 @@ export class RunHolds implements Disposable {
     return ['held', 'talk', 'heard'].includes(message.type);
   }
 
-  /** A paused run goes on. After any other hold the engine ends the lab. */
+  /** Ends the hold. A paused run continues. After any other hold, the engine stops the lab. */
   release(): void {
     const cause = this.#cause;
     if (cause === undefined) return;
@@ -96,7 +100,7 @@ export class RunHolds implements Disposable {
     this.#cleanups.push(progress.offerResume(() => this.release()));
   }
 
-  /** undefined: the run has not failed, so its lab is not kept */
+  /** Returns undefined if the run has not failed, so its lab is not kept. */
   #holdReason(cause: HoldCause): string | undefined {
     const { directory, run, hostLog } = this.#context;
     if (run.holdAtNs !== undefined) return 'paused for chaos debug';

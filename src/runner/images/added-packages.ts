@@ -11,15 +11,14 @@ import {
 import type { ImageManifest } from '../../image/manifest.ts';
 import type { TopologyNode } from '../../lab/topology.ts';
 
-/** A node and the tree of its image. */
 export interface NodeWithImage {
   readonly node: TopologyNode;
   readonly tree: ImageManifest;
 }
 
 /**
- * The same with the packages that the lab file gives to its nodes. What is not locked yet is from then on.
- * @param isRenewed versions are those that the archive has now
+ * Extends the nodes' images with the packages that the lab file adds. New packages are added to the lock file.
+ * @param shouldUpdate use the newest versions in the archive instead of the locked ones
  */
 export async function withAddedPackages(
   nodes: readonly NodeWithImage[],

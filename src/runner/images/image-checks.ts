@@ -20,11 +20,11 @@ import { packageRoot } from '../../kernel/package-paths.ts';
 import { findProgram } from '../../kernel/find-program.ts';
 import { images } from '../../service/registry.ts';
 
-/** What the making of our images, and the fetching of other people's, runs on this machine; with its Debian package. */
+/** The host programs that an image build runs, with their Debian packages. */
 const BUILD_PROGRAMS = { 'apt-get': 'apt', npm: 'npm' };
 const ROOTLESS_BUILD_PROGRAMS = { ...BUILD_PROGRAMS, newuidmap: 'uidmap' };
 
-/** Every run needs these, besides the images of its nodes. */
+/** Every run needs these in addition to the images of its nodes. */
 export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IMAGE].map(
   (name) => ({
     name,
@@ -32,12 +32,12 @@ export const ENGINE_IMAGES: readonly BuiltInImageName[] = [BASE_IMAGE, ENGINE_IM
   }),
 );
 
-/** Who can build images here: this user (perhaps after installing packages), only root, or nobody. */
+/** The account that can build images here. `user` may first have to install packages. */
 export type ImageBuilder = 'user' | 'root' | 'nobody';
 
 /**
- * For `chaos doctor`: the images of ours that these plans need, or all of them without any, and whether others can be had.
- * What is missing is made by the first run that needs it; only who names his scenarios is told to do it before.
+ * Returns the `chaos doctor` checks for the built-in images that these plans need, or for all of them without plans.
+ * The first run builds a missing image, so a fix is suggested only if the user named scenarios.
  */
 export function imageChecks(
   plans: readonly Plan[] | undefined,
@@ -72,7 +72,10 @@ export function imageChecks(
   });
 }
 
-/** `fixCommands` puts sudo before a command that is not `chaos`. sudo resets PATH, which may be the only way to Node and npm. */
+/**
+ * `fixCommands` puts sudo before a command that is not `chaos`. sudo resets PATH, which may be the only way to find
+ * Node.js and npm.
+ */
 function buildCommand(builder: ImageBuilder): readonly string[] {
   if (builder !== 'root') return ['chaos', 'images', 'build'];
   const main = join(packageRoot, 'dist', 'cli', 'main.js');
@@ -80,7 +83,7 @@ function buildCommand(builder: ImageBuilder): readonly string[] {
   return ['env', path, 'node', main, 'images', 'build'];
 }
 
-/** The images without which these plans cannot run. Without plans, the images of the smallest lab. */
+/** Returns the images that these plans need. Without plans, returns the images of the smallest lab. */
 export function requiredImages(plans: readonly Plan[] | undefined): readonly BuiltInImageName[] {
   if (plans === undefined) return [...ENGINE_IMAGES, { name: 'linux', release: DEFAULT_RELEASE }];
   const startsLab = plans.some(({ topology }) => topology.attached === undefined);
@@ -92,7 +95,7 @@ function allImages(): readonly BuiltInImageName[] {
 }
 
 function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] {
-  // a lab that runs already has its own
+  // An existing lab needs no images from chaos.
   const labs = plans.map(({ topology }) => topology).filter((lab) => lab.attached === undefined);
   const names = labs.flatMap(({ nodes }) =>
     nodes.flatMap((node) => {
@@ -103,9 +106,9 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
   return [...new Set(names)].sort().flatMap((name) => parseBuiltInName(name) ?? []);
 }
 
-/** Whether packages of Debian can be had: of them images are made, and the embedded kernel. */
+/** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */
 export async function archiveCheck(): Promise<DoctorCheck> {
-  // other commands do without what it loads
+  // Only `chaos doctor` needs this module.
   const { checkDebianArchive: tryArchive } = await import('../../image/try-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
@@ -117,7 +120,7 @@ export async function archiveCheck(): Promise<DoctorCheck> {
   return { ...check, ok: false, detail: formatFailure(failure) };
 }
 
-/** Tries the sandbox and the programs of an image build. */
+/** Tests the sandbox and the programs of an image build. */
 export async function imageBuildCheck(
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<{ readonly check: DoctorCheck; readonly builder: ImageBuilder }> {
@@ -136,7 +139,7 @@ export async function imageBuildCheck(
     const detail = `you cannot build images in a user namespace (${refusal}). chaos doctor --fix SCENARIO builds them with sudo`;
     return { check: { ...check, detail }, builder: 'root' };
   }
-  // Only doctor needs this module.
+  // Only `chaos doctor` needs this module.
   const { tryImageBuild } = await import('../../image/try-build.ts');
   const failure = await tryImageBuild(environment).catch((error: unknown) => ({
     reason: errorMessage(error),
@@ -163,7 +166,7 @@ function formatFailure({
   readonly reason: string;
   readonly hint?: string | undefined;
 }): string {
-  // apt 3 prints deprecation warnings before the error.
+  // Skip the deprecation warnings that apt 3 prints before the error.
   const lines = reason.split('\n').map((line) => line.trim());
   const cause = lines.find((line) => !line.includes('deprecated option')) ?? lines[0] ?? '';
   return hint === undefined ? cause : `${cause}: ${hint}`;

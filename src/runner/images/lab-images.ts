@@ -24,12 +24,14 @@ import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The release whose base is the engine's own root in the embedded kernel, whatever the nodes are made of. */
+/**
+ * The Debian release of the engine's root filesystem in the embedded kernel. It does not depend on the nodes' images.
+ */
 export const ENGINE_RELEASE = 'bookworm';
 
 /**
- * The file trees of a lab's nodes, those of an earlier run (`repeats`) where they are still here: what is missing is made first,
- * unless the user has enough of it. undefined: its driver has images of its own.
+ * Returns the images of a lab's nodes. Reuses those of an earlier run (`repeats`) if they are still installed. Missing
+ * images are built first, which an interrupt can abort. Returns undefined if the driver has its own images.
  */
 export async function prepareLabImages(
   topology: Topology,
@@ -55,9 +57,9 @@ export async function prepareLabImages(
 }
 
 /**
- * The tree of each node; those of ours that are missing are made first.
- * @param lock of the packages that nodes have beside their images; default: that of the lab file
- * @throws ChaosError 'cannot-run-here' when one cannot be made
+ * Returns the image of each node. Missing built-in images are built first.
+ * @param lock the locked versions of the nodes' extra packages. Default: the lab's lock file.
+ * @throws ChaosError 'cannot-run-here' if an image cannot be built
  */
 export async function ensureLabImages(
   topology: Topology,
@@ -79,7 +81,7 @@ export async function ensureLabImages(
   return { trees, ofNode };
 }
 
-/** Without the packages that the lab file adds. */
+/** Returns the image of each node, without the packages that the lab file adds. */
 export async function ensureNodeImages(
   topology: Topology,
   options: StoreOptions,
@@ -114,7 +116,9 @@ export async function ensureNodeImages(
   });
 }
 
-/** Does a run of the lab take it: for a node, with or without its packages, or for the engine? */
+/**
+ * Returns true if a run of the lab uses the image: for a node, with or without its extra packages, or for the engine.
+ */
 export function isImageUsedBy({ nodes }: Topology, tree: ImageManifest): boolean {
   if (tree.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(tree.name))
     return true;
@@ -134,7 +138,10 @@ export function isImageUsedBy({ nodes }: Topology, tree: ImageManifest): boolean
   });
 }
 
-/** Where the Node is that runs the engine in the embedded kernel; undefined: this machine's own does. */
+/**
+ * Returns the directory of the Node.js binary that runs the engine in the embedded kernel. Undefined means the host's
+ * Node.js.
+ */
 export function findEngineNodeDirectory(environment: Environment): string | undefined {
   const engine = listUsableImages(environment, 'embedded').find(
     ({ name }) => name === ENGINE_IMAGE,
@@ -143,7 +150,7 @@ export function findEngineNodeDirectory(environment: Environment): string | unde
   return layer && join(layer, 'bin');
 }
 
-/** What a sandbox is started with; nobody removes it until `held` is disposed of. */
+/** Returns the sandbox options for the images, and protects their layers from removal until `held` is disposed. */
 export function holdImages(
   images: LabImages,
   environment: Environment,
@@ -155,7 +162,7 @@ export function holdImages(
   return { given: { layers, ...(node !== undefined && { node }) }, held };
 }
 
-/** Directories of all layers that a run needs, that of the engine's own root first. */
+/** Returns the directories of all layers that a run needs, starting with the engine's root filesystem. */
 export function layerDirectories(
   images: LabImages,
   environment: Environment,
@@ -177,7 +184,7 @@ export function layerDirectories(
   });
 }
 
-/** The order in which the embedded kernel is given the layers of a run. Each layer occurs once. */
+/** Returns a run's layers in the order in which the embedded kernel receives them. Each layer occurs once. */
 export function layerOrder(base: readonly string[], images: LabImages): readonly string[] {
   const nodeLayers = Object.values(images.trees).flatMap(({ layers }) => layers);
   return [...new Set([...base, ...nodeLayers.sort()])];

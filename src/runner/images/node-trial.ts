@@ -14,7 +14,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const TIMEOUT_MS = 120_000;
 
 /**
- * For `chaos doctor`: starts the engine's sandbox as a run does, and runs a program from the base image in it.
+ * Starts the engine's sandbox as a run does, and runs a program from the base image in it. Used by `chaos doctor`.
  * @param canBuild whether a run could build the images that are missing
  */
 export async function tryNode(

@@ -19,13 +19,13 @@ import {
 } from '../../linux/process/processes.ts';
 
 const GRACE_MS = 2000;
-/** A process that has been killed ends when it gets to run: on a busy machine hundreds of them take their time. */
+/** A killed process only exits when it is scheduled. On a busy machine, hundreds of them take a while. */
 const KILLED_GRACE_MS = 60_000;
 const POLL_INTERVAL_MS = 50;
 
 /**
- * What a run could change on the host outside of its directory: what bears our names (interfaces, named namespaces,
- * mounts, temporary directories), and how the machine's own network and kernel are set (`facts`).
+ * The host state that a run could change outside its directory: interfaces, named namespaces, mounts and temporary
+ * directories with chaos names, and the host's network and kernel settings (`facts`).
  */
 export interface HostState {
   readonly facts: HostSettings;
@@ -48,18 +48,19 @@ export async function readHostState(
   };
 }
 
-/** What mkdtemp makes of our prefix. */
+/** Matches the names that mkdtemp creates from the chaos prefix. */
 const CHAOS_TEMP_DIRECTORY = /^chaos-[A-Za-z0-9]{6}$/;
 
 /**
- * The state after a run, without the changes that other programs made. It differs from `before` only if something can be named
- * as left behind. For example, another program may remove a temporary directory or a mount that was there before the run.
+ * Returns the state after a run, without the changes that other programs made. It differs from `before` only if there
+ * is an identifiable leftover. For example, another program may remove a temporary directory or a mount that existed
+ * before the run.
  */
 export function withoutUnrelatedChanges(before: HostState, after: HostState): HostState {
   return findLeftovers(before, after).length === 0 ? before : after;
 }
 
-/** SHA-256 over the whole state, 16 hex digits */
+/** Returns the first 16 hex digits of the state's SHA-256. */
 export function hashHostState(state: HostState): string {
   return createHash('sha256').update(JSON.stringify(state)).digest('hex').slice(0, 16);
 }
@@ -69,7 +70,7 @@ function listChaosTempFiles(directory: string): string[] {
     listDirectory(directory)
       .filter((name) => CHAOS_TEMP_DIRECTORY.test(name))
       .map((name) => `${directory}/${name}`)
-      // other users run labs, too
+      // Other users may be running labs too.
       .filter(isOwnedEntry)
   );
 }
@@ -96,27 +97,27 @@ function findLeftovers(before: HostState, after: HostState): string[] {
 
 const NAMESPACE_KINDS = ['net', 'pid', 'mnt'] as const;
 
-/** The namespaces that some process is in. */
+/** Returns the namespaces that contain at least one process. */
 export function namespacesInUse(): ReadonlySet<string> {
   const pids = ['self' as const, ...listProcesses().map(({ pid }) => pid)];
   const all = pids.flatMap((pid) => NAMESPACE_KINDS.map((kind) => readNamespaceId(pid, kind)));
   return new Set(all.filter((namespace) => namespace !== undefined));
 }
 
-/** Remembers every process and namespace that was seen below a sandbox, to look for them when it has ended. */
+/** Tracks every process and namespace seen below a sandbox, to check that none remains after it has ended. */
 export class Footprint {
   readonly #sandbox: number;
   readonly #namespaces = new Set<string>();
   readonly #processes = new Map<number, string>();
   readonly #existingNamespaces: ReadonlySet<string>;
 
-  /** @param others namespaces that were in use before: who is in them is not of this sandbox */
+  /** @param existingNamespaces the namespaces in use before the run. Their processes do not belong to this sandbox. */
   constructor(sandboxPid: number, existingNamespaces: ReadonlySet<string>) {
     this.#sandbox = sandboxPid;
     this.#existingNamespaces = existingNamespaces;
   }
 
-  /** Look now; called while the sandbox runs. */
+  /** Records the current processes and namespaces. Call it periodically while the sandbox runs. */
   scan(): void {
     for (const { pid, startTicks } of descendants(this.#sandbox, listProcesses())) {
       if (this.#processes.get(pid) === startTicks) continue;
@@ -129,7 +130,7 @@ export class Footprint {
     }
   }
 
-  /** Processes that are still there. */
+  /** Returns the sandbox's processes that are still alive. */
   remaining(): ProcessInfo[] {
     return listProcesses().filter((entry) => entry.state !== 'Z' && this.#belongsToSandbox(entry));
   }
@@ -147,11 +148,11 @@ export class Footprint {
 
 export interface HostStateAfterRun {
   readonly state: HostState;
-  /** what is left of the run; empty: clean */
+  /** The leftovers of the run. Empty if the host is clean. */
   readonly leftovers: readonly string[];
 }
 
-/** How a run left the host, once the kernel has had a moment to finish. */
+/** Reads the host state after a run, and gives the kernel some time to finish its cleanup. */
 export async function readStateAfterRun(
   before: HostState,
   runDirectory: string,

@@ -5,12 +5,12 @@ import { readOrDefault, isResourceExhausted } from '../../linux/fs/read-or-defau
 import { withSystemPath } from '../../linux/paths/system-path.ts';
 
 /**
- * What the host's network and kernel are set to, as lines of text by what they are about; each begins with the device
- * that it is on, where it is on one. A part that this user may not read, or that has no tool here, is left out.
+ * The host's network and kernel settings, as text lines by category. A line that belongs to a device starts with the
+ * device name. A category is omitted if this user cannot read it or its tool is missing.
  */
 export type HostSettings = Readonly<Record<string, readonly string[]>>;
 
-/** Interfaces of ours belong into a sandbox, never onto the host. */
+/** Matches the interfaces that chaos creates. They belong in a sandbox, never on the host. */
 export const CHAOS_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
 
 type CommandJsonObject = Readonly<Record<string, unknown>>;
@@ -21,11 +21,11 @@ export async function readHostSettings(): Promise<HostSettings> {
   return facts;
 }
 
-/** Of several runs one after the other, how one left the machine is how the next one found it. */
+/** For consecutive runs, the state after one run is reused as the state before the next. */
 const RECENT_MS = 200;
 let latest: { readonly facts: HostSettings; readonly atMs: number } | undefined;
 
-/** What was read a moment ago, or is read now. */
+/** Returns the settings that were read a moment ago, or reads them now. */
 export async function readRecentHostSettings(): Promise<HostSettings> {
   const isRecent = latest !== undefined && performance.now() < latest.atMs + RECENT_MS;
   return isRecent && latest !== undefined ? latest.facts : readHostSettings();
@@ -33,7 +33,7 @@ export async function readRecentHostSettings(): Promise<HostSettings> {
 
 async function collectSettings(): Promise<HostSettings> {
   const [links, v4, v6, qdiscs, nft] = await Promise.all([
-    // with the details of their links
+    // `-d` includes the link details.
     runForJson(['ip', '-j', '-d', 'address', 'show']),
     readRouting('-4'),
     readRouting('-6'),
@@ -59,13 +59,13 @@ async function collectSettings(): Promise<HostSettings> {
   );
 }
 
-/** What is different: '- route eth0 default via 10.0.0.1', '+ qdisc eth0 ...'. */
+/** Returns the differences: '- route eth0 default via 10.0.0.1', '+ qdisc eth0 ...'. */
 export function diffHostSettings(before: HostSettings, after: HostSettings): readonly string[] {
   return Object.entries(before).flatMap(([name, previousLines]) => {
     const currentLines = after[name];
     if (currentLines === undefined) return [`? ${name}: readable before the run, but not after it`];
     const knownDevices = listDevices(before);
-    // a sandbox has mounts of its own: those of the machine come and go with other people's work
+    // A sandbox has private mounts, so a host mount that disappears was removed by another program.
     const removed =
       name === 'mount' ? [] : previousLines.filter((line) => !currentLines.includes(line));
     const added = currentLines.filter(
@@ -83,8 +83,8 @@ function listDevices(facts: HostSettings): readonly string[] {
 }
 
 /**
- * Others work on this machine too: what they make new (an interface and all that is on it, a mount, a table of rules)
- * is not ours unless it bears our name. What was there before is everybody's.
+ * Other programs also use this machine. A new interface with its settings, a new mount or a new nftables table is
+ * attributed to the run only if it has a chaos name. Changes to existing objects always count.
  */
 function isAttributableToRun(name: string, line: string, knownDevices: readonly string[]): boolean {
   if (line.includes('chaos')) return true;
@@ -109,7 +109,7 @@ interface RoutesAndRules {
   readonly rules: readonly CommandJsonObject[];
 }
 
-/** Two questions to one ip(8), which answers each in a line. */
+/** Sends two commands to one ip(8) process, which prints one line for each. */
 async function readRouting(family: '-4' | '-6'): Promise<RoutesAndRules | undefined> {
   const commands = 'route show table all\nrule show\n';
   const text = await tryRun(['ip', family, '-j', '-batch', '-'], commands);
@@ -125,7 +125,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** What a program prints; undefined when it is not there or fails. */
+/** Returns a program's output, or undefined if it is missing or fails. */
 function tryRun(argv: readonly string[], input: string = ''): Promise<string | undefined> {
   const [program = '', ...args] = argv;
   return new Promise((resolve) => {
@@ -133,12 +133,12 @@ function tryRun(argv: readonly string[], input: string = ''): Promise<string | u
     const child = execFile(program, args, options, (error, stdout) => {
       resolve(error === null ? stdout : undefined);
     });
-    // one that is not there, or asks nothing, has closed it
+    // A program that is missing or reads no input has closed the pipe.
     child.stdin?.on('error', () => undefined).end(input);
   });
 }
 
-/** without what a cable does by itself: carrier, operational state, counters */
+/** Omits the carrier, the operational state and the counters, which change by themselves. */
 function linkLine(link: CommandJsonObject): string {
   const flags = (link['flags'] as readonly string[]).filter(
     (flag) => flag === 'UP' || flag === 'PROMISC',
@@ -155,7 +155,7 @@ function linkLine(link: CommandJsonObject): string {
   );
 }
 
-/** without lifetimes, which run */
+/** Omits the lifetimes, which count down. */
 function addressLines(link: CommandJsonObject): readonly string[] {
   return (link['addr_info'] as readonly CommandJsonObject[]).map((info) =>
     joinFields(
@@ -167,7 +167,7 @@ function addressLines(link: CommandJsonObject): readonly string[] {
   );
 }
 
-/** without what the kernel counts or times (cache entries, expiry) */
+/** Omits the kernel's counters and timers (cache entries, expiry). */
 function routeLine(route: CommandJsonObject): string {
   const { dev = '-', ...rest } = route;
   const kept = [
@@ -217,7 +217,7 @@ async function filterLines(qdisc: CommandJsonObject): Promise<readonly string[]>
   return (await Promise.all(lines)).flat();
 }
 
-/** without handles and counters, and what sets learn from packets */
+/** Omits handles, counters and set elements, which packets can add. */
 function nftLines(object: CommandJsonObject): readonly string[] {
   if ('metainfo' in object) return [];
   return [
@@ -238,7 +238,10 @@ const SYSCTLS: readonly string[] = [
   'vm',
 ];
 
-/** Two change by themselves; who reads the third makes every CPU add up its statistics, and waits for all. */
+/**
+ * The first two change by themselves. Reading the third makes every CPU update its statistics, and waits for all of
+ * them.
+ */
 const IGNORED_SYSCTLS: readonly string[] = [
   'kernel/ns_last_pid',
   'kernel/perf_event_max_sample_rate',
@@ -254,7 +257,7 @@ function sysctlLines(directory: string): readonly string[] {
       return [`${key} = ${readFileSync(join(path, name), 'utf8').trim()}`];
     } catch (error) {
       if (isResourceExhausted(error)) throw error;
-      return []; // a directory, write-only, or not set yet
+      return []; // The entry is a directory, is write-only, or is not set yet.
     }
   });
 }

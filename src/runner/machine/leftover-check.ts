@@ -11,8 +11,8 @@ import {
 import { readRecentHostSettings } from './host-settings.ts';
 
 /**
- * See what the machine is like before a run, and the nodes of a lab that runs already. The function then looks for what the run
- * has left behind.
+ * Takes a snapshot of the machine, and of the nodes of an existing lab, before a run. The returned function records the
+ * run's leftovers.
  */
 export async function startLeftoverCheck(
   { directory, run }: PreparedRun,

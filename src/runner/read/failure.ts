@@ -6,18 +6,18 @@ import { toPinnedPlan } from '../../why/pinned-plan.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { readRerunRequest, type RerunRequest } from './replay.ts';
 
-/** A check that failed in a stored run, with what it takes to run that again. */
+/** A check that failed in a stored run, with the data needed to repeat the run. */
 export interface StoredFailure {
   readonly directory: string;
   readonly check: string;
-  /** of the run's events */
+  /** The checksum of the run's event log. */
   readonly digest: string;
   readonly rerun: RerunRequest;
   readonly pinned: Plan;
 }
 
 /**
- * @param name undefined: the only check that failed
+ * @param name the check name. Undefined selects the only failed check.
  * @throws ChaosError 'usage' | 'not-found'
  */
 export function readFailure(directory: string, name: string | undefined): StoredFailure {

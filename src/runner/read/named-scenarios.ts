@@ -20,7 +20,7 @@ interface NamedScenario {
   readonly tags: readonly string[];
 }
 
-/** Scenario files under ./scenarios, and the bundled scenarios. */
+/** Lists the scenario files under ./scenarios, and the bundled scenarios. */
 export function listScenarios(cwd: string): NamedScenario[] {
   const directories = new Set([resolve(cwd, 'scenarios'), BUNDLED_DIRECTORY]);
   return [...directories]
@@ -29,7 +29,7 @@ export function listScenarios(cwd: string): NamedScenario[] {
     .map((path) => describeScenario(path, cwd));
 }
 
-/** The absolute path of each bundled scenario, by name. A bundled scenario has the name of its file. */
+/** Returns the absolute path of each bundled scenario, by name. A bundled scenario has the name of its file. */
 export function bundledScenarios(): ReadonlyMap<string, string> {
   const files = readOrDefault([], () => readdirSync(BUNDLED_DIRECTORY)).filter(hasYamlExtension);
   return new Map(
@@ -37,7 +37,7 @@ export function bundledScenarios(): ReadonlyMap<string, string> {
   );
 }
 
-/** The scenario name in a short form such as `scenarios/flaky-wan.yml`, or undefined for any other path. */
+/** Returns the scenario name in a short form such as `scenarios/flaky-wan.yml`, or undefined for any other path. */
 export function shortName(argument: string): string | undefined {
   const { folder, name, extension } = SHORT_FORM.exec(argument)?.groups ?? {};
   return folder !== undefined && extension === undefined ? undefined : name;
@@ -107,14 +107,19 @@ export function findScenarioFile(
   return relative(cwd, bundled);
 }
 
-/** The user's files for this name, valid or not: in the working directory, in scenarios/ and in a directory of that name. */
+/**
+ * Returns the user's files for this name, valid or not: in the working directory, in scenarios/ and in a directory of
+ * that name.
+ */
 function localFiles(name: string, cwd: string): string[] {
   return ['.', 'scenarios', name]
     .flatMap((directory) => ['yml', 'yaml'].map((type) => join(directory, `${name}.${type}`)))
     .filter((file) => mayExist(resolve(cwd, file)));
 }
 
-/** A file of the user that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add. */
+/**
+ * Finds a user's file that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add.
+ */
 function similarFile(name: string, cwd: string): string | undefined {
   const normalize = (file: string): string =>
     stripYamlExtension(file.replace(/\.txt$/iu, ''))

@@ -4,26 +4,26 @@ import type { PlacementRequest } from '../driver.ts';
 import type { RunRequest } from '../run.ts';
 import { planScenario, type PlanFromFiles, type LabInputs } from './read-plan.ts';
 
-/** One run of many: a scenario with a seed and parameters. */
+/** One run of a batch: a scenario with a seed and parameters. */
 export interface PlannedRun {
-  /** `flaky-wan[loss=30%] seed 3` */
+  /** For example, `flaky-wan[loss=30%] seed 3`. */
   readonly label: string;
-  /** names its directory: `flaky-wan-loss=30%-3` */
+  /** The name of the run directory, such as `flaky-wan-loss=30%-3`. */
   readonly name: string;
   readonly inputs: Omit<PlanFromFiles, 'scenario'> & {
     readonly scenario: Pick<Scenario, 'file' | 'text'>;
   };
-  /** parameters of this cell, `--set` and sweep together */
+  /** The parameters of this run, from `--set` and the sweep. */
   readonly set: Readonly<Record<string, string>>;
-  /** `--image` */
+  /** The image replacements from `--image`. */
   readonly images: Readonly<Record<string, string>>;
-  /** of a run that is made again: where and how it ran, whatever is asked of the others */
+  /** For a rerun: the settings of the original run, which override those of the command. */
   readonly asBefore?:
     | (Pick<PlacementRequest, 'driver' | 'kernel' | 'clock'> & Pick<RunRequest, 'noFaults'>)
     | undefined;
 }
 
-/** The runs that a scenario is asked for; every one is planned before the first starts. */
+/** Plans all requested runs of a scenario. Every run is planned before the first one starts. */
 export async function planRuns(
   scenario: Scenario,
   { driver, images, host, ...sweep }: SweepOptions & LabInputs,
@@ -35,7 +35,7 @@ export async function planRuns(
   return plannedRuns;
 }
 
-/** Each has a directory of its own: two files may give one name, as a copy does that nobody renamed. */
+/** Gives each run a unique directory name. Two scenario files can have the same name, for example after copying. */
 export function withUniqueNames(plannedRuns: readonly PlannedRun[]): readonly PlannedRun[] {
   const taken = new Set(plannedRuns.map(({ name }) => name));
   const usedNames = new Set<string>();
@@ -56,7 +56,7 @@ export function withUniqueNames(plannedRuns: readonly PlannedRun[]): readonly Pl
   });
 }
 
-/** One run of a scenario, whatever else its file sweeps. */
+/** Plans a single run of a scenario, regardless of its sweep. */
 export async function planRun(
   scenario: Scenario,
   { params: set, values, seed }: SweepCell,
@@ -76,7 +76,6 @@ function toFileName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9=%._+-]/g, '_');
 }
 
-/** What a cell asks of its run. */
 export function createRunRequest(
   { name, inputs, set, images }: PlannedRun,
   place: PlacementRequest,

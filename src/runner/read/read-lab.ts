@@ -25,13 +25,13 @@ export interface LoadedLab {
   readonly topology: Topology;
 }
 
-/** What the reading of a lab has to know of the machine that it is to run on. */
+/** The machine that will run a lab, as far as the lab reader needs to know it. */
 export interface TargetMachine {
   readonly trees: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
 }
 
-/** The text of a file that a user named; `what` says in the error what was looked for. */
+/** Reads a file that the user named. `description` names the file in error messages. */
 export function readUserFile(path: string, description: string): string {
   try {
     return readTextFile(path, { what: description });
@@ -47,14 +47,17 @@ export function readUserFile(path: string, description: string): string {
   }
 }
 
-/** What lies where a file was looked for, by nearly the same name; undefined where it is there. */
+/** Finds a file with a similar name in the same directory. Returns undefined if the path itself exists. */
 function findSimilarFile(path: string): string | undefined {
   if (existsSync(path) || !existsSync(dirname(path))) return undefined;
   const name = suggestName(basename(path), readdirSync(dirname(path)));
   return name === undefined ? undefined : join(dirname(path), name);
 }
 
-/** What `${NAME}` in a lab file stands for: as for containerlab the variables of the shell, below those of a scenario. */
+/**
+ * Returns the values for `${NAME}` in a lab file. As in containerlab, they come from the environment. The scenario's
+ * variables override them.
+ */
 export function labVariables(
   scenarioVariables: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string | undefined>> {
@@ -86,7 +89,7 @@ export function readLab(
     },
   });
   map.requireUsed(path);
-  // what is wrong in it is found before a run needs it
+  // Report errors in the lock file before a run needs it.
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);
   const notHonoured = [
     ...topology.notHonoured,

@@ -18,27 +18,30 @@ export interface PlanInputs extends LabInputs {
 }
 
 export interface LabInputs {
-  /** default: this machine */
+  /** Default: this machine. */
   readonly host?: TargetMachine | undefined;
-  /** default: netns */
+  /** Default: netns. */
   readonly driver?: string | undefined;
-  /** `--image`: over those of the scenario */
+  /** The replacements from `--image`, which override those of the scenario. */
   readonly images?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A plan with the texts that it was made from. */
+/** A plan with its source texts. */
 export interface PlanFromFiles {
   readonly scenario: Scenario;
   readonly labText: string;
   readonly plan: Plan;
 }
 
-/** A scenario as far as it can be read without its lab; `-` is standard input. */
+/** Reads a scenario without its lab. `-` is standard input. */
 export function readScenarioFile(file: string): Scenario {
   return readScenario(readUserFile(file, 'the scenario'), file);
 }
 
-/** Scenario file, lab file, seed and parameters to a plan; every problem with its position. */
+/**
+ * Reads a scenario and its lab, and creates the plan for a seed and parameters. Problems are reported with their
+ * positions.
+ */
 export function readPlan(file: string, inputs: PlanInputs): Promise<PlanFromFiles> {
   return planScenario(readScenarioFile(file), inputs);
 }
@@ -64,13 +67,13 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
   };
 }
 
-/** A file that a scenario names, relative to it. */
+/** Reads a file whose path is relative to the scenario. */
 function readRelativeFile({ file }: Scenario, name: string): { path: string; text: string } {
   const path = isAbsolute(name) ? name : join(dirname(file), name);
   return { path, text: readUserFile(path, 'the file') };
 }
 
-/** The lab of a scenario; a lab file that is not there is a problem at its place in the scenario. */
+/** Reads a scenario's lab. A missing lab file is reported at its position in the scenario. */
 export async function readScenarioLab(
   scenario: Scenario,
   { set = {}, driver, images, host }: PlanInputs,
@@ -79,7 +82,7 @@ export async function readScenarioLab(
   const { file, lab } = scenario;
   if (lab.type === 'attach') {
     if (host !== undefined) return host.readRunningLab(lab.name, environment);
-    // only such a lab is looked at: Docker, and its containers' interfaces
+    // Imported lazily, because only an existing lab needs Docker and access to container interfaces.
     const { readRunningLab } = await import('./read-running-lab.ts');
     return readRunningLab(lab.name, environment);
   }

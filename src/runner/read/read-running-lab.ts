@@ -13,8 +13,8 @@ import { withDrawing } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 /**
- * A lab that runs already: its topology file, which its containers name, and what stands of it.
- * @throws ChaosError 'cannot-run-here' when it cannot be reached, or is not what its file says
+ * Reads an existing lab: the topology file that its containers refer to, and its running nodes.
+ * @throws ChaosError 'cannot-run-here' if the lab is unreachable or does not match its file
  */
 export async function readRunningLab(
   name: string,

@@ -14,14 +14,14 @@ const planOutline = z.object({
 
 export type RerunRequest = RunRequest & { readonly repeats: RunFile };
 
-/** @throws ChaosError 'usage' for a run that never gives the same bytes again */
+/** @throws ChaosError 'usage' for a run that cannot be repeated identically */
 export function readReplay(directory: string): RerunRequest {
   const request = readRerunRequest(directory);
   checkRepeatable(request.repeats, directory);
   return request;
 }
 
-/** The run of a directory once more, from what that holds: nothing is read from where the scenario was. */
+/** Creates a request that repeats a stored run. It reads only the run directory, not the original scenario files. */
 export function readRerunRequest(directory: string): RerunRequest {
   const repeats = readRunFile(directory);
   const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = repeats;

@@ -8,11 +8,11 @@ import { readYaml } from '../../scenario/yaml.ts';
 
 export interface ScenarioSearchResult {
   readonly scenarios: readonly string[];
-  /** YAML that is none: what daemons of a lab read, what other tools have there */
+  /** YAML files that are not scenarios, such as daemon configurations and files of other tools. */
   readonly others: readonly string[];
 }
 
-/** Lab files with their variables, and what containerlab writes beside them. */
+/** Lab files, their variables files, and containerlab's output directories. */
 const LAB_FILE_PATTERNS = [
   '**/*.clab.{yml,yaml}',
   '**/*_vars.{yml,yaml}',
@@ -20,7 +20,7 @@ const LAB_FILE_PATTERNS = [
   '**/clab-*/**',
 ];
 
-/** The scenarios below a directory, in order; runs of them hold copies, which are none. */
+/** Finds the scenarios below a directory, in sorted order. Skips the copies in run directories. */
 export function findScenariosUnder(directory: string): ScenarioSearchResult {
   const options = { cwd: directory, caseSensitiveMatch: false, followSymbolicLinks: false };
   const ignore = ['**/node_modules/**'];
@@ -40,12 +40,12 @@ export function findScenariosUnder(directory: string): ScenarioSearchResult {
   return { scenarios, others };
 }
 
-/** What only scenarios have; one is a slip of the pen, and not all of them. */
+/** Keys that only scenarios have. One is enough, because a typing error is unlikely to affect all of them. */
 const SCENARIO_KEYS = ['lab', 'timeline', 'probes', 'observe', 'measure', 'expect'];
 
 const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:`, 'u');
 
-/** Whatever cannot be read, or is empty, is taken for one, so that somebody hears of it. */
+/** An unreadable or empty file counts as a scenario, so that its error is reported. */
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);

@@ -7,8 +7,8 @@ import type { TemplateValue } from '../../lab/clab/template-functions.ts';
 import { readVariables } from '../../lab/clab/read-variables.ts';
 
 /**
- * What the variables files beside a lab file say: `x.clab.yml` has `x.clab_vars.yml` (or .yaml, .json) and
- * `x.clab_vars.<more>.yml`, merged in alphabetical order, as containerlab finds them. undefined where there are none.
+ * Reads the variables files next to a lab file, as containerlab does. For `x.clab.yml`, these are `x.clab_vars.yml` (or
+ * .yaml, .json) and `x.clab_vars.<more>.yml`, merged in alphabetical order. Returns undefined if there are none.
  */
 export function readTemplateVariables(labFile: string): TemplateValue {
   const directory = dirname(labFile);
@@ -21,7 +21,7 @@ export function readTemplateVariables(labFile: string): TemplateValue {
   for (const name of names) {
     const file = join(directory, name);
     const variables = readVariables(readTextFile(file), file);
-    // a map of a later file takes the place of the earlier one, whole: containerlab merges the uppermost keys alone
+    // Like containerlab, merge only the top-level keys. A nested map in a later file replaces the earlier one.
     if (isMap(variables)) merged = { ...merged, ...(variables as Record<string, TemplateValue>) };
   }
   return merged;

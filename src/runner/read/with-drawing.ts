@@ -3,7 +3,7 @@ import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
 import { annotationsPath, unusableDrawing, readDrawing } from '../../lab/clab/read-drawing.ts';
 import type { LabDrawing, Topology } from '../../lab/topology.ts';
 
-/** The lab with the places of its nodes, where an editor has written them beside its file. */
+/** Adds the node positions that a topology editor saved next to the lab file, if there are any. */
 export function withDrawing(topology: Topology, labFile: string): Topology {
   const drawing = tryReadDrawing(labFile, topology);
   return drawing === undefined ? topology : { ...topology, drawing };
@@ -16,7 +16,7 @@ function tryReadDrawing(labFile: string, { nodes }: Topology): LabDrawing | unde
     const names = nodes.map(({ name }) => name);
     return text === undefined ? undefined : readDrawing(text, file, names);
   } catch (error) {
-    // too large, no text, or not ours to read: the lab works without it
+    // The file is too large, binary or unreadable. The lab works without it.
     if (error instanceof ChaosError) return unusableDrawing(file, error.message);
     throw error;
   }

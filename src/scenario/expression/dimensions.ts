@@ -4,7 +4,7 @@ import type { BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ExpressionType } from './scope.ts';
 
-/** An expression without parameters, whose names all exist and whose units fit. */
+/** A type-checked expression: parameters are substituted, all names exist, and the units match. */
 export interface TypedExpression {
   readonly expression: Expression;
   readonly type: ExpressionType;
@@ -18,7 +18,7 @@ export function getTypeName(type: ExpressionType): string {
   return dimensionExamples[type];
 }
 
-/** The name of a type without an example, for a value that the user wrote. */
+/** Returns the name of a type without an example, for a value that the user wrote. */
 export function getShortTypeName(type: ExpressionType): string {
   return type === 'boolean' ? 'a condition' : getTypeName(type).replace(/ such as .*/u, '');
 }
@@ -61,7 +61,7 @@ export function getResultDimension(
     return left.type;
   }
   const isDimensionless = (type: Dimension): boolean => type === 'count' || type === 'ratio';
-  // 50% of 4s is 2s; 4 * 50% is a ratio again
+  // 50% of 4s is 2s, and 4 * 50% is still a ratio.
   if (right.type === 'count' || (right.type === 'ratio' && operator === '*')) {
     return left.type === 'count' ? right.type : left.type;
   }

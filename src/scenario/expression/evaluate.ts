@@ -1,11 +1,11 @@
 import type { BinaryOperator, Expression, SignalValue } from './ast.ts';
 
-/** The value of a signal now; null where it is not known. */
+/** Returns the current value of a signal, or null if it is unknown. */
 export type SignalLookup = (path: string) => SignalValue;
 
 /**
- * Three-valued evaluation (Kleene): null is "not known", and what doesn't depend on the unknown part is known all the
- * same (`false and null` is false). Parameters must have been resolved (see check.ts).
+ * Evaluates an expression in three-valued (Kleene) logic. Null means unknown, but a result that does not depend on the
+ * unknown part is still known: `false and null` is false. Parameters must have been resolved by `checkExpression`.
  */
 export function evaluate(expression: Expression, lookup: SignalLookup): SignalValue {
   switch (expression.type) {
@@ -32,7 +32,7 @@ export function evaluate(expression: Expression, lookup: SignalLookup): SignalVa
   }
 }
 
-/** The paths of all signals that an expression reads, each once, in order of appearance. */
+/** Returns the paths of all signals that an expression reads, without duplicates, in order of appearance. */
 export function getSignalPaths(expression: Expression): readonly string[] {
   const found = new Set<string>();
   const visit = (e: Expression): void => {
@@ -109,7 +109,7 @@ function applyNumericOperator(
     case '*':
       return left * right;
     case '/':
-      // nothing divided by nothing is a figure that nobody knows
+      // The result of a division by zero is unknown.
       return right === 0 ? null : left / right;
     default:
       return operator satisfies never;

@@ -1,6 +1,6 @@
-/** What is wrong in an expression, and where in its own text; whoever knows the file adds line and column. */
+/** An error at an offset in an expression's text. The caller that knows the file adds the line and column. */
 export class ExpressionError extends Error {
-  /** 0-based index into the expression's text */
+  /** The 0-based index into the expression's text. */
   readonly offset: number;
   readonly expected: string | undefined;
   readonly near: string | undefined;

@@ -4,13 +4,16 @@ import { ExpressionError } from './expression-error.ts';
 import { tokenize } from './tokenize.ts';
 import type { Punctuation, ExpressionToken } from './tokenize.ts';
 
-/** A window as written; the names in it are still names. */
+/** A parsed window whose names are not resolved yet. */
 export type ParsedWindow =
   | { readonly type: 'each-step'; readonly offset: Expression | null }
   | { readonly type: 'range'; readonly from: Expression; readonly to: Expression }
   | { readonly type: 'single'; readonly of: Expression };
 
-/** Parse `gw.masters <= 1 and not users-a.ok`, `4 * $advert`, `bursts.start + 20s`. @throws ExpressionError */
+/**
+ * Parses an expression such as `gw.masters <= 1 and not users-a.ok`, `4 * $advert` or `bursts.start + 20s`.
+ * @throws ExpressionError
+ */
 export function parseExpression(source: string): Expression {
   const parser = new ExpressionParser(source);
   const expression = parser.expression();
@@ -18,7 +21,10 @@ export function parseExpression(source: string): Expression {
   return expression;
 }
 
-/** Parse `run`, `bursts + 10s`, `a .. b`, `each step`. @throws ExpressionError */
+/**
+ * Parses a window such as `run`, `bursts + 10s`, `a .. b` or `each step`.
+ * @throws ExpressionError
+ */
 export function parseWindow(source: string): ParsedWindow {
   const parser = new ExpressionParser(source);
   if (parser.takeWord('each')) {
@@ -37,7 +43,10 @@ export function parseWindow(source: string): ParsedWindow {
   return { type: 'range', from, to };
 }
 
-/** Parse `1 .. 20`, with or without spaces. @throws ExpressionError */
+/**
+ * Parses a range such as `1 .. 20`, with or without spaces.
+ * @throws ExpressionError
+ */
 export function parseRange(source: string): { readonly from: Expression; readonly to: Expression } {
   const window = parseWindow(source);
   if (window.type !== 'range') throw new ExpressionError(0, 'expected a range such as 1..20');
@@ -47,7 +56,7 @@ export function parseRange(source: string): { readonly from: Expression; readonl
 const comparisons: readonly BinaryOperator[] = ['==', '!=', '<', '<=', '>', '>='];
 const reserved = new Set(['and', 'or', 'not', 'in', 'true', 'false']);
 const MAX_DEPTH = 100;
-/** more terms than this are kept as a flat tree */
+/** Longer operator chains are built as a balanced tree. */
 const MAX_LINEAR_CHAIN = 64;
 
 class ExpressionParser {
@@ -87,7 +96,7 @@ class ExpressionParser {
     );
   }
 
-  /** What somebody may have meant who wrote this token after the one before. */
+  /** Recognizes common typos from the previous and the current token. */
   #diagnoseTypo(): ExpressionError | undefined {
     const [before, token, next] = [-1, 0, 1].map((by) => this.#tokens[this.#next + by]);
     if (before === undefined || token === undefined) return undefined;
@@ -130,7 +139,7 @@ class ExpressionParser {
     return undefined;
   }
 
-  /** what follows `each step`: `+ 10s` or nothing */
+  /** Parses the optional offset after `each step`, such as `+ 10s`. */
   optionalOffset(): Expression | null {
     if (this.#token.type === 'end') return null;
     const sign = this.takeSymbol('+') ? '+' : this.takeSymbol('-') ? '-' : undefined;
@@ -164,8 +173,8 @@ class ExpressionParser {
   }
 
   /**
-   * Terms that an operator joins in any order: from the left, as they are read; many of them as a tree that is no deeper than
-   * it must be, for whoever walks it does so by recursion.
+   * Joins terms with an associative operator. Short chains group from the left. Long chains become a balanced tree,
+   * because expressions are traversed recursively.
    */
   #chain(operator: BinaryOperator, terms: readonly Expression[]): Expression {
     const [first, ...others] = terms;

@@ -20,7 +20,7 @@ const NOT = 3;
 const UNARY = 7;
 const PRIMARY = 8;
 
-/** The text that parses to this expression, with no more parentheses than it needs. */
+/** Prints an expression as parsable text, with as few parentheses as possible. */
 export function printExpression(expression: Expression): string {
   switch (expression.type) {
     case 'quantity':
@@ -41,7 +41,7 @@ export function printExpression(expression: Expression): string {
       return `[${expression.items.map((item) => printOperand(item, precedence['+'])).join(', ')}]`;
     case 'binary': {
       const level = precedence[expression.operator];
-      // comparisons do not chain; everything else groups to the left
+      // Comparisons do not chain. All other operators are left-associative.
       const left = printOperand(expression.left, level === precedence['<'] ? level + 1 : level);
       return `${left} ${expression.operator} ${printOperand(expression.right, level + 1)}`;
     }

@@ -7,7 +7,7 @@ import { ExpressionError } from './expression-error.ts';
 export interface SignalValues {
   /** All values of a state signal. */
   readonly states?: readonly string[];
-  /** For a state signal whose values cannot be listed. 'free-text': any string is possible. */
+  /** For a state signal whose values cannot be listed. 'free-text' allows any string. */
   readonly format?: TextFormat | 'free-text';
   /** For a numeric signal, in the canonical unit. */
   readonly range?: ValueRange;
@@ -34,7 +34,10 @@ export interface ValueRange {
   readonly isInteger?: boolean;
 }
 
-/** The range of a signal that declares none: nothing is negative, counts are whole, and ratios end at 100%. */
+/**
+ * Returns the range of a signal that declares none: values are not negative, counts are integers, and ratios end at
+ * 100%.
+ */
 export function getDefaultRange(type: ExpressionType): Pick<SignalValues, 'range'> {
   if (type === 'boolean' || type === 'state') return {};
   if (type === 'ratio') return { range: { min: 0, max: 1 } };
@@ -45,15 +48,15 @@ export function getDefaultRange(type: ExpressionType): Pick<SignalValues, 'range
 export interface KnownSignal extends SignalValues {
   readonly path: string;
   readonly valueType: 'boolean' | 'state' | Dimension;
-  /** how exactly a change of it is placed in time */
+  /** The timing precision of the signal's changes. */
   readonly resolutionNs?: number;
-  /** for so long it may still tell of what was before */
+  /** How long the signal may still show an earlier state. */
   readonly lagNs?: number;
 }
 
 export type ParamValue = Quantity | string | boolean;
 
-/** What names stand for where an expression is read. */
+/** The signals and parameters that an expression can refer to. */
 export interface ExpressionScope {
   readonly signals: ReadonlyMap<string, KnownSignal>;
   readonly params: ReadonlyMap<string, ParamValue>;
@@ -61,7 +64,7 @@ export interface ExpressionScope {
 
 export type ExpressionType = 'boolean' | 'state' | Dimension;
 
-/** A name that is no signal: which is nearest, or which subtraction lost its spaces. */
+/** Creates the error for an unknown signal. It suggests the nearest name, or spaces around a subtraction. */
 export function unknownSignalError(
   { path, offset }: Extract<Expression, { type: 'signal' }>,
   signals: ReadonlyMap<string, KnownSignal>,

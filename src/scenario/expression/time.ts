@@ -5,7 +5,7 @@ import { evaluate, getSignalPaths } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ParamValue } from './scope.ts';
 
-/** What a time expression says: a length, an edge of something, or something that has two edges. */
+/** The value of a time expression: a duration, a boundary, or a span with two boundaries. */
 export type TimeValue =
   | { readonly type: 'duration'; readonly ns: number }
   | {
@@ -14,16 +14,19 @@ export type TimeValue =
       readonly edge: 'start' | 'end';
       readonly offsetNs: number;
     }
-  /** a bare `bursts`: whoever asks knows which edge it means, or refuses */
+  /** A bare name such as `bursts`. The caller chooses the boundary, or rejects it. */
   | { readonly type: 'span'; readonly of: string; readonly offsetNs: number };
 
 export interface TimeScope {
   readonly params: ReadonlyMap<string, ParamValue>;
-  /** steps, and `run`, `baseline`, `recovery` where they can be named */
+  /** The step names, plus `run`, `baseline` and `recovery` where they are allowed. */
   readonly spanNames: ReadonlySet<string>;
 }
 
-/** `20s`, `4 * $advert`, `bursts + 20s`, `bursts.start + 2 * $advert`. @throws ExpressionError */
+/**
+ * Evaluates a time such as `20s`, `4 * $advert`, `bursts + 20s` or `bursts.start + 2 * $advert`.
+ * @throws ExpressionError
+ */
 export function evaluateTime(expression: Expression, scope: TimeScope): TimeValue {
   if (getSignalPaths(expression).length === 0) {
     return { type: 'duration', ns: evaluateDuration(expression, scope.params) };
@@ -63,7 +66,10 @@ export function evaluateTime(expression: Expression, scope: TimeScope): TimeValu
   return { ...right, offsetNs: right.offsetNs + left.ns };
 }
 
-/** A duration made of literals and parameters, in ns. @throws ExpressionError */
+/**
+ * Evaluates a duration made of literals and parameters, in ns.
+ * @throws ExpressionError
+ */
 export function evaluateDuration(
   expression: Expression,
   params: ReadonlyMap<string, ParamValue>,

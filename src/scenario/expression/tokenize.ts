@@ -12,7 +12,7 @@ export type ExpressionToken = TokenPosition &
   (
     | { readonly type: 'quantity'; readonly dimension: Dimension; readonly value: number }
     | { readonly type: 'string'; readonly value: string }
-    /** a name with its dots and instance keys: `users-a.ok`, `bfd.session["spine1","leaf1"].up`, `cut[1].end` */
+    /** A name with its dots and instance keys: `users-a.ok`, `bfd.session["spine1","leaf1"].up`, `cut[1].end`. */
     | { readonly type: 'name'; readonly value: string }
     | { readonly type: 'param'; readonly value: string }
     | { readonly type: 'symbol'; readonly value: Punctuation }
@@ -39,7 +39,7 @@ const symbols = [
 ] as const;
 export type Punctuation = (typeof symbols)[number];
 
-/** Operators of other languages, with ours. */
+/** Operators of other languages, each with a hint for the user. */
 const unsupportedOperators: readonly (readonly [string, string])[] = [
   ['&&', "write 'and'"],
   ['||', "write 'or'"],
@@ -52,7 +52,7 @@ const unsupportedOperators: readonly (readonly [string, string])[] = [
   ['&', "write 'and'"],
   ['^', 'exponentiation is not supported'],
   ['%', 'a percent sign must directly follow a number, as in 30%'],
-  // what word processors make of ours
+  // Word processors substitute these characters.
   ['≤', "write '<='"],
   ['≥', "write '>='"],
   ['≠', "write '!='"],
@@ -71,7 +71,9 @@ const nameStart = /[A-Za-z_]/;
 const indexKey = /\s*(?:"([^"]*)"|'([^']*)'|(\d+))\s*/y;
 const paramPattern = /\$([A-Za-z_][A-Za-z_0-9]*(?:-[A-Za-z_0-9]+)*)/y;
 
-/** Cut an expression into tokens; the last one is 'end'. A hyphen belongs to a name unless spaces stand around it. */
+/**
+ * Splits an expression into tokens. The last token is 'end'. A hyphen is part of a name unless it has spaces around it.
+ */
 export function tokenize(source: string): readonly ExpressionToken[] {
   const tokens: ExpressionToken[] = [];
   let offset = 0;
@@ -114,7 +116,7 @@ function readToken(source: string, offset: number): ExpressionToken {
   }
   if (symbol === undefined) {
     const code = (source.codePointAt(offset) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-    // a zero-width space, say, comes along with what is copied from a page
+    // Text that is copied from a web page may contain characters such as a zero-width space.
     const isVisible = !/[\p{C}\p{Z}]/u.test(character);
     const message = isVisible
       ? `unexpected '${character}'`
@@ -128,7 +130,7 @@ function readToken(source: string, offset: number): ExpressionToken {
   return { type: 'symbol', value: symbol, offset, length: symbol.length };
 }
 
-/** What to write for a character that keyboards and word processors put in the place of ours. */
+/** Suggests a replacement for an unexpected character, such as a typographic quote. */
 function suggestAscii(rest: string): string | undefined {
   const [character = ''] = rest;
   if ('“”„«»‘’‚'.includes(character)) return 'use straight quotes; a quantity needs no quotes';
@@ -163,7 +165,7 @@ function readName(source: string, offset: number): ExpressionToken {
       value += index.text;
       end = index.end;
     }
-    // `a..b` is a range of two names, `a.` at the end is a mistake that the parser names
+    // `a..b` is a range of two names. A trailing dot, as in `a.`, is reported later as an error.
     if (source[end] !== '.' || !/[A-Za-z_0-9]/.test(source[end + 1] ?? '')) break;
     value += '.';
     end += 1;
@@ -171,7 +173,7 @@ function readName(source: string, offset: number): ExpressionToken {
   return { type: 'name', value, offset, length: end - offset };
 }
 
-/** `["spine1","leaf1"]` or `[1]`, directly after a name; canonical text without spaces. */
+/** Reads `["spine1","leaf1"]` or `[1]` directly after a name, and returns it in canonical form without spaces. */
 function readInstanceKeys(
   source: string,
   open: number,

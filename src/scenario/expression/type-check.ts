@@ -16,12 +16,18 @@ import { printExpression } from './print.ts';
 import { unknownSignalError } from './scope.ts';
 import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
 
-/** Put parameters in, find signals and states, check units. @throws ExpressionError */
+/**
+ * Substitutes parameters, resolves signals and states, and checks units.
+ * @throws ExpressionError
+ */
 export function checkExpression(expression: Expression, scope: ExpressionScope): TypedExpression {
   return new TypeChecker(scope).check(expression);
 }
 
-/** The same, for a place that needs one type. @throws ExpressionError */
+/**
+ * Like `checkExpression`, but also requires a specific type.
+ * @throws ExpressionError
+ */
 export function checkExpressionAs(
   expression: Expression,
   scope: ExpressionScope,
@@ -32,7 +38,10 @@ export function checkExpressionAs(
   return found.expression;
 }
 
-/** The value of an expression that reads parameters only. @throws ExpressionError */
+/**
+ * Evaluates an expression that reads only parameters.
+ * @throws ExpressionError
+ */
 export function foldParams(
   expression: Expression,
   params: ReadonlyMap<string, ParamValue>,
@@ -85,14 +94,14 @@ const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
   size: '< 1500B',
 };
 
-/** A condition on the user's own signal, if the expression is one. */
+/** Returns an example condition, using the user's signal if the expression is one. */
 function exampleCondition(expression: Expression, type: ExpressionType): string {
   return expression.type === 'signal'
     ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}`
     : 'ping.loss < 5%';
 }
 
-/** 'ping.loss is a percentage' */
+/** Returns for example 'ping.loss is a percentage'. */
 function describeType(expression: Expression, type: ExpressionType): string {
   return `${printExpression(expression)} is ${getShortTypeName(type)}`;
 }
@@ -246,7 +255,7 @@ class TypeChecker {
     return { expression: { ...expression, left: left.expression, right }, type: 'boolean' };
   }
 
-  /** Both sides of an equation: a bare word beside a state is one of its values. */
+  /** Checks both sides of an equality. A bare word that is compared with a state is one of its values. */
   #checkEqualityOperands(left: Expression, right: Expression): [TypedExpression, TypedExpression] {
     if (this.#isBareWord(left) && !this.#isBareWord(right)) {
       const checked = this.check(right);

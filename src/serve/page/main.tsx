@@ -1,9 +1,9 @@
 import type { LiveState } from '../live-state.ts';
 
-/** Follows what the page shows: the server says every second whether there is more. */
+/** The page polls the server for updates at this interval. */
 
 const POLL_INTERVAL_MS = 1000;
-/** a server that is gone is asked for more seldom */
+/** The interval while the server does not respond. */
 const RETRY_INTERVAL_MS = 5000;
 
 const pagePath = window.location.pathname;
@@ -17,7 +17,7 @@ let shownVersion = document.documentElement.dataset['version'];
 let timer: number | undefined;
 let lastStatus = '';
 
-/** @returns undefined: the server reads the runs, and will know soon */
+/** Returns undefined if the server is still reading the runs. */
 async function fetchFromServer(query: 'live' | 'data'): Promise<Response | undefined> {
   const response = await fetch(`${pagePath}?${query}`, { cache: 'no-store' });
   if (response.status === 503) return undefined;
@@ -25,12 +25,12 @@ async function fetchFromServer(query: 'live' | 'data'): Promise<Response | undef
   return response;
 }
 
-/** @returns whether there will be more */
+/** Fetches and applies an update. Returns true if more updates may follow. */
 async function pollOnce(): Promise<boolean> {
   const state = (await (await fetchFromServer('live'))?.json()) as LiveState | undefined;
   if (state === undefined) return true;
   if (!state.isGoingOn) {
-    // the run has ended: from here on the page is its report
+    // The run has ended, so reload to show its final report.
     if (shownVersion !== state.version) window.location.reload();
     return false;
   }
@@ -45,7 +45,7 @@ async function pollOnce(): Promise<boolean> {
   return true;
 }
 
-/** Written anew only where it says something else: who selects it, or hears it, is left in peace. */
+/** Updates the status bar only if its content changed, so that text selections and screen readers are not disturbed. */
 function showStatus({ said: status, running }: LiveState): void {
   const next = JSON.stringify([status, running]);
   if (next === lastStatus) return;
@@ -74,7 +74,7 @@ function createLink(href: string, text: string): HTMLElement {
 
 function poll(): void {
   window.clearTimeout(timer);
-  // nobody sees it: it goes on when somebody does
+  // Polling pauses while the page is hidden.
   if (document.hidden) return;
   pollOnce().then(
     (isGoingOn) => {

@@ -11,14 +11,17 @@ import { formatIpBytes, RTM_ADDRESS } from '../../linux/rtnetlink/address.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
 import { dumpBodies, pickAttributes } from './messages.ts';
 
-/** linux/if_addr.h */
+/** From linux/if_addr.h. */
 const HEADER_BYTES = 8;
 const IFA = { ADDRESS: 1, LOCAL: 2, CACHEINFO: 6, FLAGS: 8, RT_PRIORITY: 9, PROTO: 11 } as const;
 const IFA_F_TEMPORARY = 0x01;
 /** IFA_PROTO of addresses that come back by themselves: loopback, SLAAC, link-local, keepalived. */
 const SELF_RESTORING: readonly number[] = [1, 2, 3, 18];
 
-/** The configured IPv6 addresses of these interfaces, oldest first. IPv4 addresses survive a link that goes down. */
+/**
+ * Returns the configured IPv6 addresses of these interfaces, oldest first. IPv4 addresses survive a link that goes
+ * down.
+ */
 export function saveAddresses(
   socket: NetlinkSocket,
   indexes: ReadonlySet<number>,
@@ -36,7 +39,7 @@ export function saveAddresses(
     .sort((a, b) => createdAt(a) - createdAt(b));
 }
 
-/** Requests that add the saved addresses with their remaining lifetimes. Expired addresses are left out. */
+/** Returns requests that add the saved addresses with their remaining lifetimes. Expired addresses are left out. */
 export function buildAddressRequests(
   saved: readonly Buffer[],
   elapsedS: number,

@@ -15,7 +15,9 @@ export function isManualKernelRoute({ protocol, hops }: RouteMessage): boolean {
   return protocol === RTPROT_KERNEL && hops.some(({ gateway }) => gateway !== null);
 }
 
-/** The subnets on these interfaces that have no connected route, for example because the lab has replaced it. */
+/**
+ * Returns the subnets on these interfaces that have no connected route, for example because the lab has replaced it.
+ */
 export function findSubnetsWithoutRoute(
   socket: NetlinkSocket,
   indexes: ReadonlySet<number>,
@@ -28,7 +30,7 @@ export function findSubnetsWithoutRoute(
     .filter((subnet) => !routes.some((route) => isConnectedRoute(route, subnet)));
 }
 
-/** Requests that delete the connected routes that the kernel has added for these subnets. */
+/** Returns requests that delete the connected routes that the kernel has added for these subnets. */
 export function buildConnectedRouteDeletions(
   socket: NetlinkSocket,
   subnets: InterfaceSubnets,

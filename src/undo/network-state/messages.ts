@@ -21,7 +21,7 @@ export function isIpMessage(body: Buffer): boolean {
   return body[0] === AF.INET || body[0] === AF.INET6;
 }
 
-/** Copies of all messages that a dump request returns. */
+/** Returns copies of all messages that a dump request produces. */
 export function dumpBodies(
   socket: NetlinkSocket,
   about: string,

@@ -3,7 +3,7 @@ import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../linux/netlin
 import { formatIpBytes } from '../../linux/rtnetlink/address.ts';
 import { dumpBodies, isIpMessage, pickAttributes } from './messages.ts';
 
-/** linux/neighbour.h */
+/** From linux/neighbour.h. */
 const RTM_NEIGHBOR = { NEW: 28, GET: 30 } as const;
 const HEADER = { bytes: 12, index: 4, state: 8, flags: 10, type: 11 } as const;
 const NDA = { DST: 1, LLADDR: 2, PROTOCOL: 12 } as const;
@@ -11,7 +11,7 @@ const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
 const NTF = { PROXY: 0x08, EXT_LEARNED: 0x10 } as const;
 const RTN_UNICAST = 1;
 
-/** The static and proxy ARP and NDP entries of these interfaces. */
+/** Returns the static and proxy ARP and NDP entries of these interfaces. */
 export function saveNeighbors(
   socket: NetlinkSocket,
   indexes: ReadonlySet<number>,
@@ -19,7 +19,7 @@ export function saveNeighbors(
   return listStatic(socket).filter((body) => indexes.has(getNeighborInterfaceIndex(body)));
 }
 
-/** Requests that add the saved entries that are missing. They replace entries that were learned in the meantime. */
+/** Returns requests that add the missing saved entries. They replace entries that were learned in the meantime. */
 export function buildNeighborRequests(
   socket: NetlinkSocket,
   saved: readonly Buffer[],

@@ -7,7 +7,7 @@ import {
 } from '../../linux/netlink/message.ts';
 import { dumpBodies, isStaticProtocol, NESTED, pickAttributes } from './messages.ts';
 
-/** linux/nexthop.h */
+/** From linux/nexthop.h. */
 const RTM_NEXTHOP = { NEW: 104, GET: 106 } as const;
 const HEADER_BYTES = 8;
 const NHA = {
@@ -49,7 +49,7 @@ export function isStaticNextHop({ body }: NextHopObject): boolean {
   return isStaticProtocol(body.readUInt8(2));
 }
 
-/** The next hops on these interfaces, followed by the groups that contain them. */
+/** Returns the next hops on these interfaces, followed by the groups that contain them. */
 export function findNextHopsOn(
   all: readonly NextHopObject[],
   indexes: ReadonlySet<number>,
@@ -58,7 +58,7 @@ export function findNextHopsOn(
   return [...direct, ...all.filter(({ members }) => direct.some(({ id }) => members.has(id)))];
 }
 
-/** Requests that add the missing next hops, except on interfaces that are still down. */
+/** Returns requests that add the missing next hops, except on interfaces that are still down. */
 export function buildNextHopRequests(
   saved: readonly NextHopObject[],
   current: readonly NextHopObject[],
@@ -70,8 +70,8 @@ export function buildNextHopRequests(
 }
 
 /**
- * Requests that put the saved members back into their groups. Faults on several members can end in any order, so a group
- * keeps its current members and gets only the saved members that exist.
+ * Returns requests that put the saved members back into their groups. Faults on several members can end in any order,
+ * so a group keeps its current members and gets only the saved members that exist.
  */
 export function buildNextHopGroupRequests(
   saved: readonly NextHopObject[],
@@ -83,7 +83,7 @@ export function buildNextHopGroupRequests(
     const restorable = [...group.members].filter(([id]) => byId.has(id));
     const others = [...present].filter(([id]) => !group.members.has(id));
     const members = [...restorable, ...others];
-    // the order decides which flows take which member, and only a message with all members has it
+    // The order decides which flows use which member, and only a message with all members preserves it.
     const isComplete =
       others.length > 0
         ? restorable.every(([id]) => present.has(id))
@@ -97,7 +97,7 @@ export function buildNextHopGroupRequests(
 }
 
 function buildRequest({ body, id }: NextHopObject, members: readonly Buffer[]): NetlinkRequest {
-  // the kernel rejects the scope and the state flags that it reports
+  // The kernel rejects the scope and the state flags that it reports.
   const header = Buffer.of(body.readUInt8(0), 0, body.readUInt8(2), 0, 0, 0, 0, 0);
   header.writeUInt32LE(body.readUInt32LE(4) & RTNH_F_ONLINK, 4);
   const attributes = decodeAttributes(body, HEADER_BYTES);

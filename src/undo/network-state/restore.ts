@@ -34,7 +34,7 @@ export async function restoreNetwork(
   for (let previous = Infinity; ;) {
     const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved)));
     if (errors.length === 0) return;
-    // a gateway may be reachable only through a route that this pass has just added
+    // A gateway may be reachable only through a route that this pass has just added.
     if (errors.length >= previous) {
       if (monotonicMs() > deadlineMs)
         throw new Error(`could not restore ${summarizeErrors(errors)}`);
@@ -50,7 +50,7 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const elapsedS = Math.floor((monotonicMs() - (saved.savedAtMs ?? monotonicMs())) / 1000);
   const links = socket.dump(dumpLinks(), decodeLink);
   const up = new Set(links.filter(({ adminUp }) => adminUp).map(({ index }) => index));
-  // asking for a link makes the kernel apply a pending carrier change at once
+  // Querying a link makes the kernel apply a pending carrier change immediately.
   for (const { index, name } of links) socket.get([getLink(index, undefined, name)], () => null);
   const addresses = decode(saved.addresses).filter((body) => up.has(body.readUInt32LE(4)));
   const nextHops = decode(saved.nextHops).map(parseNextHop);
@@ -66,7 +66,7 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
   const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
   errors.push(...sendEachRequest(socket, routes));
   if (errors.length > 0) return errors;
-  // this comes last, because the kernel accepts a gateway only while it has a route to it
+  // This comes last, because the kernel accepts a gateway only while it has a route to it.
   return sendEachRequest(
     socket,
     buildConnectedRouteDeletions(socket, saved.withoutConnectedRoute ?? []),

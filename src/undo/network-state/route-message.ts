@@ -5,7 +5,7 @@ import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { AF } from '../../linux/socket/socket-options.ts';
 import { dumpBodies, isIpMessage, NESTED, pickAttributes } from './messages.ts';
 
-/** linux/rtnetlink.h */
+/** From linux/rtnetlink.h. */
 const HEADER_BYTES = 12;
 const HOP_HEADER_BYTES = 8;
 const RTA = {
@@ -21,7 +21,7 @@ const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP 
 const RTNH_F_ONLINK = 4;
 const RTM_F_CLONED = 0x200;
 const TICKS_PER_S = 100;
-/** RTN_LOCAL to RTN_MULTICAST: routes for the node's own addresses */
+/** RTN_LOCAL to RTN_MULTICAST, the types of routes for the node's own addresses. */
 const OWN_ADDRESS_TYPES: readonly number[] = [2, 3, 4, 5];
 
 export interface RouteHop {
@@ -33,7 +33,7 @@ export interface RouteHop {
   readonly settings: Buffer;
 }
 
-/** A route of any table, with everything that is needed to add it again. */
+/** A route of any table, with all the data needed to add it again. */
 export interface RouteMessage {
   readonly body: Buffer;
   readonly prefix: string;
@@ -41,18 +41,18 @@ export interface RouteMessage {
   /** Routes with the same key compete for the same packets; the first one wins. */
   readonly key: string;
   readonly protocol: number;
-  /** RTN_UNICAST, RTN_LOCAL and so on */
+  /** RTN_UNICAST, RTN_LOCAL and so on. */
   readonly type: number;
   readonly isForOwnAddress: boolean;
   readonly preferredSource: string | null;
-  /** 0: it uses no next-hop object */
+  /** Zero if the route uses no next-hop object. */
   readonly nextHopId: number;
   readonly hops: readonly RouteHop[];
-  /** null: it does not expire */
+  /** Null if the route does not expire. */
   readonly expiresS: number | null;
 }
 
-/** The IPv4 and IPv6 routes of all tables. */
+/** Returns the IPv4 and IPv6 routes of all tables. */
 export function listRoutes(socket: NetlinkSocket): readonly RouteMessage[] {
   return dumpBodies(socket, 'list routes', RTM_ROUTE.GET, Buffer.alloc(HEADER_BYTES))
     .filter((body) => isIpMessage(body) && (body.readUInt32LE(8) & RTM_F_CLONED) === 0)
@@ -111,7 +111,9 @@ function parseHop(
   };
 }
 
-/** The body of a request that adds or deletes the route. A route with a next-hop object must not list its hops. */
+/**
+ * Encodes the body of a request that adds or deletes the route. A route with a next-hop object must not list its hops.
+ */
 export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): Buffer {
   const listed = nextHopId === 0 ? hops : [];
   const [first] = listed;

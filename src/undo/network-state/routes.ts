@@ -15,8 +15,8 @@ interface RouteConditions {
 }
 
 /**
- * Requests that add the saved routes that are missing or incomplete. Hops over an interface that is still down are left
- * to the fault that holds it down, which has saved the route too.
+ * Returns requests that add the saved routes that are missing or incomplete. Hops over an interface that is still down
+ * are left to the fault that holds it down, which has saved the route too.
  */
 export function buildRouteRequests(
   saved: readonly RouteMessage[],
@@ -47,7 +47,9 @@ export function buildRouteRequests(
   });
 }
 
-/** Whether two messages describe one route, even if a multipath route has lost some of its hops in between. */
+/**
+ * Returns whether two messages describe the same route, even if a multipath route has lost some of its hops in between.
+ */
 export function isSameRoute(a: RouteMessage, b: RouteMessage): boolean {
   if (a.key !== b.key || a.protocol !== b.protocol || a.nextHopId !== b.nextHopId) return false;
   if (a.nextHopId !== 0 || a.hops.length + b.hops.length === 0) return true;

@@ -10,7 +10,7 @@ import { saveNeighbors } from './neighbors.ts';
 import { isStaticNextHop, listNextHops, findNextHopsOn, type NextHopObject } from './next-hops.ts';
 import { listRoutes, type RouteMessage } from './route-message.ts';
 
-/** linux/if_link.h */
+/** From linux/if_link.h. */
 const LINK_HEADER_BYTES = 16;
 const IFLA = { LINK: 5, LINK_NETNSID: 37 } as const;
 
@@ -47,13 +47,13 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   const isAffected = (route: RouteMessage): boolean =>
     nextHops.some(({ id }) => id === route.nextHopId) ||
     route.hops.some((hop) => stacked.has(hop.index)) ||
-    // an IPv6 route over any interface loses its `src` together with the address
+    // An IPv6 route over any interface loses its `src` together with the address.
     sources.includes(route.preferredSource ?? '');
   const routes = listRoutes(socket).filter(
     (route) => isStaticProtocol(route.protocol) || isManualKernelRoute(route),
   );
   const up = links.filter((link) => link.adminUp && stacked.has(link.index));
-  // competing routes are saved too, because their order decides which one is used
+  // Competing routes are saved too, because their order decides which one is used.
   const keys = new Set(routes.filter(isAffected).map(({ key }) => key));
   return {
     ...saveRoutes(
@@ -90,7 +90,7 @@ function listLinks(socket: NetlinkSocket): readonly StackedInterface[] {
   });
 }
 
-/** The interface and all interfaces that it affects, directly or through others. */
+/** Returns the interface and all interfaces that it affects, directly or indirectly. */
 function findAffectedInterfaces(
   start: number,
   links: readonly StackedInterface[],

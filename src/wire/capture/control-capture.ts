@@ -20,34 +20,36 @@ import {
 const BUFFER_BYTES = 16 << 20;
 
 /**
- * How long frames may wait in the socket. The kernel has stamped them, so their times do not suffer; and a flood of
- * BPDUs on all links of a lab, or a frame that enters and leaves a wire, is one wake-up instead of many.
+ * How long frames may wait in the socket. They have kernel timestamps, so no accuracy is lost. Batching turns a flood
+ * of BPDUs on all links, or a frame that enters and leaves a wire, into a single wake-up.
  */
 const GATHER_NS = 5e6;
 
 interface CapturePoint {
   readonly link: string;
-  /** frames that come in at this device go this way */
+  /** The direction of the frames that arrive on this device. */
   readonly direction: Direction;
 }
 
-/** A frame enters a wire, or leaves it. */
+/** The point at which a frame enters or leaves a wire. */
 export interface WirePassage extends WireDirection {
   readonly stage: 'in' | 'out';
 }
 
-/** The one capture: control frames of all wires, entering (before any fault) and leaving (after drop and delay). */
+/**
+ * Captures the control frames of all wires, as they enter (before any fault) and as they leave (after loss and delay).
+ */
 export class ControlCapture {
   readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
   readonly #capture: PacketCapture;
   readonly #points = new Map<number, CapturePoint>();
-  /** of direct wires, by node */
+  /** The captures for direct wires, by node. */
   readonly #nodes = new Map<string, NodeCapture>();
   readonly #fds = new Set<number>();
   readonly #gate = new FloodGate();
   #sinceNs = 0;
-  /** when to take frames out; Infinity: none has been heard of */
+  /** When to drain the sockets next, or Infinity if no frame is pending. */
   dueNs: number = Infinity;
 
   constructor(clock: TimestampConverter, epoll: Epoll) {
@@ -62,17 +64,17 @@ export class ControlCapture {
     this.#epoll.add(fd, EPOLL.IN + EPOLL.ONESHOT);
   }
 
-  /** @param originNs CLOCK_MONOTONIC ns of lab ns 0 */
+  /** @param originNs the CLOCK_MONOTONIC time that corresponds to lab time 0 */
   exportToHost(originNs: number): void {
     this.#capture.exportToHost(originNs, MAX_FRAMES_BYTES);
   }
 
-  /** One of its sockets? */
+  /** Returns true if the descriptor is one of the capture's sockets. */
   has(fd: number): boolean {
     return this.#fds.has(fd);
   }
 
-  /** Know the devices of a wire; to be called again when they have changed. */
+  /** Registers a wire's devices. Call it again when they change. */
   registerWire(wire: Wire): void {
     const { link } = wire;
     if (isDirect(wire)) {
@@ -84,7 +86,7 @@ export class ControlCapture {
     this.#points.set(wire.ends.b.deviceIndex, { link, direction: 'b>a' });
   }
 
-  /** Where a frame that was captured in the room is; undefined: on no wire. */
+  /** Locates a frame that was captured in the link namespace. Returns undefined if it is not on a wire. */
   locateFrame({ ifindex, outgoing }: InterfaceFrame): WirePassage | undefined {
     const point = this.#points.get(ifindex);
     if (point === undefined) return undefined;
@@ -103,7 +105,7 @@ export class ControlCapture {
     return capture;
   }
 
-  /** A socket has frames. */
+  /** Schedules a drain after a socket has become readable. */
   onReadable(nowNs: number): void {
     if (this.dueNs === Infinity) this.dueNs = nowNs + GATHER_NS;
   }

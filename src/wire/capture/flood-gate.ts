@@ -1,10 +1,10 @@
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** Twice what the quickest protocols say at one end of a wire in a window, far fewer than go round in a loop */
+/** Twice the rate of the fastest protocols at one end of a wire, and far below the rate in a forwarding loop. */
 const MAX_PER_WINDOW = 20;
 const WINDOW_NS = 100e6;
-/** Less than the shortest time in which a protocol repeats itself: 10 ms of VRRPv3's adverts and BFD's hellos */
+/** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements and BFD hellos. */
 const DUPLICATE_WINDOW_NS = 9e6;
 
 type FloodGateSink = (report: LinkNamespaceReport) => void;
@@ -14,22 +14,22 @@ interface FloodState {
   readonly at: WireDirection & Pick<FrameReport, 'stage'>;
   windowNs: number;
   frames: number;
-  /** by content: when a frame was last let through */
+  /** When each frame last passed, keyed by its content. */
   passed: Map<string, number>;
   omitted: number;
   sinceNs: number;
 }
 
 /**
- * What goes round in a ring of switches is the same few frames, a hundred thousand times a second. Who watches protocols
- * learns nothing from that, and would take minutes for it: where frames come so thick, each is let through once in
- * a while, and the others are counted.
+ * Rate-limits duplicate frames. A loop of switches circulates the same few frames 100,000 times per second. Observers
+ * learn nothing from them, and would need minutes to process them. During a flood, each distinct frame passes
+ * periodically, and the duplicates are only counted.
  */
 export class FloodGate {
-  /** by link; each has two directions, of two stages */
+  /** Four entries per link: two directions with two stages each. */
   readonly #floods = new Map<string, (FloodState | undefined)[]>();
 
-  /** What is let through is a copy. */
+  /** Reports a copy of the frame, unless it is a duplicate in a flood. */
   pass(frame: FrameReport, report: FloodGateSink): void {
     const { tNs, bytes } = frame;
     const flood = this.#stateFor(frame);
@@ -65,7 +65,7 @@ export class FloodGate {
     });
   }
 
-  /** Say how many were left out since the last call. */
+  /** Reports how many frames were omitted since the last call. */
   reportOmitted(nowNs: number, report: FloodGateSink): void {
     for (const flood of [...this.#floods.values()].flat()) {
       if (flood === undefined) continue;

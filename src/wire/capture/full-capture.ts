@@ -10,9 +10,11 @@ const DRAIN_EVERY_NS = 5e6;
 const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
 
 /**
- * Every frame of every wire, whole, where it enters and where it leaves, written to a file. Nobody in the lab sees anything of
- * it, and nobody wakes up for it: frames wait in the socket, stamped, until the room's thread is awake for something else.
- * For the real clock: in the warp clock this work would make another run, and the kernel keeps the frames.
+ * Writes every frame of every wire to a file, untruncated, as it enters and as it leaves. The capture is invisible to
+ * the lab and causes no wake-ups: timestamped frames wait in the socket until the link namespace's thread wakes for
+ * another reason.
+ * It is used only in real time. With the warp clock this work would change the run, so the kernel stores the frames
+ * instead.
  */
 export class FullCapture {
   readonly #capture: PacketCapture;
@@ -32,7 +34,7 @@ export class FullCapture {
     this.#points.set(ends.b.deviceIndex, { wire: number, direction: 'b>a' });
   }
 
-  /** The thread is awake. */
+  /** Call this each time the thread wakes up. */
   drainIfDue(nowNs: number): void {
     if (nowNs >= this.#nextNs) this.#drain(nowNs);
   }

@@ -9,13 +9,13 @@ const BUFFER_BYTES = 4 << 20;
 const COPY_BYTES = 256;
 
 /**
- * Control frames of the direct wires of one node: what it sends before any fault (its rules log that), and what reaches
- * it (a packet socket). Made in the node's network namespace.
+ * Captures the control frames on one node's direct wires. Its rules log outgoing frames before any fault, and a packet
+ * socket captures incoming frames. Create it in the node's network namespace.
  */
 export class NodeCapture {
   readonly #logger: NflogSocket;
   readonly #capture: PacketCapture;
-  /** by interface: its link, and the direction of what leaves there */
+  /** The link and the outgoing direction of each interface. */
   readonly #points = new Map<number, { readonly link: string; readonly direction: Direction }>();
   #sinceNs = 0;
 

@@ -10,7 +10,10 @@ import {
 import type { WireEndpoint } from './wire.ts';
 import type { WireEndSpec } from '../link-namespace.ts';
 
-/** Pairs that somebody else made between nodes and his own namespace: their far ends come into the room. */
+/**
+ * Adopts veth pairs that another tool created between the nodes and its own namespace, by moving their outer ends into
+ * the link namespace.
+ */
 export function adoptVethPairs(endpoints: readonly WireEndpoint[], linkNetnsFd: number): void {
   for (const { end } of endpoints) {
     const { spec, device, deviceIndex } = end;
@@ -29,12 +32,12 @@ export function adoptVethPairs(endpoints: readonly WireEndpoint[], linkNetnsFd: 
   }
 }
 
-/** The index that a node's end has now; undefined while it is in no namespace of the node. */
+/** Returns the current index of a node's interface, or undefined if it is not in the node's namespace. */
 export function findNodeIfindex({ netnsFd, interface: name }: WireEndSpec): number | undefined {
   return withNetlinkIn(netnsFd, (socket) => findLink(socket, name)?.index);
 }
 
-/** @throws when there is none of that name */
+/** @throws if there is no interface with this name */
 export function requireInterface(socket: NetlinkSocket, name: string, where: string): VethInfo {
   const link = findLink(socket, name);
   if (link === undefined) throw new Error(`interface '${name}' does not exist in ${where}`);

@@ -1,18 +1,21 @@
 import type { Wire } from './wire.ts';
 import type { WireSet } from './wire-set.ts';
 
-/** Carrier comes within milliseconds. When no more ends get it for so long, they never will: a large lab takes its time. */
+/**
+ * Carrier normally comes within milliseconds, but a large lab is slow. The wait therefore fails only if no further end
+ * gets carrier for this long.
+ */
 const PROGRESS_TIMEOUT_NS = 5e9;
 
 interface CarrierWaiter {
   readonly wires: readonly Wire[];
-  /** how many ends had no carrier when they were last looked at */
+  /** The number of ends without carrier at the last poll. */
   missingCount: number;
   untilNs: number;
   readonly done: (failure?: string) => void;
 }
 
-/** New wires are there when their nodes see carrier. */
+/** Waits until the nodes see carrier on new wires. */
 export class CarrierWait {
   readonly #wires: WireSet;
   #waiters: CarrierWaiter[] = [];
@@ -21,7 +24,7 @@ export class CarrierWait {
     this.#wires = wires;
   }
 
-  /** Infinity: nobody waits. */
+  /** The next timeout, or Infinity if there are no waiters. */
   get dueNs(): number {
     return Math.min(Infinity, ...this.#waiters.map(({ untilNs }) => untilNs));
   }
@@ -36,7 +39,7 @@ export class CarrierWait {
     this.poll(nowNs);
   }
 
-  /** To be called when links have changed or somebody's time is over. */
+  /** Call this when links have changed or a timeout is due. */
   poll(nowNs: number): void {
     this.#waiters = this.#waiters.filter((waiter) => {
       const missing = this.#wires.withoutCarrier(waiter.wires);

@@ -2,7 +2,7 @@ import type { AddressMessage } from '../../linux/rtnetlink/address.ts';
 import type { LinkMessage, LinkStack } from '../../linux/rtnetlink/link.ts';
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 
-/** What is known about one interface of one namespace. */
+/** The state of one interface in one namespace. */
 export interface InterfaceState {
   readonly index: number;
   readonly name: string;
@@ -19,21 +19,21 @@ const NOT_STACKED: LinkStack = { lower: 0, vlan: null };
 /** The interfaces of all watched namespaces, kept up to date by the listener's messages. */
 export class InterfaceTable {
   readonly #byNsid = new Map<number, Map<number, InterfaceState>>();
-  /** what a running dump has not yet named */
+  /** The interfaces that a running dump has not listed yet. */
   readonly #unseen = new Map<number, Set<number>>();
 
   get(nsid: number, index: number): InterfaceState | undefined {
     return this.#byNsid.get(nsid)?.get(index);
   }
 
-  /** Take a message in. Returns what changed, undefined when it said nothing new. */
+  /** Applies a message. Returns the change, or undefined if nothing changed. */
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
     const interfaces = this.#byNsid.get(nsid) ?? new Map<number, InterfaceState>();
     this.#byNsid.set(nsid, interfaces);
     this.#unseen.get(nsid)?.delete(message.index);
     const before = interfaces.get(message.index);
     if (message.removed && !message.fromBridge) return this.#remove(nsid, message.index);
-    // a bridge speaks of itself in the same form as of its ports
+    // A bridge uses the same message format for itself and for its ports.
     if (message.fromBridge && before === undefined) return undefined;
     const leftBridge = message.fromBridge && message.removed;
     const aboutItself = message.fromBridge && message.portState === null;
@@ -56,14 +56,14 @@ export class InterfaceTable {
     this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
-  /** The interfaces that went away unheard. */
+  /** Removes and returns the interfaces that disappeared without an event. */
   dumpEnded(nsid: number): InterfaceChange[] {
     const gone = [...(this.#unseen.get(nsid) ?? [])];
     this.#unseen.delete(nsid);
     return gone.flatMap((index) => this.#remove(nsid, index) ?? []);
   }
 
-  /** An interface as the report that the engine gets. */
+  /** Converts a change to a report for the engine. */
   toReport(tNs: number, node: string, nsid: number, change: InterfaceChange): LinkNamespaceReport {
     const state = change.after ?? change.before;
     if (state === undefined)
@@ -92,7 +92,7 @@ export class InterfaceTable {
   }
 }
 
-/** At least one of both is there. */
+/** At least one of the two states is defined. */
 export interface InterfaceChange {
   readonly before: InterfaceState | undefined;
   readonly after: InterfaceState | undefined;
@@ -111,19 +111,19 @@ function isSameState(a: InterfaceState, b: InterfaceState): boolean {
   );
 }
 
-/** An address of an interface, with the name that the interface had when it was heard of. */
+/** An address, with the name that its interface had when the address was first reported. */
 export interface AddressState {
   readonly interface: string;
   readonly address: string;
 }
 
-/** The addresses of all watched namespaces: the kernel repeats itself, a report says only what is new. */
+/** The addresses of all watched namespaces. The kernel repeats messages, and this table filters out the repeats. */
 export class AddressTable {
   readonly #byNsid = new Map<number, Map<string, AddressState>>();
-  /** what a running dump has not yet named */
+  /** The addresses that a running dump has not listed yet. */
   readonly #unseen = new Map<number, Set<string>>();
 
-  /** What came or went; undefined when the message says nothing new. */
+  /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
     const addresses = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
     this.#byNsid.set(nsid, addresses);
@@ -144,7 +144,7 @@ export class AddressTable {
     this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
-  /** The addresses that went away unheard. */
+  /** Removes and returns the addresses that disappeared without an event. */
   dumpEnded(nsid: number): AddressState[] {
     const addresses = this.#byNsid.get(nsid);
     const gone = [...(this.#unseen.get(nsid) ?? [])];

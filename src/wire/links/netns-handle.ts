@@ -6,28 +6,28 @@ import { switchChainCommands } from '../rules/node-ruleset.ts';
 import { NODE_RULES, LINK_NAMESPACE_RULES, type RuleLocation } from '../rules/rule-location.ts';
 
 /**
- * A network namespace in which faults of wires act, with what it takes to act there: the room's own for wires that pass
- * through it, a node's for a direct one (a link of a lab that runs already), which is impaired where it leaves the node.
+ * The sockets for applying link faults in one network namespace. This is normally the link namespace. A direct wire (a
+ * link of an existing lab) is impaired in the sending node's namespace instead.
  */
 export interface NetnsHandle {
-  /** null: the room */
+  /** Null for the link namespace. */
   readonly node: string | null;
-  /** where rules stand */
+  /** The table and hook of the fault rules. */
   readonly rules: RuleLocation;
   readonly socket: NetlinkSocket;
-  /** of family NETFILTER */
+  /** A socket of the NETFILTER family. */
   readonly filter: NetlinkSocket;
   readonly nft: Nftables;
-  /** As `switchChains` of host/nft-switch.ts, in the table of the place. */
+  /** Changes the jump targets of chains in the fault table, in one transaction. */
   switchChains(switches: readonly ChainSwitch[]): void;
 }
 
-/** The room, and every node in which something was to be done. */
+/** The handles for the link namespace and for each node with a direct wire. */
 export class NetnsHandles {
   readonly linkNamespace: NetnsHandle = openNetnsHandle(null, LINK_NAMESPACE_RULES);
   readonly #nodes = new Map<string, NetnsHandle>();
 
-  /** The node's, from now on. */
+  /** Returns a node's handle, and opens it on first use. */
   forNode(node: string, netnsFd: number): NetnsHandle {
     const existing = this.#nodes.get(node);
     if (existing !== undefined) return existing;
@@ -42,7 +42,7 @@ export class NetnsHandles {
   }
 }
 
-/** Sockets belong to the namespace that the thread is in when they are made. */
+/** Opens the sockets in the calling thread's current namespace. */
 function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle {
   const socket = new NetlinkSocket();
   const filter = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
@@ -50,14 +50,14 @@ function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle 
   return {
     ...{ node, rules, socket, filter, nft },
     switchChains: (switches) => {
-      // a table that belongs to libnftables' socket takes orders from that alone
+      // An owned table accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));
       else switchChains(filter, rules.table, switches);
     },
   };
 }
 
-/** The members of a list by their station, in the order in which stations turn up. */
+/** Groups items by namespace, in order of first appearance. */
 export function groupByNetns<T>(
   list: Iterable<T>,
   getNetns: (item: T) => NetnsHandle,

@@ -20,20 +20,20 @@ export interface NetworkMonitorContext {
   readonly socket: NetlinkSocket;
   readonly now: () => number;
   readonly report: (report: LinkNamespaceReport) => void;
-  /** an interface of a node or of the room is not as it was */
+  /** Called when an interface in a node or in the link namespace changes. */
   readonly onInterface: (nsid: number, change: InterfaceChange) => void;
-  /** room for events that wait; default: enough for the largest lab */
+  /** The socket buffer size. The default is enough for the largest lab. */
   readonly bufferBytes?: number;
 }
 
-/** What the kernel tells of the interfaces, addresses and routes of all nodes: kept, and reported where it is new. */
+/** Tracks the interfaces, addresses and routes of all nodes, and reports their changes. */
 export class NetworkMonitor implements RtnetlinkHandler {
   readonly nodes: WatchedNodes;
   readonly interfaces: InterfaceTable = new InterfaceTable();
   readonly #context: NetworkMonitorContext;
   readonly #addresses = new AddressTable();
   readonly #listener: RtnetlinkListener;
-  /** rtnetlink has no time stamps: when its messages were taken out of the socket */
+  /** When the messages were read from the socket. They have no kernel timestamps. */
   #receivedNs = 0;
   #routes: RouteMonitor | undefined;
   #filters: FilterListener | undefined;
@@ -48,19 +48,19 @@ export class NetworkMonitor implements RtnetlinkHandler {
     return this.#listener.fd;
   }
 
-  /** Whether `take` reads this descriptor. */
+  /** Returns true if the descriptor is one of the monitor's sockets. */
   has(fd: number): boolean {
     return fd === this.fd || this.#filters?.fds.includes(fd) === true;
   }
 
-  /** When `take` must be called even without an event, because some changes are not announced. */
+  /** When to drain even without an event, because the kernel does not announce some changes. */
   get dueNs(): number {
     return this.#routes?.dueNs ?? Infinity;
   }
 
   /**
-   * `done`: what is there now has been reported. Asked of the kernel in any case: a namespace that came anew may have got
-   * the id of the one before it, and what happened before it had one was not heard.
+   * Watches a node, and calls `done` after its current state has been reported. It always dumps the state, because a
+   * recreated namespace may reuse the old ID, and events from before it had an ID were missed.
    */
   watch(node: string, netnsFd: number, done: () => void): void {
     this.nodes.register(node, netnsFd);
@@ -68,13 +68,13 @@ export class NetworkMonitor implements RtnetlinkHandler {
     if (nsid !== undefined) this.#listener.watch(nsid, done);
   }
 
-  /** The same for a node that may be watched already, and then is left at that. */
+  /** Like `watch`, but does nothing if the node is already watched. */
   ensureWatched(node: string, netnsFd: number): void {
     const nsid = this.nodes.register(node, netnsFd);
     if (nsid !== undefined) this.#listener.watch(nsid, () => undefined);
   }
 
-  /** Take in everything that has come. */
+  /** Processes all queued events. */
   drain(): void {
     this.#receivedNs = this.#context.now();
     this.#listener.drain();

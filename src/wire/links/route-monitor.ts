@@ -44,8 +44,9 @@ interface NodeRoutingState {
 }
 
 /**
- * The routing tables and network configuration of every node. The kernel removes IPv4 routes without an event when their
- * link, address or next hop goes. Its rules for that are not copied here: the tables are read again after such an event.
+ * Tracks the routing tables and network configuration of every node. The kernel removes IPv4 routes without an event
+ * when their link, address or next hop disappears. Instead of imitating that logic, the monitor rereads the tables
+ * after such an event.
  */
 export class RouteMonitor {
   /** When `reports` must be called again, even without an event. */
@@ -75,7 +76,7 @@ export class RouteMonitor {
     if (!stale.has('routes') && !mirror.apply(route, message)) stale.add('routes');
   }
 
-  /** The changes since the last call. */
+  /** Yields the changes since the last call. */
   *reports(tNs: number): Generator<RoutesReport> {
     for (const [node, atNs] of this.#pollAtNs) if (atNs <= tNs) this.markStale(node, ['routes']);
     if (this.#settingsDueNs <= tNs) this.#pollSettings(tNs);
@@ -164,7 +165,7 @@ export class RouteMonitor {
   }
 }
 
-/** A rule for a prefix changes the fate of that prefix, as a more specific route does. */
+/** A rule for a prefix affects that prefix like a more specific route. */
 function ruleToRoutes({ prefix, action, unsupported }: RoutingRule): readonly KernelRoute[] {
   const denies = action === 'discard' && unsupported === undefined;
   if (!denies && prefix.endsWith('/0')) return [];

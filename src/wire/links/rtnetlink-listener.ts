@@ -23,7 +23,7 @@ import {
 import { RTM_LINK, decodeLink, dumpLinks, type LinkMessage } from '../../linux/rtnetlink/link.ts';
 import { SOL, setReceiveBuffer } from '../../linux/socket/socket-options.ts';
 
-/** The room's own namespace, where one is asked for by id: it has none. */
+/** Stands for the link namespace, which has no ID for itself. */
 export const LOCAL_NSID = -1;
 
 const NLM_F_DUMP_INTR = 0x10;
@@ -31,18 +31,18 @@ const NLM_F_DUMP_INTR = 0x10;
 const GROUPS = [1, 5, 9];
 const BUFFER_BYTES = 8 << 20;
 const BATCH = 8;
-/** the kernel makes dump messages of at most 32 kB */
+/** The kernel's dump messages are at most 32 kB. */
 const MESSAGE_BYTES = 32768;
 
 export interface RtnetlinkHandler {
   link(nsid: number, link: LinkMessage): void;
   address(nsid: number, address: AddressMessage): void;
-  /** whatever it is about */
+  /** Called for every message, regardless of its type. */
   message?(nsid: number, message: NetlinkMessage): void;
-  /** a dump of this namespace begins: what it does not name by `dumpEnded` is gone */
+  /** A dump of this namespace starts. Any object that it has not listed by `dumpEnded` is gone. */
   dumpBegan(nsid: number, kind: DumpKind): void;
   dumpEnded(nsid: number, kind: DumpKind): void;
-  /** the socket had no room: an unknown number of events is lost; dumps follow */
+  /** The socket buffer overflowed and an unknown number of events was lost. New dumps follow. */
   lost(): void;
 }
 
@@ -55,15 +55,18 @@ interface PendingDump {
 }
 
 /**
- * One rtnetlink socket hears all namespaces that have an id here. Dumps go through the same socket, so that what they
- * say and what the events say comes in one order.
+ * Listens on one rtnetlink socket to all namespaces that have an ID in the link namespace. Dumps use the same socket,
+ * so that dump replies and events arrive in a consistent order.
  */
 export class RtnetlinkListener {
   readonly fd: number;
   readonly #handler: RtnetlinkHandler;
   readonly #watched = new Set<number>([LOCAL_NSID]);
   readonly #dumps: PendingDump[] = [];
-  /** an event carries the sequence number of the request that caused it: stay clear of everybody's first thousands */
+  /**
+   * An event carries the sequence number of the request that caused it, so start far above the numbers that other
+   * programs use.
+   */
   #sequence = 0x5a00_0000;
   #interrupted = false;
   readonly #receiver = new DatagramReceiver({
@@ -85,14 +88,14 @@ export class RtnetlinkListener {
     for (const group of groups) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
   }
 
-  /** Report a namespace from now on; `done` is called when what was there has been reported. */
+  /** Starts reporting a namespace. Calls `done` after its current state has been reported. */
   watch(nsid: number, done: () => void): void {
     this.#watched.add(nsid);
     this.#dump({ nsid, kind: 'links', done: () => undefined });
     this.#dump({ nsid, kind: 'addresses', done });
   }
 
-  /** Take in everything that has come. */
+  /** Processes all queued messages. */
   drain(): void {
     for (;;) {
       const count = this.#receiver.receive(this.fd);
@@ -137,7 +140,7 @@ export class RtnetlinkListener {
     }
   }
 
-  /** The kernel does one dump at a time on a socket. */
+  /** Queues a dump. The kernel runs only one dump at a time per socket. */
   #dump(dump: PendingDump): void {
     this.#dumps.push(dump);
     if (this.#dumps.length === 1) this.#sendDump(dump);
@@ -169,7 +172,7 @@ export class RtnetlinkListener {
     }
   }
 
-  /** A namespace that has gone meanwhile has no id any more: there is nothing in it, and nothing to hear of it. */
+  /** EINVAL means that the namespace was deleted and has lost its ID, so stop watching it. */
   #handleDumpError({ nsid, kind }: PendingDump, errno: number, kernelMessage: string): void {
     if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watched.delete(nsid);
     else
@@ -178,7 +181,7 @@ export class RtnetlinkListener {
 
   #resynchronize(): void {
     this.#handler.lost();
-    // dumps are never lost (the kernel goes on with one when there is room), only events: ask for all again
+    // Only events are lost, because the kernel pauses a dump until there is space. Dump everything again.
     for (const nsid of this.#watched) this.watch(nsid, () => undefined);
   }
 }

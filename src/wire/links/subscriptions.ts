@@ -9,10 +9,13 @@ export interface SubscriptionsContext {
   readonly report: (report: LinkNamespaceReport) => void;
 }
 
-/** Netlink sockets of observers. Netlink has no time stamps, so the thread that is never busy for long reads them. */
+/**
+ * Reads the netlink sockets of observers. Netlink has no timestamps, so they are read on this thread, which is never
+ * busy for long.
+ */
 export class NetlinkSubscriptions {
   readonly #context: SubscriptionsContext;
-  /** by descriptor */
+  /** The subscription IDs, by descriptor. */
   readonly #ids = new Map<number, string>();
 
   constructor(context: SubscriptionsContext) {
@@ -28,7 +31,7 @@ export class NetlinkSubscriptions {
     return this.#ids.has(fd);
   }
 
-  /** Report what waits in a socket. */
+  /** Reports the messages queued in a socket. */
   drain(fd: number): void {
     const id = this.#ids.get(fd);
     if (id === undefined) return;
@@ -36,7 +39,7 @@ export class NetlinkSubscriptions {
     const tNs = now();
     const { bytes, isWhole } = readNetlinkEvents(fd);
     if (bytes.length === 0 && isWhole) return;
-    // a small Buffer is a view of Node's pool, all of which would be sent
+    // Copy the bytes. A small Buffer is a view of Node's pool, and the whole pool would be sent to the main thread.
     report({ type: 'netlink', id, tNs, bytes: new Uint8Array(bytes), isWhole });
   }
 

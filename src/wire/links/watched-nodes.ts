@@ -8,7 +8,7 @@ export interface WatchedNode {
   alive: boolean;
 }
 
-/** The nodes that the room knows, and the ids by which it knows their network namespaces. */
+/** The watched nodes, and the IDs that their network namespaces have in the link namespace. */
 export class WatchedNodes {
   readonly #socket: NetlinkSocket;
   readonly #byName = new Map<string, WatchedNode>();
@@ -36,12 +36,12 @@ export class WatchedNodes {
     if (node !== undefined) node.alive = alive;
   }
 
-  /** Know a node by its namespace. Its id, when that is new here: its links have yet to be heard of. */
+  /** Registers a node's namespace. Returns its ID if it is new, in which case its links must still be dumped. */
   register(name: string, netnsFd: number): number | undefined {
     const nsid = this.#ensureNsid(netnsFd);
     const previous = this.#byName.get(name);
     if (previous?.nsid === nsid && this.#byNsid.get(nsid) === previous) return undefined;
-    // raised again: another namespace under the same name. The kernel may have given its old id to somebody else
+    // The node restarted in a new namespace. The kernel may have reassigned its old ID to another namespace.
     if (previous !== undefined && this.#byNsid.get(previous.nsid) === previous) {
       this.#byNsid.delete(previous.nsid);
     }
@@ -63,7 +63,7 @@ export class WatchedNodes {
       } catch (error) {
         if (!(error instanceof NetlinkError)) throw error;
         if (error.code === 'EEXIST') {
-          // either the namespace has an id or the id has a namespace
+          // Either the namespace already has an ID, or this ID is taken.
           const existing = lookUpNsid(this.#socket, netnsFd);
           if (existing >= 0) return existing;
         } else if (error.code !== 'ENOSPC') throw error;

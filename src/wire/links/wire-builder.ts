@@ -12,13 +12,13 @@ import type { QdiscSupport } from '../link-namespace.ts';
 export interface WireBuilderContext {
   readonly linkNamespace: NetnsHandle;
   readonly qdiscSupport: QdiscSupport;
-  /** the room's own network namespace */
+  /** The descriptor of the link namespace. */
   readonly linkNetnsFd: number;
-  /** the netem that does nothing */
+  /** The options of a netem without effect. */
   readonly neutralNetem: Buffer;
 }
 
-/** Makes what a wire is made of. Until its ends are raised nothing passes. */
+/** Creates the devices, chains and qdiscs of wires. No frame passes until their ends are set up. */
 export class WireBuilder {
   readonly #context: WireBuilderContext;
 
@@ -26,7 +26,7 @@ export class WireBuilder {
     this.#context = context;
   }
 
-  /** The veth pairs, then chains and queueing trees. */
+  /** Creates the veth pairs, then the chains and qdisc trees. */
   build(endpoints: readonly WireEndpoint[]): void {
     const { linkNamespace, linkNetnsFd } = this.#context;
     this.#prepareDirect(endpoints.filter(({ wire }) => isDirect(wire)));
@@ -42,14 +42,17 @@ export class WireBuilder {
     this.#prepare(indirect);
   }
 
-  /** The same for a device that somebody else (containerlab) has made. */
+  /** Prepares a device that another tool (containerlab) has created. */
   adopt(endpoint: WireEndpoint): void {
     this.#context.linkNamespace.socket.request([deviceRequest(endpoint.end)]);
     turnOffIpv6(endpoint.end.device);
     this.#prepare([endpoint]);
   }
 
-  /** Interfaces that are joined already: their nodes get the rules that faults are hung on, and nothing else. */
+  /**
+   * Prepares direct wires, whose interfaces are already connected. Their nodes get only the base rules that faults
+   * attach to.
+   */
   #prepareDirect(endpoints: readonly WireEndpoint[]): void {
     for (const [netns, group] of groupByNetns(endpoints, ({ end }) => end.netns)) {
       for (const { end } of group) {
@@ -111,12 +114,15 @@ function deviceRequest({ deviceIndex, device, spec }: WireEnd): NetlinkRequest {
   return configureWireEnd(deviceIndex, wireDeviceMtu(spec.mtu), device);
 }
 
-/** A room end takes whatever its node may send. */
+/** A device in the link namespace must accept any frame that its node can send. */
 function wireDeviceMtu(nodeMtu: number): number {
   return maxFrameBytes(nodeMtu) - FRAME_OVERHEAD_BYTES;
 }
 
-/** Given, so that it takes nothing from the kernel's random numbers. No node ever sees it. */
+/**
+ * Returns a fixed MAC address, so that creating the device does not consume the kernel's random numbers. Nodes never
+ * see it.
+ */
 function wireDeviceMac(deviceIndex: number): string {
   const digits = deviceIndex.toString(16).padStart(6, '0');
   return `06:ca:05:${digits.replaceAll(/(..)(?=.)/g, '$1:')}`;
@@ -125,13 +131,13 @@ function wireDeviceMac(deviceIndex: number): string {
 const IPV6_CONF = '/proc/sys/net/ipv6/conf';
 
 /**
- * Room ends have no addresses and say nothing of themselves (router solicitations, MLD). What is made meanwhile is born
- * so: to turn it off at each needs a lock that others hold for long while they take labs down.
+ * Runs `create` with IPv6 disabled by default, so that new devices have no addresses and send no router solicitations
+ * or MLD. Disabling it per device needs a lock that other processes hold for a long time while they remove labs.
  */
 function withoutIpv6(create: () => void): void {
   const path = `${IPV6_CONF}/default/disable_ipv6`;
   if (!existsSync(path)) {
-    // a kernel without IPv6
+    // The kernel has no IPv6.
     create();
     return;
   }
@@ -144,7 +150,7 @@ function withoutIpv6(create: () => void): void {
   }
 }
 
-/** The same for one that somebody else has made. */
+/** Disables IPv6 on a device that another tool has created. */
 function turnOffIpv6(device: string): void {
   const path = `${IPV6_CONF}/${device}/disable_ipv6`;
   if (existsSync(path)) writeFileSync(path, '1');

@@ -17,7 +17,7 @@ import {
 import type { WireSpec } from '../link-namespace.ts';
 import { findNodeIfindex } from './adopt-veth-pairs.ts';
 
-/** Their answers fit the receive buffer. */
+/** The replies to this many queries fit the receive buffer. */
 const LINKS_PER_QUERY = 50;
 
 export interface WireSetContext {
@@ -26,20 +26,21 @@ export interface WireSetContext {
   readonly builder: WireBuilder;
   readonly nodes: WatchedNodes;
   readonly interfaces: InterfaceTable;
-  /** these were built (again): what faults did to them is to be done again */
+  /** Called when a wire was built or rebuilt, so that active faults can be reapplied. */
   readonly onBuilt: (wire: Wire) => void;
 }
 
 /**
- * The wires of the room, and the one rule of carrier: a wire's end in the room is admin-up exactly when the *other*
- * node's interface exists and is admin-up, that node lives, and no fault takes this end's carrier. What carrier the
- * room's own ends have is never asked: two ends that mirror each other's carrier stay down for ever.
+ * Manages all wires and their carrier. A wire end in the link namespace is admin-up exactly when the other node is
+ * alive, its interface exists and is admin-up, and no fault removes this end's carrier.
+ * The carrier of the link namespace's own devices is ignored. Two ends that mirrored each other's carrier would stay
+ * down forever.
  */
 export class WireSet {
   readonly #context: WireSetContext;
   readonly #byLink = new Map<string, Wire>();
   readonly #byDevice = new Map<string, WireEndpoint>();
-  /** by the node's nsid and the index of its interface there */
+  /** Keyed by the node's nsid and its interface index. */
   readonly #byNodeIndex = new Map<string, WireEndpoint>();
   #building = false;
 
@@ -57,7 +58,7 @@ export class WireSet {
     return this.#byLink.values();
   }
 
-  /** Make what is missing of these wires: new ones, and the ends that went away of those that exist. */
+  /** Creates new wires, and recreates the missing ends of existing ones. */
   add(specs: readonly WireSpec[], drainEvents: () => void): readonly Wire[] {
     const newSpecs = specs.filter(({ link }) => !this.#byLink.has(link));
     const wires = specs.map((spec) => this.#upsertWire(spec));
@@ -84,7 +85,7 @@ export class WireSet {
     return wires;
   }
 
-  /** Has their carrier take effect now: until then nothing that is sent there leaves. */
+  /** Makes the kernel process pending carrier changes now. Until it does, no frame can leave these interfaces. */
   #flushCarrierChanges(endpoints: readonly WireEndpoint[]): void {
     const requests = endpoints
       .filter(({ wire }) => !isDirect(wire))
@@ -105,10 +106,10 @@ export class WireSet {
     wire.spec = spec;
     for (const end of bothEnds(wire)) {
       end.spec = spec[end.side];
-      // ids of namespaces are used again
+      // Namespace IDs are reused.
       if (this.#byNodeIndex.get(nodeKey(end))?.end === end) this.#byNodeIndex.delete(nodeKey(end));
       const nsid = this.#context.nodes.byName(end.spec.node)?.nsid ?? LOCAL_NSID;
-      // theirs: their container may have another namespace by now
+      // The container of an adopted pair may have a new namespace by now.
       if (end.isBuilt && end.spec.hostEnd !== undefined) {
         end.nodeIndex = findNodeIfindex(end.spec) ?? end.nodeIndex;
       }
@@ -126,7 +127,7 @@ export class WireSet {
     );
   }
 
-  /** What could not be made as a whole goes as a whole. */
+  /** Removes wires that were only partly built. */
   #rollBack(wires: readonly Wire[]): void {
     for (const wire of wires) {
       this.#byLink.delete(wire.link);
@@ -141,7 +142,7 @@ export class WireSet {
     }
   }
 
-  /** An interface of a node or of the room changed: do what follows from it. */
+  /** Handles a change of an interface in a node or in the link namespace. */
   interfaceChanged(nsid: number, change: InterfaceChange): void {
     const index = change.after?.index ?? change.before?.index ?? 0;
     if (nsid === LOCAL_NSID) {
@@ -153,7 +154,7 @@ export class WireSet {
     }
   }
 
-  /** A room end went away with its pair, or somebody made one. */
+  /** Handles a link namespace device that was deleted with its peer, or that another tool has created. */
   #deviceChanged({ wire, end }: WireEndpoint, index: number, change: InterfaceChange): void {
     if (change.after === undefined) {
       if (index !== end.deviceIndex) return;
@@ -169,10 +170,10 @@ export class WireSet {
     }
   }
 
-  /** Bring the admin state of these wires' room ends to what the rule of carrier says. */
+  /** Sets the admin state of these wires' ends according to the carrier rule above. */
   syncAdminState(wires: Iterable<Wire>): void {
-    // a wire may be named for each of its directions: twice the same end would be turned and turned back
-    // the ends of a direct wire are the nodes' own
+    // A wire can be listed once per direction, and its ends must not be toggled twice. Direct wires are skipped because
+    // their ends belong to the nodes.
     const indirect = [...new Set(wires)].filter((wire) => !isDirect(wire));
     const changes = indirect.flatMap((wire) =>
       bothEnds(wire).filter((end) => end.isBuilt && end.isAdminUp !== this.#shouldBeUp(wire, end)),
@@ -196,14 +197,14 @@ export class WireSet {
     return alive && (interfaces.get(end.nsid, end.nodeIndex)?.adminUp ?? false);
   }
 
-  /** A node died or came back. */
+  /** Handles a node that died or came back. */
   nodeChanged(name: string): void {
     this.syncAdminState(
       [...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name)),
     );
   }
 
-  /** The ends of these wires whose node should see carrier and does not yet. */
+  /** Returns the ends whose node should see carrier but does not yet. */
   withoutCarrier(wires: readonly Wire[]): readonly WireEnd[] {
     const { interfaces } = this.#context;
     const indirect = wires.filter((wire) => !isDirect(wire));
@@ -222,7 +223,7 @@ function nodeKey({ nsid, nodeIndex }: WireEnd): string {
   return `${String(nsid)} ${String(nodeIndex)}`;
 }
 
-/** A device that is gone in this moment is no failure: the event about it is on its way. */
+/** Ignores ENODEV. The device has just been deleted, and the event about it will follow. */
 function ignoreMissingDevice(body: () => void): void {
   try {
     body();

@@ -4,47 +4,47 @@ import type { WireEndSpec, WireSpec } from '../link-namespace.ts';
 
 export type WireSide = 'a' | 'b';
 
-/** Interface indexes of wires start here: what nodes make themselves counts from 1. */
+/** The first interface index for wires. Interfaces that nodes create count from 1. */
 const FIRST_INDEX = 1000;
 
 /**
- * One end of a wire: the veth pair `node:interface = w1a`. Both ends have indexes that are unique in the lab: where
- * the ends of a veth pair have the same one, carrier events come 0.7 s late. Of a direct wire, which joins two nodes
- * without passing through the room: the node's interface itself.
+ * One end of a wire: the veth pair `node:interface = w1a`. Both interfaces have indexes that are unique in the lab,
+ * because carrier events are 0.7 s late if the ends of a veth pair share an index. For a direct wire, which bypasses
+ * the link namespace, the end is the node's interface itself.
  */
 export interface WireEnd {
   readonly side: WireSide;
-  /** the room's device: 'w1a'; of a direct wire only a name, of chains and counters */
+  /** The device in the link namespace, such as 'w1a'. For a direct wire, it only names chains and counters. */
   readonly device: string;
-  /** where in its station: changes only when somebody else makes the device anew */
+  /** The device's index in its namespace. It changes only if another tool recreates the device. */
   deviceIndex: number;
-  /** of a direct wire: the interface's own, which the kernel changes when a queueing tree is planted there */
+  /** For a direct wire, the interface's original queue length. The kernel changes it when a qdisc tree is installed. */
   queueLength: number;
-  /** where what enters here is acted on */
+  /** The namespace in which faults apply to frames that enter here. */
   readonly netns: NetnsHandle;
-  /** ours, unless somebody else made the pair: then it is unique in the node only */
+  /** The index of the node's interface. If another tool created the pair, it is unique only within the node. */
   nodeIndex: number;
   spec: WireEndSpec;
   nsid: number;
-  /** the pair exists and its chains and qdiscs stand */
+  /** True if the veth pair, its chains and its qdiscs exist. */
   isBuilt: boolean;
-  /** the room's device is admin-up */
+  /** True if the device in the link namespace is admin-up. */
   isAdminUp: boolean;
-  /** faults that take this end's carrier */
+  /** True while a fault removes this end's carrier. */
   carrierLost: boolean;
 }
 
 export interface Wire {
   readonly link: string;
-  /** from 1, in the order of the lab's links */
+  /** Counts from 1, in the order of the lab's links. */
   readonly number: number;
-  /** 'w1' */
+  /** For example 'w1'. */
   readonly name: string;
   spec: WireSpec;
   readonly ends: Readonly<Record<WireSide, WireEnd>>;
 }
 
-/** An end with the wire that it is of. */
+/** A wire end together with its wire. */
 export interface WireEndpoint {
   readonly wire: Wire;
   readonly end: WireEnd;
@@ -83,7 +83,7 @@ export function otherSide(side: WireSide): WireSide {
   return side === 'a' ? 'b' : 'a';
 }
 
-/** The end where frames of a direction come in; they leave at the other. */
+/** Returns the end at which the frames of a direction enter the wire. */
 export function entryEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.a : wire.ends.b;
 }
@@ -92,12 +92,12 @@ export function exitEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.b : wire.ends.a;
 }
 
-/** The end on whose device the queueing tree of a direction stands: what leaves there waits in it. */
+/** Returns the end whose device has the direction's qdisc tree. */
 export function queueEnd(wire: Wire, direction: Direction): WireEnd {
   return isDirect(wire) ? entryEnd(wire, direction) : exitEnd(wire, direction);
 }
 
-/** It joins two nodes without passing through the room. */
+/** Returns true if the wire connects two nodes without passing through the link namespace. */
 export function isDirect({ spec }: Wire): boolean {
   return spec.isDirect === true;
 }

@@ -4,18 +4,18 @@ import { DirectoryWatch } from '../../linux/fs/directory-watch.ts';
 import { SystemCallError } from '../../linux/syscall/libc.ts';
 import type { WatchedLogs } from '../link-namespace.ts';
 
-/** What daemons print comes a few lines at a time: each gets its own moment. */
+/** Daemons log in short bursts. This many polls may happen without a pause, so that each line gets its own time. */
 const MAX_POLL_BURST = 200;
-/** Who prints without end is looked at so often, and no more. */
+/** The minimum poll interval for a daemon that logs continuously. */
 const POLL_INTERVAL_NS = 5e6;
 
 /**
- * When the logs of daemons grew. Their own time stamps are of whole seconds, by clocks that faults may have set; and daemons
- * see nothing of this. Who grows is told by the kernel as it happens, and the room's thread takes no lab time in the
- * warp clock, so there a line's moment is exact.
+ * Records when daemon logs grow, without the daemons noticing. Their own timestamps have a resolution of one second,
+ * and come from clocks that faults may have changed. The kernel reports each write immediately. With the warp clock
+ * this thread takes no lab time, so the recorded times are exact.
  */
 export class LogTimeRecorder {
-  /** undefined: other programs of the user have all that the machine gives */
+  /** Undefined if the user's other programs have used up all inotify instances. */
   readonly #watch = ignoreSystemCallError(() => new DirectoryWatch());
   readonly #now: () => number;
   readonly #directories = new Map<number, string>();
@@ -23,7 +23,7 @@ export class LogTimeRecorder {
   #logs: { readonly root: string; readonly file: number } | undefined;
   #pollsLeft = MAX_POLL_BURST;
   #refilledNs = 0;
-  /** when to look; Infinity: nothing has grown */
+  /** When to poll next, or Infinity if no log has grown. */
   dueNs: number = Infinity;
 
   constructor(now: () => number) {
@@ -34,7 +34,7 @@ export class LogTimeRecorder {
     return this.#watch?.fd;
   }
 
-  /** From now on, and what is there already. */
+  /** Starts recording, including the logs that already exist. */
   start({ root, timesPath, startedNs }: WatchedLogs): void {
     if (this.#watch === undefined) return;
     this.#logs = { root, file: openSync(timesPath, 'w', 0o600) };
@@ -43,7 +43,7 @@ export class LogTimeRecorder {
     for (const name of readdirSync(root)) this.#addNodeDirectory(name);
   }
 
-  /** Something has happened: look at once, or soon. */
+  /** Schedules a poll, immediately or after the rate limit. */
   onReadable(nowNs: number): void {
     if (this.dueNs !== Infinity) return;
     const refill = Math.floor((nowNs - this.#refilledNs) / POLL_INTERVAL_NS);
@@ -62,13 +62,13 @@ export class LogTimeRecorder {
       const directory = this.#directories.get(watch);
       if (directory === '') this.#addNodeDirectory(name);
       else if (directory !== undefined) grown.add(join(directory, name));
-      // nobody knows whose it was
+      // Events were lost, so any log may have grown.
       else for (const log of this.#bytes.keys()) grown.add(log);
     });
     for (const log of grown) this.#recordSize(log);
   }
 
-  /** Of a node: its logs are in a directory, maybe already. */
+  /** Watches a node's log directory, which may already contain logs. */
   #addNodeDirectory(name: string): void {
     if (this.#logs === undefined) return;
     const path = join(this.#logs.root, name);
@@ -77,7 +77,7 @@ export class LogTimeRecorder {
     for (const log of readdirSync(path)) this.#recordSize(join(name, log));
   }
 
-  /** Where there is no watch left, the logs of this node have no times. */
+  /** If no inotify watch is left, this node's logs get no times. */
   #addWatch(path: string, name: string, events: number): void {
     const watch = ignoreSystemCallError(() => this.#watch?.add(path, events));
     if (watch !== undefined) this.#directories.set(watch, name);
@@ -91,7 +91,7 @@ export class LogTimeRecorder {
     this.#write({ atNs: this.#now(), log, bytes });
   }
 
-  /** A line as record/log-times.ts has it. A run is worth more than these: with no space left they end. */
+  /** Writes a line in the format of events/log-times.ts. If the disk is full, recording stops and the run continues. */
   #write(line: object): void {
     if (this.#logs === undefined) return;
     try {
@@ -112,7 +112,7 @@ export class LogTimeRecorder {
   }
 }
 
-/** A run is worth more than the moments of its logs. */
+/** Log times are optional, so a failed system call must not fail the run. */
 function ignoreSystemCallError<T>(action: () => T): T | undefined {
   try {
     return action();

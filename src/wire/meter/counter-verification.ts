@@ -10,31 +10,31 @@ import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
 
-/** What a netem dropped while a fault had a part in it. */
+/** The frames that a netem dropped while a fault contributed to it. */
 interface NetemDropTally {
   dropped: number;
-  /** the netem's counter when it was last looked at */
+  /** The netem's drop counter at the last read. */
   lastCount: number;
 }
 
 /**
- * What faults really did, from the counters of the rules and of the netems. Rules count per fault. A netem counts
- * for all faults that share it: each is told what the netem dropped while it was in force.
+ * Measures the effect of faults from the counters of nftables rules and netems. Rules count per fault. Faults share a
+ * netem, so each fault is credited with all drops that occurred while it was active.
  */
 export class CounterVerification {
   readonly #wires: WireSet;
-  /** by direction and fault */
+  /** Keyed by direction and fault. */
   readonly #netems = new Map<string, NetemDropTally>();
-  /** of rules whose ratio changes, by direction and fault: frames that they met, and of them those that were to be hit */
+  /** For rules whose loss ratio varies: the frames matched and the expected number of drops, by direction and fault. */
   readonly #expected = new Map<string, { seen: number; hits: number }>();
-  /** frames thrown away with a carrier, by direction and fault */
+  /** The frames discarded on carrier loss, by direction and fault. */
   readonly #flushed = new Map<string, number>();
 
   constructor(wires: WireSet) {
     this.#wires = wires;
   }
 
-  /** To be called when a direction goes from one state to another: settle what the netems did in the first. */
+  /** Call this when a direction changes state. It records the drops that belong to the old state. */
   onStateChange(
     direction: DirectionQueue,
     before: SteeredState | undefined,
@@ -74,7 +74,7 @@ export class CounterVerification {
     for (const { fault, match } of state.impairs) {
       const tally = this.#tally(tallyKey(state, fault));
       const dropped = dropsForClass(drops, state, frameClassKey(match));
-      // a new device counts from 0
+      // A recreated device counts from 0.
       tally.dropped += dropped - (dropped < tally.lastCount ? 0 : tally.lastCount);
       tally.lastCount = dropped;
     }
@@ -86,7 +86,7 @@ export class CounterVerification {
     return tally;
   }
 
-  /** Frames that waited on the way to an end whose carrier goes: the kernel throws them away. */
+  /** Records queued frames that the kernel discards because the receiving end loses carrier. */
   flushed(state: SteeredState, frames: number): void {
     for (const fault of state.carrier) {
       const key = tallyKey(state, fault);
@@ -94,7 +94,7 @@ export class CounterVerification {
     }
   }
 
-  /** The doses so far of the faults of these states that `wanted` names. */
+  /** Returns the measured effects so far of the selected faults in these states. */
   read(
     states: Iterable<SteeredState>,
     isSelected: (fault: string) => boolean,
@@ -154,7 +154,10 @@ function tallyKey(at: Parameters<typeof directionKey>[0], fault: string): string
   return `${directionKey(at)} ${fault}`;
 }
 
-/** The drops of the netems that frames of a class pass for its sake: the whole direction's, or its bands'. */
+/**
+ * Returns the drops of the netems that impair a traffic class: those of its bands, or the netem for all frames if it is
+ * not steered.
+ */
 function dropsForClass(
   drops: NetemDrops,
   state: SteeredState | undefined,

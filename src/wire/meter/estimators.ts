@@ -1,47 +1,50 @@
 import { Z_99_9 } from '../../desired-state/measured-effect.ts';
 import type { FaultTiming } from './expected-transit.ts';
 
-/** A figure with the interval that the true one lies in, 99.9 % sure. Nanoseconds, or bit/s. */
+/** A measured value with its 99.9% confidence interval, in nanoseconds or bit/s. */
 export interface TimingEstimate {
   readonly asked: number;
-  /** null: too few frames could be read */
+  /** Null if too few frames were usable. */
   readonly measured: number | null;
   readonly interval: readonly [low: number, high: number] | null;
-  /** frames of the fault that were watched, and those of them that say something */
+  /** `seen` counts the fault's observed frames, and `used` counts those that gave a sample. */
   readonly seen: number;
   readonly used: number;
 }
 
-/** a spread is not read from fewer */
 const MIN_JITTER_SAMPLES = 30;
-/** of a rate that was measured once or twice: two frames of the longest kind at the ends of a run */
+/** Bounds the error of a rate with few samples, because a burst is measured only to within one full-size frame. */
 const MAX_FRAME_BITS = 1518 * 8;
 
-/** How far the delays of frames lay from what was asked, for one fault on one direction. */
+/**
+ * Estimates one fault's delay and jitter in one direction, from the residuals between measured and expected frame
+ * delays.
+ */
 export class DelayEstimator {
   #seen = 0;
   #used = 0;
   #configuredNs = 0;
   #variance = 0;
-  /** sums over frames: off, weight, and products of both */
+  /** Sums over all samples of the residuals, the weights and their products. */
   #residualSum = 0;
   #weightSum = 0;
   #residualSquares = 0;
   #residualWeightProducts = 0;
   #weightSquares = 0;
-  /** of frames that were to have jitter, where nothing held them up */
+  /** The sums for frames with configured jitter that no earlier frame held up. */
   readonly #jittered: ResidualSums = { n: 0, asked: 0, variance: 0, powers: [0, 0, 0, 0] };
   #ownVariance = 0;
 
-  /** A frame of the fault came out. */
+  /** Counts a frame of this fault that left the wire. */
   countFrame(): void {
     this.#seen++;
   }
 
   /**
-   * @param offNs its delay less what is expected of all that it met
-   * @param varianceNs2 of that
-   * @param weight by how much of a longer delay it would be later: 1, or less where the frame before it held it up
+   * @param residualNs the measured delay minus the expected delay of all faults on the frame
+   * @param varianceNs2 the expected variance of the residual
+   * @param weight the fraction of any extra delay that would show in this frame: 1, or less if the previous frame held
+   * it up
    */
   addSample(part: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
     this.#used++;
@@ -66,7 +69,7 @@ export class DelayEstimator {
       this.#residualSquares -
       2 * residual * this.#residualWeightProducts +
       residual ** 2 * this.#weightSquares;
-    // what the frames show, but no less than what is asked: two frames that agree prove little
+    // Use at least the configured variance, because a few frames that happen to agree prove little.
     const halfWidth =
       (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
     const measured = asked + residual;
@@ -79,7 +82,7 @@ export class DelayEstimator {
     };
   }
 
-  /** Others' jitter on the same frames is taken for what they asked. */
+  /** Assumes that other faults on the same frames add exactly their configured jitter. */
   jitter(): TimingEstimate {
     const { n, asked: sum, variance: expectedVariance, powers } = this.#jittered;
     const seen = this.#seen;
@@ -90,7 +93,7 @@ export class DelayEstimator {
     const [mean, second, third, fourth] = powers.map((power) => power / n) as typeof powers;
     const variance = second - mean ** 2;
     const fourthMoment = fourth - 4 * mean * third + 6 * mean ** 2 * second - 3 * mean ** 4;
-    // of a sample's variance, whatever the distribution is
+    // This confidence interval of a sample variance holds for any distribution.
     const halfWidth = Z_99_9 * Math.sqrt(Math.max(0, fourthMoment - variance ** 2) / n);
     const scaled = (value: number): number =>
       asked * Math.sqrt(Math.max(0, value - otherVariance) / ownVariance);
@@ -102,7 +105,7 @@ export class DelayEstimator {
   }
 }
 
-/** Sums over frames: what was asked, the variance that was expected, powers of how far they were off. */
+/** Sums over all samples of the configured jitter, the expected variance, and the first four powers of the residual. */
 interface ResidualSums {
   n: number;
   asked: number;
@@ -117,7 +120,9 @@ function addResidual(sums: ResidualSums, asked: number, residual: number, varian
   for (let k = 0; k < 4; k++) sums.powers[k] = (sums.powers[k] ?? 0) + residual ** (k + 1);
 }
 
-/** How fast frames left where they waited for each other, for one fault on one direction. */
+/**
+ * Estimates one fault's rate limit in one direction, from the departure times of frames that queued behind each other.
+ */
 export class RateEstimator {
   #seen = 0;
   #used = 0;
@@ -134,7 +139,7 @@ export class RateEstimator {
     this.#seen++;
   }
 
-  /** A frame that had waited left `ns` after the one before it. */
+  /** Adds a queued frame that left `ns` after the previous one. */
   addSample(part: FaultTiming, bytes: number, ns: number): void {
     this.#used++;
     this.#bits += bytes * 8;
@@ -144,7 +149,7 @@ export class RateEstimator {
     this.#windowExpectedBits += (part.rateBitPerSec * ns) / 1e9;
   }
 
-  /** A window is over: the rates of windows differ by chance. */
+  /** Ends a window. The variation between windows gives the confidence interval. */
   endWindow(): void {
     if (this.#windowExpectedBits > 0) {
       const ratio = this.#windowBits / this.#windowExpectedBits;

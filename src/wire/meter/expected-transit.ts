@@ -13,34 +13,34 @@ import {
   type SteeredState,
 } from '../../desired-state/steering.ts';
 
-/** What frames with one mark (steering.ts) meet on a direction. */
+/** The delay and rate that apply to frames with one mark (see steering.ts) in one direction. */
 export interface TransitModel {
   readonly delay: NetemDelay;
-  /** netem's own rate for them; 0: none */
+  /** The netem rate limit for these frames, or 0 if there is none. */
   readonly rateBitPerSec: number;
-  /** where frames overtake each other or go in slots, the delay of one says nothing */
+  /** False with reordering or slots, where the delay of a single frame is meaningless. */
   readonly isMeasurable: boolean;
 }
 
-/** What one fault asks of the frames that it means. */
+/** The delay, jitter and rate that one fault configures for its frames. */
 export interface FaultTiming {
   readonly fault: string;
-  /** the bit of its class in the mark; null: every frame */
+  /** The mark bit of its traffic class, or null if it applies to all frames. */
   readonly bit: number | null;
   readonly delayNs: number;
   readonly jitterNs: number;
-  /** of its own jitter */
+  /** The variance of this fault's jitter alone. */
   readonly varianceNs2: number;
-  /** 0: none, or another fault asks for less */
+  /** 0 if the fault sets no rate, or if another fault sets a lower one. */
   readonly rateBitPerSec: number;
 }
 
-/** What is expected of frames that enter a direction, as long as its impairments stay as they are. */
+/** The expected timing of frames that enter a direction, valid until its impairments change. */
 export interface ExpectedTransit {
-  /** equal expectations have equal keys */
+  /** Equal expectations have equal keys. */
   readonly key: string;
   readonly whole: NetemDelay;
-  /** what makes it so */
+  /** The netem that causes the `whole` delay. */
   readonly wholeNetem: NetemSettings;
   readonly byMark: ReadonlyMap<number, TransitModel>;
   readonly parts: readonly FaultTiming[];
@@ -55,9 +55,9 @@ export interface LinkRate {
 
 const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
 
-/** undefined: nothing is asked of the direction that can be read from the times of frames */
+/** Returns undefined if no fault on the direction can be measured from frame timestamps. */
 export function expectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
-  // equal wants have the same rules (compose): a burst that comes and goes costs a look
+  // Composition returns the same rules object for equal input, so a repeating burst costs only a cache lookup.
   const cached = cache.get(state.impairs);
   if (cached === null) return undefined;
   if (cached?.key === cacheKey(state, link)) return cached;
@@ -116,13 +116,13 @@ function toFaultTiming({ fault, match, impairment }: ImpairRule, state: SteeredS
   };
 }
 
-/** Of what is asked for a class, netem does the least. */
+/** Returns the lowest rate configured for a class, which is the one that netem applies. */
 function minClassRate({ impairs }: DirectionState, classKey: string): number {
   const classRules = impairs.filter(({ match }) => frameClassKey(match) === classKey);
   return Math.min(...classRules.flatMap(({ impairment }) => impairment.rateBitPerSec ?? []));
 }
 
-/** The frames with this mark are among those that the fault means. */
+/** Returns true if the fault applies to frames with this mark. */
 export function appliesToMark({ bit }: FaultTiming, mark: number): boolean {
   return bit === null || (mark & (1 << bit)) !== 0;
 }

@@ -10,17 +10,17 @@ interface FaultMeterStats {
   readonly fault: string;
   readonly delay: DelayEstimator;
   readonly rate: RateEstimator;
-  /** it has asked for it at some time */
+  /** These flags are true if the fault has configured the quantity at any time. */
   hasDelay: boolean;
   hasJitter: boolean;
   hasRate: boolean;
 }
 
-/** What was read of every fault on every direction. */
+/** The timing measurements of every fault in every direction. */
 export class MeterStats {
   readonly #stats = new Map<string, FaultMeterStats>();
 
-  /** The fault is in force: it is accounted for, whether a frame meets it or not. */
+  /** Registers an active fault, so that it is reported even if no frame hits it. */
   register(at: WireDirection, part: FaultTiming): void {
     const stats = this.#statsFor(at, part);
     stats.hasDelay ||= part.delayNs > 0;

@@ -8,30 +8,32 @@ import {
 import { expectedBlockedDelay } from './netem-delay.ts';
 import { BAND_MASK } from '../../desired-state/steering.ts';
 
-/** A frame where it left a direction. */
+/** A frame as it leaves a direction. */
 export interface FrameDeparture {
   readonly tNs: number;
-  /** the beginning of it: equal frames cannot be told apart */
+  /** Derived from the frame's first bytes, so identical frames have the same key. */
   readonly key: string;
   readonly bytes: number;
   readonly mark: number;
 }
 
-/** What was expected of frames that entered from then on. */
+/** A period, and the expected timing of the frames that entered during it. */
 export interface TransitEpoch {
   readonly fromNs: number;
   readonly untilNs: number;
   readonly expected: ExpectedTransit | undefined;
 }
 
-/** What is made of the frames. */
+/** Receives the samples of a window. */
 export interface MeterSink {
-  /** a frame of a fault passed */
+  /** Counts a frame that the fault applied to. */
   countFrame(part: FaultTiming): void;
-  /** `weight`: by how much of a longer delay a frame like this is later, 1 where nothing held it up */
+  /**
+   * `weight` is the fraction of any extra delay that would show in this frame. It is 1 if no earlier frame held it up.
+   */
   delay(part: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
   rate(part: FaultTiming, bytes: number, ns: number): void;
-  /** the window is over */
+  /** Ends the window. */
   close(): void;
 }
 
@@ -40,17 +42,17 @@ interface FrameArrival {
   count: number;
 }
 
-/** A frame that leaves by its own time less often than this tells too little. */
+/** A frame that is less likely than this to leave unblocked says too little about the delay. */
 const MIN_UNBLOCKED_PROBABILITY = 0.05;
-/** A timer that is late gives the bucket tokens; within this a frame counts as one that waited for them. */
+/** A late timer adds tokens to the bucket. Within this margin, a frame still counts as having waited for tokens. */
 const TIMER_LATENESS_NS = 1e6;
 
 /**
- * Frames of one direction in an interval of time, where they entered and where they left: how late each is, where
- * nothing but the impairments can have held it up.
+ * Collects the arrivals and departures of one direction during a time window. It yields delay samples only for frames
+ * that nothing except the impairments can have delayed.
  */
 export class MeterWindow {
-  /** frames that entered before it may have twins that entered before the window did */
+  /** Earlier frames are not sampled, because identical frames may have entered before the window opened. */
   readonly #samplesFromNs: number;
   readonly #entered = new Map<string, FrameArrival>();
   readonly #left: FrameDeparture[] = [];
@@ -71,14 +73,14 @@ export class MeterWindow {
     this.#departureCounts.set(frame.key, (this.#departureCounts.get(frame.key) ?? 0) + 1);
   }
 
-  /** @param epochs in order of time, not overlapping */
+  /** @param epochs sorted by time, without overlap */
   evaluate(epochs: readonly TransitEpoch[], sink: MeterSink): void {
     const extractor = new SampleExtractor(epochs, sink, this.#samplesFromNs);
     for (const frame of this.#left) extractor.process(frame, this.#enteredAt(frame.key));
     sink.close();
   }
 
-  /** undefined: it was not seen, or it has a twin */
+  /** Returns undefined if the frame's arrival was not seen, or if its key is not unique. */
   #enteredAt(key: string): number | undefined {
     const entered = this.#entered.get(key);
     return entered?.count === 1 && this.#departureCounts.get(key) === 1 ? entered.tNs : undefined;
@@ -91,7 +93,7 @@ class SampleExtractor {
   readonly #samplesFromNs: number;
   #lastLeftNs = -Infinity;
   readonly #lastByMark = new Map<number, number>();
-  /** tokens that the link's bucket has at least; it may have been empty when the window began */
+  /** A lower bound for the tokens in the link's bucket, which may have been empty when the window opened. */
   #tokens = 0;
   #tokensAtNs: number | undefined;
   #link: LinkRate | undefined;
@@ -128,7 +130,10 @@ class SampleExtractor {
     return this.#epochs.findLast(({ fromNs, untilNs }) => fromNs <= ns && ns <= untilNs)?.expected;
   }
 
-  /** Had the link's bucket more than enough for this frame? Then the link did not hold it up. */
+  /**
+   * Takes the frame's tokens. Returns true if the bucket had more than enough, which means that the rate limit did not
+   * delay the frame.
+   */
   #spendTokens({ tNs, bytes }: FrameDeparture, link: LinkRate | undefined): boolean {
     if (link?.rateBitPerSec !== this.#link?.rateBitPerSec) {
       this.#link = link;
@@ -145,8 +150,9 @@ class SampleExtractor {
   }
 
   /**
-   * netem keeps the order of frames: what is expected of one that the frame before it may hold up is the later of both
-   * their times. What held it up was known before its own delay was drawn, so what is off is chance, or the delay.
+   * Takes a delay sample. Because netem preserves order, a frame is expected to leave at its own time or after the
+   * previous frame, whichever is later. The previous frame's time was fixed before this frame's delay was drawn, so the
+   * residual is unbiased.
    */
   #readDelay(
     frame: FrameDeparture,
@@ -191,7 +197,10 @@ class SampleExtractor {
     }
   }
 
-  /** Frames that were there before the one before them left: what is between them is the rate. */
+  /**
+   * Takes rate samples from frames that were ready before the previous frame left. The gap between such frames shows
+   * the rate.
+   */
   #readRates(
     frame: FrameDeparture,
     enteredNs: number,
@@ -211,7 +220,8 @@ class SampleExtractor {
       if (part.bit !== null && waitedInBand && this.#waitedInBand.has(mark))
         this.#sink.rate(part, frame.bytes, frame.tNs - behindNs);
     }
-    // of the first that waits it is not known how many tokens were left: it begins a run when it lacked some
+    // The token level is unknown for the first queued frame, so a burst starts only with a frame that clearly lacked
+    // tokens.
     const link = atDeparture?.link.rateBitPerSec ?? 0;
     const lackedTokens = (frame.tNs - this.#lastLeftNs) * link >= frame.bytes * 4e9;
     this.#waitedOnLink = waitedOnLink && (this.#waitedOnLink || lackedTokens);

@@ -11,31 +11,31 @@ import type { VerificationReport } from '../link-namespace.ts';
 import type { SteeredState } from '../../desired-state/steering.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** for so long frames are sampled at a time, at first */
+/** The initial length of a sampling window. */
 const INITIAL_WINDOW_NS = 500e6;
 const MIN_WINDOW_NS = 10e6;
-/** what may hold a frame up beside its impairments, in a link that is not overloaded */
+/** An allowance for delays other than the impairments, on a link that is not overloaded. */
 const MARGIN_NS = 50e6;
 const MAX_TRANSIT_NS = 10e9;
-/** no more frames than this are watched, on average: what they cost does not show */
+/** On average, at most one frame is captured per this interval, which keeps the overhead negligible. */
 const NS_PER_FRAME = 10e6;
-/** so many windows follow each other at once, so that a short fault is measured too; then they rest for a while */
+/** The first windows follow each other without a rest, so that short faults are measured too. */
 const FIRST_WINDOWS = 4;
 const REST_NS = 1.5e9;
 
 interface MeteredDirection {
   readonly at: WireDirection;
-  /** in order of time; the last one is in force */
+  /** Sorted by time. The last epoch is the current one. */
   epochs: readonly TransitEpoch[];
 }
 
-/** An interval in which frames are watched: sampled until `tailNs`, followed to where they leave until `endNs`. */
+/** A capture window. Arrivals are sampled until `tailNs`, and departures until `endNs`. */
 interface OpenWindow {
   readonly openedNs: number;
   readonly byDirection: ReadonlyMap<string, MeterWindow>;
   readonly devices: ReadonlyMap<number, { readonly in?: MeterWindow; readonly out?: MeterWindow }>;
   readonly tailNs: number;
-  /** known when the tail begins */
+  /** Infinity until the tail begins. */
   endNs: number;
 }
 
@@ -46,9 +46,9 @@ export interface MeterContext {
 }
 
 /**
- * What delay, jitter and rate really are, read from the users' own frames: the kernel stamps each where it enters a wire
- * and where it leaves it, so nothing has to be sent, and nodes see nothing of it. Only directions with such a fault are
- * watched, now and then.
+ * Measures the real delay, jitter and rate from the lab's own traffic. The kernel timestamps each frame as it enters
+ * and leaves a wire, so the meter sends nothing and is invisible to nodes. It samples periodically, and only on
+ * directions that have such a fault.
  */
 export class TimingMeter {
   readonly #context: MeterContext;
@@ -58,14 +58,14 @@ export class TimingMeter {
   #window: OpenWindow | undefined;
   #windows = 0;
   #windowNs = INITIAL_WINDOW_NS;
-  /** when to act; Infinity: nothing is watched */
+  /** When to call `tick` next, or Infinity if no direction is metered. */
   dueNs: number = Infinity;
 
   constructor(context: MeterContext) {
     this.#context = context;
   }
 
-  /** An edge has been applied within this interval: these directions are in these states now. */
+  /** Records the new states of the directions that a step boundary changed between `fromNs` and `toNs`. */
   update(
     touched: Iterable<WireDirection>,
     states: ReadonlyMap<string, SteeredState>,
@@ -98,7 +98,7 @@ export class TimingMeter {
 
   #expected(state: SteeredState): ExpectedTransit | undefined {
     const wire = this.#context.wires.get(state.link);
-    // where frames enter a direct wire they bear no stamp
+    // Frames have no timestamp where they enter a direct wire.
     if (isDirect(wire)) return undefined;
     const { rateBitPerSec: linkRate } = wire.spec;
     const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, linkRate);
@@ -106,7 +106,7 @@ export class TimingMeter {
     return expectedTransit(state, { rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
   }
 
-  /** Directions that are to be watched now; of more than the tap can hear the first ones. */
+  /** Returns the directions to meter now, truncated to the tap's capacity. */
   #metered(): readonly (readonly [string, MeteredDirection])[] {
     return [...this.#directions]
       .filter(([, { epochs }]) => epochs.at(-1)?.expected !== undefined)
@@ -123,7 +123,8 @@ export class TimingMeter {
     this.#tap ??= new FrameTap(this.#context.clock);
     const { wires } = this.#context;
     const metered = this.#metered();
-    // frames that entered before the window must have left before samples count: a twin would be taken for its other
+    // Sampling starts after all earlier frames have left. Otherwise a departure could be matched to the arrival of an
+    // identical frame.
     const waitNs = Math.max(
       0,
       ...metered.map(([, { epochs }]) => maxTransitNs(epochsStartedBefore(epochs, nowNs))),
@@ -148,7 +149,7 @@ export class TimingMeter {
     this.dueNs = tailNs;
   }
 
-  /** Frames that are on their way are followed to where they leave. */
+  /** Stops capturing arrivals, and waits for the frames in flight to leave. */
   #beginTail(window: OpenWindow, nowNs: number): void {
     const exitDevices = [...window.devices].flatMap(([device, end]) =>
       end.out === undefined ? [] : [device],
@@ -159,7 +160,7 @@ export class TimingMeter {
     this.dueNs = window.endNs;
   }
 
-  /** What the window has shown goes to the accounts. */
+  /** Closes the window and adds its samples to the statistics. */
   #finish(nowNs: number): void {
     const window = this.#window;
     if (window === undefined || this.#tap === undefined) return;
@@ -179,14 +180,14 @@ export class TimingMeter {
       if (isComplete) meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.at));
       direction.epochs = direction.epochs.slice(-2);
     }
-    // with frames missing nobody knows which of the others were held up
+    // With frames missing, it is unknown which of the others were held up. Use shorter windows from now on.
     if (!isComplete) this.#windowNs = Math.max(MIN_WINDOW_NS, this.#windowNs / 2);
     this.#windows++;
     const earliestNs = this.#windows < FIRST_WINDOWS ? nowNs : nowNs + REST_NS;
     this.dueNs = Math.max(earliestNs, window.openedNs + frames * NS_PER_FRAME);
   }
 
-  /** What these faults have come to so far. */
+  /** Returns the measured effects so far of the selected faults. */
   verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
     if (!this.#stats.has(isSelected)) return [];
     if (this.#window !== undefined) this.#finish(this.#context.now());
@@ -199,7 +200,7 @@ export class TimingMeter {
   }
 }
 
-/** For how long a frame may be on its way. */
+/** Returns the longest time that a frame can be in flight. */
 function maxTransitNs(epochs: readonly TransitEpoch[]): number {
   const maxDelays = epochs.flatMap(({ expected }) =>
     [...(expected?.byMark.values() ?? [])].map(({ delay }) => delay.maxNs),
@@ -207,7 +208,7 @@ function maxTransitNs(epochs: readonly TransitEpoch[]): number {
   return maxDelays.length === 0 ? 0 : Math.min(MAX_TRANSIT_NS, Math.max(...maxDelays) + MARGIN_NS);
 }
 
-/** The epochs of frames that are in the room now; of one that begins now there is none yet. */
+/** Returns the epochs that can have frames in flight. An epoch that starts now has none yet. */
 function epochsStartedBefore(
   epochs: readonly TransitEpoch[],
   nowNs: number,

@@ -3,18 +3,21 @@ import { TABLE_SCALE, type JitterPart } from '../../desired-state/delay-table.ts
 import type { NetemSettings } from '../../desired-state/direction-state.ts';
 import { jitterTable } from '../queue/netem-options.ts';
 
-/** For how long a netem holds a frame that nothing else holds up: what the distribution of it is expected to be. */
+/** The expected distribution of a netem's delay, for a frame that nothing else holds up. */
 export interface NetemDelay {
   readonly meanNs: number;
   readonly varianceNs2: number;
-  /** all but one frame in a thousand are held for longer */
+  /** The 0.1% quantile. */
   readonly minNs: number;
   readonly maxNs: number;
 }
 
 const TAIL_PROBABILITY = 0.001;
 
-/** netem's table is a list of quantiles; a delay below zero is none (sch_netem.c). */
+/**
+ * Computes the distribution from netem's table, which is a list of quantiles. Negative delays become zero, as in
+ * sch_netem.c.
+ */
 export function expectedNetemDelay({
   delayNs,
   jitters,
@@ -41,15 +44,18 @@ export function expectedNetemDelay({
   };
 }
 
-/** The delay of a frame that leaves no earlier than the one before it. */
+/** The delay of a frame that cannot leave before the previous frame. */
 export interface BlockedDelay {
   readonly meanNs: number;
   readonly varianceNs2: number;
-  /** with this probability it leaves by its own time: by so much a delay that is longer shows */
+  /**
+   * The probability that the frame leaves at its own time. It is also the fraction of any extra delay that shows in the
+   * mean.
+   */
   readonly unblockedProbability: number;
 }
 
-/** What is expected of a frame that cannot leave before `heldNs` after it has entered. */
+/** Returns the expected delay of a frame that cannot leave until `blockedNs` after it entered. */
 export function expectedBlockedDelay(
   netem: Pick<NetemSettings, 'delayNs' | 'jitters'>,
   blockedNs: number,
@@ -64,7 +70,8 @@ export function expectedBlockedDelay(
     };
   }
   const n = table.length;
-  // a frame's own delay is longer by a + b t, where it is longer: from one place of the table (quantiles) to its end
+  // For table value t, the frame's own delay exceeds `blockedNs` by a + b t. This is positive from some index to the
+  // end of the sorted table.
   const [a, b] = [delayNs - blockedNs, jitterNs / TABLE_SCALE];
   const first = partitionPoint(table, (quantile) => a + b * quantile > 0);
   const free = n - first;
@@ -86,7 +93,7 @@ interface SuffixSums {
 
 const suffixSumsCache = new WeakMap<Int16Array, SuffixSums>();
 
-/** From each place of a table to its end. */
+/** Returns the sums from each index to the end of the table. */
 function suffixSums(table: Int16Array): SuffixSums {
   let sums = suffixSumsCache.get(table);
   if (sums !== undefined) return sums;
@@ -103,7 +110,7 @@ function suffixSums(table: Int16Array): SuffixSums {
   return sums;
 }
 
-/** One after the other, independent of each other. */
+/** Combines two independent delays in series. */
 export function addDelays(a: NetemDelay, b: NetemDelay): NetemDelay {
   return {
     meanNs: a.meanNs + b.meanNs,
@@ -113,7 +120,7 @@ export function addDelays(a: NetemDelay, b: NetemDelay): NetemDelay {
   };
 }
 
-/** What one source of jitter adds to the variance. */
+/** Returns the variance that one source of jitter adds. */
 export function jitterVariance(part: JitterPart): number {
   return expectedNetemDelay({ delayNs: 1e15, jitters: [part] }).varianceNs2;
 }

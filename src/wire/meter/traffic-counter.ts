@@ -21,25 +21,25 @@ export interface TrafficContext {
   readonly qdiscSupport: QdiscSupport;
 }
 
-/** What passes on every wire: all frames, and those of storms; how often a storm's frames pass a segment. */
+/** Counts all frames and storm frames on every wire, and measures storm amplification per segment. */
 export class TrafficCounter {
   readonly #context: TrafficContext;
   readonly #counted = new Set<string>();
   #blocked = false;
   #everyNs = 0;
-  /** storm frames sent and counted when the storms now in force began */
+  /** The sent and counted storm frames at the start of the active storms. */
   #markedSent = 0;
   #marked: ReadonlyMap<string, number> = new Map();
-  /** storm frames that the room has sent so far */
+  /** The number of storm frames sent so far. */
   sent = 0;
-  /** when to report; Infinity: nobody asked */
+  /** When to report next, or Infinity if no reports were requested. */
   dueNs: number = Infinity;
 
   constructor(context: TrafficContext) {
     this.#context = context;
   }
 
-  /** A report every `everyNs` from now on. The shortest time that anybody asks for is everybody's. */
+  /** Starts a report every `everyNs`. The shortest requested interval applies to all subscribers. */
   watch(everyNs: number, nowNs: number): void {
     this.prepare();
     if (this.#everyNs > 0 && this.#everyNs <= everyNs) return;
@@ -47,7 +47,7 @@ export class TrafficCounter {
     this.dueNs = (Math.floor(nowNs / everyNs) + 1) * everyNs;
   }
 
-  /** Frames of storms are counted on every wire that there is now. */
+  /** Starts counting storm frames on all current wires. */
   prepare(): void {
     const devices = this.#devices().filter((device) => !this.#counted.has(device));
     if (devices.length === 0) return;
@@ -60,7 +60,7 @@ export class TrafficCounter {
     for (const device of devices) this.#counted.add(device);
   }
 
-  /** Take the frames of storms out of every wire, or let them pass again. */
+  /** Drops storm frames on every wire, or lets them pass again. */
   setStormsBlocked(blocked: boolean): void {
     if (blocked === this.#blocked) return;
     this.#blocked = blocked;
@@ -71,25 +71,25 @@ export class TrafficCounter {
     this.#context.linkNamespace.nft.run(`${lines.join('\n')}\n`);
   }
 
-  /** Those of the room: no storm is sent on a direct wire. */
+  /** Returns the link namespace's devices. Storms are never sent on direct wires. */
   #devices(): readonly string[] {
     const indirect = [...this.#context.wires].filter((wire) => !isDirect(wire));
     return indirect.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
   }
 
-  /** A device that was made anew has lost its hook. */
+  /** Restores the hooks of recreated devices. */
   onWireBuilt(devices: readonly string[]): void {
     const counted = devices.filter((device) => this.#counted.delete(device));
     if (counted.length > 0) this.prepare();
   }
 
-  /** The storms begin here: amplification counts from now on. */
+  /** Marks the start of the storms. Amplification is measured from here. */
   markStormStart(): void {
     this.#markedSent = this.sent;
     this.#marked = this.#stormCounts();
   }
 
-  /** by device */
+  /** Returns the storm frame counts, by device. */
   #stormCounts(): ReadonlyMap<string, number> {
     const devices = this.#devices();
     const found = readNftCounters(
@@ -100,7 +100,7 @@ export class TrafficCounter {
     return new Map(devices.map((device) => [device, found.get(stormCounter(device)) ?? 0]));
   }
 
-  /** All frames that entered, by device. */
+  /** Returns the counts of all entering frames, by device. */
   #frameCounts(): ReadonlyMap<string, number> {
     const ends = [...this.#segments()].map(({ end }) => end);
     const found = [...groupByNetns(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
@@ -110,7 +110,7 @@ export class TrafficCounter {
     return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
   }
 
-  /** The segment that storm frames pass most often, since the mark. In a network without a loop no more than once each. */
+  /** Returns the segment with the highest amplification since the mark. In a loop-free network it is at most 1. */
   worstSegment(): (WireDirection & { readonly amplification: number }) | null {
     if (this.sent <= this.#markedSent) return null;
     const counts = this.#stormCounts();
@@ -153,7 +153,10 @@ export class TrafficCounter {
     report({ type: 'traffic', tNs: nowNs, segments });
   }
 
-  /** By the device where the direction enters. A direct wire has one only while a fault needs it. */
+  /**
+   * Returns queue statistics, keyed by the device where the direction enters. A direct wire has a queue only while a
+   * fault needs it.
+   */
   #queues(): ReadonlyMap<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>> {
     const { qdiscSupport, wires } = this.#context;
     const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();

@@ -1,12 +1,11 @@
 import type { ScheduledBoundary } from '../link-namespace.ts';
 
-/** Edges that are not yet due, in order of time; equal times in the order in which they were given. */
+/** The pending step boundaries, sorted by time. Boundaries with equal times keep their insertion order. */
 export class BoundaryQueue {
   #pending: ScheduledBoundary[] = [];
-  /** keys of edges that were taken */
   readonly #appliedKeys = new Set<string>();
 
-  /** Infinity without any. */
+  /** The time of the next boundary, or Infinity if there is none. */
   get nextNs(): number {
     return this.#pending[0]?.atNs ?? Infinity;
   }
@@ -17,8 +16,8 @@ export class BoundaryQueue {
   }
 
   /**
-   * These instead of those that wait. One that should have been before now and was not, because nobody knew of it, is
-   * to do what is wanted now: what was wanted then may be over.
+   * Replaces the pending boundaries. An overdue boundary gets the current desired state, because its own may be
+   * obsolete.
    */
   replace(boundaries: readonly ScheduledBoundary[], nowNs: number): void {
     const latest = boundaries.findLast(({ atNs }) => atNs <= nowNs);
@@ -29,12 +28,11 @@ export class BoundaryQueue {
       );
   }
 
-  /** The next ones. */
   peek(count: number): readonly ScheduledBoundary[] {
     return this.#pending.slice(0, count);
   }
 
-  /** The first one that is due, if one is. */
+  /** Removes and returns the first boundary, if it is due. */
   takeDue(nowNs: number): ScheduledBoundary | undefined {
     if (this.nextNs > nowNs) return undefined;
     const boundary = this.#pending.shift();

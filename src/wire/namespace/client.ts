@@ -22,9 +22,9 @@ import type {
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 
 /**
- * Start the room's worker in the network namespace that this thread is in: call it before the first node is raised
- * (a thread is born where its parent is). What is asked of it waits until it has started, so nodes can be raised
- * meanwhile. `origin` is the CLOCK_MONOTONIC time (process.hrtime.bigint()) that is lab ns 0.
+ * Starts the worker in the calling thread's network namespace, which a new thread inherits. Call it before the first
+ * node starts. Commands are queued until the worker is ready, so nodes can start in the meantime.
+ * @param origin the CLOCK_MONOTONIC time (`process.hrtime.bigint()`) that corresponds to lab time 0
  */
 export function startLinkNamespace(origin: bigint, options: LinkNamespaceOptions): LinkNamespace {
   return new LinkNamespaceClient(Number(origin), options);
@@ -66,7 +66,7 @@ class LinkNamespaceClient implements LinkNamespace {
       this.#resolveStarted = resolve;
       this.#rejectStarted = reject;
     });
-    // who does not wait for it is told at the first call
+    // A caller that does not await `started` gets the error from its first call.
     this.started.catch(() => undefined);
     port1.on('message', (message: LinkWorkerMessage) => {
       this.#receive(message);
@@ -157,7 +157,7 @@ class LinkNamespaceClient implements LinkNamespace {
     libc.close(this.#eventFd);
   }
 
-  /** The process waits for its threads when it ends, and this one sleeps in a system call: wake it. */
+  /** Wakes the worker. An exiting process waits for its threads, and the worker is blocked in a system call. */
   readonly #onProcessExit = (): void => {
     Atomics.store(new Int32Array(this.#stop), 0, 1);
     signalEventFd(this.#eventFd);
@@ -206,7 +206,7 @@ class LinkNamespaceClient implements LinkNamespace {
     return pending;
   }
 
-  /** Nothing more will come from the worker. */
+  /** Handles the death of the worker. */
   #fail(cause: Error): void {
     const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
     this.#failure = error;

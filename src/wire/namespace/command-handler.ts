@@ -3,7 +3,9 @@ import type { LinkNamespaceComponents } from './components.ts';
 import type { LinkNamespaceReport, WireSpec } from '../link-namespace.ts';
 import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
 
-/** What is near is made ready when a list comes; what is added to it, when it comes. */
+/**
+ * How many boundaries of a new list are prepared in advance. A boundary that is scheduled singly is always prepared.
+ */
 const WARM_AHEAD = 8;
 
 export interface LinkCommandContext {
@@ -11,12 +13,12 @@ export interface LinkCommandContext {
   readonly epoll: Epoll;
   readonly now: () => number;
   readonly report: (report: LinkNamespaceReport) => void;
-  /** to the main thread, after the reports that wait */
+  /** Sends a message to the main thread, after any pending reports. */
   readonly post: (message: LinkWorkerMessage) => void;
   readonly close: () => void;
 }
 
-/** What the main thread tells the room, done. */
+/** Executes the main thread's commands in the worker. */
 export class LinkCommandHandler {
   readonly #context: LinkCommandContext;
 
@@ -24,7 +26,7 @@ export class LinkCommandHandler {
     this.#context = context;
   }
 
-  /** A call that fails is answered so; a failed order is thrown. */
+  /** Executes a command. A failed call gets a 'failed' reply, and a failed one-way command throws. */
   handle(command: LinkWorkerCommand): void {
     if (!('call' in command)) {
       this.#handleOneWay(command);
@@ -117,7 +119,7 @@ export class LinkCommandHandler {
     for (const end of specs.flatMap(({ a, b }) => [a, b])) {
       network.ensureWatched(end.node, end.netnsFd);
     }
-    // what happened before is to be known before: an end that went away, say
+    // Process earlier events first, such as the deletion of a wire end.
     network.drain();
     const added = wires.add(specs, () => {
       network.drain();

@@ -24,7 +24,7 @@ import { bothEnds } from '../links/wire.ts';
 import { WireSet } from '../links/wire-set.ts';
 import type { QdiscSupport, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
 
-/** All that the room's thread works with, in the network namespace that it was born in. */
+/** The components of the worker thread. They act in the network namespace where the thread started. */
 export interface LinkNamespaceComponents {
   readonly qdiscSupport: QdiscSupport;
   readonly network: NetworkMonitor;
@@ -47,9 +47,9 @@ export interface LinkNamespaceComponents {
 export interface ComponentsContext {
   readonly clock: TimestampConverter;
   readonly epoll: Epoll;
-  /** CLOCK_MONOTONIC ns of lab ns 0 */
+  /** The CLOCK_MONOTONIC time that corresponds to lab time 0. */
   readonly originNs: number;
-  /** lab ns */
+  /** Returns the current lab time. */
   readonly now: () => number;
   readonly report: (report: LinkNamespaceReport) => void;
   readonly options: LinkNamespaceOptions;

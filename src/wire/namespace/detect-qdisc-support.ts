@@ -11,10 +11,10 @@ import { NEUTRAL_NETEM } from '../../desired-state/direction-state.ts';
 import { encodeNetemOptions } from '../queue/netem-options.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
-/** Below the indexes of wires. */
+/** Its indexes are below those of wires. */
 const TEST_PAIR = { index: 998, peerIndex: 999, name: 'w0a', peerName: 'w0b', mtu: 1500 } as const;
 
-/** What the kernel can do, found by doing it to a veth pair of its own. */
+/** Detects the available qdiscs by adding them to a temporary veth pair. */
 export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): QdiscSupport {
   const { index, peerIndex, name, peerName, mtu } = TEST_PAIR;
   const pair = { netnsFd, mtu };
@@ -26,7 +26,7 @@ export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): Qdis
       kind: 'netem',
       options: encodeNetemOptions(NEUTRAL_NETEM),
     });
-    // a class of frames is impaired by a netem in a band: one without the other is of no use
+    // Impairing a traffic class needs a netem inside a band, so prio is useless without netem.
     return { netem, bands: netem && acceptsQdisc(socket, peerIndex, priorityBands(16)) };
   } finally {
     socket.request([deleteLink(index, name)]);

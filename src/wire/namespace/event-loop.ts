@@ -11,12 +11,12 @@ import type { LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './pro
 
 const PR_SET_TIMERSLACK = 29;
 const SCHED_FIFO = 1;
-/** how often the distance between the two clocks is measured again */
+/** How often to remeasure the offset between the real-time and monotonic clocks. */
 const CLOCK_SYNC_INTERVAL_NS = 10e9;
 
 /**
- * The room's thread: one epoll over the commands, the links of all namespaces, the capture, and one timer for edges,
- * streams and everything else that has its time. All of it is synchronous.
+ * The worker's synchronous event loop. One epoll instance covers commands, link events of all namespaces and captures.
+ * One timer covers step boundaries, streams and all other deadlines.
  */
 export class LinkNamespaceLoop {
   readonly #start: LinkWorkerData;
@@ -29,7 +29,7 @@ export class LinkNamespaceLoop {
   readonly #commands: LinkCommandHandler;
   #reports: LinkNamespaceReport[] = [];
   #nextClockSyncNs: number;
-  /** when the timer fires; Infinity: it is not set */
+  /** When the timer fires, or Infinity if it is disarmed. */
   #armedNs = Infinity;
   #open = true;
 
@@ -63,7 +63,7 @@ export class LinkNamespaceLoop {
     this.#post({ type: 'started', abilities: this.#parts.qdiscSupport });
   }
 
-  /** Until the room is closed or the process ends. */
+  /** Runs until the link namespace is closed or the process exits. */
   run(): void {
     const { network, streams, logTimes } = this.#parts;
     this.#epoll.add(this.#start.eventFd, EPOLL.IN);
@@ -87,7 +87,7 @@ export class LinkNamespaceLoop {
     this.#reports.push(report);
   };
 
-  /** A failure of ours or the kernel's is a report: the room goes on, the engine decides. */
+  /** Turns an exception into an error report. The loop continues, and the engine decides how to react. */
   #guarded(body: () => void): void {
     try {
       body();
@@ -118,7 +118,7 @@ export class LinkNamespaceLoop {
     this.#parts.rejecter.sendReplies();
   };
 
-  /** Everything whose time has come. */
+  /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
     const { boundaries, applier, streams, capture, carrierWait, senders, traffic, meter } =
       this.#parts;
@@ -200,7 +200,7 @@ export class LinkNamespaceLoop {
     this.#port.postMessage(message, transferableBuffers(reports));
   }
 
-  /** Reports that wait go first: whoever gets an answer has heard what led to it. */
+  /** Flushes pending reports first, so that a reply arrives after the events that led to it. */
   readonly #post = (message: LinkWorkerMessage): void => {
     this.#flush();
     this.#port.postMessage(message);
@@ -208,8 +208,8 @@ export class LinkNamespaceLoop {
 }
 
 /**
- * This thread mostly sleeps, and is to run when its time comes: a sleep is late by 50 us otherwise, or by as long as the
- * engine's own thread goes on (8 ms were seen in the warp clock). Without the right to it, it is late now and then.
+ * Makes this mostly idle thread wake up on time. Otherwise it is 50 us late, or waits for the engine's main thread (8
+ * ms was observed with the warp clock). Without permission for SCHED_FIFO, it is occasionally late.
  */
 function raiseThreadPriority(): void {
   libc.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);

@@ -9,20 +9,22 @@ import type {
 } from '../link-namespace.ts';
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 
-/** What the room's two halves say to each other: structured clones over one MessagePort. */
+/**
+ * The messages between the main thread and the link namespace worker. They are structured clones on one MessagePort.
+ */
 
-/** Given to the worker at its start. */
+/** The worker's startup data. */
 export interface LinkWorkerData {
-  /** CLOCK_MONOTONIC ns that are lab ns 0 */
+  /** The CLOCK_MONOTONIC time that corresponds to lab time 0. */
   readonly originNs: number;
-  /** rung after each command; the worker sleeps in epoll and hears nothing else */
+  /** Signaled after each command, because the worker blocks in epoll and does not see port events. */
   readonly eventFd: number;
-  /** one Int32: not 0 means that the process ends, so leave at once */
+  /** One Int32. A non-zero value means that the process is exiting and the worker must stop immediately. */
   readonly stop: SharedArrayBuffer;
   readonly options: LinkNamespaceOptions;
 }
 
-/** Main thread to worker. Those with `call` are answered by `returned` or `failed`, once. */
+/** A command from the main thread. A command with `call` gets exactly one `returned` or `failed` reply. */
 export type LinkWorkerCommand =
   | {
       readonly type: 'watch-node';
@@ -47,7 +49,7 @@ export type LinkWorkerCommand =
 
 export type LinkWorkerCall = Extract<LinkWorkerCommand, { call: number }>;
 
-/** Worker to main thread. */
+/** A message from the worker. */
 export type LinkWorkerMessage =
   | { readonly type: 'started'; readonly abilities: QdiscSupport }
   | { readonly type: 'reports'; readonly reports: readonly LinkNamespaceReport[] }

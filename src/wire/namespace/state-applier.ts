@@ -31,7 +31,7 @@ import type {
   DesiredEffect,
 } from '../../desired-state/desired-effect.ts';
 
-/** How often it is asked whether a healed delay has run dry. */
+/** How often to check whether the queue of a cleared delay is empty. */
 const DRAIN_POLL_NS = 50e6;
 
 export interface StateApplierContext {
@@ -45,33 +45,36 @@ export interface StateApplierContext {
 
 type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 
-/** Fewer than the chains that are kept (rules/rules.ts): what is warm is still there. */
+/** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
 const MAX_WARM_STATES = 100;
 
-/** What is asked of the kernel for the tree of a direction. */
+/** A netlink request for a direction's qdisc tree. */
 interface QueueRequest {
   readonly queue: DirectionQueue;
   readonly request: NetlinkRequest;
 }
 
-/** Everything that one edge does, worked out before its moment. */
+/** All changes for one step boundary, computed before any is applied. */
 interface StateTransition {
   readonly states: ReadonlyMap<string, SteeredState>;
   readonly requests: readonly QueueRequest[];
   readonly touched: readonly DirectionQueue[];
 }
 
-/** Brings the room to what the faults in force want: one transaction of rules and one netem change per touched direction. */
+/**
+ * Applies the desired state of the active faults, with one rule transaction and one netem change per affected
+ * direction.
+ */
 export class StateApplier {
   readonly #context: StateApplierContext;
   readonly #verification: CounterVerification;
   readonly #rules: FaultRules;
   readonly #directions = new Map<string, DirectionQueue>();
-  /** bursts want the same two states a thousand times */
+  /** Burst loss alternates between the same two states thousands of times. */
   readonly #warmKeys = new Set<string>();
   #desired: ReadonlyMap<string, DirectionState> = new Map();
   #states: ReadonlyMap<string, SteeredState> = new Map();
-  /** when to look whether netems have run dry; Infinity: none is asked for */
+  /** When to check whether netems have drained, or Infinity if none is draining. */
   dueNs: number = Infinity;
 
   constructor(context: StateApplierContext) {
@@ -84,7 +87,7 @@ export class StateApplier {
     );
   }
 
-  /** Work that need not be done at the edge: tables of delay distributions take up to 50 ms to make, rules up to 5. */
+  /** Does slow work before the boundary. Delay tables take up to 50 ms to compute, and rules up to 5 ms to create. */
   warmUp(effects: readonly DesiredEffect[]): void {
     const key = JSON.stringify(effects);
     if (this.#warmKeys.has(key)) return;
@@ -97,7 +100,9 @@ export class StateApplier {
     this.#context.rejecter.prepare(states.map((state) => ({ ...state, steered: [] })));
   }
 
-  /** The doses of the faults that it ends, then the edge itself. */
+  /**
+   * Applies a boundary. Returns the verification reports of the faults that it ends, followed by the boundary's report.
+   */
   apply(boundary: ScheduledBoundary): readonly (VerificationReport | BoundaryReport)[] {
     const { now, wires } = this.#context;
     this.#desired = composeStates(boundary.wants);
@@ -155,7 +160,7 @@ export class StateApplier {
     return reports;
   }
 
-  /** Frames of a healed delay have left: netems become bare again, classes are no longer steered. */
+  /** Resets the netems that have drained after a cleared delay, and stops steering their classes. */
   cleanUpDrained(): void {
     const { now } = this.#context;
     sendRequests(
@@ -167,7 +172,7 @@ export class StateApplier {
     this.#scheduleDrainPoll(now());
   }
 
-  /** While frames wait in a netem that nobody wants any more, or a class is steered that nobody impairs. */
+  /** Polls while a netem is draining, or while a class is still steered but no longer impaired. */
   #scheduleDrainPoll(nowNs: number): void {
     const draining = [...this.#directions.values()].some((direction) => direction.draining);
     const lingering = [...this.#states.values()].some(
@@ -176,13 +181,13 @@ export class StateApplier {
     this.dueNs = draining || lingering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
-  /** A wire's devices are new: what its netems did is to be done again. The rules are still there. */
+  /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
   onWireBuilt(wire: Wire): void {
     const group = [...this.#directions.values()].filter((each) => each.link === wire.link);
     sendRequests(group.flatMap((queue) => toQueueRequests(queue, queue.reapply())));
   }
 
-  /** The states in force, and the directions that have any. */
+  /** The current states of all directions that are not neutral. */
   get states(): ReadonlyMap<string, SteeredState> {
     return this.#states;
   }
@@ -229,7 +234,7 @@ export class StateApplier {
       const lost = (state?.carrier.length ?? 0) > 0;
       if (end.carrierLost === lost) return [];
       end.carrierLost = lost;
-      // the queue to this end goes with its carrier
+      // The frames queued toward this end are discarded when it loses carrier.
       if (lost && state !== undefined) {
         const location = rateLocation(end.deviceIndex);
         this.#verification.flushed(state, queuedPackets(end.netns.socket, location));
@@ -240,14 +245,16 @@ export class StateApplier {
   }
 }
 
-/** Copies go to where the direction leaves; on a direct wire they leave the node as what they are copies of. */
+/**
+ * Duplicates are sent to the direction's exit device. On a direct wire, they leave through the same interface as the
+ * original.
+ */
 function wireDevices(wire: Wire, direction: Direction): WireDevices {
   const { device, deviceIndex, netns } = entryEnd(wire, direction);
   const leaves = isDirect(wire) ? String(deviceIndex) : `"${exitEnd(wire, direction).device}"`;
   return { enters: device, leaves, location: netns.rules };
 }
 
-/** As many requests, each with what it is about. */
 function toQueueRequests(
   queue: DirectionQueue,
   requests: readonly NetlinkRequest[],
@@ -255,13 +262,13 @@ function toQueueRequests(
   return requests.map((each) => ({ queue, request: each }));
 }
 
-/** Ask the kernel for all of it, each where its tree stands. */
+/** Sends each request in the namespace of its qdisc tree. */
 function sendRequests(all: readonly QueueRequest[]): void {
   for (const [netns, group] of groupByNetns(all, ({ queue }) => queue.netns))
     netns.socket.request(group.map((each) => each.request));
 }
 
-/** The names of all faults that have a part in a state. */
+/** Returns the names of all faults that contribute to a state. */
 function activeFaults(state: SteeredState | undefined): ReadonlySet<string> {
   if (state === undefined) return new Set();
   const { carrier, cut, drops, duplicates, impairs, joins, sends } = state;
@@ -269,13 +276,16 @@ function activeFaults(state: SteeredState | undefined): ReadonlySet<string> {
   return new Set([...carrier, ...cut, ...rules]);
 }
 
-/** Equal as values: both are made of plain data in a fixed order. */
+/** Compares by value. Both states are plain data with a fixed key order. */
 function isSameState(before: SteeredState | undefined, after: SteeredState): boolean {
   const neutral = { ...neutralState(after.link, after.direction), steered: [] };
   return JSON.stringify(before ?? neutral) === JSON.stringify(after);
 }
 
-/** Faults that stay and only begin or end a burst come hundreds of times: the kernel's yes is enough for those. */
+/**
+ * The state is read back only when the set of faults changes. Bursts start and end hundreds of times, and the kernel's
+ * acknowledgement is enough for those.
+ */
 function hasSameFaults(before: SteeredState | undefined, after: SteeredState | undefined): boolean {
   const [old, current] = [activeFaults(before), activeFaults(after)];
   return old.size === current.size && [...old].every((fault) => current.has(fault));

@@ -7,6 +7,6 @@ const { start, port } = workerData as {
   readonly port: MessagePort;
 };
 
-// from here on this thread sleeps in epoll and never comes back to Node's own loop until the room is closed
+// The thread blocks in epoll here, and returns to Node's event loop only when the link namespace is closed.
 new LinkNamespaceLoop(start, port).run();
 port.close();

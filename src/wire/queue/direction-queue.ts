@@ -39,8 +39,8 @@ import type { QdiscSupport } from '../link-namespace.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
 /**
- * The queueing tree of one direction of one wire, on the device where its frames leave the room; of a direct wire on the
- * node's own interface, where it is planted when a fault needs it and taken away when none does.
+ * The qdisc tree for one direction of a wire, on the device where its frames leave the link namespace. For a direct
+ * wire, the tree is on the node's interface and exists only while a fault needs it.
  */
 export class DirectionQueue {
   readonly link: string;
@@ -52,7 +52,7 @@ export class DirectionQueue {
   #rateBitPerSec: number;
   #limitPackets: number;
   #isInstalled: boolean;
-  /** some fault in force needs the tree */
+  /** True if an active fault needs the tree. */
   #isNeeded = false;
 
   constructor(wire: Wire, direction: Direction, qdiscSupport: QdiscSupport) {
@@ -71,7 +71,7 @@ export class DirectionQueue {
     return new NetemQdisc(() => wholeNetemLocation(this.#device), true);
   }
 
-  /** Make the tables of delay distributions that this state needs. */
+  /** Precomputes the delay tables that this state needs. */
   static warmUp(state: DirectionState): void {
     encodeNetemOptions(state.whole);
     for (const { impairments } of state.classes) encodeNetemOptions(composeNetem(impairments));
@@ -81,12 +81,12 @@ export class DirectionQueue {
     return queueEnd(this.#wire, this.direction).deviceIndex;
   }
 
-  /** Where the tree stands. */
+  /** The namespace that has the tree. */
   get netns(): NetnsHandle {
     return queueEnd(this.#wire, this.direction).netns;
   }
 
-  /** The requests that bring the tree to `state`; none where it is there already. */
+  /** Returns the requests that bring the tree to `state`. */
   changes(state: SteeredState): NetlinkRequest[] {
     this.#isNeeded = needsTree(state);
     if (!this.#isInstalled && !this.#isNeeded) return [];
@@ -94,7 +94,7 @@ export class DirectionQueue {
     requests.push(...this.#linkChanges(state));
     if (this.#whole !== undefined) pushIfDefined(requests, this.#whole.change(state.whole));
     const netems = bandNetems(state.steered);
-    // a netem that nobody wants any more stays where it is: nothing is steered there
+    // A netem that is no longer needed stays in place, because no frames are steered to it.
     for (const [band, netem] of netems) pushIfDefined(requests, this.#band(band).change(netem));
     return requests;
   }
@@ -107,7 +107,7 @@ export class DirectionQueue {
     return installQdiscTree(tree, this.#qdiscSupport, encodeNetemOptions(NEUTRAL_NETEM));
   }
 
-  /** The node's interface is as it was before; what waited in the tree has left. */
+  /** Restores the node's interface. The tree must be empty. */
   #uninstall(): NetlinkRequest[] {
     this.#isInstalled = false;
     this.#whole = this.#createWholeNetem();
@@ -123,7 +123,7 @@ export class DirectionQueue {
 
   *#linkChanges(state: SteeredState): Generator<NetlinkRequest> {
     const { spec } = this.#wire;
-    // a fault makes a link slower, never faster
+    // A fault can only lower the link's rate.
     const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, spec.rateBitPerSec);
     const limitPackets = state.limitPackets || spec.queueLimitPackets;
     if (rateBitPerSec !== this.#rateBitPerSec) {
@@ -144,7 +144,7 @@ export class DirectionQueue {
       tokenBucket({
         rateBitPerSec,
         burstBytes: burstBytes(rateBitPerSec, mtu),
-        // the bucket passes it on to a fifo right below it
+        // The token bucket passes this limit on to a FIFO directly below it.
         queueBytes: this.#qdiscSupport.netem ? 0 : this.#limitPackets,
       }),
     );
@@ -159,7 +159,7 @@ export class DirectionQueue {
     return netem;
   }
 
-  /** Frames of an earlier delay may still be in one of its netems; or the tree is no longer needed where it stands. */
+  /** True if a netem may still hold frames from an earlier delay, or if an unused tree is waiting for removal. */
   get draining(): boolean {
     return this.#isUnused || [...this.#netems()].some((netem) => netem.draining);
   }
@@ -173,7 +173,7 @@ export class DirectionQueue {
     yield* this.#bands.values();
   }
 
-  /** Nothing waits in any band of the class with this bit. */
+  /** Returns true if all bands of the class with this bit are empty. */
   isDrained(bit: number): boolean {
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
@@ -184,7 +184,7 @@ export class DirectionQueue {
     return true;
   }
 
-  /** The requests that make netems bare in which nothing waits any more. */
+  /** Returns the requests that reset the netems that have finished draining. */
   relax(): NetlinkRequest[] {
     const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
@@ -197,7 +197,7 @@ export class DirectionQueue {
     return requests;
   }
 
-  /** Frames that its netems have dropped themselves: a parent's counter includes its children's. */
+  /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
     if (this.#whole === undefined || !this.#isInstalled) return { whole: 0, bands: new Map() };
     const below = this.#qdiscSupport.bands
@@ -208,7 +208,7 @@ export class DirectionQueue {
     return readNetemDrops(this.netns.socket, { whole: this.#whole.location, below, bands });
   }
 
-  /** The device is new and has the tree of a new wire. */
+  /** Returns the requests that restore the current state on a recreated device, which has the default tree. */
   reapply(): NetlinkRequest[] {
     const requests: NetlinkRequest[] = [];
     const { spec } = this.#wire;
@@ -222,7 +222,7 @@ export class DirectionQueue {
     return requests;
   }
 
-  /** What the kernel says that this direction does: rules, netems, carrier. 'no faults' for nothing. */
+  /** Describes the direction's rules, netems and carrier as the kernel reports them, or returns 'no faults'. */
   readBack(rules: FaultRules, wires: WireSet): string {
     const wire = wires.get(this.link);
     const entry = entryEnd(wire, this.direction);

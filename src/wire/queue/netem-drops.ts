@@ -2,21 +2,19 @@ import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
 import { decodeQdisc, getQdisc, type QdiscLocation } from '../../linux/rtnetlink/qdisc.ts';
 import { markToBand } from '../../desired-state/steering.ts';
 
-/** Where the netems of a tree stand. */
 export interface NetemLocations {
   readonly whole: QdiscLocation;
-  /** what the netem for all frames leads to */
+  /** The child of the netem for all frames. */
   readonly below: QdiscLocation;
   readonly bands: readonly (readonly [band: number, place: QdiscLocation])[];
 }
 
-/** Drops so far; `bands` by the mark that steers to them. */
+/** The drop counts so far. `bands` is keyed by the mark that steers frames to the band. */
 export interface NetemDrops {
   readonly whole: number;
   readonly bands: ReadonlyMap<number, number>;
 }
 
-/** The other way round than bandOfMark. */
 function bandToMark(band: number): number {
   return band - markToBand(0);
 }

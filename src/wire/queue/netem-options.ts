@@ -5,30 +5,34 @@ import type { DelayTable, JitterPart } from '../../desired-state/delay-table.ts'
 import type { LossModel, NetemSettings } from '../../desired-state/direction-state.ts';
 
 /**
- * TCA_OPTIONS of netem (linux/pkt_sched.h, sch_netem.c `netem_change`), little-endian hosts. A change is not "set":
- * correlation, reorder, corrupt, rate, slot, ecn and the distribution stay when they are not given, while delay,
- * jitter, loss, duplicate, gap and limit are reset. So every attribute is always sent.
+ * Encodes netem's TCA_OPTIONS for little-endian hosts. See linux/pkt_sched.h and `netem_change` in sch_netem.c.
+ * Every attribute is always sent, because a change treats omitted ones inconsistently. Correlation, reorder, corrupt,
+ * rate, slot, ecn and the distribution keep their values, while delay, jitter, loss, duplicate, gap and limit are
+ * reset.
  */
 
 /**
- * A rate that no lab link reaches, given with every delay: with a rate netem keeps the order of frames, so that
- * neither jitter nor a shorter delay lets a frame overtake another (measured: 200 changes of 20 ms to 0 and back
- * without it reorder 1914 of 10,400 frames, with it none).
+ * A rate that no lab link reaches, set together with every delay. With a rate, netem preserves frame order despite
+ * jitter or a shortened delay. In a test with 200 changes between 20 ms and 0, 1914 of 10,400 frames were reordered
+ * without it, and none with it.
  */
 export const HITLESS_RATE_BIT_PER_SEC = 10e9;
 
-/** Frames that an impairment holds at most; never lowered (what is queued above a lower limit is lost). */
+/**
+ * The maximum number of frames that a netem holds. It is never lowered, because frames above a lowered limit would be
+ * lost.
+ */
 export const NETEM_LIMIT_PACKETS = 100_000;
 
 export interface NetemOptions {
   readonly limitPackets?: number;
-  /** order is kept although nothing is delayed: while frames of an earlier, longer delay wait */
+  /** Preserves order even without a delay. This is needed while frames from an earlier, longer delay are queued. */
   readonly keepOrder?: boolean;
-  /** seeds the netem's random numbers (kernel 6.6 or newer, ignored by older ones); give it when the netem is made */
+  /** Seeds the netem's random numbers. Set it when the netem is created. Kernels before 6.6 ignore it. */
   readonly seed?: bigint;
 }
 
-/** The payload of TCA_OPTIONS for a netem that does exactly this. */
+/** Encodes the TCA_OPTIONS payload that fully configures a netem. */
 export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions = {}): Buffer {
   const { limitPackets = NETEM_LIMIT_PACKETS, keepOrder = false, seed } = options;
   const jitter = jitterTable(netem.jitters);
@@ -36,13 +40,13 @@ export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions =
   const rate =
     netem.rateBitPerSec > 0 ? netem.rateBitPerSec : ordered ? HITLESS_RATE_BIT_PER_SEC : 0;
   return Buffer.concat([
-    // the 64-bit attributes carry delay and jitter; here in ticks of 64 ns for kernels that lack them
+    // Delay and jitter are given here in 64 ns ticks, for kernels that lack the 64-bit attributes.
     encodeWords([
       toTicks(netem.delayNs),
       limitPackets,
-      0, // loss: the plain ratio is a rule of nftables
+      0, // Loss: an nftables rule applies random loss.
       netem.reorderRatio > 0 ? netem.reorderGap : 0,
-      0, // duplicate: nftables again; netem's copies would start over at the root
+      0, // Duplicate: also an nftables rule, because netem's copies would re-enter at the root qdisc.
       toTicks(jitter.jitterNs),
     ]),
     attribute(TCA_NETEM.CORR, encodeWords([0, 0, 0])),
@@ -55,14 +59,14 @@ export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions =
     attribute(TCA_NETEM.JITTER64, encodeInt64(jitter.jitterNs)),
     attribute(TCA_NETEM.SLOT, encodeSlot(netem.slotMinNs, netem.slotMaxNs)),
     ...(seed === undefined ? [] : [attribute(TCA_NETEM.PRNG_SEED, encodeUint64(seed))]),
-    // without jitter the table is not looked at
+    // The table is unused without jitter.
     ...(jitter.jitterNs === 0 ? [] : [attribute(TCA_NETEM.DELAY_DIST, encodeTable(jitter.table))]),
   ]);
 }
 
 const tables = new Map<string, DelayTable>();
 
-/** Tables take up to 50 ms to make (a convolution): each is made once. */
+/** Returns a cached delay table. Computing one takes up to 50 ms because of the convolution. */
 export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
   const key = JSON.stringify(jitters);
   let table = tables.get(key);
@@ -76,14 +80,14 @@ export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
 function lossAttributes(loss: LossModel): readonly Buffer[] {
   switch (loss.type) {
     case 'none':
-      // no attribute: this is how a model is taken away
+      // Omitting the attribute removes the loss model.
       return [];
     case 'gemodel': {
       const model = [loss.p, loss.r, 1 - loss.lossBad, loss.lossGood].map(encodeProbability);
       return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.GEMODEL, encodeWords(model)))];
     }
     case 'four-state': {
-      // struct tc_netem_gimodel has p14 before p23
+      // In struct tc_netem_gimodel, p14 comes before p23.
       const model = [loss.p13, loss.p31, loss.p32, loss.p14, loss.p23].map(encodeProbability);
       return [attribute(TCA_NETEM.LOSS, attribute(NETEM_LOSS.FOUR_STATE, encodeWords(model)))];
     }
@@ -92,7 +96,7 @@ function lossAttributes(loss: LossModel): readonly Buffer[] {
   }
 }
 
-/** netem counts bytes per second, and takes the larger of the two attributes. */
+/** The rate is in bytes per second, and netem uses the larger of the two attributes. */
 function rateAttributes(bitPerSec: number): readonly Buffer[] {
   const bytes = bitPerSec === 0 ? 0 : Math.max(1, Math.round(bitPerSec / 8));
   return [
@@ -101,7 +105,7 @@ function rateAttributes(bitPerSec: number): readonly Buffer[] {
   ];
 }
 
-/** struct tc_netem_slot: min_delay, max_delay, max_packets, max_bytes, dist_delay, dist_jitter */
+/** Encodes a struct tc_netem_slot: min_delay, max_delay, max_packets, max_bytes, dist_delay and dist_jitter. */
 function encodeSlot(minNs: number, maxNs: number): Buffer {
   return Buffer.concat([
     encodeInt64(minNs),
@@ -112,7 +116,7 @@ function encodeSlot(minNs: number, maxNs: number): Buffer {
   ]);
 }
 
-/** A ratio as netem has it: 2^32 - 1 is always. */
+/** Scales a ratio to netem's range, in which 2^32 - 1 means 100%. */
 function encodeProbability(ratio: number): number {
   return Math.max(0, Math.min(U32_MAX, Math.round(ratio * U32_MAX)));
 }
@@ -137,7 +141,7 @@ function encodeUint64(value: bigint): Buffer {
   return buffer;
 }
 
-/** The table as it is in memory: hosts are little-endian. */
+/** Returns the table's bytes without conversion, because the host is little-endian. */
 function encodeTable(table: Int16Array): Buffer {
   return Buffer.from(table.buffer, table.byteOffset, table.byteLength);
 }

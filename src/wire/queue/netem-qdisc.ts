@@ -5,9 +5,9 @@ import { NEUTRAL_NETEM, type NetemSettings } from '../../desired-state/direction
 import { encodeNetemOptions } from './netem-options.ts';
 
 /**
- * One netem of the room. It is only ever changed, never replaced: what waits in it would be lost. And it goes back to
- * doing nothing in two steps: first without delay but keeping order (frames that wait have their times already, later
- * ones must not overtake them), then, when nothing waits, bare, where it needs no timer.
+ * One netem qdisc. It is changed in place and never replaced, because replacing it would lose its queued frames.
+ * It returns to neutral in two steps. First the delay is removed but order is preserved, so that new frames do not
+ * overtake queued ones. When the queue is empty, it is reset completely and then needs no timer.
  */
 export class NetemQdisc {
   readonly #getLocation: () => QdiscLocation;
@@ -16,7 +16,10 @@ export class NetemQdisc {
   #options: Buffer;
   #installed: boolean;
 
-  /** `placeNow`: a device that somebody makes anew has another index; `made`: it is part of the planted tree */
+  /**
+   * @param getLocation a function because a recreated device has a new index
+   * @param isInstalled true if the netem is part of the default tree
+   */
   constructor(getLocation: () => QdiscLocation, isInstalled: boolean) {
     this.#getLocation = getLocation;
     this.#installed = isInstalled;
@@ -27,9 +30,9 @@ export class NetemQdisc {
     return this.#getLocation();
   }
 
-  /** The request that brings it to `netem`, or undefined when it is there. */
+  /** Returns the request that applies `netem`, or undefined if nothing changes. */
   change(netem: NetemSettings): NetlinkRequest | undefined {
-    // bursts of loss make hundreds of edges at which the netem stays as it is
+    // Burst loss causes hundreds of state changes that do not affect the netem.
     if (this.#installed && isDeepStrictEqual(netem, this.#desired)) return undefined;
     const mayHoldFrames = this.#keepsOrder || holdsFrames(this.#desired);
     this.#desired = netem;
@@ -37,12 +40,12 @@ export class NetemQdisc {
     return this.#request(encodeNetemOptions(netem, { keepOrder: this.#keepsOrder }));
   }
 
-  /** Frames of an earlier delay may wait in it. */
+  /** True if frames from an earlier delay may still be queued. */
   get draining(): boolean {
     return this.#keepsOrder;
   }
 
-  /** The second step, once nothing waits. */
+  /** Performs the second step of the reset. Call it when the queue is empty. */
   relax(): NetlinkRequest | undefined {
     this.#keepsOrder = false;
     return this.#request(encodeNetemOptions(this.#desired));
@@ -52,7 +55,7 @@ export class NetemQdisc {
     return this.#installed;
   }
 
-  /** The device is new: the tree was planted again. `made` as in the constructor. */
+  /** Restores the settings on a recreated device. `isInstalled` is as in the constructor. */
   reapply(isInstalled: boolean): NetlinkRequest | undefined {
     this.#installed = isInstalled;
     this.#keepsOrder = false;
@@ -60,11 +63,11 @@ export class NetemQdisc {
     return this.#request(encodeNetemOptions(this.#desired));
   }
 
-  /** The same options again would start a loss model anew: none are sent that are in force. */
+  /** Skips unchanged options, because sending them again would restart a loss model. */
   #request(options: Buffer): NetlinkRequest | undefined {
     const qdisc = { kind: 'netem', options };
     if (!this.#installed) {
-      // nothing is steered to a band before its netem is there
+      // No frames are steered to a band before its netem exists.
       this.#installed = true;
       this.#options = options;
       return addQdisc(this.location, qdisc);

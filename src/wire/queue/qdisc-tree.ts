@@ -12,15 +12,13 @@ import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
 /**
- * The queueing tree on each room end, for the direction that leaves there:
- *
- *   ca01: tbf, the link's rate. Every direction has one, so that no loop is endless
- *   └ ca10: netem, what faults do to every frame; neutral (no timer, no queue) most of the time
- *     └ ca05: prio, 16 bands: band 1 for all frames, the others for impaired classes
- *       └ ca21: prio, in band 1: spanning tree's hellos first, as Linux has them leave a network card
- *         └ ca20: pfifo for all others, the link's queue: its drops are overflow and nothing else
- *
- * A token bucket lets a frame pass at once while it has tokens; netem with a rate makes a timer for each frame.
+ * The qdisc tree on each link namespace device, for the direction that leaves through it:
+ * - ca01 (root): tbf with the link's rate. Every direction has one, which bounds the traffic in a loop.
+ * - ca10 (below ca01): netem for faults that affect all frames. It is usually neutral, with no timer or queue.
+ * - ca05 (below ca10): prio with 16 bands. Band 1 is the default, and the others are for impaired classes.
+ * - ca21 (in band 1): prio that sends BPDUs first, as Linux does on a network card.
+ * - ca20 (below ca21): pfifo for all other frames. It is the link's queue, and drops only on overflow.
+ * The rate uses tbf, which passes frames immediately while it has tokens. A netem rate would need a timer per frame.
  */
 export const TREE_HANDLE = {
   RATE: 0xca01,
@@ -30,16 +28,16 @@ export const TREE_HANDLE = {
   HELLOS: 0xca21,
 } as const;
 
-/** Room ends take frames of up to this size; a larger one in the bucket keeps more than the longest frame. */
+/** The minimum MTU of link namespace devices. The token bucket always holds at least one frame of this size. */
 export const WIRE_DEVICE_MTU = 9500;
-/** Ethernet header and one VLAN tag */
+/** The Ethernet header and one VLAN tag. */
 export const FRAME_OVERHEAD_BYTES = 18;
 
 export function maxFrameBytes(mtu: number): number {
   return Math.max(WIRE_DEVICE_MTU, mtu) + FRAME_OVERHEAD_BYTES;
 }
 
-/** Any frame passes, and the bucket lasts for the 1 ms that a timer may be late. */
+/** Returns a bucket size that fits any frame and covers the 1 ms that a timer may be late. */
 export function burstBytes(rateBitPerSec: number, mtu: number): number {
   return Math.max(maxFrameBytes(mtu), Math.ceil(rateBitPerSec / 8 / 1000));
 }
@@ -59,7 +57,7 @@ export function rateLocation(device: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.RATE, TC_ROOT);
 }
 
-/** The netem for every frame. */
+/** Returns the location of the netem for all frames. */
 export function wholeNetemLocation(device: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.WHOLE, classId(TREE_HANDLE.RATE, 1));
 }
@@ -68,12 +66,12 @@ export function bandsLocation(device: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.BANDS, classId(TREE_HANDLE.WHOLE, 1));
 }
 
-/** The netem of a band, 2..16. */
+/** Returns the location of a band's netem. `band` is 2 to 16. */
 export function bandNetemLocation(device: number, band: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.QUEUE + band, classId(TREE_HANDLE.BANDS, band));
 }
 
-/** The link's queue, in band 1 or (without netem) right below the rate. */
+/** Returns the location of the link's queue: in band 1, or higher up if the kernel lacks prio or netem. */
 export function queueLocation(device: number, qdiscSupport: QdiscSupport): QdiscLocation {
   const parent = qdiscSupport.bands
     ? classId(TREE_HANDLE.HELLOS, 2)
@@ -85,7 +83,10 @@ export function queueLocation(device: number, qdiscSupport: QdiscSupport): Qdisc
 
 const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL ? 0 : 1));
 
-/** Everything that stands on a room end before it is raised. `neutral` is the netem that does nothing. */
+/**
+ * Returns the requests that install the tree on a device before it is set up. `neutral` holds the options of a netem
+ * without effect.
+ */
 export function installQdiscTree(
   spec: QdiscTreeSpec,
   qdiscSupport: QdiscSupport,

@@ -6,24 +6,24 @@ import {
 } from '../../desired-state/desired-effect.ts';
 
 /**
- * Frames with two VLAN tags (802.1ad, or 802.1Q twice). The kernel takes one tag out, and what the names of nft(8) find behind
- * the other depends on it: nothing in Linux 6.18; in 7.3 IP, but only after some rule has asked for a protocol, and ARP
- * in the wrong place. So these frames are known by their bytes, and matched by where fields are.
- *
- * The types of both tags: of the first the bits that 0x8100 and 0x88a8 share, so that one comparison says it either way.
+ * Matches frames with two VLAN tags (802.1ad, or 802.1Q twice) by raw offsets. The kernel strips one tag, and the named
+ * matches of nft(8) are unreliable behind the other. Linux 6.18 finds nothing. Linux 7.3 finds IP only after some rule
+ * has matched on a protocol, and finds ARP at the wrong offset.
+ * This expression reads the types of both tags. For the outer tag it keeps only the bits that 0x8100 and 0x88a8 share,
+ * so one comparison covers both.
  */
 const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
 export const TWO_TAGS = `${TAG_TYPES} == 0x800000008100`;
 export const FEWER_TAGS = `${TAG_TYPES} != 0x800000008100`;
 
-/** Where BPDUs are sent to, whatever tags they have. */
+/** The destination addresses of BPDUs, regardless of tags. */
 export const BPDU_DESTINATIONS = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
 export const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
 
 /** The LLC header of OSI protocols, and the protocol identifier of IS-IS (ISO 10589). */
 export const ISIS_HEADER = '0xfefe0383';
 
-/** Bytes from the first of the Ethernet header, both tags counted. */
+/** Offsets in bytes from the start of the Ethernet header, including both tags. */
 const ETHER_TYPE_OFFSET = 20;
 const NETWORK_OFFSET = 22;
 
@@ -33,7 +33,7 @@ interface IpHeaderLayout {
   readonly source: number;
   readonly destination: number;
   readonly addressBytes: number;
-  /** no options: what follows is where it is looked for */
+  /** Requires a header without options, so that the transport header is at the expected offset. */
   readonly noOptions: string;
   readonly transportOffset: number;
 }
@@ -48,11 +48,11 @@ const IPV6: IpHeaderLayout = {
 };
 const ARP = { etherType: '0x0806', operationAt: 6, source: 14, destination: 24 } as const;
 
-/** What stands at a place of the transport header, in this many bytes: [0, 2, '53'] */
+/** A match on a field of the transport header, such as [0, 2, '53']. */
 type FieldMatch = readonly [offset: number, bytes: number, match: string];
 
 interface InnerMatch {
-  /** of IP */
+  /** The IP protocol number. */
   readonly protocol?: number;
   readonly has?: readonly FieldMatch[];
 }
@@ -69,7 +69,7 @@ const toPort = (protocol: number, port: string): InnerMatch => ({
   has: [[DESTINATION_PORT, 2, port]],
 });
 
-/** Either side may be the server; no frame is in both. */
+/** Matches a port as destination or as source, because either side may be the server. No frame matches both. */
 const eitherDirection = (protocol: number, port: string): readonly InnerMatch[] => [
   toPort(protocol, port),
   { protocol, has: [[SOURCE_PORT, 2, port], [DESTINATION_PORT, 2, `!= ${port}`]] },
@@ -77,7 +77,7 @@ const eitherDirection = (protocol: number, port: string): readonly InnerMatch[] 
 
 const BFD = ['3784', '3785', '4784', '6784', '7784'];
 
-/** The same classes as selector.ts has. null: their frames are known by other things than what is behind tags. */
+/** The same classes as in selector.ts. Null means that the class is not identified by its IP headers. */
 const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   bpdu: null,
   lacp: null,
@@ -101,7 +101,7 @@ const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   'arp-reply': null,
   garp: null,
   igmp: [{ protocol: 2 }],
-  // behind the hop-by-hop header that they always have
+  // MLD always follows a hop-by-hop header.
   mld: ['130-132', '143'].map((type) => ({ protocol: 0, has: [[0, 1, '58'], [8, 1, type]] })), // prettier-ignore
   ndp: [{ protocol: ICMPV6, has: [[0, 1, NDP]] }],
   corosync: [toPort(UDP, '5404-5412')],
@@ -141,12 +141,15 @@ const LINK_LAYER: Readonly<Partial<Record<ProtocolClass, readonly string[]>>> = 
   ),
 };
 
-/** SYN without ACK */
+/** Matches SYN without ACK. */
 const TCP_SYN: InnerMatch = { protocol: TCP, has: [[13, 1, '& 0x12 == 0x02']] };
 
 const FLOW_PROTOCOLS = { tcp: INNER.tcp, udp: INNER.udp, icmp: INNER.icmp } as const;
 
-/** The beginnings of rules for those frames of a class that have a second tag; none where the others find them as well. */
+/**
+ * Returns the rule prefixes for the double-tagged frames of a class. The list is empty if the normal rules already
+ * match them.
+ */
 export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): readonly string[] {
   if (isArp(protocol)) return doubleTaggedArpMatches(protocol, flow);
   const linkLayer = protocol === undefined ? undefined : LINK_LAYER[protocol];
@@ -203,7 +206,7 @@ function flowMatches(flow: FlowClass, family: IpHeaderLayout): readonly string[]
   ];
 }
 
-/** Gratuitous ARP compares two fields, which nft can do with names only. */
+/** Gratuitous ARP is not supported here. It compares two fields, which nft can do only with named fields. */
 function doubleTaggedArpMatches(
   protocol: ProtocolClass | undefined,
   flow: FlowClass = {},
@@ -225,12 +228,12 @@ function doubleTaggedArpMatches(
   ];
 }
 
-/** Of the link layer's header, in bits: '@ll,160,16' */
+/** Returns a raw payload expression relative to the link-layer header, in bits, such as '@ll,160,16'. */
 function field(offsetBytes: number, bytes: number): string {
   return `@ll,${String(8 * offsetBytes)},${String(8 * bytes)}`;
 }
 
-/** '10.0.0.1', '10.0.0.0/8', 'fd00::2/64' */
+/** Matches an address or prefix, such as '10.0.0.1', '10.0.0.0/8' or 'fd00::2/64'. */
 function addressMatch(offsetBytes: number, bytes: number, text: string): string {
   const [address = '', length = String(8 * bytes)] = text.split('/');
   const bits = 8n * BigInt(bytes);
@@ -243,7 +246,7 @@ function addressToBigInt(address: string): bigint {
   if (!address.includes(':')) {
     return address.split('.').reduce((sum, part) => (sum << 8n) | BigInt(part), 0n);
   }
-  // the last four bytes may be written as IPv4
+  // The last four bytes may be written in IPv4 notation.
   const text = address.replace(/[\d.]+\.[\d.]+$/u, (ipv4) => {
     const value = addressToBigInt(ipv4);
     return `${(value >> 16n).toString(16)}:${(value & 0xffffn).toString(16)}`;

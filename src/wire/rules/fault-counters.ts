@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import type { ExpectedEffect, FrameClass } from '../../desired-state/desired-effect.ts';
 
-/** Named counters of nftables: which of them belong to which fault of which direction. */
+/** Names the nftables counters of each fault and direction. */
 
 export type CounterKind =
   'cut' | 'seen' | 'hit' | 'dup-seen' | 'dup-hit' | 'impair' | 'join' | 'near';
@@ -18,12 +18,15 @@ const COUNTER_PREFIX: Readonly<Record<CounterKind, string>> = {
   near: 'n',
 };
 
-/** The part of a rule that counts. */
+/** Returns the counter statement for a rule. */
 export function counterStatement(kind: CounterKind, fault: string, device: string): string {
   return `counter name "${counterName(kind, fault, device)}"`;
 }
 
-/** Unique per fault and device, of characters that nft 1.0.6 takes in a name; a name may have 255. */
+/**
+ * Returns a name that is unique per fault and device. It uses only characters that nft 1.0.6 accepts, and stays within
+ * the limit of 255.
+ */
 function counterName(kind: CounterKind, fault: string, device: string): string {
   const safe = fault.replace(
     /[^A-Za-z0-9]/gu,
@@ -33,20 +36,21 @@ function counterName(kind: CounterKind, fault: string, device: string): string {
   return `${COUNTER_PREFIX[kind]}_${device}_${name}`;
 }
 
-/** The counters that tell what a fault met and did on a direction. */
+/** The counters for the frames that a fault matched and affected in one direction. */
 export interface FaultCounters {
   readonly fault: string;
   readonly quantity: ExpectedEffect['quantity'];
   readonly seen: string;
-  /** null: the netem has dropped what it has dropped; the rules only count what it was given */
+  /** Null if netem drops the frames. The rules then count only the frames passed to it. */
   readonly hit: string | null;
-  /** of a fault for large frames: those that were nearly as large (`nearlyOf`) */
+  /** For a `larger-than` fault, counts the frames close to the limit. See `nearLimitClass`. */
   readonly near?: string;
 }
 
 /**
- * As large as whoever has much to send makes them, and not so large that the fault is for them: that such frames pass, and
- * no larger ones, shows that senders keep to a smaller size. 1280 B is the smallest MTU of IPv6 (RFC 8200).
+ * Returns the class of frames that are close to a `larger-than` limit or above it. If such frames pass but none exceeds
+ * the limit, senders have reduced their packet size. The threshold stays below 1280 bytes, the minimum IPv6 MTU (RFC
+ * 8200).
  */
 export function nearLimitClass(match: FrameClass): FrameClass | undefined {
   const { largerThanBytes } = match;
@@ -54,7 +58,7 @@ export function nearLimitClass(match: FrameClass): FrameClass | undefined {
   return { ...match, largerThanBytes: Math.min(Math.floor(largerThanBytes * 0.75), 1279) };
 }
 
-/** The rules that are for large frames, one a fault. */
+/** Returns the rules that have a `larger-than` limit, one per fault. */
 export function sizeLimitedRules({
   drops,
   duplicates,
@@ -66,7 +70,7 @@ export function sizeLimitedRules({
   return [...new Map(sized.map((rule) => [rule.fault, rule])).values()];
 }
 
-/** Which counters (names in table `faults`) belong to which fault of a direction; none for carrier. */
+/** Returns the names in the fault table of each fault's counters. Carrier faults have none. */
 export function listFaultCounters(
   state: DirectionState,
   entryDevice: string,
@@ -108,7 +112,7 @@ export function listFaultCounters(
   );
 }
 
-/** All counters that a state needs. */
+/** Returns the names of all counters that a state needs. */
 export function stateCounterNames(state: DirectionState, entryDevice: string): readonly string[] {
   const all = listFaultCounters(state, entryDevice);
   return unique(all.flatMap(flattenCounterNames));

@@ -15,20 +15,20 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 type SteeredStates = ReadonlyMap<string, SteeredState>;
 
-/** More sets of rules for one hook than this, and those that have not been in force for the longest time go. */
+/** Beyond this limit, the least recently used chains of a hook are deleted. */
 const MAX_CHAINS_PER_HOOK = 256;
 
-/** What both hooks of a direction are to do, worked out once. */
+/** The computed rules for both hooks of a direction. */
 interface DesiredRules {
   readonly state: SteeredState;
   readonly hooks: readonly HookRules[];
 }
 
-/** The chains made for one hook, by the rules in them, the one used last at the end. */
+/** The chains of one hook, keyed by their rules, with the most recently used last. */
 interface HookState {
   readonly chains: Map<string, string>;
   chainCount: number;
-  /** rules in force, null: none */
+  /** The active rules, or null if there are none. */
   activeRules: string | null;
 }
 
@@ -48,7 +48,7 @@ export class FaultRules {
     this.#lookUpDevices = lookUpDevices;
   }
 
-  /** Makes the chains that these states need and that are not there yet. No frame is touched. */
+  /** Creates any missing chains for these states, without affecting traffic. */
   warmUp(states: Iterable<SteeredState>): void {
     this.#createChains(
       [...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })),
@@ -57,13 +57,13 @@ export class FaultRules {
 
   #createChains(desired: readonly DesiredRules[]): void {
     for (const [netns, group] of groupByNetns(desired, ({ state }) => this.#getNetns(state))) {
-      // nothing leads to them yet
+      // No rule jumps to these chains yet, so they need not be created atomically.
       const parts = group.map((each) => this.#missingChainCommands(each, netns.rules.table));
       netns.nft.runInParts(parts.filter((part) => part !== ''));
     }
   }
 
-  /** From one state of the room to another. Directions that stay the same are not touched. */
+  /** Switches from one set of states to another. Unchanged directions are not touched. */
   change(before: SteeredStates, after: SteeredStates): void {
     const changed = changedStates(before, after).map((state) => ({
       state,
@@ -123,7 +123,7 @@ export class FaultRules {
     return hook;
   }
 
-  /** What the kernel lists for a direction, one text a rule. */
+  /** Returns a direction's rules as the kernel lists them, one string per rule. */
   readBack(at: WireDirection): string[] {
     const netns = this.#getNetns(at);
     const { enters } = this.#lookUpDevices(at.link, at.direction);
@@ -149,7 +149,7 @@ function touchChain({ chains }: HookState, rules: string): string | undefined {
   return chain;
 }
 
-/** Where rules may have changed; a direction that nobody wants any more goes back to neutral. */
+/** Returns the states whose rules may have changed. A direction without faults returns to neutral. */
 function changedStates(before: SteeredStates, after: SteeredStates): SteeredState[] {
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap((key) => {

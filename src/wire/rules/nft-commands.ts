@@ -12,25 +12,33 @@ import {
 } from '../../desired-state/steering.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
-/** Names of a direction in rules. */
+/** The names that rules use for one direction. */
 export interface WireDevices {
-  /** of the chains and counters of the end where it enters: 'w1a' */
+  /** The name of the entry end, such as 'w1a'. It is part of chain and counter names. */
   readonly enters: string;
-  /** the device that copies go to, '"w1b"'; or its index: nft looks for names in the namespace that it runs in */
+  /**
+   * The device that receives duplicates, as a quoted name ('"w1b"') or an index. An index is needed in nodes, because
+   * nft resolves names in the namespace where it runs.
+   */
   readonly leaves: string;
   readonly location: RuleLocation;
 }
 
 export type WireDevicesLookup = (link: string, direction: Direction) => WireDevices;
 
-/** Rules of a wire are `<device>`, of its faults `f_<device>` (drops, marks) and `d_<device>` (duplicates). */
+/**
+ * A wire's forwarding chain is `<device>`. Its fault chains are `f_<device>` (drops and marks) and `d_<device>`
+ * (duplicates).
+ */
 const WIRE_TABLE = 'netdev wire';
 const FAULTS_TABLE = `netdev ${LINK_NAMESPACE_RULES.table}`;
 
 /**
- * What stands in the room as long as it exists: per device the forwarding (priority 100) and the hooks for faults
- * (priority 0), which are empty chains at first. The first part is for all, each other one for a wire; idempotent, so that
- * later wires are added with the same text. Order within a device: drops, marks, choice of the band, duplicates, copies for joined ports. A copy made before the drops would escape them.
+ * Returns the permanent rules of the link namespace. Each device has a forwarding chain (priority 100) and initially
+ * empty fault chains (priority 0). The first part is shared, and each further part is for one wire. The commands are
+ * idempotent, so wires can be added later.
+ * The order per device is drops, marks, band selection, duplicates, and copies for joined ports. A copy made before the
+ * drops would escape them.
  */
 export function baseRuleset(wires: readonly { readonly name: string }[]): readonly string[] {
   return [
@@ -48,14 +56,14 @@ export function baseRuleset(wires: readonly { readonly name: string }[]): readon
   ];
 }
 
-/** What rules of faults refer to. */
+/** Returns the commands that create the map from marks to bands. */
 export function bandMapCommands(table: string): readonly string[] {
   const bands = Array.from({ length: BAND_MASK }, (_, i) => i + 1).map(
     (mark) => `${mark} : ${BANDS_MAJOR.toString(16)}:${markToBand(mark).toString(16)}`,
   );
   return [
     `add map ${table} bands { type mark : classid ; }`,
-    // 1.0.6 wants a blank after a classid
+    // A class ID must be followed by a space in nft 1.0.6.
     `add element ${table} bands { ${bands.join(' , ')} }`,
   ];
 }
@@ -79,14 +87,14 @@ function deviceChains(enters: string, leaves: string): readonly string[] {
   ];
 }
 
-/** The rules that one of the hooks for faults leads to in one state of its direction. */
+/** The rules that a fault hook jumps to in one state of its direction. */
 export interface HookRules {
-  /** the chain that stands empty in a neutral room */
+  /** The name of the hook chain, which is empty when no fault is active. */
   readonly hook: string;
   readonly rules: readonly string[];
 }
 
-/** What both hooks of a direction do in this state. */
+/** Returns the rules for both hooks of a direction in this state. */
 export function hookRules(
   state: SteeredState,
   lookUpDevices: WireDevicesLookup,
@@ -101,7 +109,10 @@ export function hookRules(
   ];
 }
 
-/** Nothing leads to the chain yet. Counters are never deleted or reset: a dose is counted over all edges of a flap. */
+/**
+ * Returns the commands that create a chain, without any jump to it. Counters are never deleted or reset, so they
+ * accumulate over all cycles of a flap.
+ */
 export function addChainCommands(
   table: string,
   chain: string,
@@ -110,7 +121,7 @@ export function addChainCommands(
 ): string {
   const hasGarp = rules.some((rule) => rule.includes('@garp'));
   return joinCommands([
-    // only where it is needed: the kernel looks through all of its places once a second
+    // Create the set only when needed, because the kernel scans all its buckets every second.
     ...(hasGarp ? [`add set netdev ${table} ${GARP_SET}`] : []),
     ...counters.map((name) => `add counter netdev ${table} ${name}`),
     `add chain netdev ${table} ${chain}`,
@@ -122,7 +133,10 @@ export function deleteChainCommand(table: string, chain: string): string {
   return joinCommands([`delete chain netdev ${table} ${chain}`]);
 }
 
-/** Whether the rules are the same: a look that is quick and errs on the side of "no": `compose` gives the same parts for the same wants. */
+/**
+ * A fast identity check that may return false for equal rules. It relies on composition returning the same objects for
+ * equal input.
+ */
 export function hasSameRules(a: SteeredState, b: SteeredState): boolean {
   return (
     a.cut === b.cut &&
@@ -145,7 +159,7 @@ function dropAndMarkRules(
   const drop = DROP[hook];
   const isMarked = hasGarp || state.duplicates.length > 0 || state.steered.length > 0;
   return [
-    // marks that the node has given its frames have done their work; they must not be taken for ours
+    // Clear the node's marks. They have served their purpose, and must not be mistaken for marks of chaos.
     ...(hook === 'egress' && isMarked ? ['meta mark set 0'] : []),
     ...(hasGarp ? GARP_PRELUDE : []),
     ...state.cut.map((fault) => counterStatement('cut', fault, enters)),
@@ -170,22 +184,25 @@ function dropAndMarkRules(
   ];
 }
 
-/** The wire has taken from them what the bridge had given them; the queue of the link knows it (queue/tree.ts). */
+/**
+ * Restores the priority that the bridge gave its BPDUs, which is lost on the wire. The link's qdisc tree sends them
+ * first.
+ */
 const PRIORITIZE_BPDUS = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC_PRIO_CONTROL}`;
 const CHOOSE_BAND = `meta priority set meta mark & ${BAND_MASK} map @bands`;
 
 /**
- * How a frame is lost. A plain drop where a node sends is told to the sender, and TCP takes it for a full queue of its
- * own; what is handed on to an interface that there never is (the highest index) is sent, and gone.
+ * The statement that loses a frame. On egress, a plain drop is reported to the sender, and TCP treats it as a full
+ * local queue. Forwarding to a nonexistent interface (the highest index) looks like a successful send.
  */
 const DROP: Readonly<Record<RuleLocation['hook'], string>> = {
   ingress: 'drop',
   egress: 'fwd to 2147483647',
 };
 
-/** The mark bit of "at least one fault wants a copy". */
+/** The mark bit that is set when at least one fault duplicates the frame. */
 const DUPLICATE_BIT = '0x40000000';
-/** The mark of a copy that leaves a node: it comes by the same hook again. */
+/** Marks a duplicate that leaves a node, because it passes the same hook again. */
 export const DUPLICATED_MARK = '0xca05ca05';
 
 function duplicateRules(state: DirectionState, devices: WireDevices): readonly string[] {
@@ -201,7 +218,7 @@ function duplicateRules(state: DirectionState, devices: WireDevices): readonly s
   ];
 }
 
-/** A copy of each frame for the far end of another wire, where that wire's own rate and queue hold for it. */
+/** Copies each frame to the exit of another wire, where that wire's rate and queue apply. */
 function joinRules(
   { joins }: DirectionState,
   { enters }: WireDevices,
@@ -213,7 +230,7 @@ function joinRules(
   });
 }
 
-/** `<match> seen, [with probability] hit, verdict` for one fault; numgen is the dice. */
+/** Returns one fault's rules, of the form `<match> seen, [probability] hit, verdict`. The random choice uses numgen. */
 function ratioRules(
   rule: DropRule,
   kind: 'drop' | 'duplicate',
@@ -236,7 +253,7 @@ function joinParts(...parts: readonly string[]): string {
   return parts.filter((part) => part !== '').join(' ');
 }
 
-/** Commands of nft, one a line. */
+/** Joins nft commands, one per line. */
 export function joinCommands(text: readonly string[]): string {
   return text.map((line) => `${line}\n`).join('');
 }

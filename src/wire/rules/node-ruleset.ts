@@ -2,18 +2,18 @@ import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
 import { DUPLICATED_MARK, bandMapCommands, joinCommands } from './nft-commands.ts';
 import { NODE_RULES } from './rule-location.ts';
 
-/** The group of nfnetlink_log that rules in nodes hand control frames to; high, where nobody's ulogd is. */
+/** The nfnetlink_log group for control frames in nodes. The number is high to avoid conflicts with ulogd. */
 export const CONTROL_LOG_GROUP = 51717;
 
-/** An interface of a node where a direct wire leaves it; `name` is that of the end ('w1a'). */
+/** A node's interface on a direct wire. `name` is the name of the wire end, such as 'w1a'. */
 export interface DirectWireEnd {
   readonly name: string;
   readonly interface: string;
 }
 
 /**
- * The same for a node of a lab that runs already, where its frames leave it. Every frame of control protocols is copied
- * to LOG_GROUP (nfnetlink_log) before any fault; a copy that a fault made passes by all of it. Idempotent as the other.
+ * Returns the idempotent base ruleset for a node of an existing lab, on its egress hooks. It logs each control frame to
+ * `CONTROL_LOG_GROUP` before any fault. Duplicates that a fault created bypass all rules.
  */
 export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
   const { table } = NODE_RULES;
@@ -39,7 +39,7 @@ export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
   ]);
 }
 
-/** The frames of CONTROL_TRAFFIC (host/packet-capture.ts). */
+/** Matches the same frames as `CONTROL_TRAFFIC_FILTER`. */
 const CONTROL_FRAMES: readonly string[] = [
   'ether daddr 01:80:c2:00:00:00',
   'meta protocol arp',
@@ -49,8 +49,8 @@ const CONTROL_FRAMES: readonly string[] = [
 ];
 
 /**
- * As `switchChains` of host/nft-switch.ts: what each of the chains leads to from now on. All in one line: of several
- * libnftables 1.0.6 shows the first beside the kernel's error, not the one that was refused.
+ * Returns the nft commands that are equivalent to `switchChains`. They are on one line, because libnftables 1.0.6
+ * quotes the first line in an error instead of the rejected one.
  */
 export function switchChainCommands(table: string, switches: readonly ChainSwitch[]): string {
   return switches

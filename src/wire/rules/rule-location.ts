@@ -1,18 +1,17 @@
-/** Where the rules of a direction stand, and what follows from that. */
+/** The table and hook that hold a direction's fault rules. */
 export interface RuleLocation {
-  /** of family netdev */
+  /** A table of the netdev family. */
   readonly table: string;
-  /** a frame is seen as it comes in from a node, or as it leaves one */
+  /** With ingress, rules see a frame as it arrives from a node. With egress, they see it as it leaves the node. */
   readonly hook: 'ingress' | 'egress';
-  /** it ends with the process that made it, and nobody else can change it */
+  /** An owned table is deleted when its process exits, and other processes cannot change it. */
   readonly isOwned: boolean;
 }
 
-/** Table `faults` of the wire room. */
 export const LINK_NAMESPACE_RULES: RuleLocation = {
   table: 'faults',
   hook: 'ingress',
   isOwned: false,
 };
-/** In a node of a lab that runs already. */
+/** The location in a node of an existing lab. */
 export const NODE_RULES: RuleLocation = { table: 'chaos', hook: 'egress', isOwned: true };

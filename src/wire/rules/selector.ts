@@ -9,55 +9,59 @@ import {
   TWO_TAGS,
 } from './double-tag.ts';
 
-/** Classes by nothing but the Ethernet address, whatever tags there are. */
+/** Classes that depend only on the destination MAC address, regardless of tags. */
 const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
 
-/** of a VLAN tag that the kernel has left in the frame */
+/** The size of a VLAN tag that the kernel has left in the frame. */
 const TAG_BYTES = 4;
 
-/** Neighbour discovery, RFC 4861: solicitations and advertisements of routers and neighbours, redirects. */
+/**
+ * The ICMPv6 types of neighbor discovery (RFC 4861): router and neighbor solicitations and advertisements, and
+ * redirects.
+ */
 const NDP = '133-137';
 
 /**
- * BFD is a port for each use: one hop (RFC 5881) and its echo, micro-BFD on members of a LAG (RFC 7130), several hops (RFC
- * 5883), seamless BFD (RFC 7881), whose reflector answers from its port to whichever asked.
+ * BFD has a port for each mode: single hop and echo (RFC 5881), micro-BFD on LAG members (RFC 7130), multihop (RFC
+ * 5883) and seamless BFD (RFC 7881). A seamless BFD reflector replies from its port to the initiator's port.
  */
 const BFD = '{ 3784, 3785, 4784, 6784, 7784 }';
 
 /**
- * A class of frames as nftables matches, for the hooks of family netdev (nft(8)). Each of the alternatives matches a
- * part of the class and no frame matches two of them; they are the beginnings of rules. A class is as wide as what its
- * daemons send, and no wider. All of them were checked against each other, frame by frame.
+ * The nft(8) matches for each protocol class, for netdev hooks. Each alternative is a rule prefix that matches part of
+ * the class, and no frame matches two alternatives. A class covers exactly the frames that its daemons send. All
+ * classes were checked against each other, frame by frame.
  */
 const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
-  // customer and provider bridges (802.1Q table 8-1), without what else is sent there by Ethernet type (LLDP); PVST+
+  // Customer and provider bridge addresses (802.1Q table 8-1), excluding EtherType protocols such as LLDP, and PVST+.
   bpdu: [`${BPDU_DESTINATIONS} meta protocol < 0x0600`, PVST],
-  // 802.1AX: subtype 1 of the slow protocols
+  // Subtype 1 of the slow protocols (802.1AX).
   lacp: ['meta protocol 0x8809 @nh,0,8 1'],
-  // RFC 9568; keepalived with auth_type AH puts it behind an authentication header (RFC 4302)
+  // RFC 9568. With auth_type AH, keepalived adds an authentication header (RFC 4302).
   vrrp: ['meta l4proto 112', 'meta l4proto 51 @th,0,8 112'],
   ospf: ['meta l4proto 89'],
-  // type 1 in the second byte of versions 2 and 3 (RFC 2328, 5340)
+  // The second byte is type 1 in both OSPFv2 and OSPFv3 (RFC 2328, RFC 5340).
   'ospf-hello': ['meta l4proto 89 @th,8,8 1'],
-  // an LLC frame has a length instead of a type, or type 0x8870 when it is longer than 1500 bytes
+  // An LLC frame has a length instead of a type, or type 0x8870 if it is longer than 1500 bytes.
   isis: ['< 0x0600', '0x8870'].map((type) => `meta protocol ${type} @nh,0,32 ${ISIS_HEADER}`),
   bfd: [`udp dport ${BFD}`, `udp sport 7784 udp dport != ${BFD}`],
-  // either side may be the server
+  // Either side may be the server.
   bgp: ['tcp dport 179', 'tcp sport 179 tcp dport != 179'],
   arp: ['meta protocol arp'],
   'arp-request': ['arp operation request'],
   'arp-reply': ['arp operation reply'],
-  // nft cannot compare two fields of a frame: the prelude (GARP_PRELUDE) has marked those with equal addresses
+  // `GARP_PRELUDE` marks frames with equal addresses, because nft cannot compare two fields of a frame.
   garp: ['meta mark & 0x80000000 == 0x80000000'],
   igmp: ['meta l4proto 2'],
   // RFC 2710, 3810
   mld: ['icmpv6 type { 130, 131, 132, 143 }'],
   ndp: [`icmpv6 type ${NDP}`],
-  // knet: link n at 5405 + n, eight links at most; udp and udpu: to 5405, or the port of a second ring
+  // With knet, link n uses port 5405 + n, for up to eight links. The udp and udpu transports use 5405, or the port of a
+  // second ring.
   corosync: ['udp dport 5404-5412'],
-  // types that ICMP of IPv4 does not have
+  // The excluded types do not exist in ICMP for IPv4.
   icmp: [`meta l4proto { 1, 58 } @th,0,8 != ${NDP}`],
-  // RFC 7766: over TCP as well
+  // DNS also runs over TCP (RFC 7766).
   dns: [
     'udp dport 53',
     'udp sport 53 udp dport != 53',
@@ -66,12 +70,12 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   ],
   // RFC 2131, 8415
   dhcp: ['udp dport { 67, 68, 546, 547 }'],
-  // RFC 7348, and the port that Linux takes unless it is told one
+  // The port of RFC 7348, and the Linux default.
   vxlan: ['udp dport { 4789, 8472 }'],
   // RFC 4303. In UDP (RFC 3948), IKE has zero in place of the SPI, and a NAT keepalive has only one byte.
   esp: [
     'meta l4proto 50',
-    // nft 1.0.6 aborts when it lists this rule with an equality
+    // This is a range because nft 1.0.6 aborts when it lists the rule with an equality.
     'meta l4proto 51 @th,0,8 > 49 @th,0,8 < 51',
     'udp dport 4500 udp length > 9 @th,64,32 != 0',
     'udp sport 4500 udp dport != 4500 udp length > 9 @th,64,32 != 0',
@@ -86,7 +90,7 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   ],
 };
 
-/** The set that GARP_PRELUDE needs; it holds an address only while one frame is looked at. */
+/** The set for `GARP_PRELUDE`. It holds an address only while one frame is being evaluated. */
 export const GARP_SET = 'garp { type ipv4_addr ; flags dynamic ; size 65535 ; }';
 
 /** Rules that mark gratuitous ARP (sender's and target's IP address are the same, RFC 5227 §3) for the class `garp`. */
@@ -96,12 +100,12 @@ export const GARP_PRELUDE: readonly string[] = [
   'meta protocol arp delete @garp { arp saddr ip }',
 ];
 
-/** The beginnings of the nft rules that match exactly the class; `['']` is every frame. */
+/** Returns the rule prefixes that match exactly this class. `['']` matches every frame. */
 export function selectFrames(
   match: FrameClass,
   hook: 'ingress' | 'egress' = 'ingress',
 ): readonly string[] {
-  // at ingress the Ethernet header is already pulled: this is the size of the IP packet
+  // On ingress the Ethernet header is already removed, so `meta length` is the size of the IP packet.
   const headerBytes = hook === 'ingress' ? 0 : 14;
   const sizeWith = (tagBytes: number): readonly string[] =>
     match.largerThanBytes === undefined
@@ -113,7 +117,7 @@ export function selectFrames(
   const protocols = protocolMatches(match);
   const opens = match.opens === true ? [TCP_SYN] : [];
   const doubleTagged = doubleTaggedMatches(match);
-  // what matches frames with two tags by itself counts the second one as a part of the packet
+  // A pure Ethernet match also sees double-tagged frames, whose length includes the second tag.
   const isByEthernet =
     (match.protocol === undefined || BY_DESTINATION.includes(match.protocol)) &&
     flow.length + opens.length + doubleTagged.length === 0;
@@ -133,10 +137,13 @@ export function selectFrames(
   ].map((parts) => parts.filter((part) => part !== '').join(' '));
 }
 
-/** SYN without ACK: the flags are in the 14th byte of the header (RFC 9293). */
+/** Matches SYN without ACK. The flags are in the 14th byte of the TCP header (RFC 9293). */
 const TCP_SYN = 'meta l4proto 6 @th,104,8 & 0x12 == 0x02';
 
-/** The alternatives of its protocol; nft takes no rule of two transports. */
+/**
+ * Returns the protocol's alternatives. UDP ones are omitted for new connections, because nft rejects a rule with two
+ * transports.
+ */
 function protocolMatches({ protocol, opens }: FrameClass): readonly string[] {
   if (protocol === undefined) return [''];
   return PROTOCOLS[protocol].filter((each) => opens !== true || !each.startsWith('udp '));

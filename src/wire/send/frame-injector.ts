@@ -10,15 +10,15 @@ import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport, LinkNamespaceReport } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-/** Frames faster than this go in groups: the thread is not woken more often. */
+/** At higher rates, frames are sent in groups, so that the thread wakes at most once per interval. */
 const GROUP_NS = 1e6;
-/** one system call sends no more */
+/** The maximum number of frames per system call. */
 const MAX_BATCH = 64;
-/** A thread that was late by more does not make up for all of it. */
+/** A thread that is later than this skips the older frames. */
 const MAX_CATCH_UP_NS = 100e6;
-/** how often a storm's amplification is looked at */
+/** How often to check a storm's amplification. */
 const STORM_POLL_NS = 100e6;
-/** the device went away or is down: the frame is offered to a wire that nobody hears */
+/** These errors mean that the device is gone or down. */
 const DEVICE_GONE_ERRNOS = new Set([6 /* ENXIO */, 19 /* ENODEV */, 100 /* ENETDOWN */]);
 
 interface FrameSender {
@@ -28,13 +28,13 @@ interface FrameSender {
   readonly frames: readonly Buffer[];
   readonly outgoing: DatagramSender;
   readonly startNs: number;
-  /** frames given to the wire, or refused by it */
+  /** The frames passed to the wire, including those that it rejected. */
   offered: number;
-  /** stopped by its own limit */
+  /** True if the storm was stopped by its amplification limit. */
   aborted: boolean;
 }
 
-/** What a fault has sent on a direction, over all edges of a flap. */
+/** The frames that a fault has sent in one direction, over all cycles of a flap. */
 interface SendTally {
   readonly at: WireDirection;
   readonly fault: string;
@@ -50,15 +50,15 @@ export interface FrameInjectorContext {
 }
 
 /**
- * Frames that faults put on wires, at absolute deadlines that count from the edge: so many a second, to the last one.
- * They are sent on the room's device where the direction leaves, through its queueing tree.
+ * Injects the frames of faults at an exact rate, on absolute deadlines counted from the step boundary. The frames are
+ * sent on the direction's exit device, through its qdisc tree.
  */
 export class FrameInjector {
   readonly #context: FrameInjectorContext;
   #senders: FrameSender[] = [];
   readonly #tallies = new Map<string, SendTally>();
   readonly #sockets = new Map<number, number>();
-  /** when to act; Infinity: nothing is to be sent */
+  /** When to call `tick` next, or Infinity if there is nothing to send. */
   dueNs: number = Infinity;
   #stormPollNs = Infinity;
 
@@ -66,7 +66,7 @@ export class FrameInjector {
     this.#context = context;
   }
 
-  /** Before its edge: what makes the first frame late otherwise. */
+  /** Does the setup that would otherwise delay the first frame. */
   warmUp(states: Iterable<{ readonly sends: readonly SendRule[] }>): void {
     for (const { sends } of states) {
       if (sends.some(({ mostAmplified }) => mostAmplified !== null))
@@ -74,7 +74,10 @@ export class FrameInjector {
     }
   }
 
-  /** Send what these states want, from an edge on; what they no longer want is sent up to it. */
+  /**
+   * Starts the senders of these states at the boundary. Senders that are no longer needed send up to the boundary and
+   * stop.
+   */
   update(states: ReadonlyMap<string, SteeredState>, boundaryNs: number): void {
     const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
     for (const [key, state] of states) {
@@ -82,12 +85,12 @@ export class FrameInjector {
       for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { at, rule });
     }
     if (desired.size === 0 && this.#senders.length === 0) return;
-    // what is due at the edge itself belongs to what comes after it
+    // A frame that is due exactly at the boundary belongs to the new state.
     for (const sender of this.#senders)
       if (!desired.has(sender.key)) this.#send(sender, boundaryNs - 1);
     this.#senders = this.#senders.filter(({ key }) => desired.has(key));
     const nowNs = this.#context.now();
-    // an edge that was given when its time was over begins now
+    // A boundary that is long overdue starts now.
     const startNs = nowNs - boundaryNs > MAX_CATCH_UP_NS ? nowNs : boundaryNs;
     for (const [key, { at, rule }] of desired) {
       if (this.#senders.some((sender) => sender.key === key)) continue;
@@ -122,7 +125,7 @@ export class FrameInjector {
     this.dueNs = Math.min(this.#stormPollNs, ...due);
   }
 
-  /** Every frame whose time has come by `untilNs`. */
+  /** Sends every frame that is due by `untilNs`. */
   #send(sender: FrameSender, untilNs: number): void {
     const { rule, frames, outgoing, at, startNs } = sender;
     if (sender.aborted || untilNs < startNs) return;
@@ -155,7 +158,7 @@ export class FrameInjector {
     return this.#senders.filter(({ rule, aborted }) => rule.mostAmplified !== null && !aborted);
   }
 
-  /** A storm that multiplies beyond its limit is stopped, and its frames are taken out of every wire. */
+  /** Stops any storm that exceeds its amplification limit, and drops storm frames on every wire. */
   #checkStorms(nowNs: number): void {
     this.#stormPollNs = nowNs + STORM_POLL_NS;
     const worst = this.#context.traffic.worstSegment();
@@ -188,7 +191,7 @@ export class FrameInjector {
     return tally;
   }
 
-  /** What is sent here, as text; '' for nothing. */
+  /** Describes the frames being sent in this direction, or returns ''. */
   readBack({ link, direction }: WireDirection): string {
     return this.#senders
       .filter(({ at }) => at.link === link && at.direction === direction)
@@ -199,7 +202,10 @@ export class FrameInjector {
       .join('; ');
   }
 
-  /** What these faults have sent so far: `seen` was offered to the wire, `hit` was taken by it. */
+  /**
+   * Returns the send counts so far of the selected faults. `seen` frames were offered to the wire, and `hit` frames
+   * were accepted.
+   */
   verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
     return [...this.#tallies.values()]
       .filter(({ fault, at }) => isSelected(fault, at))
@@ -223,7 +229,7 @@ export class FrameInjector {
     return fd;
   }
 
-  /** The next frame opens it again: the device may have been made anew. */
+  /** The next frame reopens the socket, in case the device was recreated. */
   #closeSocket(at: WireDirection): void {
     const { deviceIndex } = exitEnd(this.#context.wires.get(at.link), at.direction);
     const fd = this.#sockets.get(deviceIndex);
@@ -243,12 +249,12 @@ function paddedFrame(hex: string, bytes: number): Buffer {
   return frame;
 }
 
-/** How many are sent together. */
+/** Returns how many frames are sent together. */
 function groupSize({ perSecond }: SendRule): number {
   return Math.max(1, Math.floor(GROUP_NS / (1e9 / perSecond)));
 }
 
-/** When the last one of the next group is due. */
+/** Returns when the last frame of the next group is due. */
 function nextGroupNs({ rule, startNs, offered }: FrameSender): number {
   const intervalNs = 1e9 / rule.perSecond;
   return startNs + (offered + groupSize(rule) - 1) * intervalNs;

@@ -1,6 +1,9 @@
 import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
-/** What a host, a firewall or a router in the way says of a packet that it refuses: RFC 9293 3.10.7.1, 792, 1812, 4443. */
+/**
+ * Builds the reply with which a host, firewall or router rejects a packet. See RFC 9293 3.10.7.1, RFC 792, RFC 1812 and
+ * RFC 4443.
+ */
 
 const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
@@ -10,10 +13,10 @@ const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
 const FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
 const TTL = 64;
 const MIN_FRAME_BYTES = 60;
-/** of the refused packet, behind the header of ICMP: its own header, ports and sequence number */
+/** How much of the rejected packet an ICMP error quotes. It covers the IP header, the ports and the sequence number. */
 const QUOTED_BYTES = 128;
 
-/** Codes of "destination unreachable": of ICMP (type 3) and of ICMPv6 (type 1). */
+/** The "destination unreachable" codes of ICMP (type 3) and ICMPv6 (type 1). */
 const CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>> = {
   'port-unreachable': [3, 4],
   'host-unreachable': [1, 3],
@@ -21,7 +24,7 @@ const CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number
   prohibited: [13, 1],
 };
 
-/** ICMP messages that are errors themselves: nobody answers those (RFC 1122 3.2.2). */
+/** ICMP errors must never be answered (RFC 1122 3.2.2). */
 const ICMP_ERROR_TYPES: readonly number[] = [3, 4, 5, 11, 12];
 
 interface RejectedPacket {
@@ -29,19 +32,18 @@ interface RejectedPacket {
   readonly protocol: number;
   readonly source: Buffer;
   readonly destination: Buffer;
-  /** from the IP header on, as far as it was copied */
+  /** The captured bytes, starting at the IP header. */
   readonly bytes: Buffer;
-  /** where the header after that of IP begins */
+  /** The offset of the header after the IP header. */
   readonly transportOffset: number;
-  /** of what follows the IP header, whatever was copied of it */
+  /** The full size of the IP payload, even if the capture truncated it. */
   readonly transportBytes: number;
 }
 
 /**
- * The frame that tells the sender of another one that it was refused; null where nobody may answer: what is no IP packet, is
- * for many, is a later fragment, or is a refusal itself.
- *
- * @param frame from the Ethernet header on; it may be truncated after its transport header
+ * Builds the frame that tells a sender that its frame was rejected. Returns null if no reply is allowed: for non-IP
+ * frames, multicast, broadcast, later fragments, resets and ICMP errors.
+ * @param frame starts at the Ethernet header, and may be truncated after the transport header
  */
 export function buildRejectReply(frame: Buffer, answer: RejectReply): Buffer | null {
   if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
@@ -71,7 +73,7 @@ function parsePacket(etherType: number, bytes: Buffer): RejectedPacket | null {
     const transportOffset = ((bytes[0] ?? 0) & 0x0f) * 4;
     const isLaterFragment = (bytes.readUInt16BE(6) & 0x1fff) !== 0;
     const [source, destination] = [bytes.subarray(12, 16), bytes.subarray(16, 20)];
-    // to several, or from nobody
+    // Skip later fragments, multicast and broadcast destinations, and unspecified sources.
     if (isLaterFragment || (destination[0] ?? 0) >= 224 || source[0] === 0) return null;
     return {
       ...{ version: 4, protocol: bytes[9] ?? 0, source, destination, bytes, transportOffset },
@@ -96,13 +98,13 @@ function buildPayload(packet: RejectedPacket, answer: RejectReply): ReplyPayload
   const { protocol, bytes, transportOffset, version } = packet;
   if (protocol === PROTOCOL.tcp) {
     if (transportOffset + 20 > bytes.length) return null;
-    // a reset is never answered, by nothing
+    // A reset never gets a reply.
     if (((bytes[transportOffset + 13] ?? 0) & FLAG.RST) !== 0) return null;
     if (answer === 'reset') return buildTcpReset(packet);
   }
   const type = bytes[transportOffset] ?? 0;
   if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
-  // errors are below 128; neighbour discovery and MLD are no packets of users
+  // Reply only to echo messages. Types below 128 are errors, and neighbor discovery and MLD are not user traffic.
   if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
   const code = CODES[answer === 'reset' ? 'port-unreachable' : answer];
   const quoted = bytes.subarray(0, QUOTED_BYTES);
@@ -117,7 +119,7 @@ function buildPayload(packet: RejectedPacket, answer: RejectReply): ReplyPayload
   return { protocol: icmpProtocol, bytes: message };
 }
 
-/** As from a host that has no such connection, and nobody who listens. */
+/** Builds the reset that a host sends when it has no such connection and no listener. */
 function buildTcpReset(packet: RejectedPacket): ReplyPayload {
   const { bytes, transportOffset: at, transportBytes } = packet;
   const flags = bytes[at + 13] ?? 0;
@@ -139,7 +141,7 @@ function buildTcpReset(packet: RejectedPacket): ReplyPayload {
   return { protocol: PROTOCOL.tcp, bytes: segment };
 }
 
-/** From the one who was spoken to: whoever refuses in the way does not show itself. */
+/** The reply appears to come from the original destination, so the rejecting device stays invisible. */
 function ipHeader({ version, source, destination }: RejectedPacket, payload: ReplyPayload): Buffer {
   const { protocol, bytes } = payload;
   if (version === 6) {
@@ -153,7 +155,7 @@ function ipHeader({ version, source, destination }: RejectedPacket, payload: Rep
   const header = Buffer.alloc(12);
   header.writeUInt8(0x45, 0);
   header.writeUInt16BE(20 + bytes.length, 2);
-  // don't fragment
+  // Set the Don't Fragment flag.
   header.writeUInt16BE(0x4000, 6);
   header.writeUInt8(TTL, 8);
   header.writeUInt8(protocol, 9);
@@ -162,7 +164,7 @@ function ipHeader({ version, source, destination }: RejectedPacket, payload: Rep
   return complete;
 }
 
-/** What checksums of TCP and ICMPv6 are over beside the message, which goes the other way. */
+/** Builds the pseudo-header for the TCP or ICMPv6 checksum of the reply, with the addresses swapped. */
 function pseudoHeader(
   { source, destination }: RejectedPacket,
   protocol: number,
@@ -174,7 +176,7 @@ function pseudoHeader(
   return Buffer.concat([destination, source, rest]);
 }
 
-/** RFC 1071 */
+/** Computes the Internet checksum (RFC 1071). */
 function checksum(...parts: readonly Buffer[]): number {
   const bytes = Buffer.concat(parts);
   let sum = 0;

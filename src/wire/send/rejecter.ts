@@ -19,13 +19,13 @@ import type { NetnsHandle } from '../links/netns-handle.ts';
 import { DUPLICATED_MARK } from '../rules/nft-commands.ts';
 import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-log.ts';
 
-/** What a fault has refused on a direction. */
+/** The packets that a fault has rejected in one direction. */
 interface RejectTally {
   readonly at: WireDirection;
   readonly fault: string;
-  /** packets that may be answered */
+  /** The packets for which a reply is allowed. */
   seen: number;
-  /** answers that the wire took */
+  /** The replies that the wire accepted. */
   replied: number;
 }
 
@@ -37,23 +37,23 @@ export interface RejecterContext {
 }
 
 /**
- * Answers what faults refuse: rules hand such a frame to the room before they drop it, and the room tells its sender, on the
- * way back of the same wire, whose queue and delay hold for the answer.
+ * Replies to rejected packets. The rules log such a frame to the worker before they drop it. The reply is sent in the
+ * reverse direction of the same wire, whose queue and delay apply to it.
  */
 export class Rejecter {
   readonly #context: RejecterContext;
   readonly #loggers = new Map<NetnsHandle, NflogSocket>();
   readonly #fds = new Map<number, NetnsHandle>();
-  /** by direction and mark of the fault */
+  /** Keyed by direction and fault hash. */
   readonly #tallies = new Map<string, RejectTally>();
-  /** by the device that they send on */
+  /** Keyed by the sending device. */
   readonly #sockets = new Map<string, number>();
 
   constructor(context: RejecterContext) {
     this.#context = context;
   }
 
-  /** To be called before the rules of these states are in force: nothing is refused that nobody would answer. */
+  /** Call this before the rules of these states become active, so that no rejected packet goes without a reply. */
   prepare(states: Iterable<SteeredState>): void {
     for (const { link, direction, drops } of states) {
       for (const { fault, answer } of drops) {
@@ -77,12 +77,12 @@ export class Rejecter {
     epoll.add(logger.fd, EPOLL.IN);
   }
 
-  /** One of its sockets? */
+  /** Returns true if the descriptor is one of the log sockets. */
   has(fd: number): boolean {
     return this.#fds.has(fd);
   }
 
-  /** Tell the senders of all that was refused so far. */
+  /** Replies to all packets rejected so far. */
   sendReplies(): void {
     for (const [netns, logger] of this.#loggers) {
       logger.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
@@ -95,7 +95,7 @@ export class Rejecter {
         tally.seen++;
         if (this.#send(tally.at, frame)) tally.replied++;
       });
-      // whose they were nobody knows
+      // It is unknown which fault the lost packets belonged to.
       const lost = logger.takeLosses();
       for (const tally of lost === 0 ? [] : this.#tallies.values()) tally.seen += lost;
     }
@@ -111,14 +111,14 @@ export class Rejecter {
     return undefined;
   }
 
-  /** False where the wire did not take it. */
+  /** Returns false if the wire did not accept the frame. */
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
     const end = queueEnd(wire, oppositeDirection(direction));
     const key = `${end.device} ${String(end.deviceIndex)}`;
     let fd = this.#sockets.get(key);
     if (fd === undefined) {
-      // of a direct wire the answer leaves the far node, past the faults that act there
+      // On a direct wire, the reply is sent from the peer node, with a mark that bypasses the faults there.
       fd = isDirect(wire)
         ? inNetns(end.spec.netnsFd, () =>
             openPacketSender(end.deviceIndex, Number(DUPLICATED_MARK)),
@@ -129,7 +129,7 @@ export class Rejecter {
     return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
   }
 
-  /** What these faults have refused so far. */
+  /** Returns the reject counts so far of the selected faults. */
   verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
     if (this.#tallies.size === 0) return [];
     this.sendReplies();

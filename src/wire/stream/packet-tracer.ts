@@ -30,14 +30,17 @@ interface TracedStream extends TraceSpec {
 
 type FrameLocator = (frame: InterfaceFrame) => WirePassage | undefined;
 
-/** Sees the packets of traced streams on all wires. It has its own socket, so that a loop of them costs no control frame. */
+/**
+ * Captures the packets of traced streams on all wires. It has a separate socket, so that looping packets cannot
+ * displace control frames.
+ */
 export class PacketTracer {
   readonly #clock: TimestampConverter;
   readonly #now: () => number;
   readonly #locateFrame: FrameLocator;
   readonly #byNumber: TracedStream[] = [];
   readonly #byId = new Map<string, TracedStream>();
-  /** opened for the first traced stream: its filter runs for every frame of the lab */
+  /** Opened only for the first traced stream, because its filter runs for every frame in the lab. */
   #capture: PacketCapture | undefined;
   #blindToNs = -Infinity;
 
@@ -47,7 +50,7 @@ export class PacketTracer {
     this.#locateFrame = locateFrame;
   }
 
-  /** Marks `packet`, of which the stream sends numbered copies. */
+  /** Starts tracing a stream, and writes the trailer into its `packet` template. */
   follow(id: string, packet: Buffer, spec: TraceSpec): void {
     this.#capture ??= new PacketCapture(
       this.#clock,
@@ -62,7 +65,7 @@ export class PacketTracer {
     this.#byId.set(id, traced);
   }
 
-  /** What was seen of a stream since the last call; undefined: it is not traced. */
+  /** Returns a stream's sightings since the last call, or undefined if it is not traced. */
   take(id: string): StreamTrace | undefined {
     const traced = this.#byId.get(id);
     if (traced === undefined || this.#capture === undefined) return undefined;
@@ -94,8 +97,8 @@ const IPV6_HEADER_BYTES = 40;
 const ICMP = { ipv4: 1, ipv6: 58 } as const;
 
 /**
- * ICMP errors and redirects quote a packet, trailer included. Behind whatever tags and tunnels, their IP header is one
- * that names ICMP and whose length reaches to the end of the frame.
+ * Detects ICMP errors and redirects, which quote a packet including its trailer. To see through tags and tunnels, it
+ * searches for an IP header whose protocol is ICMP and whose length reaches the end of the frame.
  */
 function isIcmp(frame: DataView): boolean {
   for (let at = ETHERNET_HEADER_BYTES; at + IPV6_HEADER_BYTES < frame.byteLength; at += 2) {

@@ -5,42 +5,42 @@ import { MappedMemory } from '../../linux/syscall/mapped-memory.ts';
 import { type StreamState, SEND_FLAGS } from './stream-state.ts';
 
 const ENTRIES = 1024;
-/** other than those of sends, which are their places in the chain */
+/** Special tags. The tag of a send is its index in the chain. */
 const TAG = { POLL: 0xffff_ffff, TIMEOUT: 0xffff_fffe, ARRIVED: 0xffff_fffd } as const;
 
 /**
- * Packets of the next tenth of a second, given to the kernel as one chain of "wait until, send, send, ...": in the
- * embedded kernel a system call takes 20 us and more of wall time, the sending of a packet a tenth of that.
+ * Submits the packets of the next 100 ms as one io_uring chain of waits and sends. In the embedded kernel, a system
+ * call takes at least 20 us of wall time, while sending a packet takes a tenth of that.
  */
 export class SendChain {
-  /** where chains run; and where this thread waits, for a timeout ends the wait in its own ring */
+  /**
+   * Chains run in the first ring. The thread waits in the second, because each timeout would end a wait in the chain's
+   * ring.
+   */
   readonly #ring = new IoUring(ENTRIES);
   readonly #waitRing = new IoUring(8);
   readonly #epoll: Epoll;
   readonly #originNs: number;
-  /** The chain, a column each: nothing is allocated for a packet. */
+  /** The chain is stored as parallel arrays, to avoid an allocation per packet. */
   readonly #streams: StreamState[] = [];
   readonly #sequences: Uint32Array = new Uint32Array(ENTRIES);
   readonly #atNs: Float64Array = new Float64Array(ENTRIES);
-  /** addresses of both are with the kernel while a chain runs */
+  /** The kernel reads both regions while a chain runs. */
   readonly #timespecs: MappedMemory = new MappedMemory(16 * ENTRIES);
   #packets: MappedMemory = new MappedMemory(65536);
   #isPolling = false;
-  /** a chain was given to the kernel and has not come to its end */
+  /** True from the submission of a chain until its end. */
   running = false;
 
-  /** @throws where there is no io_uring */
+  /** @throws if io_uring is not available */
   constructor(epoll: Epoll, originNs: number) {
     this.#epoll = epoll;
     this.#originNs = originNs;
   }
 
-  /**
-   * Make a chain of what `streams` have to send before `untilNs`, as much of it as there is room for. Deadlines that are
-   * over are sent at once.
-   */
+  /** Submits a chain with as many of the packets due before `untilNs` as fit. Overdue packets are sent immediately. */
   plan(streams: readonly StreamState[], nowNs: number, untilNs: number): void {
-    // the message at the end, and at most one wait for each send
+    // Reserve one entry for the final message, and at most one wait for each send.
     const maxSends = Math.floor((ENTRIES - 1) / 2);
     let bytes = 0;
     while (this.#streams.length < maxSends) {
@@ -84,7 +84,7 @@ export class SendChain {
     this.#ring.submit();
   }
 
-  /** Sleep until the chain is at its end or something else wants attention. */
+  /** Blocks until the chain ends or a descriptor in the epoll instance is ready. */
   wait(onReady: (fd: number) => void): void {
     if (!this.#isPolling) this.#waitRing.poll(this.#epoll.fd, TAG.POLL);
     this.#isPolling = true;
@@ -96,7 +96,7 @@ export class SendChain {
     this.#epoll.wait(onReady, 0);
   }
 
-  /** The packets of a chain that is at its end: they were sent at their times, the last one before `nowNs`. */
+  /** Records the sends of a finished chain. Each packet was sent at its deadline, and the last one before `nowNs`. */
   finish(nowNs: number): void {
     this.#ring.take(({ tag, result }) => {
       if (result < 0) this.#streams[tag]?.recordSendError(this.#sequences[tag] ?? 0, -result);
@@ -108,12 +108,12 @@ export class SendChain {
     this.#streams.length = 0;
   }
 
-  /** The chain that was running is at its end. */
+  /** True if a chain has ended and its sends are not yet recorded. */
   get isFinished(): boolean {
     return !this.running && this.#streams.length > 0;
   }
 
-  /** Of a chain that runs it is not yet known that its packets were sent: nothing is, from here on. */
+  /** The start of the current chain, from which sends are still unconfirmed. Infinity if there is no chain. */
   get completeToNs(): number {
     return this.#streams.length === 0 ? Infinity : (this.#atNs[0] ?? Infinity);
   }

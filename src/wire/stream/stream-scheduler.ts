@@ -6,7 +6,7 @@ import type { PacketTracer } from './packet-tracer.ts';
 import { SendChain } from './send-chain.ts';
 import type { StreamSpec, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
 
-/** how far ahead; a stream that starts or stops waits for the end of it */
+/** How far ahead packets are submitted. Starting or stopping a stream waits for the current chain to finish. */
 const SEND_AHEAD_NS = 100e6;
 
 export interface StreamSchedulerContext {
@@ -18,14 +18,14 @@ export interface StreamSchedulerContext {
   readonly tracer: PacketTracer;
 }
 
-/** Probe packets: sent at absolute deadlines, received lazily; the kernel's time stamps make that harmless. */
+/** Sends probe packets on absolute deadlines. Replies are read lazily, and kernel timestamps keep their times exact. */
 export class StreamScheduler {
   readonly #now: () => number;
   readonly #receiver: StreamReceiver;
   readonly #tracer: PacketTracer;
   readonly #sendChain: SendChain | undefined;
   #streams: readonly StreamState[] = [];
-  /** when to act; Infinity: not before a train arrives */
+  /** When to call `tick` next. Infinity while waiting for a send chain to finish. */
   nextNs: number = Infinity;
 
   constructor({ clock, now, epoll, originNs, options, tracer }: StreamSchedulerContext) {
@@ -35,12 +35,15 @@ export class StreamScheduler {
     if (options.sendAhead) this.#sendChain = tryCreateSendChain(epoll, originNs);
   }
 
-  /** Waits instead of the epoll that it was given, which it does not miss. undefined: sends are made in `act`. */
+  /**
+   * If defined, wait on it instead of on the epoll instance, which it also polls. If undefined, packets are sent one by
+   * one.
+   */
   get sendChain(): SendChain | undefined {
     return this.#sendChain;
   }
 
-  /** It is time for `act`. */
+  /** Returns true if the scheduler has work to do. */
   isDue(nowNs: number): boolean {
     return this.nextNs <= nowNs || this.#sendChain?.isFinished === true;
   }
@@ -52,13 +55,13 @@ export class StreamScheduler {
     this.#plan(nowNs);
   }
 
-  /** What is on its way is sent and reported, nothing more. */
+  /** Stops a stream. Packets already submitted are still sent and reported. */
   stop(id: string, nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     for (const stream of this.#streams) if (stream.spec.id === id) stream.stopping = true;
     this.tick(nowNs, report);
   }
 
-  /** Send what is due, and take in and report what has been received, where it is time for that. */
+  /** Sends the due packets, and reads and reports received packets for each stream that is due. */
   tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     if (this.#sendChain === undefined)
       for (const stream of this.#streams) this.#sendDue(stream, nowNs);
@@ -73,7 +76,7 @@ export class StreamScheduler {
     }
   }
 
-  /** In a train streams that stop are on board until it is there: what is planned for them can't be called back. */
+  /** Plans the next send. A stopping stream stays in a running chain, because submitted packets cannot be recalled. */
   #plan(nowNs: number): void {
     const active = this.#streams.filter(({ stopping }) => !stopping);
     const first = Math.min(Infinity, ...active.map(({ nextNs }) => nextNs));
@@ -102,7 +105,7 @@ export class StreamScheduler {
     }
   }
 
-  /** A train that runs has packets of which it is not yet known that they were sent: complete up to its start only. */
+  /** While a chain is running, its sends are unconfirmed, so the report is complete only up to the chain's start. */
   #drain(
     stream: StreamState,
     report: (report: LinkNamespaceReport) => void,
@@ -119,7 +122,7 @@ export class StreamScheduler {
   }
 }
 
-/** A kernel may lack io_uring or forbid it; then each packet costs its system call. */
+/** Returns undefined if the kernel lacks or forbids io_uring. Each packet then costs a system call. */
 function tryCreateSendChain(epoll: Epoll, originNs: number): SendChain | undefined {
   try {
     return new SendChain(epoll, originNs);

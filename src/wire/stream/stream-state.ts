@@ -10,14 +10,13 @@ import {
 } from '../link-namespace.ts';
 
 const BATCH = 128;
-/** sequence numbers are near the start of a packet; the rest is not read */
+/** Sequence numbers are near the start of a packet, so the rest is not read. */
 const DATA_BYTES = 128;
-/** a socket reports each error once; more in a row than packets in flight means that it is of no use */
+/** A socket reports each error once. More consecutive errors than packets in flight mean that the socket is broken. */
 const MAX_ERRORS = 1000;
-/** of a probe's packet: its deadline waits for nobody */
+/** Sends never block, so that later deadlines are met. */
 export const SEND_FLAGS = MSG.DONTWAIT | MSG.NOSIGNAL;
 
-/** A growing column of numbers that is handed over as a typed array. */
 class GrowableFloat64Array {
   #values = new Float64Array(256);
   length = 0;
@@ -31,7 +30,7 @@ class GrowableFloat64Array {
     this.#values[this.length++] = value;
   }
 
-  /** What is in it; afterwards it is empty. */
+  /** Returns the values and empties the array. */
   take(): Float64Array {
     const taken = this.#values.slice(0, this.length);
     this.length = 0;
@@ -39,14 +38,14 @@ class GrowableFloat64Array {
   }
 }
 
-/** One stream of packets: what is yet to be sent, and what has not been reported. */
+/** The send schedule and the unreported results of one packet stream. */
 export class StreamState {
   readonly spec: StreamSpec;
   readonly packet: Buffer;
   nextNs: number;
   nextDrainNs: number;
   nextSequence = 0;
-  /** no more is to be sent; it ends with its last report */
+  /** True once sending has stopped. The stream ends with its final report. */
   stopping = false;
   #reported = 0;
   #maxLateNs = 0;
@@ -57,7 +56,7 @@ export class StreamState {
   readonly #received = new GrowableFloat64Array();
   readonly #receivedBy = new GrowableFloat64Array();
 
-  /** Deadlines before `fromNs` are not made up for. */
+  /** Deadlines before `fromNs` are skipped. */
   constructor(spec: StreamSpec, fromNs: number) {
     this.spec = spec;
     this.packet = Buffer.from(spec.packet);
@@ -66,7 +65,7 @@ export class StreamState {
     this.nextDrainNs = this.nextNs + spec.drainEveryNs;
   }
 
-  /** The sequence number of the packet that is due next; then the one after is. */
+  /** Returns the sequence number of the next packet, and advances the schedule. */
   takeSequence(): number {
     this.nextNs += this.spec.intervalNs;
     return this.nextSequence++;
@@ -89,8 +88,8 @@ export class StreamState {
   }
 
   /**
-   * All since the last report. What was received of a train that is still running waits until its sending is reported:
-   * nobody could know what to make of it.
+   * Returns all results since the last report. A reception from a running send chain is held back until its send is
+   * reported, because the engine could not interpret it before then.
    */
   report(completeToNs: number, isLast: boolean): StreamReport {
     const firstSequence = this.#reported;
@@ -137,7 +136,7 @@ export class StreamState {
   }
 }
 
-/** Takes received packets out of the sockets of streams. */
+/** Reads received packets from the sockets of streams. */
 export class StreamReceiver {
   readonly #clock: TimestampConverter;
   readonly #receiver: DatagramReceiver = new DatagramReceiver({
@@ -150,7 +149,7 @@ export class StreamReceiver {
     this.#clock = clock;
   }
 
-  /** Everything that waits in its sockets. */
+  /** Reads all packets queued in the stream's sockets. */
   receive(stream: StreamState): void {
     for (const [by, fd] of stream.spec.receiveFds.entries()) this.#receiveFrom(fd, stream, by);
   }
@@ -161,7 +160,7 @@ export class StreamReceiver {
     for (let errors = 0; errors < MAX_ERRORS;) {
       const count = receiver.receive(fd);
       if (count < 0) {
-        // an error that ICMP brought back (connection refused, ...): the next call gives packets again
+        // Any other errno comes from an ICMP error, such as connection refused. The next call returns packets again.
         if (lastErrno() === ERRNO.EAGAIN) return;
         errors++;
         continue;
@@ -178,7 +177,7 @@ export class StreamReceiver {
   }
 }
 
-/** The buffers of reports that can be handed over instead of copied. */
+/** Returns the buffers of reports that can be transferred instead of copied. */
 export function transferableBuffers(reports: readonly LinkNamespaceReport[]): ArrayBuffer[] {
   return reports.flatMap((report) => {
     if (report.type === 'frame') return [report.bytes.buffer as ArrayBuffer];

@@ -1,5 +1,7 @@
-// Brings one fault into force in a router that others hold, says so, and stays until it is killed. Arguments: where our
-// compiled modules are; the journal; the pid of the router's first process; the fault and the router's daemons.
+// Injects one fault into an existing router, prints a line, and waits to be killed.
+//
+// Arguments: the directory of the compiled modules, the journal path, the PID of the router's init process, and JSON
+// with the fault and the router's daemons.
 import { outsideLab } from './outside-lab.mjs';
 
 const [, , dist, path, pid, json] = process.argv;

@@ -1,6 +1,8 @@
-// Runs in a sandbox: every kind of fault that acts in nodes, on two real routers, told to do what the contract asks. One
-// JSON line per kind. Arguments: the run directory, which holds the files that nodes bind; the driver; where our compiled
-// modules are (the embedded kernel has them elsewhere).
+// Runs in a sandbox, and checks every node fault kind against the contract on two real routers. Prints one JSON line
+// per kind.
+//
+// Arguments: the run directory with the bound files, the driver, and the directory of the compiled modules, which
+// differs in the embedded kernel.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
@@ -11,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { difference, readNodeState } from './node-state.mjs';
 
 const [, , runDirectory, driver, dist] = process.argv;
-// beside dist, wherever that is
+// Resolve the package relative to dist, whose location varies.
 const { load } = createRequire(join(dist, 'index.js'))('js-yaml');
 const { clockSkew } = await import(`${dist}/fault/clock-skew/clock-skew.js`);
 const { faultKinds } = await import(`${dist}/fault/registry.js`);
@@ -29,7 +31,7 @@ const { replayJournal, readRemainingSteps: stepsLeftIn } = await import(
 );
 const { startLinkNamespace: startRoom } = await import(`${dist}/wire/namespace/client.js`);
 
-/** Parameters for these two routers, of kinds whose example is about other daemons. */
+/** Parameters for the kinds whose example uses daemons that these routers do not run. */
 const CASES = {
   'clock-skew': { service: 'bgpd', ahead: '1h' },
   config: { file: '/etc/frr/extra.conf', text: 'x', reload: 'zebra' },
@@ -40,10 +42,10 @@ const CASES = {
   route: { 'black-hole': '10.9.0.0/16' },
 };
 
-/** Kinds whose act is over at once: nothing of the node is another than before. */
+/** Kinds that leave no visible change in the node while they are active. */
 const TRANSIENT_KINDS = ['bgp-reset', 'restart', 'cpu-pressure'];
 
-/** Kinds that start daemons of ours, or nodes: only the engine can. */
+/** Kinds whose undo starts daemons or nodes, which only the engine can do. */
 const ENGINE_ONLY_KINDS = ['kill', 'node-stop', 'restart'];
 
 process.stdin.on('end', () => process.exit(9)).resume();
@@ -105,7 +107,7 @@ async function checkKind(kind) {
     journaledFirst: await journaledFirst(fault, before),
     honoursAbort: await honoursAbort(fault, before),
     ...(await undone(fault, before)),
-    // a node is found again by its first process, whatever made it: once is enough, and a container takes long
+    // Finding a node by its init process does not depend on the driver, and containers are slow, so test it only once.
     ...(driver === 'netns' && {
       replayed: await waitForBgpSession().then(() => replayed(fault, before)),
     }),
@@ -113,7 +115,7 @@ async function checkKind(kind) {
   };
 }
 
-/** As if everything ended between the journal's line and the act: nothing may have been done yet. */
+/** Simulates a crash between the journal entry and the change. The node must still be unchanged. */
 async function journaledFirst(fault, before) {
   const planned = [];
   const undo = {
@@ -160,7 +162,7 @@ async function undone(fault, before) {
   };
 }
 
-/** Injected by a process that is then killed. */
+/** Injects the fault in a separate process, kills that process, and replays its journal. */
 async function replayed(fault, before) {
   const declared = ENGINE_ONLY_KINDS.includes(fault.kind);
   if ((await collectUndoActions(fault)).some(requiresEngine))
@@ -184,12 +186,12 @@ async function replayed(fault, before) {
   return ok ? 'yes' : `${String(firstEvent)} ${failures.join()} ${after}`;
 }
 
-/** What `executeUndo` refuses to do for anybody else. */
+/** Returns whether `executeUndo` rejects the action outside the engine. */
 function requiresEngine(undo) {
   return undo.do === 'start-service' || undo.do === 'turn-on' || undo.in === 'engine';
 }
 
-/** What undoes it: seen by doing it. */
+/** Injects and undoes a fault, and returns the undo actions that it journaled. */
 async function collectUndoActions(fault) {
   const { journal, lines } = createRecordingJournal();
   await start(fault, journal.scope('x', new AbortController().signal));
@@ -198,7 +200,7 @@ async function collectUndoActions(fault) {
   return lines.flatMap(({ undo }) => undo ?? []);
 }
 
-/** Each undo step fails once: the others go on, and the next try does what is left. */
+/** Makes each undo step fail once. The other steps must still run, and the next attempt must finish the undo. */
 async function survivesFailure(fault, before) {
   const { journal, lines } = createRecordingJournal();
   await start(fault, journal.scope('x', new AbortController().signal));
@@ -212,7 +214,7 @@ async function survivesFailure(fault, before) {
   return ok ? 'yes' : `${first.length} of ${steps}; ${second.join()} ${changed}`;
 }
 
-/** What is still as the fault left it, daemons that do not run again among it. */
+/** Returns all undo problems, including daemons that did not restart. */
 function listFailures({ failures, notBack, notReady }) {
   return [...failures, ...notBack, ...notReady];
 }
@@ -230,7 +232,10 @@ function createRecordingJournal() {
   return { journal, lines };
 }
 
-/** What stays otherwise than before; what daemons and the kernel do by themselves (a helper that ends, a link) takes its time. */
+/**
+ * Polls until the node matches its earlier state, and returns any remaining difference. Daemons and the kernel need
+ * time to settle.
+ */
 async function waitForRestoredState(before) {
   for (let tries = 1; ; tries++) {
     const found = difference(before, await readNodeState(r1, processesIn));

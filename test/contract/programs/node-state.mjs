@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
 
-/** Everything of a router that a fault could have changed, but what routing brings by itself. */
+/** Reads all router state that a fault could change, except routes learned by BGP. */
 export async function readNodeState(node, processesIn) {
   const processes = processesIn(node.netnsFd).map((entry) => {
     const status = readFileSync(`/proc/${entry.pid}/status`, 'utf8');
     const limits = readFileSync(`/proc/${entry.pid}/limits`, 'utf8');
     const traced = /TracerPid:\t0/.test(status) ? '' : ' traced';
-    // cgroup 2 shows what is frozen nowhere else
+    // A frozen process is visible only in its cgroup v2 events.
     const group = readFileSync(`/proc/${entry.pid}/cgroup`, 'utf8').trim();
     const space = /address space\s+(\S+)/.exec(limits)[1];
     const events = `/sys/fs/cgroup${/^0::(.*)$/m.exec(group)?.[1] ?? ''}/cgroup.events`;
@@ -47,7 +47,7 @@ function digest(path) {
   }
 }
 
-/** '' when they are the same */
+/** Returns the differences between two states, or '' if they are equal. */
 export function difference(before, after) {
   return Object.keys({ ...before, ...after })
     .filter((key) => JSON.stringify(before[key]) !== JSON.stringify(after[key]))

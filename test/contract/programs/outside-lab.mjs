@@ -1,8 +1,8 @@
 import { openSync } from 'node:fs';
 
 /**
- * A router that others hold, as a lab of one node: found by its first process, `pid`. `services`: daemons of it, name and
- * pid, that nobody here can start. Gives the lab, and a journal on the disk whose steps undo in it.
+ * Wraps an existing router as a one-node lab, given the PID of its init process. `services` lists the name and PID of
+ * its daemons, which this process cannot start. Returns the lab and a function that opens a journal for it.
  */
 export async function outsideLab(dist, pid, services = []) {
   const load = (path) => import(`${dist}/${path}.js`);

@@ -16,12 +16,12 @@ export interface LabCommandOutput {
   readonly err: string;
 }
 
-/** Labs brought up by the built CLI on the host kernel, each in the background. */
+/** Starts background labs on the host kernel with the built CLI. */
 export class CliLabs {
   readonly #runtime = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
   readonly #up = new Set<string>();
 
-  /** why the host can't run labs; in CI that is a failure */
+  /** Returns why the host cannot run labs, if so. In CI that is a failure. */
   static missing(): string | undefined {
     const lacks = findMissingHostFeatures({ netem: false }, detectHostFeatures());
     if (lacks.length === 0) return undefined;
@@ -48,7 +48,7 @@ export class CliLabs {
     return this.chaos('lab', 'exec', node, '--lab', lab, '--', ...argv);
   }
 
-  /** Until a command succeeds; protocols take their time. */
+  /** Retries a command until it succeeds, because protocols need time to converge. */
   async eventually(
     lab: string,
     node: string,

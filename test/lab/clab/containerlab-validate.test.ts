@@ -12,7 +12,7 @@ import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
 import { validLab } from './valid-labs.ts';
 
 const GENERATED_LAB_COUNT = 150;
-/** It looks for a route to the far ends of VXLAN: one that does not depend on this machine's. */
+/** containerlab looks up a route to VXLAN remotes, so provide one that does not depend on the host. */
 const NETWORK_SETUP_SCRIPT =
   'ip link add u0 type veth peer name u1; ip link set u0 up; ip link set u1 up; ip route add default dev u0; exec "$0" "$@"';
 
@@ -24,7 +24,7 @@ describe('written lab files in containerlab 0.79', function () {
 
   before(async function () {
     const found = findContainerlab(process.env);
-    // chaos lab containerlab
+    // Build it with `chaos lab containerlab`.
     if (found === undefined) this.skip();
     binary = found;
     directory = mkdtempSync(join(tmpdir(), 'chaos-validate-'));
@@ -36,7 +36,7 @@ describe('written lab files in containerlab 0.79', function () {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** What `containerlab validate` says against a file; undefined where it takes it. */
+  /** Returns the error output of `containerlab validate`, or undefined if the file is valid. */
   const validate = (file: string): Promise<string | undefined> =>
     new Promise((resolve, reject) => {
       const argv = ['--net', 'sh', '-c', NETWORK_SETUP_SCRIPT, binary, 'validate', '-t', file];
@@ -86,7 +86,7 @@ describe('written lab files in containerlab 0.79', function () {
     it(`accepts ${file}, both original and rewritten`, async () => {
       assert.equal(await validate(join(process.cwd(), file)), undefined);
       const document = readDocument(readFileSync(file, 'utf8'), file, { environment: {} });
-      // beside the original, so that what it binds is there
+      // Write it next to the original, so that its binds resolve.
       const rewritten = `${file.slice(0, -basename(file).length)}.rewritten.clab.yml`;
       writeFileSync(rewritten, writeDocument(document));
       try {
@@ -98,7 +98,7 @@ describe('written lab files in containerlab 0.79', function () {
   }
 });
 
-/** `validate` starts nothing, and yet gives up where no Docker says which version it is. */
+/** `validate` starts nothing, but it fails unless a Docker daemon reports its version. */
 function startFakeDocker(socket: string): Promise<Server> {
   const server = createServer((request, response) => {
     response.setHeader('Content-Type', 'application/json');

@@ -52,7 +52,7 @@ describe('public labs on the host kernel', function () {
     assert.doesNotMatch(err, /exec/);
     await labs.eventually('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
     const { out } = labs.exec('stretched', 'host-a', 'ip', 'neighbor', 'show', '192.168.100.20');
-    // the other host's own address: no router between them
+    // The neighbor entry has the other host's MAC, so there is no router between them.
     const other = labs.exec('stretched', 'host-b', 'cat', '/sys/class/net/eth1/address').out.trim();
     assert.match(out, new RegExp(other));
     labs.down('stretched');
@@ -93,7 +93,8 @@ describe('public labs in the embedded kernel', function () {
     assert.equal(run.code, 0, run.output);
     const own = getMeasure(onlyReport(run), 'own');
     const both = getMeasure(onlyReport(run), 'both');
-    // 150 ms by netem at gw1:eth1; 40 ms more each way; forwarding takes no time in the warp clock, but for timer ticks
+    // netem at gw1:eth1 adds 150 ms, and the fault 40 ms each way. With the warp clock, forwarding costs only timer
+    // ticks.
     assert.ok(own >= 150 && own < 151, `${own} ms`);
     assert.ok(both >= 230 && both < 231, `${both} ms`);
   });

@@ -10,7 +10,7 @@ const textMap = fc.dictionary(
   anyString,
   { maxKeys: 3, noNullPrototype: true },
 ); // prettier-ignore
-/** what containerlab's shlex can split */
+/** Commands that containerlab's shlex can split. */
 const command = fc.constantFrom(
   'ip addr add 10.0.0.1/24 dev eth1',
   'sh -c "ip route | grep $VIA > >(cat)"',
@@ -18,7 +18,7 @@ const command = fc.constantFrom(
   'echo yes # no',
 );
 
-/** Keys whose values containerlab looks at when it validates, with values that it takes. */
+/** The keys that containerlab validates, with values that it accepts. */
 const node: fc.Arbitrary<LabMap> = fc.record(
   {
     kind: fc.constantFrom('linux', 'Linux'),
@@ -72,7 +72,7 @@ const node: fc.Arbitrary<LabMap> = fc.record(
   { requiredKeys: [], noNullPrototype: true },
 );
 
-/** One link of each way of writing one; `n` makes its interfaces its own. */
+/** Creates a link in one of the possible notations. `n` makes its interface names unique. */
 function createLink(style: number, n: number): LabMap {
   const eth = `eth${n + 1}`;
   const a = { node: 'a', interface: eth };
@@ -105,7 +105,7 @@ function createLink(style: number, n: number): LabMap {
   }
 }
 
-/** Labs that containerlab must take: nothing in them is wrong. */
+/** Generates valid labs, which containerlab must accept. */
 export const validLab: fc.Arbitrary<LabDocument> = fc
   .record({
     name: fc.stringMatching(/^[a-zA-Z0-9][a-zA-Z0-9._-]{0,10}$/),

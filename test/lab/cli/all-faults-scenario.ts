@@ -8,7 +8,7 @@ interface FaultStep {
   readonly [kind: string]: unknown;
 }
 
-/** Seconds since ready; as many as can be are in force at a time, those that would end the others come last. */
+/** Times are in seconds since ready. As many faults as possible overlap. Those that would end the others come last. */
 function createSteps(netem: boolean): readonly FaultStep[] {
   const delay = netem ? { delay: '20ms', jitter: '5ms', corrupt: '1%' } : {};
   return [
@@ -50,10 +50,13 @@ const DELETE = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
 
 const kindOf = ({ at: _at, for: _for, ...fault }: FaultStep): string => Object.keys(fault)[0] ?? '';
 
-/** The kinds of faults in it. */
+/** The fault kinds in the scenario. */
 export const allFaultNames: readonly string[] = createSteps(false).map(kindOf);
 
-/** A scenario of a few seconds with every kind of fault, most of them at once. `netem`: also what needs it. */
+/**
+ * Returns a short scenario with every fault kind, most of them at the same time. `netem` adds the impairments that need
+ * netem.
+ */
 export function createAllFaultsScenario(netem: boolean): object {
   return {
     name: 'every-kind',

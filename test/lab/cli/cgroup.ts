@@ -2,15 +2,17 @@ import { existsSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** cgroup 2, alone or beside version 1 */
+/** The cgroup v2 mount point, in a unified or hybrid hierarchy. */
 export const cgroupRoot: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find(
   (at) => existsSync(join(at, 'cgroup.procs')),
 );
 
-/** Far more than a busy machine needs to end what has been killed, and less than what is forgotten lives. */
+/**
+ * Much longer than killed processes need to exit on a busy machine, but shorter than the lifetime of a leaked process.
+ */
 const EXIT_TIMEOUT_MS = 20_000;
 
-/** A control group: whatever a process in it starts stays in it, whatever session or parent it takes. */
+/** A cgroup that tracks all descendants of a process, even those that change their session or parent. */
 export class TestCgroup {
   readonly path: string;
 
@@ -18,12 +20,12 @@ export class TestCgroup {
     this.path = mkdtempSync(join(cgroupRoot ?? '', 'chaos-cli-'));
   }
 
-  /** argv that runs `argv` in the group */
+  /** Returns a command line that runs `argv` in the cgroup. */
   enter(argv: readonly string[]): readonly string[] {
     return ['sh', '-c', `echo $$ >"${this.path}/cgroup.procs"; exec "$@"`, 'sh', ...argv];
   }
 
-  /** Processes that are alive in it; zombies wait for the machine's own PID 1. */
+  /** Returns the living processes in the cgroup. Zombies are excluded, because they wait for the machine's PID 1. */
   members(): number[] {
     const pids = readFileSync(join(this.path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
     return pids.map(Number).filter((pid) => {
@@ -39,7 +41,7 @@ export class TestCgroup {
     return `${String(pid)} ${words}`;
   }
 
-  /** What is still alive after a moment: nothing, if all is well. */
+  /** Waits for the cgroup to become empty. Returns the processes that are still alive after the timeout. */
   async remaining(): Promise<string[]> {
     for (let waited = 0; ; waited += 20) {
       const left = this.members();
@@ -54,12 +56,12 @@ export class TestCgroup {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
-        // it has ended by itself
+        // The process has already exited.
       }
     }
   }
 
-  /** A group with a zombie in it is busy. */
+  /** Retries, because a cgroup that contains a zombie is busy. */
   async remove(): Promise<void> {
     await this.remaining();
     for (let tries = 1; ; tries++) {

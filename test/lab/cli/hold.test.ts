@@ -94,7 +94,7 @@ describe('a held run', function () {
     assert(two !== undefined);
     process.kill(two.pid, 'SIGKILL');
     await second.code;
-    // A rejected command does not touch the run.
+    // A rejected command does not affect the run.
     assert.equal(chaos('lab', 'exec', 'no-such-node', '--', 'true').status, 64);
     first.type('\n');
     assert.equal(await first.code, 0, first.screen());

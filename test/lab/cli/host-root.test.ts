@@ -41,7 +41,7 @@ describe('a lab that root starts on the host kernel', function () {
 
   it('cannot change machine-wide kernel settings', () => {
     const pattern = readFileSync('/proc/sys/kernel/core_pattern', 'utf8').trim();
-    // what is there already, so that a failure of this test changes nothing either
+    // Write the current values, so that a failure of this test changes nothing.
     for (const [path, value] of [
       ['/proc/sys/kernel/core_pattern', pattern],
       ['/proc/sys/vm/swappiness', readFileSync('/proc/sys/vm/swappiness', 'utf8').trim()],

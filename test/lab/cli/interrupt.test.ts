@@ -21,21 +21,21 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 const busyDatabases = join(root, 'test/lab/cli/busy-databases.yml');
 
-/** of kills on the host's kernel; a third of it on the embedded one by each clock */
+/** The number of kills on the host kernel. The embedded kernel gets a third of it for each clock. */
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 9);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 
 interface StartedRun {
   readonly child: ChildProcess;
   readonly group: TestCgroup;
-  /** the run's directory */
+  /** The run directory. */
   readonly out: string;
   stderr(): string;
 }
 
 /**
- * `wholeRunMs`: start, boot, set-up, faults and tear-down take about so long on an idle machine. `writes`: kills while
- * databases write; in the embedded kernel they take a minute of the real clock to start.
+ * `wholeRunMs` is the approximate duration of a whole run on an idle machine. `writes` is the number of kills during
+ * database writes. In the embedded kernel, the databases need a minute to start on the real clock.
  */
 const kernels = [
   {
@@ -78,7 +78,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     before(async function () {
       if (cgroupRoot !== undefined && process.getuid?.() === 0 && (await able())) {
         machine = await IsolatedMachine.start();
-        // a black hole only: a host kernel without netem can do that
+        // The starter scenario only has a black hole, which works on a host kernel without netem.
         machine.run([process.execPath, main, 'init', machine.innerPath('files')]);
         const scenario = JSON.stringify(createAllFaultsScenario(kernel === 'embedded'));
         writeFileSync(join(machine.directory, 'files/every-kind.yml'), scenario);
@@ -175,7 +175,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       const generator = xoroshiro128plus(SEED);
       const random = (): number => uniformFloat64(generator);
       for (let n = 0; n < instants; n++) {
-        // one instant in each part of a run
+        // Choose one random time in each section of the run.
         const when = Math.round(((n + random()) / instants) * wholeRunMs);
         const run = start('every-kind.yml');
         await sleep(when);
@@ -203,7 +203,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
           await waitForSlowWrites(run);
           const when = Math.round(random() * 500);
           await sleep(when);
-          // of the command, of any process below it, in turn
+          // Alternate between killing the command and one of its descendants.
           const how = await interruptOrKill(run, 1 + (n % 2), random);
           await assertNoLeftovers(
             run,
@@ -241,7 +241,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
   });
 }
 
-/** Until each database has acknowledged a record for which it had to wait for its disk. */
+/** Waits until each database has acknowledged a record that was delayed by its disk. */
 async function waitForSlowWrites(run: StartedRun): Promise<void> {
   const log = join(run.out, 'events.ndjson');
   const slow = new Set<string>();
@@ -257,7 +257,7 @@ async function waitForSlowWrites(run: StartedRun): Promise<void> {
   }
 }
 
-/** Three ways in turn: Ctrl-C, kill -9 of the command, kill -9 of any process below it. */
+/** Rotates between Ctrl-C, SIGKILL for the command, and SIGKILL for a random descendant. */
 async function interruptOrKill(run: StartedRun, n: number, random: () => number): Promise<string> {
   if (n % 3 === 0) {
     run.child.kill('SIGINT');
@@ -268,7 +268,7 @@ async function interruptOrKill(run: StartedRun, n: number, random: () => number)
   if (victim === undefined) return 'nothing';
   const how = `SIGKILL of ${run.group.commandOf(victim)}`;
   killNow(victim);
-  // a daemon less may go on: then the rest of it is ended too, at another instant
+  // The run may survive the loss of a daemon, so kill the command too after a random delay.
   await sleep(random() * 200);
   run.child.kill('SIGKILL');
   return how;
@@ -282,7 +282,7 @@ function killNow(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // it has ended by itself
+    // The process has already exited.
   }
 }
 

@@ -12,16 +12,16 @@ import {
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Where the machine's directory is inside of it. */
+/** The path at which the machine's directory is mounted inside it. */
 const MOUNT_POINT = '/mnt';
 
 /**
- * Mounts, interfaces and files of its own, in namespaces, as a machine that nobody else works on: whatever is there
- * afterwards and was not before, our programs left. Its mounts are shared, as systemd's are: one that is made below
- * and not kept private shows here.
+ * Simulates a machine that no other program uses, with private mount, network and IPC namespaces. Anything new after a
+ * run is a leftover of chaos. Its mounts are shared, as under systemd, so a mount that a sandbox fails to keep private
+ * appears here.
  */
 export class IsolatedMachine {
-  /** `/mnt` inside */
+  /** The host directory that is mounted at `/mnt`. */
   readonly directory: string;
   readonly #holder: ChildProcess;
 
@@ -53,10 +53,10 @@ export class IsolatedMachine {
     return String(this.#holder.pid);
   }
 
-  /** argv that runs `argv` in it; `exec`: the process is the very one that is started */
+  /** Returns a command line that runs `argv` in the machine. The wrappers use exec, so the PID stays the same. */
   enter(argv: readonly string[]): readonly string[] {
     const environment = [`HOME=${MOUNT_POINT}/home`, `TMPDIR=${MOUNT_POINT}/tmp`];
-    // the kernel that is built is no part of what is tested
+    // Use the real cache, because building the kernel is not part of the test.
     const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
     return [
       ...[
@@ -81,7 +81,7 @@ export class IsolatedMachine {
     return stdout;
   }
 
-  /** Programs that start late: what comes between, comes between. */
+  /** Delays the start of a program by a second, to widen a race window. */
   slowDown(program: string): void {
     const real = join(this.directory, 'real');
     const slow = join(this.directory, 'slow');
@@ -100,7 +100,7 @@ export class IsolatedMachine {
     return join(MOUNT_POINT, ...path);
   }
 
-  /** All of it that is not a run's own directory. */
+  /** Returns the machine's state, except for run directories. */
   fingerprint(): Readonly<Record<string, readonly string[]>> {
     const root = `/proc/${this.#pid}/root`;
     const listFiles = (at: string): string[] =>

@@ -89,7 +89,7 @@ describe('a manually managed lab', function () {
     assert.match(chaos(['lab', 'list']).out, /left .* eth1 10\.0\.0\.1\/24/);
     const netem = 'tc qdisc replace dev eth1 root netem delay 1ms; sleep 1000 & exit 7';
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'sh', '-c', netem]).code, 7);
-    // more than the terminal in between holds, both ways
+    // This is more data than the relay's terminal can buffer, in both directions.
     const lines = Array.from({ length: 5000 }, (_, k) => `line ${String(k)}\n`).join('');
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'cat'], lines).out, lines);
     assert.equal(chaos(['lab', 'exec', 'right', '--', 'ping', '-c1', '10.0.0.1']).code, 0);
@@ -136,7 +136,7 @@ describe('a manually managed lab', function () {
     assert.match(first, why);
     assert.match(second, /its logs are in .*chaos-labs\/mine\/logs; chaos cleanup removes them/);
     assert.deepEqual(others, []);
-    // what is left of it goes by its name, as it would have gone
+    // `chaos lab down` also removes the files of a lab that failed.
     assert.match(
       chaos(['lab', 'down', 'mine']).err,
       /^mine was no longer running; removed its logs/,
@@ -180,7 +180,7 @@ vrrp_instance a {
       .map((name, k) => ({ endpoints: [`n${String(k)}:eth2`, `${name}:eth1`] }));
     const path = join(runtime, 'chain.clab.yml');
     writeFileSync(path, JSON.stringify({ name: 'chain', topology: { nodes, links } }));
-    // of a user namespace: limits of the machine hold for it
+    // Root in a user namespace is still subject to the host's limits.
     const user = ['--user', '--map-root-user', process.execPath, main];
     const up = spawnSync('unshare', [...user, 'lab', 'up', '-d', '--name', 'mine', path], {
       encoding: 'utf8',

@@ -14,7 +14,7 @@ const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded'];
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
-/** What containerlab and Docker write where they run by themselves. */
+/** Returns the host state that containerlab and Docker change when they are not sandboxed. */
 function machineState(): unknown {
   return {
     hosts: readFileSync('/etc/hosts', 'utf8'),
@@ -24,7 +24,7 @@ function machineState(): unknown {
   };
 }
 
-/** Real containerlab, real dockerd, in the embedded kernel. */
+/** Runs the real containerlab and dockerd in the embedded kernel. */
 describe('--driver containerlab', function () {
   this.timeout(1_800_000);
 
@@ -76,7 +76,7 @@ describe('--driver containerlab', function () {
       '--kernel',
       'host',
     );
-    // nothing has been started yet: containerlab would give up in the middle of it
+    // Reject it before anything starts, because containerlab would fail halfway.
     if (!existsSync('/proc/modules')) {
       assert.equal(host.code, 69);
       assert.match(host.output, /this machine has no \/proc\/modules \(containerlab needs it\)/);

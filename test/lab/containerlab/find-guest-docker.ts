@@ -4,7 +4,9 @@ import type { GuestDocker } from '../../../src/kernel/sandbox.ts';
 import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
 import { findContainerImages } from '../../../src/runner/docker/container-images.ts';
 
-/** What labs of containers start from, where `chaos lab containerlab` and `chaos lab images build` have been run. */
+/**
+ * Returns the files that container labs need, if `chaos lab containerlab` and `chaos lab images build` have been run.
+ */
 export function findTestGuestDocker(images: readonly string[] = []): GuestDocker | undefined {
   const containerlab = findContainerlab(process.env);
   const disk = findContainerImages(process.env, images)?.disk;

@@ -18,7 +18,8 @@ describe('flaky-wan in containers', function () {
   });
 
   it('has the same result as in network namespaces', async () => {
-    // shorter, as containers take real time, and with flaps that leave a busy machine two seconds to notice
+    // Shorten the scenario, because containers run in real time. The longer flaps give a busy machine two seconds to
+    // react.
     const shorter = readFileSync(join(root, 'scenarios/flaky-wan.yml'), 'utf8')
       .replace('at: 20s', 'at: 5s')
       .replace('for: 4m', 'for: 30s')
@@ -35,7 +36,7 @@ describe('flaky-wan in containers', function () {
     const outcomes = ({ checks }: typeof containers): Record<string, string> =>
       Object.fromEntries(checks.map(({ name, outcome }) => [name, outcome]));
     assert.deepEqual(outcomes(containers), outcomes(namespaces));
-    // three flaps of 6 s: the backup waits for 3 to 4 s each time, and gives way at once when the link is back
+    // In each of the three 6 s flaps, the backup takes over after 3 to 4 s, and yields as soon as the link is back.
     for (const report of [containers, namespaces]) {
       assert.equal(getMeasure(report, 'dual-master-episodes[flapping]'), 3);
     }

@@ -10,7 +10,7 @@ import { runLabInGuest } from './run-lab-in-guest.ts';
 interface KeyCheck {
   readonly node: string;
   readonly argv: readonly string[];
-  /** a pattern of what it says */
+  /** The expected output, as a regular expression. */
   readonly says: string;
 }
 
@@ -28,7 +28,7 @@ const sh = (node: string, script: string, says: string): KeyCheck => ({
   says,
 });
 
-/** What a command in a node sees of each key; under netns those of Docker alone are said to be lost, or change nothing. */
+/** For each key that both drivers support, a command that shows its effect in a node. */
 const CHECKS: Readonly<Record<string, KeyCheck>> = {
   binds: sh('after', 'cat /etc/keys.env', '^GREETING='),
   exec: sh('shell', 'cat /tmp/up', '^up\n$'),
@@ -56,7 +56,7 @@ const CHECKS: Readonly<Record<string, KeyCheck>> = {
   'shm-size': sh('web', 'df --output=size -k /dev/shm | tail -1', '^ *32768\n$'),
 };
 
-/** Of Docker alone. */
+/** The keys that only Docker supports. */
 const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
   memory: sh('web', 'cat /sys/fs/cgroup/memory.max', '^64000000\n$'),
   cpu: sh('web', 'cat /sys/fs/cgroup/cpu.max', '^50000 100000\n$'),
@@ -71,14 +71,14 @@ const CONTAINER_CHECKS: Readonly<Record<string, KeyCheck>> = {
   'security-opts': sh('small', 'grep NoNewPrivs /proc/1/status', '\t1\n$'),
 };
 
-/** Looked at elsewhere, or nothing that a command could see. */
+/** These keys are tested elsewhere, or have no effect that a command could see. */
 const UNCHECKED_KEYS: readonly string[] = [
   ...['kind', 'group', 'image', 'labels', 'network-mode', 'cpu-set'],
   ...['type', 'position', 'image-pull-policy', 'restart-policy', 'auto-remove', 'link-apply-mode'],
   ...['runtime', 'license', 'credentials', 'username', 'password'],
 ];
 
-/** When a process of the node was started, in seconds since the kernel was: proc(5), field 22 in hundredths. */
+/** Returns a shell expression for a process's start time in seconds since boot (proc(5), field 22, in hundredths). */
 function startTimeExpression(pid: string): string {
   return `$(($(cut -d' ' -f22 /proc/${pid}/stat) / 100))`;
 }

@@ -32,7 +32,7 @@ const STARTED = { type: 'service-started', ...CMD };
 const ENDED = { type: 'service-exited', ...CMD, signal: 'SIGKILL' };
 const DIED = { code: null, signal: 'SIGKILL', outOfMemory: false };
 
-/** What a node is like when it runs as the lab file says; the address of its dummy is the kernel's own idea. */
+/** Returns the state that the lab file determines. The dummy's address is omitted, because the kernel chooses it. */
 function comparableState({ links, ...snapshot }: NodeSnapshot): unknown {
   const { events: _events, what: _what, left: _left, bound: _bound, ...rest } = snapshot;
   const known = links.map((link) => (link.ifname === 'spare' ? { ...link, address: '' } : link));
@@ -42,7 +42,7 @@ function comparableState({ links, ...snapshot }: NodeSnapshot): unknown {
 function neighborCarrier({ neighbour }: NodeSnapshot): readonly string[] {
   return (
     neighbour
-      // the others lead nowhere
+      // The other interfaces have no peer.
       .filter(({ ifname }) => ['eth1', 'eth2'].includes(ifname))
       .map(({ operstate, addresses }) => `${operstate} ${addresses.join()}`)
   );
@@ -51,7 +51,7 @@ function neighborCarrier({ neighbour }: NodeSnapshot): readonly string[] {
 const NO_CARRIER = ['DOWN 10.0.0.2', 'DOWN 10.0.1.2'];
 const CARRIER = ['UP 10.0.0.2', 'UP 10.0.1.2'];
 
-/** A node that is turned off and on, that dies, that somebody stops and starts: its links are a matter of the lab. */
+/** The lab must manage a node's links through power cycles, crashes, and stops and starts from outside. */
 describe('node lifecycle', function () {
   this.timeout(600_000);
   const snapshots = new Map<string, readonly NodeSnapshot[]>();
@@ -120,7 +120,7 @@ describe('node lifecycle', function () {
     assert.equal(back.length, 3);
     for (const snapshot of back) {
       assert.deepEqual(comparableState(snapshot), comparableState(start));
-      // /run is in memory on every machine
+      // /run is always in memory.
       assert.deepEqual(snapshot.left, ['left']);
       assert.equal(snapshot.bound, 'x\n');
       assert.deepEqual(snapshot.events.at(-1), STARTED);
@@ -134,7 +134,7 @@ describe('node lifecycle', function () {
     assert.deepEqual(stopped.events, [{ type: 'node-down', node: 'a', end: DIED }, ENDED]);
     const paused = getSnapshot('containerlab', 'docker pause');
     assert.deepEqual(neighborCarrier(paused), CARRIER);
-    // its kernel, which no freezer stops
+    // The kernel answers, and the freezer does not stop it.
     assert.equal(paused.answered, true);
   });
 

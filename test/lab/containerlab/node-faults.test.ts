@@ -15,10 +15,10 @@ import { findTestGuestDocker } from './find-guest-docker.ts';
 const tests = fileURLToPath(new URL('../../', import.meta.url));
 const RUN_ENVIRONMENT = { driver: 'containerlab', kernel: 'embedded', clock: 'real' } as const;
 
-/** refused before a run, so not run */
+/** Faults that are rejected before a run, and therefore not tested. */
 const REJECTED_FAULTS: readonly string[] = [];
 
-/** The contract of faults in nodes (test/lab/fault/node-contract.test.ts) in a lab of two containers. */
+/** Runs the node fault contract (test/lab/fault/node-contract.test.ts) in a lab of two containers. */
 describe('node fault contract in containers', function () {
   this.timeout(900_000);
   const results = new Map<string, NodeFaultCheckResult>();
@@ -64,7 +64,7 @@ describe('node fault contract in containers', function () {
       const result = results.get(name);
       assert.equal(result?.failed, undefined, name);
       for (const [promise, about] of Object.entries(NODE_FAULT_CHECKS)) {
-        // of the journal and whoever reads it: shown without containers (test/lab/fault/node-contract.test.ts)
+        // Journal replay is tested without containers (test/lab/fault/node-contract.test.ts).
         if (promise === 'replayed') continue;
         assert.equal(result?.[promise as NodeFaultCheckName], 'yes', about);
       }

@@ -10,9 +10,9 @@ const CONTAINERS = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed'
 interface PublicLabCheck {
   readonly node: string;
   readonly argv: readonly string[];
-  /** default: 0 */
+  /** Default: 0. */
   readonly code?: number;
-  /** a pattern of its standard output */
+  /** The expected standard output, as a regular expression. */
   readonly says?: string;
 }
 
@@ -21,7 +21,7 @@ const ping = (node: string, to: string, ...more: readonly string[]): PublicLabCh
   argv: ['ping', '-c1', '-W2', ...more, to],
 });
 
-/** The labs of test/lab/clab/public-labs.test.ts, which does the same under netns. */
+/** The labs that test/lab/clab/public-labs.test.ts checks with the netns driver. */
 const CASES: Readonly<
   Record<string, { readonly lab?: string; readonly checks: readonly PublicLabCheck[] }>
 > = {
@@ -100,7 +100,7 @@ describe('public labs as containers', function () {
     const run = await chaosRun(`${LABS}/slow-gateway/slow-gateway.chaos.yml`, ...CONTAINERS);
     const report = onlyReport(run);
     assertRunPassed(report, run);
-    // 150 ms by the lab's own netem, and 40 ms more each way by the fault: nothing comes earlier
+    // The lab's netem adds 150 ms and the fault 40 ms each way, so these are lower bounds.
     assert.ok(getMeasure(report, 'own') >= 150);
     assert.ok(getMeasure(report, 'both') >= 230);
   });

@@ -20,18 +20,18 @@ import { findTestGuestDocker } from './find-guest-docker.ts';
 const here = fileURLToPath(new URL('.', import.meta.url));
 
 export interface GuestLabOptions {
-  /** of programs/ */
+  /** A file in programs/. */
   readonly program: string;
-  /** the lab file, from the root of the repository */
+  /** The lab file, relative to the repository root. */
   readonly lab: string;
   readonly driver: string;
-  /** more files for the run directory */
+  /** Additional files for the run directory. */
   readonly files?: Readonly<Record<string, string>>;
-  /** what the lab file's variables stand for */
+  /** The values of the lab file's variables. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Run a program with a lab in the embedded kernel, on the real clock; what it says, line by line. */
+/** Runs a program with a lab in the embedded kernel, in real time. Returns its parsed JSON lines. */
 export async function runLabInGuest(options: GuestLabOptions): Promise<readonly unknown[]> {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-guest-'));
   try {

@@ -13,7 +13,7 @@ interface InspectedLab {
 
 const LAB = 'labs/two-site-firewall/two-site-firewall.clab.yml';
 
-/** The lab with every image of ours, by both drivers on the same kernel. */
+/** Runs the same lab of built-in images with both drivers on the same kernel. */
 describe('the netns and containerlab drivers', function () {
   this.timeout(600_000);
 

@@ -21,7 +21,7 @@ interface SandboxDockerResult {
   readonly died: boolean;
 }
 
-/** What of `--docker own` needs no containerlab: on the kernel of this machine, whatever it is. */
+/** Tests the parts of `--docker own` that need no containerlab, on any host kernel. */
 describe('a private Docker on the host kernel', function () {
   this.timeout(600_000);
 
@@ -30,7 +30,7 @@ describe('a private Docker on the host kernel', function () {
     if (images === undefined || findProgram('dockerd') === undefined) this.skip();
     if (detectDockerIsolation() === undefined) this.skip();
     const runDirectory = mkdtempSync(join(tmpdir(), 'own-docker-'));
-    // other tests, which may run beside this one, look for groups that runs have left: none is called chaos-cli-
+    // Concurrent tests look for cgroups that runs left behind. No run uses the prefix chaos-cli-.
     const controlGroup = 'chaos-cli-own-docker';
     try {
       copyFileSync(program, join(runDirectory, 'sandbox-docker.mjs'));

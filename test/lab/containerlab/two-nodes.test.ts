@@ -2,7 +2,7 @@ import { chaosRun, onlyReport } from '../run/chaos-run.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 import { assertRunPassed } from '../run/assert-run-passed.ts';
 
-/** Real containerlab, real dockerd, in the embedded kernel. */
+/** Runs the real containerlab and dockerd in the embedded kernel. */
 it('--driver containerlab runs the smallest lab, twice at once', async function () {
   this.timeout(600_000);
   if (findTestGuestDocker() === undefined) this.skip();

@@ -14,7 +14,7 @@ import type { StartedLab, StartedNode } from '../../../src/lab/lab.ts';
 import { EngineUndoContext } from '../../../src/engine/engine-undo-context.ts';
 import { UndoJournal } from '../../../src/undo/journal.ts';
 
-/** A node that is a network namespace with e0 (its peer p0 in the same one), and a lab of it. */
+/** A network namespace that acts as a node. The tests add the veth pair e0 and p0 to it. */
 class TestNode {
   readonly #fds: NamespaceFds = createNamespaces({ files: false, pid: false }, () => undefined);
 
@@ -26,7 +26,7 @@ class TestNode {
     return this.inNet(() => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }));
   }
 
-  /** the parts of them that the fault needs */
+  /** A fake lab with only the members that the fault needs. */
   get lab(): StartedLab {
     const inNet: StartedNode['inNet'] = (body) => this.inNet(body);
     const node: Partial<StartedNode> = { name: 'r1', initPid: null, power: null, inNet };
@@ -39,7 +39,7 @@ class TestNode {
   }
 }
 
-/** The fault with its journal, as the engine has them. */
+/** Injects faults with an undo journal, as the engine does. */
 class FaultHarness {
   readonly #undoContext = new EngineUndoContext();
   readonly effectChecks: EffectCheck[] = [];
@@ -71,7 +71,7 @@ describe('admin-down in a node', () => {
   beforeEach(() => {
     node = new TestNode();
     fault = new FaultHarness();
-    // no link-local address: it is away for as long as its duplicate detection takes
+    // Disable link-local addresses, which would be missing during duplicate address detection.
     node.sh(`
       ip link add e0 type veth peer name p0
       for dev in e0 p0; do ip link set $dev addrgenmode none; done
@@ -87,13 +87,13 @@ describe('admin-down in a node', () => {
     node.close();
   });
 
-  // routes of the same metric stand in the order in which their interfaces got carrier
+  // Sort the lines, because routes with equal metrics appear in the order in which their interfaces got carrier.
   const state = (): readonly string[] =>
     node
       .sh('ip -br addr show e0; ip route show table all; ip -6 route show table all')
       .split('\n')
       .sort();
-  /** The kernel adds the route of an IPv6 address to itself in a work queue, when it comes to it (addrconf_dad_work). */
+  /** Polls, because the kernel adds the local route of an IPv6 address asynchronously (addrconf_dad_work). */
   const assertRestored = async (before: readonly string[]): Promise<void> => {
     for (let attempts = 100; attempts > 0 && state().join() !== before.join(); attempts--)
       await sleep(50);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { RunEvents, type TimedNodeFaultEvent } from './run-events.ts';
 
-/** Faults in several nodes, some of which take long, in the warp clock. */
+/** Runs slow and fast faults in several nodes, on the warp clock. */
 describe('concurrent node faults', function () {
   this.timeout(600_000);
   let run: RunEvents;
@@ -9,7 +9,6 @@ describe('concurrent node faults', function () {
     run = new RunEvents('at-once.yml');
   });
 
-  /** how late it began, and how long it took */
   const lateUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
   const durationS = ({ from, to }: TimedNodeFaultEvent): number =>
     Math.round((to - from) / 1e8) / 10;

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import type { CraftedFrame } from '../../../src/desired-state/desired-effect.ts';
 
-/** A capture file, libpcap format (pcap-savefile(5)), of one frame. */
+/** Returns a capture file with one frame, in libpcap format (pcap-savefile(5)). */
 function toPcap({ hex, bytes }: CraftedFrame): Buffer {
   const frame = Buffer.alloc(bytes);
   frame.write(hex, 'hex');
@@ -18,7 +18,7 @@ function toPcap({ hex, bytes }: CraftedFrame): Buffer {
   return Buffer.concat([header, frame]);
 }
 
-/** What tcpdump says of the frames that a fault with these parameters sends. */
+/** Returns tcpdump's output for the frames that a fault sends. */
 function decodeWithTcpdump(kind: string, written: object): string {
   const fault = faultKinds[kind];
   assert.ok(fault?.acts === 'wire');
@@ -37,7 +37,7 @@ function decodeWithTcpdump(kind: string, written: object): string {
     .join('');
 }
 
-/** The frames of faults, read by somebody else. */
+/** Checks the crafted frames with an independent decoder. */
 describe('crafted frames in tcpdump', () => {
   const cases: readonly (readonly [kind: string, written: object, ...says: RegExp[]])[] = [
     ['superior-bpdu', { priority: 4096 },

@@ -4,7 +4,7 @@ import { RunEvents } from './run-events.ts';
 
 const S = 1e9;
 
-/** Daemons that start others, sync their disks and keep connections open: faults on them by the names of their services. */
+/** Tests faults on services that fork children, sync to disk and keep connections open. */
 describe('faults on PostgreSQL, Redis and etcd', function () {
   this.timeout(600_000);
   let run: RunEvents;
@@ -12,7 +12,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
     run = new RunEvents('databases.yml');
   });
 
-  /** What became of the requests to each store that were begun between two moments, in s. */
+  /** Returns the requests to all databases that started between two times, in seconds. */
   const requestsBetween = (fromS: number, toS: number): readonly LedgerRequestEvent[] => {
     const matching = run.events.filter(
       (event): event is LedgerRequestEvent =>
@@ -48,7 +48,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
   it('kill and node-stop make requests fail or time out', () => {
     for (const { told, ledger } of requestsBetween(20.5, 21.8))
       assert.equal(told, 'failed', ledger);
-    // who calls a node without power may be through when it is back, at 31 s
+    // A request to a powered-off node may succeed when the node returns at 31 s.
     for (const { told, t, ledger } of requestsBetween(29.5, 30.8)) {
       assert.ok(told !== 'acked' || t >= 31 * S, ledger);
     }

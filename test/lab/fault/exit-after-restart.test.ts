@@ -4,7 +4,7 @@ import { RunEvents } from './run-events.ts';
 
 const lab = fileURLToPath(new URL('../../../labs/two-nodes/two-nodes.clab.yml', import.meta.url));
 
-/** Lives long the first time, and for two seconds when it is started again. */
+/** A script that runs for a long time at first, and for only two seconds after a restart. */
 const ONCE = '#!/bin/sh\n[ -e /tmp/been ] && sleep 2 && exit\ntouch /tmp/been\nsleep 600\n';
 const START = `printf '${ONCE.replaceAll('\n', '\\n')}' >/tmp/once; chmod +x /tmp/once; /tmp/once </dev/null >/dev/null 2>&1 &`;
 

@@ -5,7 +5,7 @@ import type { MeasuredScenario } from './measured-scenario.ts';
 import type { PROTOCOL_WORDS } from './protocols/protocols.ts';
 import type { RunEvents } from './run-events.ts';
 
-/** Sorts of frames on the wire of r2, no frame in two of them: by whom they are told apart is tcpdump (pcap-filter(7)). */
+/** Disjoint frame types on r2's link, each defined by a tcpdump filter (pcap-filter(7)). */
 export const FRAME_FILTERS = {
   bpdu: 'stp',
   vrrp: 'ip proto 112',
@@ -34,15 +34,15 @@ export type FrameType = keyof typeof FRAME_FILTERS;
 
 export interface ClassCase {
   readonly name: string;
-  /** as `match:` of impair, or the parameters of drop */
+  /** Used as `match:` of impair, and as the parameters of drop. */
   readonly match: Readonly<Record<string, unknown>>;
-  /** the sorts that are in the class; every other one passes */
+  /** The frame types in the class. All others must pass. */
   readonly inside: readonly FrameType[];
-  /** those of them that r2 sends, where that is less */
+  /** The subset that r2 sends, if it is smaller. */
   readonly insideBack?: readonly FrameType[];
-  /** what nobody says when these are lost both ways */
+  /** The frame types that are never sent when the class is dropped in both directions. */
   readonly suppressed?: readonly FrameType[];
-  /** slots until TCP has found its way back: its timeouts double while nothing arrives */
+  /** Extra slots for TCP to recover, because its timeout doubles while nothing arrives. */
   readonly recoverySlots?: number;
 }
 
@@ -108,10 +108,10 @@ export const CLASS_CASES: readonly ClassCase[] = [
   { name: 'large packets', match: { 'larger-than': '1000B' }, inside: ['large ping'] },
 ];
 
-/** Two slots each: dropped toward r2; then both ways, by netem, to which they are steered. */
+/** Each case takes two slots: a drop toward r2, then a netem loss in both directions. */
 export const SLOT_S = 2;
 const FIRST_S = 10;
-/** without faults: what is there at all */
+/** Slots without faults, to check that every frame type is present. */
 const QUIET_SLOTS = 2;
 
 /** The first slot of each case. */
@@ -122,7 +122,7 @@ export const FIRST_SLOTS: readonly number[] = CLASS_CASES.map(
 );
 const slots = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 
-/** What tcpdump heard on an interface, a line per sort: the number of frames in each slot, + for ten and more. */
+/** Prints one line per frame type, with the number of captured frames in each slot. + means ten or more. */
 const COUNT_SCRIPT = [
   ...Object.entries(FRAME_FILTERS).map(
     ([frameType, filter]) =>
@@ -151,7 +151,7 @@ function listen(side: string, as: string, device: string): readonly object[] {
 
 const TCP = 'iperf3 --client 10.0.0.1 --time 600 --bitrate 8k --length 200';
 
-/** Each class is hit in its slots, and what r2 and its switch hear is counted. */
+/** Drops each class in its slots, and counts the frames that reach r2 and its switch. */
 const scenario: object = {
   name: 'frame-classes',
   lab: {
@@ -203,7 +203,7 @@ function readFrameCounts(run: RunEvents, side: 'toward' | 'back'): FrameCounts {
   return new Map(rows);
 }
 
-/** The sorts of which nothing was heard in a slot. */
+/** Returns the frame types that were not captured in a slot. */
 const getMissingTypes = (rows: FrameCounts, slot: number): readonly FrameType[] =>
   [...rows].filter(([, counts]) => (counts[slot] ?? 0) === 0).map(([frameType]) => frameType);
 

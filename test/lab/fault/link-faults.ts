@@ -16,7 +16,7 @@ const NO_CARRIER = /^eth\d@\S+ +DOWN .*NO-CARRIER/;
 const VIP = /10\.0\.0\.254\/24/;
 const ROGUE = '02:ca:06:00:00:01';
 
-/** Faults on wires, measured by fping, ping, iperf3, tcpdump, ip, bridge, nstat and ss. */
+/** Link faults, measured by fping, ping, iperf3, tcpdump, ip, bridge, nstat and ss. */
 export const linkFaults: MeasuredScenario = {
   name: 'wires',
   scenario: 'wires.yml',
@@ -37,7 +37,7 @@ export const linkFaults: MeasuredScenario = {
         const rtt = /rtt min\/avg\/max\/mdev = [\d.]+\/([\d.]+)\/[\d.]+\/([\d.]+) ms/;
         const [, mean, deviation] = rtt.exec(run.actionOutput('uneven-ping')) ?? [];
         assert.match(run.actionOutput('uneven-ping'), /360 received, 0% packet loss/);
-        // five standard errors of 360
+        // Allow five standard errors for 360 samples.
         assert.ok(Math.abs(Number(mean) - 30) < (5 * 5) / Math.sqrt(360), mean);
         assert.ok(Math.abs(Number(deviation) - 5) < (5 * 5) / Math.sqrt(2 * 360), deviation);
       },
@@ -66,8 +66,8 @@ export const linkFaults: MeasuredScenario = {
         const lost = 300 - parseFping(run, 'damaged-fping').received;
         assertRatio(lost, 300, 0.2);
         const wrong = nstat(run, 'damaged-nstat', 'IcmpInCsumErrors');
-        // a flipped bit may also hit the header of Ethernet or IP (of 92 bytes that matter 64 are of ICMP): such a
-        // frame is nobody's
+        // Only 64 of the 92 relevant bytes are ICMP. A flipped bit in the Ethernet or IP header is not counted as an
+        // ICMP error.
         assertRatio(wrong, lost, 64 / 92);
       },
     },
@@ -75,7 +75,8 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'reorder: iperf3 receives all datagrams, some out of order',
       check: (run) => {
-        // late are those that are delayed and whose next one is not; five standard deviations, neighbours are not both late
+        // A datagram is late if it is delayed and the next one is not, so two neighbors are never both late. Allow five
+        // standard deviations.
         const late = matchNumber(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
         const ratio = 0.75 * 0.25;
         const deviation = Math.sqrt(200 * ratio * (1 - 3 * ratio));
@@ -87,7 +88,7 @@ export const linkFaults: MeasuredScenario = {
       kind: 'impair',
       about: 'rate and limit: iperf3 measures 1 Mbit/s, and fping waits for a full queue',
       check: (run) => {
-        // 958 bytes of data in frames of 1000, which the rate counts
+        // The rate counts 1000-byte frames, each with 958 bytes of data.
         const rate = matchNumber(run, 'narrow-iperf3', /([\d.]+) Kbits\/sec .*receiver/);
         assertNear(rate, 1000 * 0.958, 0.03);
         const { max } = parseFping(run, 'narrow-fping');
@@ -111,13 +112,14 @@ export const linkFaults: MeasuredScenario = {
         const increase = (counter: string): number =>
           nstat(run, 'tcp-after', counter) - nstat(run, 'tcp-before', counter);
         const retransmitted = increase('TcpRetransSegs');
-        // 2 % of 3450, less five standard deviations
+        // This is 2 % of 3450, minus five standard deviations.
         assert.ok(hit > 27, `${hit} of ${seen}`);
-        // one loss is one: a super-packet of forty segments would be forty; a lost probe for a tail is one too many
+        // Each drop must cost one segment, not a super-packet of forty. A lost tail loss probe adds one extra
+        // retransmission.
         assert.ok(Math.abs(retransmitted - hit) <= 0.1 * hit, `${retransmitted} for ${hit}`);
         assert.equal(increase('IpOutDiscards'), 0);
         assert.equal(countCaptured(run, 'tcp-larger'), 0, 'frames larger than the MTU');
-        // what it carried, in segments of 1448: the rule met segments and not super-packets
+        // The byte count in 1448-byte segments shows that the rule saw segments, not super-packets.
         const megabytes = matchNumber(run, 'tcp-iperf3', /([\d.]+) MBytes .*sender/);
         assertNear(seen, (megabytes * 2 ** 20) / 1448, 0.05);
         assert.match(run.actionOutput('tcp-ss'), /mss:1448 .*bytes_retrans:\d+/);
@@ -262,7 +264,7 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         assert.equal(getPortState(run, 'ports', 'eth2'), 'blocking');
         assert.equal(getPortState(run, 'deaf-ports', 'eth2'), 'forwarding');
-        // BPDUs and adverts alone are five a second
+        // BPDUs and VRRP advertisements alone account for five frames per second.
         assert.ok(countCaptured(run, 'deaf-tcpdump') > 50);
       },
     },

@@ -10,7 +10,7 @@ import { linkFaults } from './link-faults.ts';
 
 const scenarios = [linkFaults, frameClasses, protocols, processes, services];
 
-/** What faults really do, in the embedded kernel, as tools see it that are not ours. */
+/** Measures the real effects of faults in the embedded kernel with independent tools. */
 describe('fault effects measured by independent tools', function () {
   this.timeout(600_000);
   const injected = new Set<string>();

@@ -1,16 +1,16 @@
 import type { RunEvents } from './run-events.ts';
 
-/** An effect of a kind of fault, as a tool that is not ours has seen it. */
+/** An effect of a fault kind, as measured by an independent tool. */
 export interface EffectMeasurement {
-  /** as in the registry of faults */
+  /** The name in the fault registry. */
   readonly kind: string;
-  /** what is measured, by what */
+  /** Describes the effect and the tool. */
   readonly about: string;
-  /** fails where the effect is not there */
+  /** Throws if the effect is missing. */
   readonly check: (run: RunEvents) => void;
 }
 
-/** Kinds that are measured in one run: a boot costs more than a fault. */
+/** Measures several kinds in one run, because booting costs more than a fault. */
 export interface MeasuredScenario {
   readonly name: string;
   readonly scenario: string | object;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { RunEvents } from './run-events.ts';
 
-/** Done, sent and read back, and nobody took notice: no test of anything, so never a pass. */
+/** A fault that is injected correctly but has no effect tests nothing, so the run must not pass. */
 describe('a fault without effect', function () {
   this.timeout(600_000);
 

@@ -25,7 +25,10 @@ const kinds = [
   }),
 ];
 
-/** Every kind, that of the guide among them, in a lab of two real routers, on the host's kernel and by its clock. */
+/**
+ * Tests every node fault, including the example from the guide, on two real routers with the host kernel and the real
+ * clock.
+ */
 describe('node fault contract', function () {
   const results = new Map<string, NodeFaultCheckResult>();
 
@@ -36,7 +39,7 @@ describe('node fault contract', function () {
       const files = join(here, 'routing');
       for (const name of ['daemons', 'r1.frr.conf', 'r2.frr.conf']) {
         const text = readFileSync(join(files, name), 'utf8');
-        // most kinds end the session, and each promise begins with one that is up
+        // Reconnect quickly, because most kinds end the BGP session and each check needs an established one.
         writeFileSync(join(runDirectory, name), text.replace('connect 5', 'connect 1'));
       }
       const module = join(here, '../../contract/programs/node-faults.mjs');
@@ -51,7 +54,7 @@ describe('node fault contract', function () {
         runDirectory,
       );
       const programOptions = { runDirectory, module, args, layers, stallAfterMs: 60_000 };
-      // that of a user who shares nothing is not that of nodes
+      // Use a restrictive umask, to check that nodes do not inherit it.
       const umask = process.umask(0o077);
       const sandbox = await startSandbox({ ...sandboxOptions, ...programOptions }).finally(() =>
         process.umask(umask),

@@ -20,7 +20,7 @@ describe('a killed program', function () {
   it('does not count as a crash', () => {
     assert.equal(run.code, 0, run.output);
     run.assertCompleted();
-    // The act that kills zebra is known only to the check.
+    // Only the check knows that an action kills zebra.
     assert.deepEqual(
       getExits(run).map(({ program }) => program),
       ['zebra'],

@@ -6,7 +6,7 @@ const lab = fileURLToPath(new URL('routing/routing.clab.yml', import.meta.url));
 
 const BANDWIDTH = ['interface eth1', 'bandwidth 7'];
 const NO_BANDWIDTH = ['interface eth1', 'no bandwidth'];
-/** bgpd knows no such neighbour */
+/** bgpd has no such neighbor. */
 const NEIGHBOR = ['router bgp 65001', 'neighbor 10.9.9.9 shutdown'];
 const NO_NEIGHBOR = ['router bgp 65001', 'no neighbor 10.9.9.9 shutdown'];
 

@@ -14,17 +14,17 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
 export type TimedNodeFaultEvent = NodeFaultEvent & { readonly t: number };
 
-/** A scenario, run to its end in the embedded kernel by the built CLI, with what it left. */
+/** Runs a scenario with the built CLI in the embedded kernel, and holds its results. */
 export class RunEvents {
   readonly code: number | null;
   readonly output: string;
   readonly events: readonly RunEvent[];
   readonly journal: readonly JournalEntry[];
-  /** 'r1/keepalived' -> what it logged */
+  /** The content of each log, by a name such as 'r1/keepalived'. */
   readonly logs: ReadonlyMap<string, string>;
   readonly #plan: RunFile['plan'];
 
-  /** @param scenario a file of this directory, or what would stand in one (with absolute paths) */
+  /** @param scenario a file in this directory, or a scenario object with absolute paths */
   constructor(scenario: string | object, ...extraArgs: readonly string[]) {
     const out = mkdtempSync(join(tmpdir(), 'chaos-test-'));
     const scenarioPath = `${out}.yml`;
@@ -71,7 +71,7 @@ export class RunEvents {
     }
   }
 
-  /** Nothing crashed, every command ended as it should, all that was done in nodes is undone. */
+  /** Asserts that nothing crashed, every action had the expected exit code, and all node changes were undone. */
   assertCompleted(): void {
     assert.ok(this.code === 0 || this.code === 2, this.output);
     const failed = this.events.filter(
@@ -81,7 +81,7 @@ export class RunEvents {
     this.assertAllUndone();
   }
 
-  /** All that was done in nodes is undone. */
+  /** Asserts that all node changes were undone. */
   assertAllUndone(): void {
     assert.ok(
       this.events.every((event) => event.type !== 'not-undone' && event.type !== 'not-back'),
@@ -91,7 +91,7 @@ export class RunEvents {
     assert.equal(undone.length, planned.length);
   }
 
-  /** The kinds of faults that came into force. */
+  /** Returns the fault kinds that were injected. */
   injectedKinds(): ReadonlySet<string> {
     const startedSteps = new Set(
       this.events.flatMap((event) =>
@@ -102,7 +102,7 @@ export class RunEvents {
     return new Set(steps.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
   }
 
-  /** What a step did to nodes at one of its ends; fails where it was not done. */
+  /** Returns the node fault event at the start or end of a step. Fails if it is missing or has problems. */
   nodeFaultEvent(step: string, edge: 'on' | 'off' = 'on'): TimedNodeFaultEvent {
     const found = this.events.find(
       (event) => event.type === 'node-fault' && event.step === step && event.edge === edge,
@@ -115,7 +115,7 @@ export class RunEvents {
     return found;
   }
 
-  /** The steps of which nobody took notice. */
+  /** Returns the steps that had no effect. */
   ineffectiveSteps(): readonly string[] {
     return this.events.flatMap((event) => {
       if (event.type === 'node-fault')
@@ -126,7 +126,7 @@ export class RunEvents {
     });
   }
 
-  /** The last value that a signal had before a moment, s. */
+  /** Returns the last value of a signal before a time in seconds. */
   signalAt(path: string, atS: number): unknown {
     const found = this.events.findLast(
       (event) => event.type === 'signal' && event.signal === path && event.t < atS * 1e9,
@@ -134,19 +134,19 @@ export class RunEvents {
     return found?.type === 'signal' ? found.value : undefined;
   }
 
-  /** What a step's command said (`exec`). */
+  /** Returns the output of an `exec` fault. */
   execOutput(step: string): string {
     return /^[^:]*: [^:]*: (.*)$/u.exec(this.nodeFaultEvent(step).readBack)?.[1] ?? '';
   }
 
-  /** What an operator's command said (`act`). */
+  /** Returns the output of an `act` step. */
   actionOutput(step: string): string {
     const found = this.events.find((event) => event.type === 'act' && event.step === step);
     assert.ok(found?.type === 'act', `${step} did not run:\n${this.output}`);
     return found.output;
   }
 
-  /** The frames that met a fault's rule, and those that it took. */
+  /** Returns how many frames reached a fault's rule, and how many it affected. */
   dose(step: string): { readonly seen: number; readonly hit: number } {
     const found = this.events.find((event) => event.type === 'dose' && event.step === step);
     assert.ok(found?.type === 'dose', `${step} has no verification event`);

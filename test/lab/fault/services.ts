@@ -4,7 +4,7 @@ import type { RunEvents } from './run-events.ts';
 
 const VIA_R2 = /via 10\.0\.12\.2/;
 
-/** What a `dig` of that step took. */
+/** Returns the query time that `dig` reported in a step. */
 const queryMs = (run: RunEvents, step: string): number =>
   Number(/Query time: (\d+) msec/.exec(run.execOutput(step))?.[1]);
 

@@ -4,13 +4,13 @@ import type { RunEvents } from './run-events.ts';
 interface FpingSummary {
   readonly sent: number;
   readonly received: number;
-  /** of the round trip, ms; NaN where nothing came back */
+  /** Round-trip times in ms, or NaN if no reply arrived. */
   readonly min: number;
   readonly average: number;
   readonly max: number;
 }
 
-/** `10.0.0.12 : xmt/rcv/%loss = 50/50/0%, min/avg/max = 40.0/40.0/40.4` */
+/** Parses a line such as `10.0.0.12 : xmt/rcv/%loss = 50/50/0%, min/avg/max = 40.0/40.0/40.4`. */
 export function parseFping(run: RunEvents, step: string, host = '10.0.0.12'): FpingSummary {
   const line = run
     .actionOutput(step)
@@ -37,7 +37,10 @@ export function matchNumber(run: RunEvents, step: string, pattern: RegExp): numb
   return found;
 }
 
-/** The share that a tool counted is that which was asked, within five standard deviations: 1 in 2 million is further off. */
+/**
+ * Asserts that a measured ratio is within five standard deviations of the expected one. It fails by chance once in 2
+ * million.
+ */
 export function assertRatio(count: number, total: number, ratio: number): void {
   const deviation = Math.sqrt((ratio * (1 - ratio)) / total);
   assert.ok(
@@ -50,7 +53,7 @@ export const assertNear = (measured: number, expected: number, relative: number)
   assert.ok(Math.abs(measured / expected - 1) < relative, `${measured}, asked ${expected}`);
 };
 
-/** The frames that a tcpdump counted. */
+/** Returns the number of frames that tcpdump captured. */
 export const countCaptured = (run: RunEvents, step: string): number =>
   matchNumber(run, step, /^(\d+) packets captured/m);
 
@@ -61,13 +64,13 @@ interface BridgeLinkJson {
   readonly linkinfo: { readonly info_data: Readonly<Record<string, unknown>> };
 }
 
-/** A member of what `ip -d -j link show br0` says of the bridge. */
+/** Returns a bridge attribute from the output of `ip -d -j link show br0`. */
 export function getBridgeField(run: RunEvents, step: string, member: string): unknown {
   const [only] = JSON.parse(run.actionOutput(step)) as BridgeLinkJson[];
   return only?.linkinfo.info_data[member];
 }
 
-/** 'eth3 blocking', as `bridge link show` says of a port of sw-b */
+/** Returns a port's state, such as 'blocking', from the output of `bridge link show`. */
 export function getPortState(run: RunEvents, step: string, port: string): string | undefined {
   return new RegExp(`${port}@.* state (\\w+)`).exec(run.actionOutput(step))?.[1];
 }

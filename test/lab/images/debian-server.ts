@@ -18,7 +18,7 @@ export interface Deb {
 /** A signed Debian mirror and a snapshot server, on loopback. */
 export interface DebianServer {
   readonly url: string;
-  /** the variables that point chaos at the mirror */
+  /** The variables that point chaos at the mirror. */
   readonly environment: Readonly<Record<string, string>>;
   readonly requests: string[];
   deb(name: string, version: string, fields?: Record<string, string>, postinst?: string): Deb;

@@ -54,7 +54,7 @@ describe('foreign images', function () {
     skopeo('copy', '--dest-tls-verify=false', `oci:${from}:7`, `docker://${to}`);
   };
 
-  /** The same image after a command of umoci. */
+  /** Pushes a copy of the image after changing it with an umoci command. */
   const changeAndPush = (to: string, command: string, ...argv: readonly string[]): void => {
     const copy = mkdtempSync(join(work, 'layout-'));
     execFileSync('cp', ['-r', `${layout}/.`, copy]);
@@ -62,7 +62,7 @@ describe('foreign images', function () {
     push(copy, to);
   };
 
-  /** A user's cache of its own: nothing is in it. */
+  /** Creates a new, empty cache. */
   const newCache = (): { readonly env: Record<string, string>; readonly store: string } => {
     const cache = mkdtempSync(join(work, 'cache-'));
     return { env: { XDG_CACHE_HOME: cache }, store: join(cache, 'chaos', 'trees') };
@@ -116,15 +116,15 @@ describe('foreign images', function () {
       const inNode = ['lab', 'exec', 'a', '--lab', `box${String(process.pid)}`, '--'];
       const file = chaos([...inNode, 'cat', '/srv/whose'], work, { env });
       assert.equal(file.stdout, 'the image\n', file.stderr);
-      // its own process: the entrypoint with the command, in its directory and environment, as its user
+      // The image's entrypoint and command run with its directory, environment and user.
       const status = chaos([...inNode, 'sh', '-c', 'cat /proc/[0-9]*/status'], work, { env });
       assert.match(status.stdout, /^Name:\tsleep$[\s\S]*?^Uid:\t7\t/m, status.stderr);
-      // not while a lab stands on it
+      // An image cannot be removed while a lab uses it.
       const early = chaos(['images', 'remove', name], work, { env });
       assert.equal(early.code, 69, early.stderr);
       assert.match(early.stderr, /in use by the lab box\d+ /);
       assert.deepEqual(listForeignImages(env), [name]);
-      // its tag becomes another image: the lab keeps what it stands on
+      // When the tag moves to another image, the lab keeps its layers.
       changeAndPush(name, 'insert', lab, '/srv/more');
       assert.equal(chaos(['images', 'pull', name], work, { env }).code, 0);
       assert.equal(readdirSync(join(store, 'layers')).length, 2);
@@ -196,7 +196,7 @@ describe('foreign images', function () {
       await proxy.stop();
       if (signal === 'SIGINT') assert.equal(code, 130);
       assert.deepEqual(listForeignImages(env), []);
-      // the next one takes away what the killed one had, and works
+      // The next pull removes the leftovers and succeeds.
       const again = chaos(['images', 'pull', name], work, { env });
       assert.equal(again.code, 0, again.stderr);
       assert.deepEqual(readdirSync(store).sort(), ['images', 'layers', 'lock']);

@@ -4,7 +4,7 @@ import { globSync } from 'tinyglobby';
 import { layerDirectory, listUsableImages } from '../../../src/image/store.ts';
 import { images } from '../../../src/service/registry.ts';
 
-/** Debian's default configuration of FRR. A node must start with the lab's configuration only. */
+/** Debian's default FRR configuration. A node must start with only the lab's configuration. */
 const REPLACED = /^\/etc\/frr\/(?:daemons|frr\.conf|vtysh\.conf|support_bundle_commands\.conf)$/;
 
 describe('private directories of built-in images', () => {

@@ -9,7 +9,7 @@ export interface TestRegistry {
   stop(): Promise<void>;
 }
 
-/** Debian's docker-registry on loopback, with its blobs below a directory. */
+/** Starts Debian's docker-registry on loopback, with its blobs below `directory`. */
 export async function startRegistry(directory: string): Promise<TestRegistry> {
   const port = await freePort();
   const config = join(directory, 'registry.yml');
@@ -30,7 +30,7 @@ export async function startRegistry(directory: string): Promise<TestRegistry> {
   };
 }
 
-/** A wire to a port that lets so many bytes of answers through, and then nothing more. */
+/** Starts a TCP proxy that forwards `bytes` of responses and then stalls. */
 export async function startStallingProxy(to: number, bytes: number): Promise<TestRegistry> {
   let remainingBytes = bytes;
   const sockets = new Set<Socket>();

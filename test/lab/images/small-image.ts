@@ -4,7 +4,9 @@ import { dirname, join } from 'node:path';
 
 const LIBRARIES = ['libc.so.6', 'ld-linux-x86-64.so.2'];
 
-/** An OCI layout with one image, tagged `7`: a shell and two programs, a configuration, and a file only it has. */
+/**
+ * Creates an OCI layout with one image, tagged `7`. It has a shell, two programs, a configuration and a marker file.
+ */
 export function makeSmallImage(layout: string, work: string, base: string): void {
   const image = `${layout}:7`;
   const bundle = join(work, 'bundle');

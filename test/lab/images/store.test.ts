@@ -38,7 +38,10 @@ describe('image store', () => {
   const store = (...names: readonly string[]): string =>
     join(work.path(), 'cache', 'chaos', 'trees', ...names);
 
-  /** As releases that kept what an image says on the disk: with a program of root's and a directory of everybody's. */
+  /**
+   * Writes a layer like earlier versions, with the real attributes on disk: a setuid program and a world-writable
+   * directory.
+   */
   const writeLayer = (directory: string, text: string): string => {
     for (const name of ['bin', 'tmp', 'dev']) mkdirSync(join(directory, name), { recursive: true });
     writeFileSync(join(directory, 'bin', 'tool'), text);

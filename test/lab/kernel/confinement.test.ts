@@ -15,8 +15,8 @@ import { text } from 'node:stream/consumers';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 
 /**
- * The kernel's process itself has no more of this machine than it was given. Here a guest may mount what it wants, as one
- * could that has broken out of its node and of the guest's rules.
+ * The kernel's process must only access the paths that it was given. Here the guest may mount anything, like code that
+ * has escaped from its node and the guest's restrictions.
  */
 describe('the process of the embedded kernel', function () {
   this.timeout(60_000);
@@ -33,7 +33,7 @@ describe('the process of the embedded kernel', function () {
     rmSync(base, { recursive: true, force: true });
   });
 
-  /** What a shell in the guest says; the machine's root directory is mounted at /mnt there. */
+  /** Runs a script in the guest and returns its output. The guest's root is the machine's root. */
   async function inGuest(script: string, confinedTo: string): Promise<string> {
     const kernel = await findKernel();
     assert.ok(kernel?.warp, 'no built kernel was found: run chaos kernel build');

@@ -9,7 +9,10 @@ import { promisify } from 'node:util';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
 import { modulesDirectory, packageRoot } from '../../../src/kernel/package-paths.ts';
 
-/** Same seed, same bytes: node, keepalived, FRR and netem for a minute, the whole capture compared. */
+/**
+ * The same seed must give the same bytes. The test runs Node, keepalived, FRR and netem for a minute, and compares the
+ * whole capture.
+ */
 
 const PROGRAMS = join('test', 'lab', 'kernel', 'programs');
 const SKIPPED = new Set(['node_modules', 'reports', '.git', 'coverage']);
@@ -24,7 +27,7 @@ describe('determinism of the warp clock', function () {
     return path;
   }
 
-  /** SHA-256 over what the program wrote, with the starter and the code taken from `checkout` */
+  /** Runs the program with the code in `checkout`, and returns the SHA-256 of its output. */
   async function runChecksum(
     seed: number,
     checkout: string,

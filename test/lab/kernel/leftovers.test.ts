@@ -13,13 +13,13 @@ import { cgroupRoot, TestCgroup } from '../cli/cgroup.ts';
 import { IsolatedMachine } from '../cli/isolated-machine.ts';
 
 /**
- * Whatever of ours is killed, whenever: nothing is left. Processes are followed by a cgroup, which nothing below the
- * starter can leave; mounts, interfaces and files on a machine of their own. So other work does not disturb.
+ * Killing any chaos process at any time must leave nothing behind. A cgroup tracks the processes, because descendants
+ * cannot leave it. Mounts, interfaces and files are checked on an isolated machine, so other work does not interfere.
  */
 
 const PROGRAMS = join(fileURLToPath(new URL('.', import.meta.url)), 'programs');
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 24);
-/** the longest wait from the start of the sandbox to the kill; boot and program take less on an idle machine */
+/** The longest delay from sandbox start to kill. On an idle machine, the boot and the program take less. */
 const MAX_KILL_DELAY_MS = 1200;
 
 type Victim = 'starter' | 'sandbox' | 'any';
@@ -30,7 +30,7 @@ interface StartedSandbox {
   readonly starter: ChildProcess;
 }
 
-/** a user without any rights; user namespaces are all that it may have */
+/** An unprivileged user, who can only create user namespaces. */
 const NOBODY = 65534;
 
 function start(
@@ -56,7 +56,7 @@ function start(
   return { group, runDirectory, starter };
 }
 
-/** A pid of the kind that is to be killed; undefined where there is none (yet). */
+/** Returns a PID of the given kind, or undefined if there is none yet. */
 function pickVictim(started: StartedSandbox, kind: Victim, random: number): number | undefined {
   const starter = started.starter.pid;
   const below = started.group.members().filter((pid) => pid !== starter);
@@ -77,7 +77,7 @@ function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // it ended by itself
+    // The process has already exited.
   }
 }
 
@@ -95,14 +95,14 @@ async function killAndVerify(
   let output = '';
   const stdout = started.starter.stdout;
   stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));
-  // Node loads the starter first
+  // Wait until Node has loaded the starter.
   if (stdout !== null) await once(stdout, 'data');
   await sleep(afterMs);
   const victim = pickVictim(started, kind, Math.random());
   const context = `${kernel}, ${kind} ${victim ?? 'none'} killed after ${Math.round(afterMs)} ms\n${output}`;
   try {
     if (victim !== undefined) kill(victim);
-    // a guest or a daemon less may go on: then the starter is killed too
+    // The sandbox may survive the loss of one guest process or daemon, so kill the starter too.
     await sleep(100);
     if (kind !== 'starter') started.starter.kill('SIGKILL');
     assert.deepEqual(await started.group.remaining(), [], `processes left: ${context}`);

@@ -28,7 +28,7 @@ describe('resource limits', function () {
   const limits = [
     ['ulimit -v 2000000', /needs \d+ MB of address space, but ulimit -v allows only 1953 MB/],
     ['ulimit -f 1000000', /needs a 2048 MB file .* but ulimit -f allows only \d+ MB/],
-    // with fewer not even the program's own modules can be read
+    // With a lower limit, chaos cannot even load its modules.
     ['ulimit -n 140', /needs \d+ open files, but ulimit -Hn allows only 140/],
   ] as const;
   for (const [limit, pattern] of limits)

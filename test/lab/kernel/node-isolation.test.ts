@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Whoever wrote the lab is root in its nodes: of this machine that gives nothing. */
+/** The author of a lab is root in its nodes. That must not give any access to this machine. */
 describe('a node in the embedded kernel', function () {
   this.timeout(600_000);
   let out = '';

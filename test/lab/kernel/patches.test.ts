@@ -20,7 +20,7 @@ import { findSource, SeriesNotOffered, unpackSource } from '../../../src/kernel/
 import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 
-/** The files of the original source that the patches change. */
+/** Returns the files of the original source that the patches change. */
 function patchedFiles(series: string): readonly string[] {
   const diffs = listRecipePatches(series).flatMap((path) =>
     splitFileDiffs(readFileSync(path, 'utf8')),
@@ -60,7 +60,8 @@ describe("the kernel patches on Debian's current sources", () => {
         const fuzzy = applyPatches(tree, listRecipePatches(series.name));
         problems.push(...fuzzy.map((change) => `Linux ${series.name}: ${change} needs fuzz`));
       } catch (error) {
-        // Backports drops each series after some months. Users then get the long-term series, so that alone is no failure.
+        // Backports drops each series after some months. Users then get the long-term series, so this is only a
+        // warning.
         if (error instanceof SeriesNotOffered && series !== KERNEL_SERIES.at(-1))
           console.warn(
             `Warning: Linux ${series.name} was not tested: ${error.message}. Replace it in src/kernel/series.ts.`,

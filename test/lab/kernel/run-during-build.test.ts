@@ -9,8 +9,8 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
 /**
- * A real build on a machine without a kernel (in a mount namespace of its own), stopped as soon as it says of itself that it
- * goes on: so it takes no processor, and its lock stays.
+ * Starts a real build in a mount namespace without kernels, and stops it when it first reports progress. It then uses
+ * no CPU but keeps its lock.
  */
 const START_BUILD_SCRIPT = `
   set -e
@@ -40,7 +40,7 @@ describe('a run while the embedded kernel is being built', function () {
     const { status, stdout, stderr } = spawnSync('unshare', argv, {
       cwd: root,
       encoding: 'utf8',
-      // a home without kernels
+      // Use a home directory without kernels.
       env: { PATH: process.env['PATH'], HOME: out, NODE: process.execPath, MAIN: main, OUT: out },
     });
     return { status, said: stdout + stderr };

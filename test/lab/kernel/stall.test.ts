@@ -50,12 +50,12 @@ describe('stall detection', function () {
   });
 
   it('does not stall in a forwarding loop, even on links without a rate limit', async () => {
-    // a second of it is seconds of work on a busy machine
+    // One second of lab time takes several seconds on a busy machine.
     const { exit, lines } = await run('storm.mjs', 120_000);
     assert.deepEqual(exit, { code: 0, signal: null, stall: null });
     const { frames, beats } = JSON.parse(lines.at(-1) ?? '{}') as { frames: number; beats: number };
     assert.equal(beats, 3);
-    // a million a second at most, of which each port sees its share
+    // The limit is a million frames per second, and each port sees a part of them.
     assert.ok(frames > 100_000, `only ${frames} frames in 3 s: there was no loop`);
   });
 });

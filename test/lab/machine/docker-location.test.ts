@@ -9,7 +9,9 @@ interface ReportFields {
   readonly checks: readonly { readonly name: string; readonly outcome: string }[];
 }
 
-/** The machine's daemon and one of a run's own on the machine's kernel; the embedded kernel plays the machine. */
+/**
+ * Tests the machine's Docker daemon and a private one on the host kernel. The embedded kernel simulates the machine.
+ */
 describe('the choice of Docker daemon', function () {
   this.timeout(600_000);
   const machine = useDockerMachine();
@@ -37,7 +39,7 @@ describe('the choice of Docker daemon', function () {
         readonly docker: { readonly place: string; readonly why: string } | null;
       };
       assert.equal(docker?.place, name === 'netns' ? undefined : name);
-      // one line says it
+      // The reason is printed in one line.
       if (docker !== null) assert.ok(run.stderr.includes(`docker: ${docker.why}\n`), run.stderr);
       await machine().run('rm', '-r', directory);
       assert.deepEqual(await machine().look(), before, name);
@@ -51,14 +53,14 @@ describe('the choice of Docker daemon', function () {
     const begin = (directory: string): ReturnType<MachineWithDocker['beginRun']> =>
       machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
     const [one, other] = [begin('/tmp/one'), begin('/tmp/other')];
-    // one may be over before the other is as far
+    // One run may end before the other reaches this point.
     const containerNames = await Promise.all(
       [one, other].map(async (running) => {
         await running.waitForOutput(/lossy on/);
         return (await machine().look())['containers'] as readonly string[];
       }),
     );
-    // before anything is asserted: a run that goes on would fail the next test too
+    // Wait before asserting, because a run in progress would also fail the next test.
     const ended = await Promise.all([one.ended, other.ended]);
     const names = new Set(containerNames.flat());
     assert.equal(names.size, 4);
@@ -74,7 +76,7 @@ describe('the choice of Docker daemon', function () {
     const before = await machine().look();
     const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
     await running.waitForOutput(/starting 2 nodes/);
-    // while containerlab is at work
+    // Wait until containerlab is deploying.
     for (;;) {
       const { stdout } = await machine().run('docker', 'ps', '--all', '--quiet');
       if (stdout !== '') break;

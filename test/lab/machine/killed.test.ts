@@ -11,10 +11,10 @@ interface LastRecord {
   readonly failures?: readonly string[];
 }
 
-/** The watchdog is given what Docker takes to remove two containers on a busy machine, many times over. */
+/** Many times longer than Docker needs to remove two containers on a busy machine. */
 const CLEANUP_TIMEOUT_MS = 120_000;
 
-/** Nobody of a run is left to take away what it has in the machine's Docker: its watchdog does. */
+/** When a run's processes are killed, its watchdog removes its containers from the machine's Docker. */
 describe("kill -9 during a fault, with the machine's Docker", function () {
   this.timeout(600_000);
   const machine = useDockerMachine();
@@ -24,7 +24,7 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     return Number(stdout.trim());
   }
 
-  /** The machine when it is as it was, or as it is after all that time. */
+  /** Waits until the machine is back in the given state or the timeout expires, and returns its state. */
   async function waitForState(before: MachineState): Promise<MachineState> {
     const deadline = performance.now() + CLEANUP_TIMEOUT_MS;
     for (;;) {
@@ -43,7 +43,7 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     both: ['main.js run', 'node/node .*engine-main'],
   };
   for (const [name, patterns] of Object.entries(victims)) {
-    // then the engine ends by itself, and the watchdog alone does the rest
+    // In this case the engine exits voluntarily, and only the watchdog cleans up.
     const isWatchdogOnly = name === 'the runner';
     it(`leaves nothing behind after killing ${name}`, async () => {
       const before = await machine().look();
@@ -54,7 +54,7 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
       const pids = await Promise.all(patterns.map(findPid));
       await Promise.all(pids.map((pid) => machine().signal({ pid }, 'SIGKILL')));
       await run.ended;
-      // its name stands there until nothing is left of it
+      // The run stays registered until its cleanup is complete.
       while (isWatchdogOnly && (await machine().run('test', '-e', '/tmp/chaos-runs-0')).code === 0);
       const after = await waitForState(before);
       const log = await machine().run('cat', '/tmp/out/host.ndjson');

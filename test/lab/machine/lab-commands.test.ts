@@ -4,7 +4,7 @@ import { useDockerMachine, type MachineCommandResult } from './machine-with-dock
 const LAB = 'test/lab/machine/foreign.clab.yml';
 const BUILT_IN_LAB = 'labs/two-nodes/two-nodes.clab.yml';
 
-/** `chaos lab up|exec|list|down` with containers; the embedded kernel plays the machine. */
+/** Tests `chaos lab up|exec|list|down` with containers. The embedded kernel simulates the machine. */
 describe('chaos lab commands with containers', function () {
   this.timeout(600_000);
   const machine = useDockerMachine();

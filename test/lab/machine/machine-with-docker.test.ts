@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { useDockerMachine } from './machine-with-docker.ts';
 
-/** What other tests of this folder stand on: they would pass for nothing if the machine did not show what is on it. */
+/** The other tests in this folder depend on this. If the machine did not show leftovers, they would always pass. */
 describe('the embedded kernel as a machine with Docker', function () {
   this.timeout(600_000);
   const machine = useDockerMachine();

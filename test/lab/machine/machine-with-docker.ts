@@ -11,18 +11,18 @@ import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 const program = fileURLToPath(new URL('programs/machine.mjs', import.meta.url));
 
-/** Where the checkout and what has been built for it are on the machine. */
+/** The paths of the checkout and its build cache on the machine. */
 const CHAOS = '/opt/chaos';
 const CACHE = '/opt/cache';
 
 export interface DockerMachineOptions {
-  /** its daemon at /run/docker.sock; 'none': dockerd is installed and does not run */
+  /** The state of the daemon at /run/docker.sock. With 'none', dockerd is installed but not running. */
   readonly docker: 'with our images' | 'empty' | 'none';
-  /** which of them, where that is a set of its own: `chaos lab images build etcd linux` */
+  /** Selects a separately built set of images, as in `chaos lab images build etcd linux`. */
   readonly images?: readonly string[];
 }
 
-/** All that a run could leave on a machine, for comparing. */
+/** A snapshot of everything that a run could leave behind on a machine. */
 export type MachineState = Readonly<Record<string, string | readonly string[]>>;
 
 export interface MachineCommandResult {
@@ -30,7 +30,7 @@ export interface MachineCommandResult {
   readonly signal: string | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** both, as they came */
+  /** Both streams, in the order of arrival. */
   readonly output: string;
 }
 
@@ -46,9 +46,9 @@ interface MachineMessage {
 }
 
 /**
- * The embedded kernel as a machine that has Docker: its root is ours, its daemon is at /run/docker.sock, the built chaos
- * is called as a user calls it, and what is left on it afterwards can be seen. What this host lacks (/proc/modules,
- * privileged containers, netem) is there. It dies with this process.
+ * Uses the embedded kernel as a machine with Docker. Tests are root there, call the built chaos like a user, and can
+ * inspect the leftovers. It has features that this host may lack: /proc/modules, privileged containers and netem. It
+ * dies with this process.
  */
 export class MachineWithDocker {
   readonly #directory: string;
@@ -56,14 +56,14 @@ export class MachineWithDocker {
   readonly #listeners = new Map<number, (message: MachineMessage) => void>();
   #lastId = 0;
 
-  /** @throws when there is no embedded kernel, containerlab or disk of images here (ask guestDockerHere first) */
+  /** @throws if the embedded kernel, containerlab or the image disk is missing; check `findTestGuestDocker` first */
   static async start({ docker, images }: DockerMachineOptions): Promise<MachineWithDocker> {
     const guest = findTestGuestDocker(images);
     assert.ok(guest !== undefined, 'a machine with Docker cannot be started here');
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     const mounts = [
       { from: checkout, to: CHAOS },
-      // ${cache}/chaos/containerlab/<digest>/containerlab, ${cache}/chaos/images/<digest>/images.ext4
+      // The layout is ${cache}/chaos/containerlab/<digest>/containerlab and ${cache}/chaos/images/<digest>/images.ext4.
       { from: dirname(guest.programs), to: `${CACHE}/chaos/containerlab` },
       { from: dirname(dirname(guest.disk)), to: `${CACHE}/chaos/images` },
       { from: userStorePath(process.env), to: `${CACHE}/chaos/trees` },
@@ -73,7 +73,7 @@ export class MachineWithDocker {
     const sandbox = await startSandbox({
       ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 3072, stallAfterMs: 60_000 },
       ...{ runDirectory: directory, module: '/run-dir/machine.mjs', args: [], docker: guest },
-      // the guest mounts them at /layers before it takes nothing more of this machine
+      // The guest mounts these at /layers, before it disables further host mounts.
       layers: mounts.map(({ from }) => from),
     });
     const machine = new MachineWithDocker(directory, sandbox);
@@ -92,12 +92,14 @@ export class MachineWithDocker {
     });
   }
 
-  /** `chaos <args>` in a checkout, to its end. */
+  /** Runs `chaos <args>` in the checkout, and waits for it to exit. */
   chaos(...args: readonly string[]): Promise<MachineCommandResult> {
     return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, ...args).ended;
   }
 
-  /** `chaos run <args>`, which says each edge of a fault: `says` waits for one */
+  /**
+   * Starts `chaos run --verbose <args>`, which prints the start and end of each fault, so that tests can wait for them.
+   */
   beginRun(...args: readonly string[]): MachineProcess {
     return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, 'run', '--verbose', ...args);
   }
@@ -112,7 +114,7 @@ export class MachineWithDocker {
     return new MachineProcess(this, id, (listener) => this.#listeners.set(id, listener));
   }
 
-  /** What is on it now. */
+  /** Returns the current state of the machine. */
   async look(): Promise<MachineState> {
     const { state } = await this.#request({ type: 'look' });
     assert.ok(state !== undefined);
@@ -130,7 +132,7 @@ export class MachineWithDocker {
     await this.#request({ type: 'write', path, text });
   }
 
-  /** The text of a file on it. */
+  /** Reads a file on the machine. */
   async read(path: string): Promise<string> {
     const { code, stdout, stderr } = await this.run('cat', path);
     assert.equal(code, 0, stderr);
@@ -149,7 +151,7 @@ export class MachineWithDocker {
 
   #send(request: object): number {
     const id = ++this.#lastId;
-    // whole or not there: it is looked for from inside
+    // Write atomically, because the guest polls for the file.
     const path = join(this.#directory, `request-${String(id)}`);
     writeFileSync(path, JSON.stringify({ id, ...request }));
     renameSync(path, `${path}.json`);
@@ -173,8 +175,8 @@ export class MachineWithDocker {
 }
 
 /**
- * In a suite: one machine, with our images, for all of its tests; they are skipped where none can be had. Gives it from
- * the hooks and tests that follow.
+ * Sets up one machine with the built-in images for a suite, and skips the suite if that is not possible. Returns a
+ * getter for use in later hooks and tests.
  */
 export function useDockerMachine(images?: readonly string[]): () => MachineWithDocker {
   let machine: MachineWithDocker | undefined;
@@ -192,7 +194,7 @@ export function useDockerMachine(images?: readonly string[]): () => MachineWithD
   };
 }
 
-/** A program that runs on the machine. */
+/** A program that is running on the machine. */
 export class MachineProcess {
   readonly ended: Promise<MachineCommandResult>;
   readonly #machine: MachineWithDocker;
@@ -225,7 +227,7 @@ export class MachineProcess {
     });
   }
 
-  /** Until it has said this; fails when it ends without. */
+  /** Waits until the output matches. Rejects if the program exits first. */
   waitForOutput(pattern: RegExp): Promise<void> {
     return new Promise((resolve, reject) => {
       const check = (): void => {

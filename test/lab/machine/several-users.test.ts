@@ -9,7 +9,7 @@ const bob: HostUser = { name: 'bob', id: 64322, hasRuntimeDirectory: false };
 const root: HostUser = { name: 'root', id: 0, hasRuntimeDirectory: false };
 const users = [ann, bob, root];
 
-/** In an env-file, a bound file of mode 600, and in what a command of the lab prints. */
+/** This appears in an env file, in a bound file with mode 600, and in the output of a lab command. */
 const SECRET = 'hunter2';
 
 const REPORTS = ['junit.xml', 'report.html', 'report.json', 'summary.md'];
@@ -44,7 +44,7 @@ describe('two ordinary users and root on one host', function () {
     JSON.parse((await chaos(user, 'lab', 'list', '--json')).out) as { pid: number }[];
   const homePath = (user: HostUser, name: string): string => `/srv/${user.name}/${name}`;
 
-  /** Files of others, command lines and environments in which this user can read the secret. */
+  /** Lists the files, command lines and environments of other users in which this user can read the secret. */
   async function secretsSeenBy(user: HostUser): Promise<string> {
     const search = `-exec grep -lsF -f ${homePath(user, 'secret')} {} +`;
     const script = [
@@ -55,7 +55,7 @@ describe('two ordinary users and root on one host', function () {
   }
 
   async function readableBy(user: HostUser, directory: string): Promise<readonly string[]> {
-    // what it may not enter it complains about
+    // Discard the errors about directories that the user cannot enter.
     const find = `find ${directory} -type f -readable -printf '%f\\n' 2>/dev/null | sort`;
     return (await host.run(user, ['sh', '-c', find])).out.trimEnd().split('\n');
   }
@@ -75,7 +75,7 @@ describe('two ordinary users and root on one host', function () {
     host = await SharedHost.start(users);
     const images = `${SHARED}/images.tar`;
     await chaos(root, 'images', 'export', images, 'base', 'linux', 'engine');
-    // on the host's kernel an ordinary user needs images of his own
+    // On the host kernel, an ordinary user needs a private copy of the images.
     await Promise.all([ann, bob].map((user) => chaos(user, 'images', 'import', images)));
     const write = `umask 077; cd; echo ${SECRET} >secret; echo "PASSWORD=${SECRET}" >secret.env
       echo "$1" >duo.clab.yml; echo "$2" >duo.yml`;
@@ -103,7 +103,7 @@ describe('two ordinary users and root on one host', function () {
       assert.equal(out, `of-${user.name}\n`);
     }
     for (const user of [ann, bob]) assert.equal(await secretsSeenBy(user), '');
-    // who may read everything finds them
+    // Root can read everything, so the search must find the secret.
     assert.match(await secretsSeenBy(root), /chaos-labs-64322\/duo\/run\.json/);
 
     await chaos(bob, 'lab', 'down');

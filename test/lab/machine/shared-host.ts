@@ -10,7 +10,7 @@ const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 export interface HostUser {
   readonly name: string;
   readonly id: number;
-  /** a login gives one; cron, containers and `su -` none */
+  /** A login session has one. Cron, containers and `su -` do not. */
   readonly hasRuntimeDirectory: boolean;
 }
 
@@ -23,23 +23,23 @@ export interface HostCommandResult {
 export interface HostProcess {
   readonly child: ChildProcess;
   readonly ended: Promise<HostCommandResult>;
-  /** until it has; fails when it ends without */
+  /** Waits until the output matches. Rejects if the program exits first. */
   says(pattern: RegExp): Promise<void>;
 }
 
-/** Where its directories are inside of it. */
+/** Paths inside the simulated host. */
 const CHAOS = '/mnt';
 export const SHARED = '/srv/shared';
 
 /**
- * This machine with a /tmp of its own and users of its own, who have sub-ids as useradd(8) gives them: in a mount
- * namespace, so that nobody else here is among them.
+ * Simulates a multi-user host in a mount namespace, which hides it from other users of this machine. It has a private
+ * /tmp, and test users with subordinate UIDs as useradd(8) assigns them.
  */
 export class SharedHost {
   readonly #directory: string;
   readonly #holder: ChildProcess;
 
-  /** @param hasOwnNetwork nothing but a loopback, which is down */
+  /** @param hasOwnNetwork creates a network namespace that has only a loopback interface, which is down */
   static async start(
     users: readonly HostUser[],
     { hasOwnNetwork = false } = {},
@@ -97,7 +97,7 @@ export class SharedHost {
     this.#holder = holder;
   }
 
-  /** `chaos <args>` of a user, in the directory that all share. */
+  /** Runs `chaos <args>` as a user, in the shared directory. */
   chaos(user: HostUser, ...args: readonly string[]): Promise<HostCommandResult> {
     return this.run(user, [process.execPath, `${CHAOS}/dist/cli/main.js`, ...args]);
   }
@@ -110,12 +110,12 @@ export class SharedHost {
     return this.begin(user, argv, environment).ended;
   }
 
-  /** Where a path of it is for this process. */
+  /** Translates a path inside the host to a path that this process can use. */
   path(inside: string): string {
     return `/proc/${String(this.#holder.pid)}/root${inside}`;
   }
 
-  /** In a process group of its own, as from a shell. */
+  /** Starts a command in a new process group, as a shell would. */
   begin(
     user: HostUser,
     argv: readonly string[],

@@ -10,7 +10,7 @@ import {
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const UP = ['full', 'established', 'up'];
-/** A signal, the lines of BIRD's own log that witness it, and its resolution in ms. */
+/** Each entry has a signal, the lines in BIRD's log file that it is compared with, and its resolution in ms. */
 const REFERENCE_LOG_LINES = [
   ['four.state["b1","b2"]', 'four: Neighbor 10.255.0.2 .* to (\\S+)', 20],
   ['four.state["b1","f3"]', 'four: Neighbor 10.255.0.3 .* to (\\S+)', 20],

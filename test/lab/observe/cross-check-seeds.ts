@@ -1,6 +1,9 @@
 const first = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 
-/** Seeds of the runs in which an observer is held against a witness: one, or as many as CHAOS_TEST_SEEDS says. */
+/**
+ * The seeds of the runs that compare an observer with an independent reference. CHAOS_TEST_SEEDS sets their number
+ * (default 1).
+ */
 export const crossCheckSeeds = Array.from(
   { length: Number(process.env['CHAOS_TEST_SEEDS'] ?? 1) },
   (_, i) => first + i,

@@ -6,7 +6,10 @@ import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const UP = { ospf: 'full', ospf6: 'full', isis: 'up', bgp: 'established', bfd: 'up' };
 
-/** What `log-adjacency-changes` and `log-neighbor-changes` write to a daemon's log file. No observer reads these lines. */
+/**
+ * The lines that `log-adjacency-changes` and `log-neighbor-changes` write to a daemon's log file. No observer reads
+ * these lines.
+ */
 const NEW_STATE = {
   ospf: /AdjChg: Nbr 10\..* -> (\S+)/,
   ospf6: /AdjChg: Nbr 10\..* -> (\S+)/,
@@ -17,7 +20,7 @@ const NEW_STATE = {
 const getTransitions = (states, wasUp) =>
   states.filter(({ isUp }, i) => isUp !== (states[i - 1]?.isUp ?? wasUp));
 
-/** On the wall clock. */
+/** Returns the transitions in a daemon's log file, in wall-clock time. */
 function readLoggedTransitions(run, node, protocol) {
   const states = run.lines(`logs/${node}/${protocol}d.log`).flatMap((line) => {
     const [, state] = NEW_STATE[protocol].exec(line) ?? [];
@@ -31,7 +34,7 @@ function readLoggedTransitions(run, node, protocol) {
   return getTransitions(states, false);
 }
 
-/** The state that a router puts into its own BFD packets. */
+/** Returns the transitions of the state that a router sends in its BFD packets. */
 function readSentBfdTransitions(frames, node) {
   const outbound = frames.filter(
     (each) => each.protocol === 'bfd' && each.end === `${node}:eth1` && !each.isInbound,
@@ -42,7 +45,10 @@ function readSentBfdTransitions(frames, node) {
   );
 }
 
-/** The wall clock at ready, without an observer: the black hole of 2 s to 12 s ends OSPFv3 4 s after the last hello. */
+/**
+ * Computes the wall-clock time at ready without using an observer. The black hole from 2 s to 12 s ends the OSPFv3
+ * adjacency 4 s after the last hello.
+ */
 function wallClockAtReady(run, frames) {
   const hello = frames.findLast(
     ({ protocol, end, isInbound, listsNeighbor, at }) =>
@@ -51,7 +57,7 @@ function wallClockAtReady(run, frames) {
   return readLoggedTransitions(run, 'r1', 'ospf6').find(({ isUp }) => !isUp).at - (hello.at + 4);
 }
 
-/** Between two readings, bgpd's own counters grew by the number of observed edges. */
+/** Asserts that bgpd's counters grew by the number of observed transitions between two readings. */
 function assertCounted(observed, run, node) {
   const [first, last] = ['first', 'last'].map((which) => {
     const { output, from, to } = run.events.find(
@@ -76,7 +82,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
       const run = new FrrScenarioRun('flapping.yml', seed, path());
       const frames = run.frames('ospf || isis.hello || tcp.port == 179 || bfd');
       const readyAt = wallClockAtReady(run, frames);
-      // sessions end when the lab is taken down, less than a millisecond after that
+      // Sessions end when the lab is stopped, less than a millisecond after this event.
       const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION;
       const isInRun = ({ at }) => at > 0 && at < endAt;
       for (const [protocol, up] of Object.entries(UP)) {

@@ -57,7 +57,7 @@ describe('FRR observers', function () {
               each.at < HEALED,
           );
           const loss = lossAfter(HOLE, node, protocol, link);
-          // poll(2) may sleep 0.1 % too long, and these daemons are woken every 10 s
+          // poll(2) may sleep 0.1% too long, and these daemons wake up every 10 s.
           assertNear(loss.at - last.at, seconds, RESOLUTION + 0.01);
           assert.match(loss.what, reasonPattern);
           const { timers } = run.events.find(
@@ -105,7 +105,7 @@ describe('FRR observers', function () {
             .flat()
             .map(({ name }) => name)
             .filter((name) => !timersEvent.timers.some((timer) => timer.name === name));
-          // IS-IS has one only with spf-delay-ietf
+          // IS-IS has an SPF delay only with spf-delay-ietf.
           assert.deepEqual(missing, protocol === 'isis' ? ['SPF delay'] : []);
         }
         assert.ok(

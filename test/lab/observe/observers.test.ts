@@ -11,7 +11,7 @@ describe('observers with real daemons', function () {
     const run = await chaosRun(scenario('one-vrid/one-vrid.yml'), '--kernel', 'embedded');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    // the one whose backup hears nothing has two masters, and it alone
+    // Only the group whose backup receives no advertisements has two masters.
     assert.ok(getMeasure(report, 'two-of-inner') > 5);
     assert.equal(getMeasure(report, 'two-of-any'), getMeasure(report, 'two-of-inner'));
     assert.equal(getMeasure(report, 'two-inside'), 0);

@@ -9,7 +9,10 @@ const [PLAIN4, PLAIN6] = [`${ROUTE4} via 10.0.1.2`, `${ROUTE6} via fd00:1::2`];
 const chain = (family, text) => `nft 'add table ${family} t { chain c { ${text}; }; }'`;
 const FLUSH = 'nft flush ruleset';
 
-/** A change on the router, its undo, the destination, and the fate or the construct that the notice must name. */
+/**
+ * Each entry has a change on the router, its undo, the destination, and the expected outcome or the construct that the
+ * notice must name.
+ */
 const CHANGES = [
   ['ip rule add pref 9 fwmark 1 table 7', 'ip rule del pref 9', V4, /routing rule 9 with "fwmark" \(router\)/u],
   ['ip route add blackhole default table 700; ip rule add pref 9 to 192.0.2.0/25 table 700', 'ip rule del pref 9', V4, 'black-hole'],

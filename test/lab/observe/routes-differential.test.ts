@@ -15,7 +15,7 @@ const WITNESS = fileURLToPath(new URL('random-labs/witness.py', import.meta.url)
 const FLOWS = 48;
 const ROUND_S = 5;
 const ROUNDS = 12;
-/** Spanning tree and LACP have settled by then. The witnesses send their first burst one round later. */
+/** Spanning tree and LACP have settled by then. The traffic generators send their first burst one round later. */
 const WITNESS_AT_S = 4;
 /** Each fault starts one second before a burst and lasts for two. The second and the fourth overlap with the next one. */
 const FAULT_ROUNDS = [1, 4, 5, 8, 9];
@@ -80,7 +80,10 @@ function runLabs(labs) {
   }
 }
 
-/** One sample for each burst: the number of packets that arrived, and the fate if it was stable for long enough. */
+/**
+ * Returns one sample per burst: the number of packets that arrived, and the predicted outcome if it was stable for long
+ * enough.
+ */
 function getSamples(run, lab) {
   const findAction = (host) => run.events.find(({ type, step }) => type === 'act' && step === host);
   return lab.hosts.flatMap((host, side) => {
@@ -90,7 +93,7 @@ function getSamples(run, lab) {
       const signal = `fib.fate["${host}","${SERVICES[1 - side][family]}"]`;
       const steps = run.events.filter((event) => event.signal === signal);
       return counts.map((arrived, round) => {
-        // The witness's clock starts after its act does, and stops before its act does.
+        // The generator's clock starts after its action starts, and stops before its action ends.
         const earliestNs = sender.from + (round + 1) * ROUND_S * 1e9;
         const latestNs = sender.to - (ROUNDS - round) * ROUND_S * 1e9;
         const { value = null } = steps.findLast(({ t }) => t <= earliestNs) ?? {};

@@ -5,7 +5,10 @@ import { RunEvents } from '../fault/run-events.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
 const RESOLUTION_NS = 1e6;
-/** A link, an address, the route of an address, a next-hop object: IPv4 routes go with them, unannounced. */
+/**
+ * When a link, an address, an address's route or a nexthop object changes, the kernel removes dependent IPv4 routes
+ * without an event.
+ */
 const SILENT_CAUSE = /^(Deleted )?\d+: |^Deleted (id \d|.* proto kernel)/;
 const MARK = '192.0.2.0/24';
 const sh = (id, atS, line) => ({ id, at: `${atS}s`, act: { as: 'r1', argv: ['sh', '-c', line] } });
@@ -33,7 +36,9 @@ const scenario = {
   recovery: '2s',
 }; // prettier-ignore
 
-/** [prefix, next hops] of a line of `ip route`; undefined for others than plain routes of the main table */
+/**
+ * Parses a line of `ip route` into [prefix, next hops]. Returns undefined unless it is a plain route in the main table.
+ */
 function parseRoute(line) {
   const to = /^(?:Deleted )?([\d.]{7,}\S*|fd\S+) /.exec(line)?.[1];
   if (to === undefined || line.includes(' table ')) return undefined;
@@ -65,7 +70,7 @@ for (const seed of crossCheckSeeds) {
       const lines = [...run.logs.get('r1/cmd').matchAll(/^\[(\S+)\.(\d{6})\] (.*)$/gm)].map(
         ([, second, us, line]) => ({ us: Date.parse(second) * 1e3 + Number(us), line }),
       );
-      // the witness has the wall clock: the mark ties it to that of the lab
+      // `ip monitor` uses the wall clock. The marker route relates it to lab time.
       const markUs = lines.find(({ line }) => line.startsWith(MARK)).us;
       const markNs = changes.find(({ route }) => route[0] === MARK).t;
       assert.ok(act('mark').from <= markNs && markNs <= act('mark').to);
@@ -75,7 +80,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('misses no route that the kernel announces', () => {
-      // the loopbacks of r2 have one route each, so that each announcement is of the best one
+      // Each loopback of r2 has one route, so every announcement is for the best route.
       const announced = monitorEvents.filter(({ route }) =>
         /^(10.0.0.2|fd00::2)\//.test(route?.[0]),
       );
@@ -116,7 +121,7 @@ for (const seed of crossCheckSeeds) {
       );
       assert.ok(samples.length >= 5);
       for (const { output, to } of samples) {
-        // of one prefix the best route comes first
+        // The best route for each prefix comes first.
         const shown = output.split('\n').map(parseRoute).filter(Boolean).reverse();
         assert.deepEqual(new Map([...tableAt(to)].filter(([, hops]) => hops)), new Map(shown));
       }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 
-/** A value of a signal, and from when it holds, in ms of lab time. */
+/** A signal value and its start time, in milliseconds of lab time. */
 interface SignalStep {
   readonly value: unknown;
   readonly ms: number;
@@ -23,15 +23,15 @@ export function valueAt(events: any[], signal: string, seconds: number): unknown
   return getSignalSteps(events, signal).findLast(({ ms }) => ms <= seconds * 1000)?.value;
 }
 
-/** What the nodes' clock showed at lab time 0, by a step `clock` that runs `date +%s%3N`. */
+/** Returns the nodes' wall-clock time at lab time 0. It needs a step `clock` that runs `date +%s%3N`. */
 export function getEpochMs(events: any[]): number {
   const { output, to } = events.find(({ type, step }) => type === 'act' && step === 'clock');
   return Number(output) - to / 1e6;
 }
 
 /**
- * From lab time 0 on, no change is invented and none is missed, and each is on time. Only what lasted less than the resolution
- * may go unseen.
+ * Asserts that from lab time 0 on, the observed changes match the reference and are on time. Only a state that is
+ * shorter than the resolution may be missed.
  */
 export function assertMatchesReference(
   observed: SignalStep[],

@@ -8,19 +8,19 @@ const SCENARIO = fileURLToPath(new URL('tables/tables.yml', import.meta.url));
 const RESOLUTION_MS = 1;
 /** The probes send at 0 ms, and the two clocks could put that event on different sides of the boundary. */
 const FROM_MS = 50;
-/** then a node is stopped, and its witness with it */
+/** After this time a node is stopped, together with its reference monitor. */
 const UNTIL_MS = 26_900;
 const FW_A = '02:00:00:00:00:0a';
 const OWNERS = { [FW_A]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
-/** Of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
+/** Parses the output of `ip -timestamp monitor` and `bridge -timestamp monitor`. */
 function parseMonitorLog(log) {
   return [...log.matchAll(/^Timestamp: (.+) (\d+) usec\n(Deleted )?(.*)/gm)].map(
     ([, date, us, deleted, text]) => ({ ms: Date.parse(`${date} UTC`) + us / 1000, deleted, text }),
   );
 }
 
-/** Of `conntrack -E -o timestamp`. */
+/** Parses the output of `conntrack -E -o timestamp`. */
 function parseConntrackLog(log) {
   const line =
     /^\[([\d.]+)\]\s+\[(\w+)\] \w+ +(\d+) [\d ]*([A-Z_2]*) ?(src=.*?) (?:packets=|\[|src=)/gm;
@@ -32,7 +32,7 @@ function parseConntrackLog(log) {
   }));
 }
 
-/** The value that `read` gives after each line. */
+/** Returns the value of `read` after each line. */
 function replay(lines, read) {
   return lines.map((line) => ({ ms: line.ms, value: read(line) }));
 }
@@ -59,7 +59,10 @@ for (const seed of crossCheckSeeds) {
         marked.ms - getSignalSteps(events, 'mark.holders').find(({ value }) => value === 1).ms;
     });
 
-    /** One for one, however brief: both hear every event of one kernel table, in one order. */
+    /**
+     * Asserts that every change matches, however brief. Both sides receive all events of one kernel table in the same
+     * order.
+     */
     function assertSame(signal, reference) {
       const observedChanges = getChanges(getSignalSteps(events, signal));
       const referenceChanges = getChanges(

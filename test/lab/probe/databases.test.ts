@@ -18,7 +18,7 @@ describe('ledger databases with the warp clock', function () {
       .map((line) => JSON.parse(line) as LedgerRequestEvent);
   });
 
-  /** What the client was told of writes from one second to another, each answer once. */
+  /** Returns the distinct outcomes of the writes in a time range. */
   const writeOutcomes = (ledger: string, fromS: number, toS: number): readonly string[] => {
     const writes = requests.filter(({ ledger: requestLedger, does, since }) => requestLedger === ledger && does !== 'read' && since >= fromS * 1e9 && since < toS * 1e9); // prettier-ignore
     return [...new Set(writes.map(({ told, problem }) => `${told} ${problem ?? ''}`.trim()))];

@@ -9,7 +9,7 @@ describe('DNS failover with gdnsd', function () {
   const directory = useTempDirectory();
 
   it('moves clients gradually over their cache time, and never moves clients that resolve only once', async () => {
-    // a run writes the versions of its packages beside the lab
+    // Use a copy, because a run writes a package lock file next to the lab.
     for (const path of ['labs/dns-sites', 'scenarios/dns-failover.yml']) {
       cpSync(new URL(`../../../${path}`, import.meta.url), join(directory.path(), path), {
         recursive: true,
@@ -24,7 +24,8 @@ describe('DNS failover with gdnsd', function () {
     );
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    // the third failed check, 5 s apart, times out after 2 s; gdnsd takes up to 1 s more, and clients ask every second
+    // Checks are 5 s apart, and the third failed one times out after 2 s. Then gdnsd takes up to 1 s, and clients query
+    // every second.
     const detectedS = getMeasure(report, 'detected');
     assert.ok(detectedS >= 12 && detectedS <= 19.1, String(detectedS));
     for (const [clients, keptS] of [

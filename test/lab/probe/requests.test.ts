@@ -17,7 +17,7 @@ describe('request probes with the warp clock', function () {
 
   it('fail while the link is cut, and open new connections right after it recovers', () => {
     const report = onlyReport(run);
-    // to the request before and the one after
+    // The tolerance is one request interval at each end.
     assert.ok(Math.abs(getMeasure(report, 'web-outage') - 5) <= 0.2);
     assert.ok(getMeasure(report, 'redis-failed') >= 24);
   });

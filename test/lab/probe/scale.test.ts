@@ -18,7 +18,7 @@ describe('200 probes at 100/s and one at 10,000/s', function () {
   it('lose exactly the packets that are sent during a cut', async () => {
     const nodes = { left: host('10.0.0.1'), right: host('10.0.0.2') };
     const links = [{ endpoints: ['left:eth1', 'right:eth1'] }];
-    // some of these names hash to one port
+    // Some of these names hash to the same port.
     const ids = Array.from({ length: 200 }, (_, k) => `users-${k}`);
     const probes = {
       fast: flow('10000/s'),

@@ -1,6 +1,6 @@
 import type { ChaosRunResult } from '../run/chaos-run.ts';
 
-/** The values that a signal took in the first run, each with the second from which it held. */
+/** Returns the values of a signal in the first run, each with its start time in seconds. */
 export function readSignalChanges(
   run: ChaosRunResult,
   signal: string,

@@ -23,7 +23,7 @@ import { lab as topology } from '../../unit/observe/two-site-lab.ts';
 const IP = '/sbin/ip';
 const NODES = ['r1', 'r2'] as const;
 
-/** Needs root: two namespaces with two links between them, named as the test lab's routers. */
+/** Two namespaces with two links between them, named like the routers of the test lab. Needs root. */
 class TwoRouters {
   readonly lab: StartedLab;
   readonly #fds = new Map<string, NamespaceFds>();
@@ -65,12 +65,12 @@ class TwoRouters {
   }
 }
 
-/** To an address, from whichever the route gives. */
+/** Returns a path to an address. The route selects the source address. */
 const pathTo = (address: string, port = 0) => ({ target: toSocketAddress(address), port });
 
 const receiver = new DatagramReceiver({ batch: 8, dataBytes: 256, nameBytes: 0 });
 
-/** Everything that the socket has after a while; veth and loop-free paths need microseconds. */
+/** Returns the datagrams that the socket has received after a short wait. A veth pair only needs microseconds. */
 async function receiveAll(fd: number): Promise<readonly { bytes: Buffer; stamped: boolean }[]> {
   await new Promise((resolve) => setTimeout(resolve, 100));
   const count = receiver.receive(fd);
@@ -213,7 +213,7 @@ describe('probe sockets in network namespaces', () => {
     assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.1')), true);
     currentNode = 'r1';
     for (const listener of listeners) listener();
-    // r2 would answer itself
+    // In r2, the source address would be r2's own.
     assert.equal(connectDatagramSocket(socket.fd, pathTo('10.0.12.2')), true);
     assert.equal(getSourceAddress(socket.fd), '10.0.12.1');
     socket.close();
@@ -254,7 +254,7 @@ describe('probe sockets in network namespaces', () => {
   });
 });
 
-/** getsockname(2): struct sockaddr_in */
+/** Reads the local address from the `struct sockaddr_in` of getsockname(2). */
 function getSourceAddress(fd: number): string {
   const address = Buffer.alloc(16);
   const length = Buffer.alloc(4);

@@ -22,7 +22,7 @@ describe('commands with --on', () => {
   const kill = (user, pattern) =>
     process.kill(testbed.processes(user).find(({ line }) => pattern.test(line)).pid, 'SIGKILL');
 
-  /** A run that is ended long before its time, with a file that travels. */
+  /** Prepares a 24-hour run with a bound file, and returns its command line. Tests stop it early. */
   function prepareEndlessRun(clock = 'warp') {
     edit('two-nodes.yml', 'for: 2s', 'for: 24h');
     edit('two-nodes.yml', 'hold: 1s', 'hold: 0s');
@@ -226,7 +226,7 @@ describe('commands with --on', () => {
         assertPassed(await testbed.chaos(commandLine)).err,
         /1 of 2 runs already finished/,
       );
-      // nothing of a whole loop is taken for the result of the next
+      // The results of a finished batch must not count as results of the next one.
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
       assert.equal(await testbed.sh('laptop', 'find loop -name junit.xml'), '');
     });

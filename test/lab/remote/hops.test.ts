@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { resolveHops } from '../../../src/remote/ssh/hops.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-// Needs the OpenSSH client, which only `./setup --tests` installs.
-// `ssh -G` only evaluates the configuration. It connects to nothing.
+// These tests need the OpenSSH client, which only `./setup --tests` installs. `ssh -G` only evaluates the
+// configuration, and does not connect.
 describe('SSH destinations', () => {
   const directory = useTempDirectory();
 

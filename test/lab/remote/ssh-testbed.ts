@@ -32,18 +32,18 @@ Host *
 `;
 
 /**
- * A laptop's user, and real sshds on the loopback of a network that has nothing else. Their users `lab` and `new` can read
- * nothing of the laptop's.
+ * A client user, `laptop`, and real SSH servers on the loopback interface of an isolated network. The server users
+ * `lab` and `new` cannot read the client's files.
  */
 export class SshTestbed {
   readonly #host: SharedHost;
   readonly #users: Record<string, HostUser>;
   readonly #daemons: Record<string, HostProcess> = {};
-  /** where commands of the laptop are run */
+  /** The working directory of the client's commands. */
   directory = '/srv/laptop';
 
   static async start(): Promise<SshTestbed> {
-    // far above the users of a machine and their sub-ids, and of no other rack
+    // These IDs are far above real users and their subordinate UIDs, and unique to this testbed.
     const firstId = 2_100_000_000 + 3 * process.pid;
     const users = ['laptop', 'lab', 'new'].map((name, at) => ({
       name,
@@ -75,7 +75,7 @@ export class SshTestbed {
     let known = '';
     for (const [name, port] of Object.entries(PORTS)) {
       await this.#startDaemon(name, port);
-      // not the kind of key that clients like best
+      // Record a key type that clients do not prefer.
       known += `${port === 22 ? '127.0.0.1' : `[127.0.0.1]:${port}`} ${this.read(`/srv/${name}-ecdsa.pub`)}`;
     }
     this.write('/srv/laptop/.ssh/known_hosts', known);
@@ -109,7 +109,9 @@ export class SshTestbed {
     await this.#daemons[name].says(/listening/);
   }
 
-  /** A script of a user, which has to succeed; gives its output. That of the laptop runs where its commands do. */
+  /**
+   * Runs a script as a user, asserts that it succeeds, and returns its output. Scripts of `laptop` run in `directory`.
+   */
   async sh(user: string, script: string): Promise<string> {
     const at = user === 'laptop' ? this.directory : '/';
     return assertPassed(
@@ -117,7 +119,7 @@ export class SshTestbed {
     ).out;
   }
 
-  /** A script of root among the mounts of one sshd. */
+  /** Runs a script as root in the mount namespace of one SSH server. */
   onHost(name: keyof typeof PORTS, script: string): Promise<string> {
     return this.sh(
       'root',
@@ -125,12 +127,12 @@ export class SshTestbed {
     );
   }
 
-  /** `chaos WORDS` on the laptop, as a shell reads them. */
+  /** Starts chaos as the client user. A shell parses the arguments. */
   begin(commandLine: string, environment = {}): HostProcess {
     return this.beginProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
   }
 
-  /** The same in a terminal: keys go to its standard input. */
+  /** Like `begin`, but in a terminal. Write keystrokes to its standard input. */
   inTerminal(commandLine: string): HostProcess {
     return this.beginProgram(
       `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,
@@ -165,7 +167,7 @@ export class SshTestbed {
     return existsSync(this.path(path)) ? readdirSync(this.path(path)).sort() : [];
   }
 
-  /** A file of the laptop's user. */
+  /** Writes a file that belongs to the client user. */
   write(path: string, text: string, mode = 0o644) {
     writeFileSync(this.path(path), text, { mode });
     chownSync(this.path(path), this.#users.laptop.id, this.#users.laptop.id);
@@ -181,7 +183,9 @@ export class SshTestbed {
       .filter(({ line }) => line !== '');
   }
 
-  /** Of either side. sshd's own process stays as long as TCP believes in a connection. */
+  /**
+   * Lists leftover processes and files on both sides. It ignores sshd, which stays until TCP gives up the connection.
+   */
   listLeftovers(user = 'lab'): string[] {
     return [
       ...[user, 'laptop']
@@ -197,7 +201,7 @@ export class SshTestbed {
     await retryUntilPassing(() => assert.deepEqual(this.listLeftovers(user), []));
   }
 
-  /** Every packet is dropped, and nobody is told. */
+  /** Silently drops every packet. */
   cut() {
     return this.sh(
       'root',
@@ -205,7 +209,7 @@ export class SshTestbed {
     );
   }
 
-  /** As it was at first, with a new directory that has the files of `chaos init`. */
+  /** Restores the initial state, with a new working directory that has the files of `chaos init`. */
   async reset() {
     this.#endProcesses();
     this.directory = '/srv/laptop';
@@ -225,7 +229,7 @@ export class SshTestbed {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
-        // it has ended with another
+        // The process has already exited.
       }
     }
   }
@@ -245,7 +249,7 @@ export function findTestbedProblem(): string | undefined {
     : 'a lab host needs root, sshd and the embedded kernel: ./setup --tests';
 }
 
-/** In a suite: one rack, reset for each test, which are skipped where none can be had. */
+/** Sets up one testbed for a suite, and resets it before each test. Skips the suite if no testbed is available. */
 export function withSshTestbed(onReady: (testbed: SshTestbed) => void) {
   let testbed: SshTestbed;
   before(async function () {
@@ -273,7 +277,7 @@ export function assertFailed(
   for (const pattern of patterns) assert.match(err, pattern);
 }
 
-/** Until an assertion holds. The limit is for what hangs. */
+/** Retries an assertion until it passes. The limit only catches hangs. */
 export async function retryUntilPassing(assertion: () => unknown) {
   for (let remaining = 1200; ; remaining--) {
     try {

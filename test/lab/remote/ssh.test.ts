@@ -13,13 +13,13 @@ describe('SSH connection to a lab host', () => {
   let testbed: SshTestbed;
   withSshTestbed((created) => (testbed = created));
 
-  /** The user's configuration below these lines. */
+  /** Writes a configuration with these lines, followed by the user's configuration. */
   const configure = (...lines) =>
     testbed.write('config', `${lines.join('\n')}\nMatch all\nInclude ~/.ssh/config\n`);
   const COMMAND = 'validate two-nodes.yml --ssh-config config --on';
   const validate = (host, environment = {}) => testbed.chaos(`${COMMAND} ${host}`, environment);
 
-  /** With an `ssh` that says its configuration, and connects to nobody. */
+  /** Validates with an `ssh` that only prints its configuration, so that only ssh2 can connect. */
   async function validateWithSsh2(host, environment = {}) {
     testbed.write(
       'ssh',
@@ -34,7 +34,7 @@ describe('SSH connection to a lab host', () => {
     return { SSH_ASKPASS: './askpass', SSH_ASKPASS_REQUIRE: 'force' };
   }
 
-  /** The keys that are known for the lab host and the jump host. */
+  /** Sets the known keys of the lab host and the jump host. */
   function writeKnownHosts(labHostKey, jumpKey, ...more) {
     const line = (name, key) =>
       key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`;

@@ -42,7 +42,7 @@ describe('actions and guards on a VRRP pair', function () {
     const tripped = events.find((e) => e.type === 'guard' && e.guard === 'both');
     assert.ok(tripped?.type === 'guard');
     assert.equal(findBoundary('cut', 'end').scheduled, tripped.since + 2e9);
-    // two masters for the two seconds, and until the next advert of either is heard: they are a second apart
+    // There are two masters for two seconds, plus up to one second until the next VRRP advertisement.
     const seconds = getMeasure(report, 'dual-master[cut]');
     assert.ok(seconds >= 2 && seconds < 3.1, `${seconds}`);
   });

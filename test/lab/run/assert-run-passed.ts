@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { countRun } from '../../slow-host.ts';
 
-/** Whether the only thing that made a run inconclusive was a slow host. */
+/** Returns whether a slow host was the only reason for an inconclusive run. */
 function wasHostSlow({ verdict, host }): boolean {
   return (
     host.problems.length === 1 &&
@@ -10,14 +10,15 @@ function wasHostSlow({ verdict, host }): boolean {
 }
 
 /**
- * Asserts that a real-time run did everything that depends on chaos and the lab: every check held, every fault was delivered,
- * and nothing is left. The embedded kernel stops as a whole while it waits for the host's disk, sometimes for a second. The
- * right verdict is then "inconclusive". The suite fails if every such run ends that way (test/slow-host.ts).
+ * Asserts everything about a real-time run that depends on chaos and the lab: all checks passed, all faults had their
+ * effect, and the cleanup succeeded. The whole embedded kernel stops while it waits for the host's disk, sometimes for
+ * a second, and the correct result is then "inconclusive". The suite fails if every such run ends that way
+ * (test/slow-host.ts).
  */
 export function assertRunPassed(report, { code, output }): void {
   const { verdict, dose, clean } = report;
   const wasLate = wasHostSlow(report);
-  // A late edge makes its step shorter or longer.
+  // A late start or end makes a step shorter or longer.
   const problems = dose.problems.filter((text) => !(wasLate && text.includes(' was active for ')));
   assert.deepEqual([verdict.checks, problems, clean.outcome], ['pass', [], 'clean'], output);
   assert.notEqual(dose.outcome, 'unknown', output);

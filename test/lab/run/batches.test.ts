@@ -21,7 +21,7 @@ describe('a batch with a fixed --out directory', function () {
   };
   const startTimes = () => [1, 2].map((seed) => readRun(seed)?.startedAt);
 
-  /** The same command to its end. Gives which seeds have run anew, and JUnit. */
+  /** Runs the command to completion. Returns the seeds that were rerun, and the JUnit report. */
   const runBatch = () => {
     const before = startTimes();
     const { status, stdout, stderr } = spawnSync(process.execPath, argv, {

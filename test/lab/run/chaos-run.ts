@@ -21,18 +21,18 @@ export interface TestReport {
 export interface ChaosRunResult {
   readonly code: number;
   readonly output: string;
-  /** one per run, in order of their directories */
+  /** One report per run, sorted by directory. */
   readonly reports: readonly TestReport[];
-  /** events.ndjson of each, in the same order */
+  /** The events.ndjson of each run, in the same order. */
   readonly logs: readonly string[];
-  /** of a single run: what its daemons wrote, by 'node/service.log' */
+  /** The daemon logs of a single run, keyed by 'node/service.log'. */
   readonly serviceLogs: Readonly<Record<string, string>>;
 }
 
-/** What a run draws and its kernel's random numbers; CHAOS_TEST_SEED=2 is another sample, for which tests hold as well. */
+/** The seed of test runs. Tests must also pass with other values, such as CHAOS_TEST_SEED=2. */
 export const SEED = process.env['CHAOS_TEST_SEED'] ?? '1';
 
-/** The built CLI, as a user calls it; its run directories are read and removed. */
+/** Calls `chaos run` through the built CLI, reads the run directories, and removes them. */
 export async function chaosRun(...args: readonly string[]): Promise<ChaosRunResult> {
   const out = mkdtempSync(join(tmpdir(), 'chaos-test-'));
   try {
@@ -79,16 +79,16 @@ function readServiceLogs(directory: string): Record<string, string> {
 function readRunFiles(directory: string, name: string): readonly string[] {
   const files = readdirSync(directory).includes('report.json')
     ? [join(directory, name)]
-    : // beside the run directories of several runs lies their table, as files
+    : // The table files of a sweep are next to its run directories.
       readdirSync(directory, { withFileTypes: true })
         .filter((entry) => entry.isDirectory())
         .map((entry) => join(directory, entry.name, name))
         .sort();
-  // a run that did not come to its lab has a report, and no events
+  // A run whose lab never started has a report but no events.
   return files.map((file) => (existsSync(file) ? readFileSync(file, 'utf8') : ''));
 }
 
-/** The value of a measure; fails when the run has no such measure or no value for it. */
+/** Returns the value of a measure. Fails if the measure is missing or has no value. */
 export function getMeasure(report: TestReport, name: string): number {
   const value = report.measures.find((m) => m.name === name)?.value;
   assert.ok(

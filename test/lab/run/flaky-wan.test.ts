@@ -14,7 +14,8 @@ describe('flaky-wan on real daemons', function () {
     const report = onlyReport(run);
     assert.match(report.verdict.outcome, /^(pass|fail)$/, run.output);
     assert.equal(run.code, report.verdict.outcome === 'pass' ? 0 : 1);
-    // site b is deaf for 45 s, and its firewall waits for less than four; in bursts it is a matter of luck
+    // Site B receives nothing for 45 s, and its firewall takes over in less than 4 s. The effect of burst loss is
+    // random.
     assert.ok(getMeasure(report, 'dual-master[deaf]') > 41);
   });
 });

@@ -40,7 +40,7 @@ describe('random flaps, multi-fault steps and repetitions', function () {
     const off = gaps.filter((_, i) => i % 2 === 1).map((ns) => ns / 1e6);
     assert.ok(off.every((ms) => ms >= 200 && ms <= 800), off.join(' '));
     assert.equal(new Set(gaps).size, gaps.length);
-    // one step of the clock is 20 us; what the room does takes no time
+    // One clock tick is 20 µs, and changes in the link namespace take no lab time.
     for (const { scheduled, from, to } of changes) {
       assert.ok(from >= scheduled && to - scheduled <= 20e3, `${from - scheduled} ${to - scheduled} ns`);
     }
@@ -60,7 +60,7 @@ describe('random flaps, multi-fault steps and repetitions', function () {
     const [on, off] = [findBoundaries('noisy', 'on'), findBoundaries('noisy', 'off')];
     const activeS = on.reduce((sum, { from }, i) => sum + ((off[i]?.to ?? 0) - from) / 1e9, 0);
     const lostS = getMeasure(report, 'lost[noisy]');
-    // every packet for itself, a hundred a second: one interval a flap at each end
+    // Packets are evaluated individually at 100/s, so allow one interval at each end of a flap.
     assert.ok(Math.abs(lostS - activeS) <= on.length * 0.02, `${lostS} s of ${activeS} s`);
   });
 

@@ -19,7 +19,7 @@ describe('the tests of docs/guides/from-your-tests.md', function () {
     symlinkSync(root, join(project.path(), 'node_modules/chaos-orchestrator'));
     symlinkSync(join(root, 'node_modules/mocha'), join(project.path(), 'node_modules/mocha'));
     symlinkSync('../mocha/bin/mocha.js', join(project.path(), 'node_modules/.bin/mocha'));
-    // As `npm init` writes it: without "type": "module".
+    // This is how `npm init` writes it, without "type": "module".
     writeFileSync(join(project.path(), 'package.json'), '{}');
     assert.equal(chaos(['init', 'scenarios'], project.path()).code, 0);
   });
@@ -53,7 +53,7 @@ describe('the tests of docs/guides/from-your-tests.md', function () {
     writeFileSync(file, strict);
     const { status, stdout } = runExample('node:test');
     assert.equal(status, 1, stdout);
-    // figures are those of a build
+    // Ignore the numbers, which depend on the build.
     const normalize = (text: string) => text.replaceAll(/\d[\d.-]*/g, '#').replaceAll(/^ +/gm, '');
     const documented = /^```\n(FAIL[^]*?)```/m.exec(page)?.[1] ?? 'nothing';
     assert(normalize(stdout).includes(normalize(documented)), stdout);

@@ -3,7 +3,7 @@ import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.t
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-/** What becomes of acknowledged writes, by the daemons' own manuals. */
+/** Checks the durability of acknowledged writes against the daemons' manuals. */
 describe('durability of acknowledged writes', function () {
   this.timeout(900_000);
 
@@ -16,7 +16,7 @@ describe('durability of acknowledged writes', function () {
   it('loses the same PostgreSQL writes in each run with local commits', async () => {
     const report = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.deepEqual(failed(report), ['no acknowledged write is lost'], report.verdict.reason);
-    // the old primary took five a second for as long as it was cut off, and until it was rewound
+    // The old primary accepted five writes per second while it was cut off, until it was rewound.
     assert.ok(getMeasure(report, 'lost') >= 100);
     const again = await run('postgres-two-primaries', '--set', 'commit=local');
     assert.equal(again.digest, report.digest);

@@ -17,7 +17,7 @@ import { findTestGuestDocker } from '../containerlab/find-guest-docker.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const main = join(root, 'dist/cli/main.js');
 
-/** Users of this machine without any rights, no home, no entry in passwd(5); and root, twice in one directory. */
+/** Two unprivileged users without a home or a passwd(5) entry, and root twice in the same directory. */
 const USERS = [65534, 64321, 0, 0] as const;
 
 describe('an ordinary user', function () {
@@ -43,7 +43,7 @@ describe('an ordinary user', function () {
 
   before(function () {
     base = mkdtempSync(join(tmpdir(), 'ordinary-'));
-    // mkdtemp makes it ours alone
+    // The directory from mkdtemp is private by default.
     spawnSync('chmod', ['755', base]);
     const canRun =
       process.getuid?.() === 0 && chaos(USERS[0], 'kernel', 'info').stdout.includes('warp');
@@ -65,7 +65,7 @@ describe('an ordinary user', function () {
       mkdirSync(home, { recursive: true });
       chownSync(home, user, user);
       const out = join(home, 'out');
-      // another path, another comment; git tells only the owner of a checkout about it
+      // Vary the path and a comment. Git only reports the state of a checkout to its owner.
       cpSync(join(root, 'scenarios'), join(home, 'scenarios'), { recursive: true });
       cpSync(join(root, 'labs'), join(home, 'labs'), { recursive: true });
       const scenario = join(home, 'scenarios/two-nodes.yml');
@@ -92,7 +92,7 @@ describe('an ordinary user', function () {
     const exportArguments = ['images', 'export', archive, 'base', 'linux', 'engine'];
     const exported = spawnSync(process.execPath, [main, ...exportArguments], { encoding: 'utf8' });
     assert.equal(exported.status, 0, exported.stderr);
-    // in a mount namespace of this command's own
+    // The script runs in a private mount namespace.
     const script = `
       set -e
       mount -t tmpfs -o mode=755 none /var/cache/chaos/trees

@@ -4,13 +4,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { chaosRun, onlyReport } from './chaos-run.ts';
 
-/** Beside the pair: its programs have a directory of their own for libraries. */
+/** An FRR router is added to the pair, because its programs have a separate library directory. */
 const ROUTER = {
   'ospf-daemons': 'ospfd=yes\n',
   'ospf.conf': 'router ospf\n network 10.0.0.0/24 area 0\n',
 };
 
-/** Without these features glibc takes other functions; names that it does not know change nothing, and are as long. */
+/**
+ * Without these features, glibc selects other functions. `THIS_CPU` has the same length, but uses unknown names that
+ * have no effect.
+ */
 const OTHER_CPU = 'glibc.cpu.hwcaps=-AVX2,-AVX512F,-AVX512VL,-AVX512BW,-BMI2,-ERMS,-FSRM,-RTM';
 const THIS_CPU = OTHER_CPU.replaceAll(/-./g, '-Q');
 
@@ -21,7 +24,7 @@ describe('a keepalived pair and an FRR router', function () {
     for (const path of directories) rmSync(path, { recursive: true, force: true });
   });
 
-  /** The shipped scenario; of its routers' C library it is said what CPU it is to see. */
+  /** Runs the bundled scenario with these glibc tunables in its routers, and returns the event log. */
   async function runWithTunables(tunables: string): Promise<string> {
     const directory = mkdtempSync(join(tmpdir(), 'other-cpu-'));
     directories.push(directory);

@@ -16,7 +16,7 @@ import { SEED } from './chaos-run.ts';
 
 const SCENARIO = resolve('test/lab/run/scenarios/packets.yml');
 
-/** Needs tshark, which reads what chaos wrote: `./setup --tests` installs it. */
+/** These tests read the captures with tshark, which `./setup --tests` installs. */
 describe('frame captures for Wireshark', function () {
   this.timeout(600_000);
   let directory;
@@ -49,7 +49,7 @@ describe('frame captures for Wireshark', function () {
       .slice(0, -1);
   }
 
-  /** By the kernel's counters. */
+  /** Returns the number of frames that a step affected, according to the kernel's counters. */
   function countHits(step, run = 'run') {
     const hit = readFileSync(at(`${run}/events.ndjson`), 'utf8')
       .trim()
@@ -67,7 +67,7 @@ describe('frame captures for Wireshark', function () {
       'frame.packet_flags_direction',
       run,
     );
-    // sent, not received
+    // Direction 2 is outbound: the frame was sent but not received.
     assert.deepEqual(found.map(Number), Array(countHits(step, run)).fill(2));
   }
 
@@ -134,7 +134,7 @@ describe('frame captures for Wireshark', function () {
     assert.match(chaos(64, 'pcap', 'cut'), /frames\.bin is corrupt/u);
   });
 
-  /** `script` has the command as "$@". */
+  /** Runs a shell script in which "$@" is the chaos command. */
   function inShell(script, ...before) {
     const [program, ...argv] = [
       ...before,

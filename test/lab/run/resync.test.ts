@@ -3,7 +3,9 @@ import { chaosRun, getMeasure, onlyReport, type TestReport } from './chaos-run.t
 
 const OUTAGE_CHECK = 'outage at site B during the resync is at most 5 s';
 
-/** A member is sent what it missed as far as the write-set cache reaches back, and else a copy of everything. */
+/**
+ * A member receives only the missed writes if the write-set cache still has them. Otherwise it receives a full copy.
+ */
 describe('a Galera member that was cut off', function () {
   this.timeout(900_000);
 

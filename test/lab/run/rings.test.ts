@@ -4,10 +4,10 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 import { writeRing } from './rings.ts';
 
 const RINGS = Number(process.env['CHAOS_TEST_RINGS'] ?? 3);
-/** in this one and the second after it both ends of a healed cable forward for a moment */
+/** In this ring and the second one after it, both ends of a restored link forward briefly. */
 const FIRST = Number(process.env['CHAOS_TEST_FIRST_RING'] ?? 14);
 
-/** CHAOS_TEST_FIRST_RING=1 CHAOS_TEST_RINGS=100 tries a hundred. */
+/** To test a hundred rings, set CHAOS_TEST_FIRST_RING=1 CHAOS_TEST_RINGS=100. */
 describe('rings of switches whose links are cut and restored', function () {
   this.timeout(RINGS * 300_000);
   const directory = useTempDirectory();
@@ -21,7 +21,7 @@ describe('rings of switches whose links are cut and restored', function () {
       assert.equal(report.verdict.outcome, 'pass', `ring ${seed}\n${run.output}`);
       peakRates.push(getMeasure(report, 'frames'));
     }
-    // spanning tree's own hellos and the probe are a hundred a second
+    // STP hellos and the probe alone make about a hundred frames per second.
     assert.ok(
       Math.max(...peakRates) > 20_000,
       `no ring formed a loop: ${peakRates.join(' ')} frames/s`,

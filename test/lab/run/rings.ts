@@ -4,17 +4,17 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { uniformFloat64 } from './uniform.ts';
 
 /**
- * A ring of 2 to 6 switches with spanning tree and two hosts, links as fast as they are by default, and a few of its
- * cables cut and healed at random: silently (which spanning tree takes for the end of a switch, and forwards at both ends
- * when the cable heals) or with loss of carrier. Gives the scenario's file.
+ * Writes a lab with a ring of 2 to 6 STP switches and two hosts, and a scenario that cuts and restores a few links at
+ * random. A cut is either a carrier loss or silent. STP treats a silent cut as the loss of a switch, so both ends
+ * forward when the link returns. Returns the scenario's path.
  */
 export function writeRing(directory: string, seed: number, rate = '100mbit'): string {
   const generator = xoroshiro128plus(seed);
-  // neighbouring seeds begin alike
+  // Skip the first numbers, which are similar for consecutive seeds.
   for (let n = 0; n < 20; n++) generator.next();
   const randomBelow = (n: number): number => Math.floor(uniformFloat64(generator) * n);
   const size = 2 + randomBelow(5);
-  // hundredths of a second: as Linux has them, or the quickest that 802.1D allows
+  // The timers are in hundredths of a second: the Linux defaults, or the minimum values of 802.1D.
   const [hello, maxAge, delay] =
     randomBelow(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
   const switches = Array.from({ length: size }, (_, i) => `sw${i + 1}`);
@@ -47,7 +47,7 @@ export function writeRing(directory: string, seed: number, rate = '100mbit'): st
     const at = n === 0 ? '1s' : `cut${n - 1} + ${1 + randomBelow(40)}s`;
     const timing = n === 0 ? `at: ${at}` : `after: ${at}`;
     const cable = `${switches[randomBelow(size)]}:eth1`;
-    // every other one is long enough for both ends to forward
+    // Half of the cuts are long enough for both ends to start forwarding.
     const forS =
       randomBelow(2) === 0 ? 1 + randomBelow(60) : (maxAge + 2 * delay) / 100 + 1 + randomBelow(10);
     return `  - { id: cut${n}, ${timing}, for: ${forS}s, ${fault}: { link: '${cable}' } }`;

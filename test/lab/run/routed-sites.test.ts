@@ -21,7 +21,7 @@ function assertMeasures(
   }
 }
 
-/** What docs/findings says of these scenarios, as far as it does not depend on luck. */
+/** Checks the results in docs/findings that do not depend on the seed. */
 describe('routing between sites, compared with a stretched VLAN', function () {
   this.timeout(600_000);
 
@@ -52,7 +52,7 @@ describe('routing between sites, compared with a stretched VLAN', function () {
   });
 
   it('a health check withdraws the route of a hung server, and of a healthy server under loss', async () => {
-    // at this loss three checks in four fail at the handshake
+    // At this loss rate, three of four checks fail in the handshake.
     assertMeasures(await passingRun('route-health-injection', 'loss=50%', 'lasting=12s'), {
       'unchecked-outage[hang]': [9, 12.1],
       'eager-outage[hang]': [0.4, 3],

@@ -9,7 +9,7 @@ import { useTempDirectory } from '../../scratch.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** What a program prints that runs a scenario: nothing but what it says itself. */
+/** Runs a scenario through the library in a child process, and returns the process's output. */
 async function runInChildProcess(
   options: string,
 ): Promise<readonly [stdout: string, stderr: string]> {
@@ -29,7 +29,7 @@ async function runInChildProcess(
     console.log(JSON.stringify({ ...result, ...found }));`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: root });
   const output = Promise.all([text(child.stdout), text(child.stderr)]);
-  // it ends by itself
+  // The process must exit without being killed.
   await once(child, 'close');
   return output;
 }
@@ -56,7 +56,7 @@ describe('the library function run()', function () {
 
   it('stops cleanly on an AbortSignal', async () => {
     const out = JSON.stringify(join(directory.path(), 'run'));
-    // told where it runs, it begins
+    // The run starts right after it logs its kernel and clock.
     const log = `(line) => line.includes('real time') && setTimeout(() => ended.abort(), 3000)`;
     const options = `{ out: ${out}, kernel: 'embedded', clock: 'real', signal: ended.signal, log: ${log} }`;
     const [stdout, stderr] = await runInChildProcess(options);

@@ -3,7 +3,7 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-/** Experiments 5 and 6: what docs/findings says of them, as far as it does not depend on luck. */
+/** Checks the results of experiments 5 and 6 in docs/findings that do not depend on the seed. */
 describe('a broadcast storm on real bridges and daemons', function () {
   this.timeout(600_000);
 
@@ -13,7 +13,7 @@ describe('a broadcast storm on real bridges and daemons', function () {
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.ok(getMeasure(report, 'not-served[storm]') > 30, 'users');
     assert.ok(getMeasure(report, 'amplification[storm]') < 1.5, 'there should be no loop');
-    // each of ten frames passes a segment hundreds of times a second
+    // Each of the ten frames crosses a segment hundreds of times per second.
     assert.ok(getMeasure(report, 'amplification[deaf]') > 500, 'a loop');
   });
 
@@ -21,7 +21,7 @@ describe('a broadcast storm on real bridges and daemons', function () {
     const open = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'dci=500kbit', ...WARP);
     const report = onlyReport(open);
     assert.equal(report.verdict.outcome, 'pass', open.output);
-    // 150 bytes in the tunnel: 417 a second, and a burst more after one in which the underlay was down
+    // A tunneled frame has 150 bytes, which allows 417 per second, plus a burst after the underlay was down.
     const crossing = getMeasure(report, 'storm-at-site-b');
     assert.ok(crossing > 400 && crossing < 500, String(crossing));
     assert.ok(
@@ -29,7 +29,7 @@ describe('a broadcast storm on real bridges and daemons', function () {
       'users between the sites should see an outage',
     );
     assert.ok(getMeasure(report, 'underlay-downs') > 0, 'the underlay should fail');
-    // of what a link at twelve times its rate takes, three adverts in a row are soon not a part
+    // At twelve times the link rate, three consecutive VRRP advertisements are soon lost.
     assert.ok(getMeasure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
     const shut = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'control=100', ...WARP);
     const controlled = onlyReport(shut);

@@ -4,17 +4,18 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 const HELLO_S = 2;
 const MAX_AGE_S = 20;
 const FORWARD_DELAY_S = 15;
-/** the kernel's timer wheel rounds up: 1500 ticks by at most 64 */
+/** The kernel's timer wheel rounds 1500 ticks up by at most 64. */
 const TIMER_LATE_S = 0.64;
-/** one of two ends that lose their carrier at once may be told a second later (linkwatch) */
+/** When two ends lose their carrier together, one may be notified a second later (linkwatch). */
 const CARRIER_LATE_S = 1;
 /** A packet that waits in its sender's ARP queue until the port forwards still counts if it arrives within this time. */
 const PROBE_TIMEOUT_S = 1;
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
 /**
- * A ring of three switches with one blocked port; the link from the root to the switch that has it is cut. Times of
- * port states are exact in the warp clock; what may vary is where in a hello interval the cut falls. IEEE 802.1D-1998 8.10.
+ * A ring of three switches has one blocked port, and the link from the root to that port's switch is cut. With the warp
+ * clock, port state times are exact. Only the position of the cut within a hello interval varies. See IEEE 802.1D-1998,
+ * section 8.10.
  */
 describe('a cut in a ring of STP switches', function () {
   this.timeout(600_000);

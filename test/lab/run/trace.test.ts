@@ -46,7 +46,10 @@ describe("a trace fault on a link", function () {
     }
   });
 
-  /** What rows ask of packets that are sent evenly in a second from then on: it lies in two of them. */
+  /**
+   * Returns the configured value for packets that are sent evenly during the second from `sinceS`, which spans two
+   * rows.
+   */
   function configured(sinceS: number, column: 'delayNs' | 'jitterNs'): number {
     const first = Math.floor(sinceS) - START_S;
     const valueInRow = (k: number): number => rows[k % rows.length]?.[column] ?? 0;
@@ -63,8 +66,8 @@ describe("a trace fault on a link", function () {
     for (const { since, delayMeanNs, received } of seconds) {
       const jitterNs = configured(since / 1e9, 'jitterNs');
       const errorNs = (delayMeanNs ?? NaN) - configured(since / 1e9, 'delayNs');
-      // uniform: of one packet jitter / sqrt 3, and within a row the delay is that of the row. Frames that stay in order
-      // wait for those before them, so the mean is higher, but none waits for longer than its jitter
+      // Jitter is uniform, so one packet has a standard deviation of jitter / sqrt(3). Frames stay in order and wait
+      // for earlier ones, which raises the mean, but by no more than the jitter.
       const spread = 5 * (jitterNs / Math.sqrt(3 * received)) + 1e6;
       assert.ok(errorNs > -spread && errorNs < jitterNs, `${String(since)}: ${String(errorNs)}`);
     }

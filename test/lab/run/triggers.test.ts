@@ -3,14 +3,14 @@ import type { RunEvent } from '../../../src/events/events.ts';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const S = 1e9;
-/** three adverts and (256 - 100) / 256 of one: RFC 5798 6.1, priority 100 */
+/** Three advertisement intervals plus the skew time for priority 100 (RFC 5798, section 6.1). */
 const MASTER_DOWN_S = 3 + 156 / 256;
 const SCENARIO = 'test/lab/run/scenarios/triggers.yml';
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
 type EventOfType<T extends RunEvent['type']> = Extract<RunEvent, { type: T }>;
 
-/** Steps that signals time, on a VRRP pair: their moments are those of the signals, to the nanosecond. */
+/** Signals of a VRRP pair trigger these steps. The step times match the signal times to the nanosecond. */
 describe('triggered steps', function () {
   this.timeout(600_000);
   let events: readonly RunEvent[] = [];
@@ -40,7 +40,7 @@ describe('triggered steps', function () {
   it('start after the hold time, counted from the signal change', () => {
     const tookOverNs = masterAt('r2', 10 * S);
     const downS = (tookOverNs - findBoundary('first', 'start').from) / S;
-    // the last advert was heard up to a second before, and timers are late by a tick
+    // The last advertisement arrived up to a second earlier, and timers are late by one tick.
     assert.ok(downS > MASTER_DOWN_S - 1.1 && downS < MASTER_DOWN_S + 0.1, `${downS} s`);
     assert.equal(findBoundary('second', 'start').scheduled, tookOverNs + 0.2 * S);
   });
@@ -115,8 +115,8 @@ describe('scenarios/second-failure.yml', function () {
     const report = onlyReport(await chaosRun('scenarios/second-failure.yml', ...WARP));
     assert.equal(report.verdict.outcome, 'pass', report.verdict.reason);
     const blackoutS = getMeasure(report, 'blackout');
-    // 0.2 s, five more, and twice the forward delay, whose timers the kernel's wheel rounds up by at most 0.64 s each;
-    // it hears of a carrier that went and of one that came up to a second late (linkwatch)
+    // The outage is 0.2 s, plus 5 s, plus twice the forward delay. The kernel's timer wheel rounds each delay up by at
+    // most 0.64 s, and both carrier changes may be reported up to a second late (linkwatch).
     assert.ok(blackoutS > 35 && blackoutS < 35.2 + 2 * 0.64 + 2 * 1, `${blackoutS} s`);
   });
 });

@@ -12,21 +12,22 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 /** `npm run test:soak` compares more loss rates with the model. */
 const PERCENTS = (process.env['CHAOS_TEST_LOSS_PERCENTS'] ?? '50').split(',').map(Number);
 const SEEDS = 4;
-/** few long runs: of a short one half the time goes by until it is ready */
+/** Use a few long runs, because a short run spends half of its time getting ready. */
 const LOSSY_S = 3000;
-/** priority 100: (256 - 100) / 256 of an advert, RFC 5798 6.1 */
+/** The skew time for priority 100, in advertisement intervals (RFC 5798, section 6.1). */
 const SKEW_S = 156 / 256;
-/** two-sided, 1 in 100,000: each build of the engine or the kernel draws another sample */
+/** The two-sided z-score for p = 1/100,000. Each build of the engine or the kernel draws a new sample. */
 const Z = 4.42;
 const MODEL_RUNS = 800;
 
 /**
- * How often the backup becomes master in that time, when each frame towards it is lost with probability p. It does
- * so when three adverts in a row are lost: its master-down interval is 3 adverts and a skew of less than one (RFC 5798
- * 6.1). The real master answers the backup's own advert at once with one of its own (keepalived forces an election on
- * a lower priority) and its next one comes an interval later; that one may be lost as well. That is when the backup's
- * next advert comes too, within microseconds: either that one is answered and the interval begins anew, or the timer
- * is first and the answer follows 0.1 ms later. So in each second after the first there are one or two `chances`.
+ * Simulates how often the backup becomes master, if each frame toward it is lost with probability p. It takes over when
+ * three consecutive advertisements are lost, because its master-down interval is three intervals plus a skew of less
+ * than one (RFC 5798, section 6.1).
+ * The real master answers the backup's advertisement immediately, because keepalived forces an election on a lower
+ * priority. That answer may be lost too. One interval later, both routers advertise within microseconds. Either the
+ * master answers the backup and restarts its interval, or its timer fires first and the answer follows 0.1 ms later. So
+ * each second after the first has one or two `chances` to end the episode.
  */
 function simulateEpisodes(p: number, chances: 1 | 2, random: () => number): number {
   const lost = (): boolean => random() < p;
@@ -77,7 +78,7 @@ describe('VRRP under random loss toward the backup', function () {
       assert.equal(new Set(run.reports.map(({ digest }) => digest)).size, SEEDS, run.output);
       const counts = run.reports.map((report) => getMeasure(report, 'episodes'));
       const mean = counts.reduce((a, b) => a + b, 0) / SEEDS;
-      // how often it is one and how often two is decided by microseconds: the truth lies between
+      // Microseconds decide between one and two chances, so the true mean lies between the two models.
       const [lower, upper] = [model(percent / 100, 1), model(percent / 100, 2)];
       const halfWidth = ({ deviation }: typeof lower): number => (Z * deviation) / Math.sqrt(SEEDS);
       const [from, to] = [lower.mean - halfWidth(lower), upper.mean + halfWidth(upper)];

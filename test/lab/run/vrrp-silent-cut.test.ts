@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
-/** Three adverts of 300 ms and a skew, less what has passed of the first: RFC 5798 6.1 */
+/**
+ * Three intervals of 300 ms plus the skew time, minus the elapsed part of the first interval (RFC 5798, section 6.1).
+ */
 const MASTER_DOWN_S = [0.78, 1.09] as const;
 const DEAD_S = 3;
 
@@ -12,7 +14,7 @@ describe('scenarios/vrrp-silent-cut.yml, which needs no embedded kernel', functi
     const run = await chaosRun('scenarios/vrrp-silent-cut.yml', '--kernel', 'host');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    // a host that is busy makes both longer
+    // A busy host makes both values larger.
     assert(getMeasure(report, 'outage') > MASTER_DOWN_S[0] - 0.05, run.output);
     assert(getMeasure(report, 'dual-master') > 0, run.output);
   });
@@ -24,7 +26,7 @@ describe('scenarios/vrrp-silent-cut.yml, which needs no embedded kernel', functi
     const outageS = getMeasure(report, 'outage');
     const [min, max] = MASTER_DOWN_S;
     assert(outageS > min - 0.03 && outageS < max + 0.03, `${outageS} s`);
-    // until the first advert after the link is back
+    // Two masters remain until the first advertisement after the link recovers.
     const dualS = getMeasure(report, 'dual-master');
     assert(dualS > DEAD_S - max - 0.01 && dualS < DEAD_S - min + 0.31, `${dualS} s`);
   });

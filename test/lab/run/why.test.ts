@@ -35,7 +35,7 @@ describe('two masters after a command, a delay and a black hole', function () {
     const { answer, causes, repeat, trials } = JSON.parse(stdout);
     assert.deepEqual([answer, causes, repeat.sameBytes], ['needed', ['trouble#1'], true]);
 
-    // left to its trigger, the step would last a minute where no second master comes
+    // Trials keep the original window. With its trigger, the step would last a minute if no second master appears.
     const { window } = firstCheck(run);
     for (const { directory } of trials.flatMap(({ samples }) => samples)) {
       for (const [boundary, ms] of Object.entries(firstCheck(directory).window)) {

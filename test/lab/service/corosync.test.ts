@@ -50,7 +50,7 @@ describe('three corosync members', function () {
 
   it('reports the state of a paused member as unknown', () => {
     const known = onlyReport(run).measures.find(({ name }) => name === 'known-still')?.value ?? 0;
-    // until the next time that it is asked, every 500 ms, and does not answer
+    // The old state lasts until the next poll, every 500 ms, gets no answer.
     assert.ok(known < 0.6, run.output);
     assert.match(run.logs[0] ?? '', /"signal":"cluster\.role\[\\"b\\"\]","value":null/);
   });

@@ -19,7 +19,7 @@ describe('HAProxy in front of Redis with the warp clock', function () {
 
   const runWithMasterBy = async (masterBy: string): Promise<TestReport> => {
     const scenario = resolvePath('../../../scenarios/redis-behind-haproxy.yml');
-    // on a link that loses frames before it is cut the master may move to the other site
+    // If the link loses frames before it is cut, the master may move to the other site.
     const set = ['--set', `master-by=${masterBy}`, '--set', 'loss=0%'];
     return onlyReport(await chaosRun(scenario, '--kernel', 'embedded', ...set));
   };
@@ -35,7 +35,7 @@ describe('HAProxy in front of Redis with the warp clock', function () {
       ],
     );
     assert.ok(getMeasure(report, 'span-a') > 30_000);
-    // after the heal, of users whose site has the new master
+    // These writes are lost after the link heals, by clients at the site of the new master.
     assert.ok(getMeasure(report, 'lost-b') > 10);
   });
 
@@ -50,7 +50,7 @@ describe('HAProxy as an added package next to keepalived', function () {
   const directory = useTempDirectory();
 
   it('starts, fails over the floating address when killed, and gets a locked version', async () => {
-    // Debian's archive has no old versions, so a lock in this repository would not last
+    // Debian's archive drops old versions, so a committed lock would go stale.
     cpSync(resolvePath('balancers'), directory.path(), { recursive: true });
     const run = await chaosRun(join(directory.path(), 'balancers.yml'), '--kernel', 'embedded');
     assert.equal(onlyReport(run).verdict.outcome, 'pass', run.output);
@@ -60,7 +60,7 @@ describe('HAProxy as an added package next to keepalived', function () {
     const { haproxy } = lock.packages['bookworm-amd64'] ?? {};
     assert.match(haproxy?.version ?? '', /^2\.6\./);
     assert.match(haproxy?.sha256 ?? '', /^[\da-f]{64}$/);
-    // other images stand on the layers below
+    // The build must not modify the lower layers, which other images share.
     const tree = listUsableImages(process.env).find(({ name }) => name === 'keepalived+haproxy');
     const above = tree?.layers.slice(1) ?? [];
     const digests = above.map((digest) => layerDigest(layerDirectory(digest, process.env) ?? ''));

@@ -34,12 +34,15 @@ const main = join(distDirectory(), 'cli/main.js');
 
 const INSTANTS = Number(process.env['CHAOS_TEST_INSTANTS'] ?? 16);
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
-/** So many of them while the run starts, which takes about so long on an idle machine; the others from its first act on. */
+/**
+ * This many kills happen during startup, which takes about `START_MS` on an idle machine. The others happen after the
+ * first change.
+ */
 const STARTUP_INSTANTS = Math.floor(INSTANTS / 4);
 const START_MS = 1000;
-/** Every kind is in force and out of it again after about so long on an idle machine. */
+/** The approximate time to inject and heal every kind once, on an idle machine. */
 const WHOLE_ROUND_MS = 4000;
-/** A limit for what hangs: routing and daemons settle by themselves. */
+/** Only guards against hangs. Routing and daemons settle by themselves. */
 const SETTLE_TIMEOUT_MS = 60_000;
 
 interface Pids {
@@ -48,7 +51,7 @@ interface Pids {
   readonly watchdog: number;
 }
 
-/** A run in a router of FRR that is up before it and after it: a lab that somebody else holds. */
+/** Uses an FRR router in a lab that another process holds, so the router outlives the run. */
 describe('a killed run outside a sandbox', function () {
   this.timeout(INSTANTS * 60_000 + 60_000);
   let machine: IsolatedMachine;
@@ -93,7 +96,7 @@ describe('a killed run outside a sandbox', function () {
   const registry = (): string => machine.innerPath('tmp/chaos-runs-0');
   const registered = (): boolean => existsSync(join(machine.directory, 'tmp/chaos-runs-0'));
 
-  /** what watchdogs and cleanups have said */
+  /** Returns the records of watchdogs and cleanups. */
   function hostLog(): string {
     const path = join(machine.directory, 'run/host.ndjson');
     return existsSync(path) ? readFileSync(path, 'utf8') : 'no host log';
@@ -148,7 +151,7 @@ describe('a killed run outside a sandbox', function () {
     return started;
   }
 
-  /** However slow the machine is: from then on there is something to undo. */
+  /** Waits until there is something to undo, however slow the machine is. */
   async function waitForFirstChange({ child, directory }: StartedRun): Promise<void> {
     const journal = join(directory, 'undo.ndjson');
     while (!existsSync(journal) || statSync(journal).size === 0) {
@@ -209,14 +212,14 @@ describe('a killed run outside a sandbox', function () {
     await end(run);
   });
 
-  /** Nobody is left who could: it is said what would be done, then it is done, and then there is nothing to do. */
+  /** Cleans up after all processes were killed: a dry run, a real run, and a last run that must find nothing. */
   function cleanUp(run: StartedRun, when: string): void {
     while (run.group.members().some((pid) => Object.values(run.pids).includes(pid)));
     const left = cleanup('--dry-run');
     const steps = left.split('\n').filter((line) => line.startsWith('would undo'));
     const text = cleanup();
     const undid = text.split('\n').filter((line) => line.startsWith('undone for'));
-    // an undo step of a file that is in the way of another tells nothing
+    // Some steps print no message, so there may be fewer lines than steps.
     assert(undid.length <= steps.length, `${when}: ${left} ${text}`);
     assert.equal(undid.length > 0, steps.length > 0, `${when}: ${left} ${text}`);
     assert.match(cleanup(), /^nothing to clean up/, when);
@@ -239,7 +242,7 @@ interface StartedRun {
   readonly output: () => string;
 }
 
-/** mocha's: the name is taken by what the node was before */
+/** Calls Mocha's `before`, which a local variable shadows in the suite. */
 function beforeAll(body: Mocha.AsyncFunc): void {
   before(body);
 }
@@ -260,12 +263,12 @@ function killVictims(
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // it has ended with the other one
+      // It has already exited together with another victim.
     }
   }
 }
 
-/** How many steps somebody else than the engine has undone. */
+/** Counts the steps that a process other than the engine has undone. */
 function countExternalUndos(directory: string): number {
   const path = join(directory, 'host.ndjson');
   if (!existsSync(path)) return 0;
@@ -278,7 +281,7 @@ function countExternalUndos(directory: string): number {
   return events.reduce((sum, { what }) => sum + what.length, 0);
 }
 
-/** The first process of the node r1 of the lab that `chaos lab up` holds. */
+/** Returns the PID of r1's init process, in the lab that `chaos lab up` holds. */
 function findRouterPid(holder: number): number {
   const found = descendants(holder, listProcesses()).find(({ pid, command }) => {
     if (command !== 'init') return false;

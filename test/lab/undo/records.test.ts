@@ -20,7 +20,7 @@ import { replayJournal } from '../../../src/undo/replay-journal.ts';
 
 const lab = fileURLToPath(new URL('records/records.clab.yml', import.meta.url));
 
-/** The replica first: it is asked first, and takes no writes. What is left then is asked of the store's own program. */
+/** The replica comes first, so that the cleanup starts with a member that rejects writes. */
 const MEMBERS: Readonly<Record<DatabaseName, readonly string[]>> = {
   postgres: ['pg-b', 'pg-a'],
   redis: ['redis-b', 'redis-a'],
@@ -94,7 +94,7 @@ describe('ledger records in databases that outlive the run', function () {
       socket.destroy();
     };
 
-    /** As the watchdog and `chaos cleanup` do it, by the journal of a run that was killed. */
+    /** Replays the journal of a killed run, as the watchdog and `chaos cleanup` do. */
     const cleanUp = async (ledger: string): Promise<void> => {
       const path = join(directory, `${store}-${ledger}.ndjson`);
       const file = createJournalFile(path);

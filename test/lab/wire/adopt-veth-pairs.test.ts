@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import type { WireEndSpec, WireSpec } from '../../../src/wire/link-namespace.ts';
 import { LinkLab } from './link-lab.ts';
 
-/** Pairs that somebody else made, as containerlab does: the room takes their far ends. Needs root. */
+/** Tests the adoption of veth pairs that another tool created, as containerlab does. Requires root. */
 describe('the link namespace with externally created veth pairs', function () {
   this.timeout(600_000);
   let lab: LinkLab;
@@ -26,7 +26,7 @@ describe('the link namespace with externally created veth pairs', function () {
     ['l2', 'n1:eth2', 'n2:eth2'],
   ];
 
-  /** Each node counts its interfaces for itself: the same index stands for one of every node. */
+  /** Each node numbers its interfaces separately, so the same index occurs in every node. */
   function createExternalPairs(spec: WireSpec): WireSpec {
     const end = (side: WireEndSpec): WireEndSpec => {
       const device = `c${side.node}${side.interface}`;

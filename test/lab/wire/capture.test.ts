@@ -4,7 +4,9 @@ import { CONTROL_TRAFFIC_FILTER, PacketCapture } from '../../../src/linux/packet
 import { arp, ipv4, ipv6 } from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 
-/** Needs root. The kernel keeps one VLAN tag beside the frame, where a packet socket does not see it by itself. */
+/**
+ * Requires root. The kernel strips one VLAN tag from a frame, and a packet socket must restore it from auxiliary data.
+ */
 describe('control frame capture', () => {
   let namespace: SingleWireNamespace;
   let capture: PacketCapture;
@@ -45,7 +47,7 @@ describe('control frame capture', () => {
         drainCapture();
         namespace.send('n1', [frame]);
         const hex = frame.toString('hex');
-        // sent at n1, received at w1a, forwarded to w1b, received at n2
+        // The frame is sent at n1, received at w1a, forwarded to w1b and received at n2.
         assert.deepEqual(drainCapture(), [`out ${hex}`, `in ${hex}`, `out ${hex}`, `in ${hex}`]);
       }
     });

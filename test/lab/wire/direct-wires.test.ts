@@ -4,7 +4,9 @@ import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts
 import { arp, bpdu, ipv4, udp } from './frames.ts';
 import { LinkLab, type VerificationReport } from './link-lab.ts';
 
-/** Links that somebody else has made between two nodes, on the host kernel: what needs no netem. Needs root. */
+/**
+ * Tests externally created links between two nodes on the host kernel, with faults that need no netem. Requires root.
+ */
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 
@@ -36,7 +38,7 @@ describe('direct wires', function () {
     await lab.close();
   });
 
-  /** As containerlab does; a has a root qdisc of its own, both have rules. */
+  /** Connects two nodes as containerlab does. Both get nftables rules, and `b` gets a root qdisc. */
   function connectNodes(a: string, b: string): void {
     const fd = (name: string): string =>
       `/proc/${String(process.pid)}/fd/${String(lab.node(name))}`;
@@ -58,7 +60,7 @@ describe('direct wires', function () {
     return lab.in(node, () => execFileSync(command, args, { encoding: 'utf8', input }));
   }
 
-  /** All of both nodes that somebody could have changed; counters of the kernel apart. */
+  /** Returns the network configuration of both nodes, without counters. */
   function snapshot(): readonly string[] {
     return ['n1', 'n2'].flatMap((node) => [
       runIn(node, 'nft', '-s', 'list', 'ruleset'),
@@ -69,7 +71,7 @@ describe('direct wires', function () {
     ]);
   }
 
-  /** What the faults in force have done, at their end. */
+  /** Ends all active faults and returns their verification reports. */
   async function clearFaults(): Promise<readonly VerificationReport[]> {
     const from = lab.reports.length;
     await lab.edge('healed', []);
@@ -100,7 +102,7 @@ describe('direct wires', function () {
 
   it('drop frames without notifying the sender', async () => {
     await lab.edge('1', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
-    // IP_RECVERR makes the kernel tell of a queue that is full
+    // With IP_RECVERR, the kernel would report a full queue.
     const send = `import socket
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 s.setsockopt(0, 11, 1)
@@ -114,7 +116,7 @@ print([s.sendto(b"x" * 600, ("10.0.0.2", 9)) for _ in range(3)])`;
     const match = { protocol: 'tcp', opens: true } as const;
     await lab.edge('1', [
       { ...AB, kind: 'drop', match, ratio: 1, answer: 'reset' },
-      // the host itself has no say
+      // The cut blocks any reply from the real host.
       { link: 'l1', direction: 'b>a', fault: 'g', kind: 'cut' },
     ]);
     const connect = `import socket
@@ -134,7 +136,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
         `${String(count)} frames ${stage}`,
         (report) => {
           if (report.type !== 'frame' || report.stage !== stage) return undefined;
-          // the neighbour answers
+          // Ignore the neighbor's replies.
           if (report.direction !== 'a>b') return undefined;
           assert.ok(report.tNs > 0 && report.tNs <= lab.linkNamespace.now());
           found.push(Buffer.from(report.bytes));
@@ -181,7 +183,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     ]);
     ping();
     assert.notDeepEqual(snapshot(), untouched);
-    // even without a last edge: the rules end with who made them
+    // No final boundary is needed, because the rules are deleted with their owner.
     await lab.linkNamespace.close();
     assert.deepEqual(snapshot(), untouched);
   });

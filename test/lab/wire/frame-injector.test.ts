@@ -34,7 +34,7 @@ describe('frame injection', function () {
   });
   afterEach(() => lab.close());
 
-  /** what the kernel of a node has counted on an interface */
+  /** Returns the receive counters of a node's interface. */
   function received(node: string, iface: string): { packets: number; bytes: number } {
     const [link] = JSON.parse(lab.ip(node, '-s', '-j', 'link', 'show', iface)) as {
       stats64: { rx: { packets: number; bytes: number } };
@@ -42,7 +42,7 @@ describe('frame injection', function () {
     return link?.stats64.rx ?? { packets: NaN, bytes: NaN };
   }
 
-  /** On for a while at exact times, then off; yields the dose. */
+  /** Activates the effects for exactly `forNs`, and returns the `seen` and `hit` counts. */
   async function storm(
     effects: readonly DesiredEffect[],
     forNs: number,
@@ -74,12 +74,12 @@ describe('frame injection', function () {
     ]);
     await lab.edge('off', []);
     await storm([send()], 100e6);
-    // the first one of the slow half, and 200
+    // The total is 1 frame from the slow phase, then 200, then 100.
     assert.deepEqual(await storm([send()], 50e6), [301, 301]);
   });
 
   it('counts frames that overflow the queue as offered but not accepted', async () => {
-    // 100 bytes and the bucket's burst: a wire of 100 Mbit/s takes 50,000 of them, one of 1 Mbit/s 1250 a second
+    // At 1 Mbit/s, the wire takes 1250 frames of 100 bytes per second, plus the bucket's burst.
     const rate = { ...AB, kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 10 } } as const; // prettier-ignore
     const before = received('n2', 'eth1').packets;
     const [offered, accepted] = await storm([rate, send({ perSecond: 20_000 })], 200e6);
@@ -113,13 +113,13 @@ describe('frame injection', function () {
   });
 
   it('counts a storm in a loop per segment and stops it at the amplification limit', async () => {
-    // n1 and n2 as switches on two wires, without spanning tree
+    // Make n1 and n2 switches with two wires between them and no spanning tree.
     for (const node of ['n1', 'n2']) {
       lab.ip(node, 'link', 'add', 'br0', 'type', 'bridge');
       for (const port of ['eth1', 'eth2']) lab.ip(node, 'link', 'set', port, 'master', 'br0');
       lab.ip(node, 'link', 'set', 'br0', 'up');
     }
-    // slow: each frame goes round for ever
+    // Limit the rate, because each frame loops forever.
     const slow = (['l1', 'l2'] as const).flatMap((link) =>
       (['a>b', 'b>a'] as const).map((direction): DesiredEffect => ({
         link, direction, fault: 'slow', kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 20 },
@@ -132,7 +132,7 @@ describe('frame injection', function () {
     const aborted = await lab.until('abort', (r) => (r.type === 'storm-aborted' ? r : undefined), from); // prettier-ignore
     assert.deepEqual([aborted.fault, aborted.link, aborted.most], ['f', 'l1', 10]);
     assert.ok(aborted.amplification > 10);
-    // nothing goes round any more
+    // No frames are looping anymore.
     const quiet = lab.reports.length;
     const counts = await lab.until(
       'traffic',

@@ -1,4 +1,7 @@
-/** Synthetic Ethernet frames, RFC 791, 8200, 768, 9293, 826; checksums are 0 (nobody on the way looks at them). */
+/**
+ * Builds synthetic Ethernet frames (RFC 791, 8200, 768, 9293 and 826). Checksums are 0, because nothing on the path
+ * verifies them.
+ */
 
 const SOURCE = Buffer.from('02000000000a', 'hex');
 
@@ -16,7 +19,7 @@ export function ether(destination: string, type: number, payload: Buffer): Buffe
   return frame.length >= 60 ? frame : Buffer.concat([frame, Buffer.alloc(60 - frame.length)]);
 }
 
-/** The same frame from another Ethernet address. */
+/** Returns a copy of the frame with another source MAC address. */
 export function withSourceMac(source: string, frame: Buffer): Buffer {
   const other = Buffer.from(frame);
   other.write(source.replaceAll(':', ''), 6, 'hex');
@@ -85,7 +88,7 @@ export function arp(
   return ether(to, 0x0806, Buffer.concat([head, SOURCE, v4(sender), Buffer.alloc(6), v4(target)]));
 }
 
-/** 802.2 LLC, DSAP and SSAP 0x42 */
+/** Builds a BPDU: an 802.2 LLC frame with DSAP and SSAP 0x42. */
 export function bpdu(): Buffer {
   return ether(
     '01:80:c2:00:00:00',
@@ -94,13 +97,13 @@ export function bpdu(): Buffer {
   );
 }
 
-/** OSPF of a version with a packet type; type 1 is hello */
+/** Builds an OSPF packet. Type 1 is a hello. */
 export function ospf(version: 2 | 3, type: number): Buffer {
   const packet = Buffer.concat([Buffer.of(version, type), Buffer.alloc(42)]);
   return version === 2 ? ipv4(89, packet) : ipv6(89, packet);
 }
 
-/** ICMPv6 behind a hop-by-hop header with router alert, as MLD has it (RFC 3810) */
+/** Builds an MLD packet: ICMPv6 after a hop-by-hop header with router alert (RFC 3810). */
 export function mld(type: number): Buffer {
   const hopByHop = Buffer.from('3a00050200000100', 'hex');
   return ipv6(0, Buffer.concat([hopByHop, Buffer.of(type, 0, 0, 0), Buffer.alloc(20)]));

@@ -21,7 +21,7 @@ export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;
 export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
 
-/** a limit for what hangs, not for what a busy machine does slowly */
+/** Generous, so that it catches hangs but not a busy machine. */
 const REPORT_TIMEOUT_MS = 60_000;
 const SOL_SOCKET = 1;
 const SO_TIMESTAMPNS = 35;
@@ -36,7 +36,7 @@ function newNamespace(): NamespaceFds {
   });
 }
 
-/** A room in a namespace of its own, and nodes. Needs root. */
+/** A test lab with a link namespace and nodes. Requires root. */
 export class LinkLab {
   readonly linkNamespace: LinkNamespace;
   readonly reports: LinkNamespaceReport[] = [];
@@ -47,7 +47,7 @@ export class LinkLab {
 
   static async start(options: LinkNamespaceOptions = { sendAhead: false }): Promise<LinkLab> {
     const fds = newNamespace();
-    // the worker's thread is born where this one is
+    // The worker thread inherits this thread's namespace.
     const linkNamespace = inNetns(fds.net, () =>
       startLinkNamespace(process.hrtime.bigint(), options),
     );
@@ -70,7 +70,7 @@ export class LinkLab {
     return fds.net;
   }
 
-  /** The node's namespace goes as soon as nothing else holds it. */
+  /** Releases a node's namespace. The kernel removes it when the last reference is gone. */
   dropNode(name: string): void {
     const fds = this.#nodes.get(name);
     this.#nodes.delete(name);
@@ -91,7 +91,7 @@ export class LinkLab {
     );
   }
 
-  /** n1:eth1 - n2:eth1 and so on */
+  /** Builds a link between two endpoints, such as 'n1' and 'n2:eth2'. The default interface is eth1. */
   spec(link: string, a: string, b: string): WireSpec {
     const end = (node: string, octet: string): WireSpec['a'] => {
       const [name = '', iface = 'eth1'] = node.split(':');
@@ -107,7 +107,7 @@ export class LinkLab {
     };
   }
 
-  /** The first report for which `take` gives something, of those that were there or come. */
+  /** Waits for the first past or future report for which `select` returns a value. */
   async until<T>(
     description: string,
     select: (report: LinkNamespaceReport) => T | undefined,
@@ -132,7 +132,7 @@ export class LinkLab {
     }
   }
 
-  /** What the last report said of an interface. */
+  /** Returns the latest report for an interface. */
   link(node: string, iface = 'eth1'): LinkReport | undefined {
     return this.reports.findLast(
       (report): report is LinkReport =>
@@ -140,7 +140,7 @@ export class LinkLab {
     );
   }
 
-  /** Wait until the kernel has told that the node's end has (or lacks) carrier. */
+  /** Waits until the node's interface is reported with or without carrier. */
   async carrier(node: string, expected: boolean, iface = 'eth1'): Promise<void> {
     const deadline = Date.now() + REPORT_TIMEOUT_MS;
     while (this.link(node, iface)?.carrier !== expected) {
@@ -150,7 +150,7 @@ export class LinkLab {
     }
   }
 
-  /** Bring the room to `wants` now. */
+  /** Applies these effects immediately. */
   async edge(
     id: string,
     effects: Parameters<LinkNamespace['schedule']>[0]['wants'],
@@ -164,7 +164,7 @@ export class LinkLab {
     );
   }
 
-  /** Two sockets for a stream of UDP from one node to the other. */
+  /** Opens the two sockets for a UDP stream between two nodes. */
   udp(from: string, to: string, address: string, port: number): { send: number; receive: number } {
     const receive = this.in(to, () => {
       const fd = libc.socket(2, 2 | 0o2004000, 0);
@@ -182,7 +182,7 @@ export class LinkLab {
     return { send, receive };
   }
 
-  /** Stop a stream and wait for its last report: what is in flight then is not lost, it is just not there yet. */
+  /** Stops a stream and waits for its final report. Packets still in flight are missing from it, but are not lost. */
   async endOfStream(id: string): Promise<void> {
     this.linkNamespace.stopStream(id);
     await this.until(`the end of ${id}`, (report) =>
@@ -190,7 +190,7 @@ export class LinkLab {
     );
   }
 
-  /** One frame out of a node's interface. */
+  /** Sends one frame from a node's interface. */
   sendFrame(node: string, iface: string, frame: Buffer): void {
     const [link] = JSON.parse(this.ip(node, '-j', 'link', 'show', iface)) as { ifindex: number }[];
     const fd = this.in(node, () => openPacketSender(link?.ifindex ?? -1));
@@ -198,7 +198,7 @@ export class LinkLab {
     libc.close(fd);
   }
 
-  /** All that a stream reported: when each was sent, which arrived. */
+  /** Collects a stream's send times and receptions from all reports. */
   stream(id: string): { sent: number[]; received: Map<number, number>; order: number[] } {
     const streamReports = this.reports.filter(
       (r): r is StreamReport => r.type === 'stream' && r.id === id,

@@ -17,13 +17,13 @@ interface StreamResult {
   readonly wrong: number;
   readonly within: number;
   readonly edges: number;
-  /** for statistics: of each packet x (lost) or . (not), and the delays of those that arrived */
+  /** One character per packet: 'x' if it was lost and '.' if it arrived. */
   readonly fates: string;
   readonly delaysNs: readonly number[];
 }
 
 describe('the link namespace with netem in the embedded kernel', function () {
-  // lab time costs little, but the machine may be busy
+  // Lab time is cheap, but the machine may be busy.
   this.timeout(600_000);
   let results: ReadonlyMap<string, unknown>;
   before(async () => {
@@ -81,7 +81,7 @@ describe('the link namespace with netem in the embedded kernel', function () {
       const { delaysNs, lost, reordered } = resultFor(name);
       assert.ok(delaysNs.length >= 10_000);
       assert.deepEqual([lost, reordered], [0, 0]);
-      // what the wire takes without any fault
+      // The wire's latency without any fault.
       const wireNs = resultFor('neutral').medianNs;
       assert.ok(wireNs < 10e3);
       assertDelays(delaysNs, (u) => wireNs + 1e6 + jitterNs * quantile(u));

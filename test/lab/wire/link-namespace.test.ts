@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 import { LinkLab, type BoundaryReport } from './link-lab.ts';
 
-/** The room on the host kernel: everything that needs no netem. Needs root. */
+/** Tests the link namespace on the host kernel, with everything that needs no netem. Requires root. */
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const CUT: DesiredEffect = { ...AB, kind: 'cut' };
@@ -33,7 +33,7 @@ describe('the link namespace', function () {
 
   function startStream(id: string, intervalNs: number): void {
     const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
-    // the first packet must not wait for ARP
+    // The first packet must not wait for ARP.
     const mac = lab.link('n2')?.mac ?? '';
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
     lab.linkNamespace.startStream({
@@ -158,7 +158,7 @@ describe('the link namespace', function () {
     const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
     assert.equal(verification.seen, sent.length);
     assert.equal(verification.hit, sent.length - received.size);
-    // five standard deviations
+    // Allow five standard deviations.
     assert.ok(
       Math.abs(verification.hit / verification.seen - 0.3) <
         5 * Math.sqrt(0.21 / verification.seen),
@@ -199,7 +199,7 @@ describe('the link namespace', function () {
     await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
     addAddresses();
-    // the cut was made while the wire was away, and stands
+    // The cut was applied while the wire was missing, and is still active.
     assert.match(
       lab.in('n1', () => runPing('10.0.0.2')),
       /0 received/,
@@ -215,7 +215,7 @@ describe('the link namespace', function () {
     lab.linkNamespace.setNodeAlive('n2', false);
     lab.dropNode('n2');
     await lab.carrier('n1', false);
-    // the kernel takes a namespace down in its own time, and the pair with it
+    // The kernel removes a namespace and its veth pair asynchronously.
     await waitUntilGone(() => lab.runInLinkNamespace('ip', '-o', 'link').includes('w1b'));
     lab.linkNamespace.setNodeAlive('n2', true);
     await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
@@ -295,13 +295,13 @@ async function waitUntilGone(exists: () => boolean): Promise<void> {
   }
 }
 
-/** Packets that arrived although the wire was cut when they were sent, or the other way round. */
+/** Returns the packets that arrived although the wire was cut when they were sent, or vice versa. */
 function findWrongOutcomes(
   stream: ReturnType<LinkLab['stream']>,
   boundaries: readonly BoundaryReport[],
 ): number[] {
-  // packets and edges come from one thread: only the hop itself can take longer than it takes to come to the next edge,
-  // where a busy kernel leaves it to a thread of its own
+  // One thread sends the packets and applies the boundaries. A busy kernel can defer forwarding to a kernel thread, so
+  // a packet may still be in transit at the next boundary.
   const HOP_NS = 5e6;
   return stream.sent.flatMap((sentNs, sequence) => {
     const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);

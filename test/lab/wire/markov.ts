@@ -1,4 +1,7 @@
-/** A Markov chain that steps once per frame: from each state the probabilities of the next; and whether a frame is lost there. */
+/**
+ * A Markov chain that steps once per frame. It has the transition probabilities from each state, and whether each state
+ * loses the frame.
+ */
 export interface LossChain {
   readonly next: readonly (readonly number[])[];
   readonly lost: readonly boolean[];
@@ -12,7 +15,10 @@ export const bernoulli = (p: number): LossChain => ({
   lost: [false, true],
 });
 
-/** tc-netem(8) `loss gemodel p r 1-h 1-k`: good and bad, passed and lost. It steps first and loses in the new state. */
+/**
+ * Models `loss gemodel p r 1-h 1-k` of tc-netem(8), with a passed and a lost state for both good and bad. It steps
+ * first, then loses according to the new state.
+ */
 export function gilbertElliott(p: number, r: number, lossBad: number, lossGood: number): LossChain {
   const from = (bad: number): readonly number[] => [
     (1 - bad) * (1 - lossGood),
@@ -26,7 +32,10 @@ export function gilbertElliott(p: number, r: number, lossBad: number, lossGood: 
   };
 }
 
-/** tc-netem(8) `loss state`, S. Salsano et al., "Definition of a general and intuitive loss model": states 1 to 4. */
+/**
+ * Models `loss state` of tc-netem(8), with states 1 to 4. See S. Salsano et al., "Definition of a general and intuitive
+ * loss model".
+ */
 export function fourState(parameters: {
   readonly p13: number;
   readonly p31: number;
@@ -66,11 +75,11 @@ const lossProbability = (distribution: readonly number[], { lost }: LossChain): 
     0,
   );
 
-/** The share of frames that is lost, and the standard error of it when `n` frames in a row are looked at. */
+/** Returns the loss ratio, and its standard error over `n` consecutive frames. */
 export function meanAndError(chain: LossChain, n: number): { mean: number; error: number } {
   const steadyState = stationary(chain);
   const mean = lossProbability(steadyState, chain);
-  // the sum of the autocovariance: those that are lost, k steps on
+  // Sum the autocovariances by following the lost states for k steps.
   let now: readonly number[] = steadyState.map((probability, state) =>
     chain.lost[state] === true ? probability : 0,
   );
@@ -82,7 +91,7 @@ export function meanAndError(chain: LossChain, n: number): { mean: number; error
   return { mean, error: Math.sqrt(variance / n) };
 }
 
-/** How long runs of frames are that share a fate: the probabilities of 1, 2, ... frames, as many as matter. */
+/** Returns the probabilities of runs of 1, 2, ... consecutive lost frames, or of passed frames. */
 export function runLengths(chain: LossChain, lost: boolean, maxLength = 400): readonly number[] {
   const inside = (distribution: readonly number[]): number[] =>
     distribution.map((probability, state) => (chain.lost[state] === lost ? probability : 0));

@@ -42,7 +42,7 @@ describe('netem with the encoded options', () => {
     });
     const hitless = rate(1_250_000_000);
     assert.deepEqual(options('neutral'), { gap: 0 });
-    // tc shows whole microseconds, rounded down
+    // The tc output is rounded down to whole microseconds.
     assert.deepEqual(options('delay'), { delay: delay(0.010499), rate: hitless, gap: 0 });
     assert.deepEqual(options('jitter'), { delay: delay(0.02, 0.005), rate: hitless, gap: 0 });
     const gemodel = { p: 0.02, r: 0.25, '1-h': 0.75, '1-k': 0.125 };
@@ -68,7 +68,7 @@ describe('netem with the encoded options', () => {
   });
 
   it('corrupts and reorders the configured fraction of frames', () => {
-    // 96 of a frame's 114 bytes are looked at
+    // Only 96 of a frame's 114 bytes are checked.
     const { damaged, sent } = resultFor('corrupt');
     assert.ok(
       Math.abs(damaged / sent - (0.1 * 96) / 114) < 5 * Math.sqrt(0.08 / sent),

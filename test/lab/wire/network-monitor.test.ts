@@ -10,7 +10,7 @@ import {
 import { NetworkMonitor } from '../../../src/wire/links/network-monitor.ts';
 import type { LinkNamespaceReport } from '../../../src/wire/link-namespace.ts';
 
-/** What the room hears of its nodes when there is more to hear than its socket holds. Needs root. */
+/** Tests recovery from an overflow of the rtnetlink socket. Requires root. */
 
 const createEmptyNamespace = (): NamespaceFds =>
   createNamespaces({ files: false, pid: false }, () => undefined);
@@ -39,7 +39,7 @@ describe('NetworkMonitor', function () {
         now: () => ++now,
         report: (report) => reports.push(report),
         onInterface: () => undefined,
-        // a dozen messages
+        // This holds about a dozen messages.
         bufferBytes: 8192,
       });
     });
@@ -72,7 +72,7 @@ describe('NetworkMonitor', function () {
     if (node !== undefined) inNetns(node.net, () => execFileSync('ip', ['-batch', '-'], { input }));
   }
 
-  /** '+eth1 10.0.0.1/24': what was told of addresses that begin so */
+  /** Returns the reported changes of addresses with this prefix, such as '+eth1 10.0.0.1/24'. */
   function addressChanges(prefix: string): string[] {
     return reports.flatMap((report) => {
       if (report.type !== 'address' || !report.address.startsWith(prefix)) return [];
@@ -108,7 +108,7 @@ describe('NetworkMonitor', function () {
     monitor.drain();
     reports.length = 0;
     closeNamespaces(other);
-    // its id goes with it, in the kernel's own time
+    // The kernel releases the namespace ID asynchronously.
     while (
       inNetns(linkNamespace.net, () => execFileSync('ip', ['netns', 'list-id'])).includes('nsid 2')
     ) {

@@ -33,7 +33,7 @@ const frame4 = (payload: Buffer, protocol: number): Buffer => ipv4(protocol, pay
 const llc = (header: string): Buffer =>
   Buffer.concat([Buffer.from(header, 'hex'), Buffer.alloc(42)]);
 
-/** A frame of each sort, and the protocol classes that it is in. */
+/** Sample frames, each with the protocol classes that it belongs to. */
 const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly ProtocolClass[]])[] = [
   ['BPDU', bpdu(), ['bpdu', 'multicast']],
   ['BPDU of a provider bridge', ether('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
@@ -99,7 +99,10 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['unknown unicast', ether('02:00:00:00:00:0b', 0x88b5, Buffer.alloc(46)), []],
 ]; // prettier-ignore
 
-/** A packet socket leaves tags in the frame where VLAN interfaces have them beside it, so what leaves a node has none here. */
+/**
+ * The tagged cases do not run on a node's egress. A packet socket leaves tags in the frame, unlike a real VLAN
+ * interface.
+ */
 const TAGS = [
   ['untagged', ''],
   ['in a VLAN', '8100000a'],
@@ -115,7 +118,7 @@ function tagged(frame: Buffer, hex: string): Buffer {
 const SYN = 0x02;
 const ACK = 0x10;
 
-/** Where frames come into the room, and where they leave their node: the same frames, the same counters. */
+/** The same frames must give the same counts on link namespace ingress and on node egress. */
 for (const where of ['the room', 'a node'] as const)
   describe(`nft rules in ${where}`, () => {
     let namespace: SingleWireNamespace;
@@ -153,9 +156,9 @@ for (const where of ['the room', 'a node'] as const)
 
     const drop = where === 'a node' ? 'fwd to 2147483647' : 'drop';
 
-    /** Goes from one set of wants to another. */
+    /** Switches the rules from one set of effects to another. */
     function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
-      // names of devices are looked up where the thread is
+      // Device names are resolved in the thread's current namespace.
       namespace.inside(() => {
         rules.change(states(before), states(after));
       });
@@ -195,7 +198,7 @@ for (const where of ['the room', 'a node'] as const)
           const matched = PROTOCOL_CLASSES.filter(
             (protocol) => after.get(protocol) !== before.get(protocol),
           );
-          // two fields of a frame are compared by nft where it has names for them: behind one tag
+          // Matching garp compares two named fields, which nft cannot find behind a second tag.
           const inside = classes.filter((each) => hex.length < 16 || each !== 'garp');
           assert.deepEqual([...matched].sort(), [...inside].sort(), name);
           before = after;
@@ -299,7 +302,7 @@ for (const where of ['the room', 'a node'] as const)
       const [seenC, hitC] = seenAndHit(effects, 'c', 'duplicate');
       const [seenD, hitD] = seenAndHit(effects, 'd', 'duplicate');
       assert.deepEqual([seenA, seenB, seenC, seenD], [n, n - hitA, seenB - hitB, seenB - hitB]);
-      // five standard errors: numgen has no seed of its own
+      // Allow five standard errors, because numgen cannot be seeded.
       const within = (hit: number, seen: number, p: number): void => {
         assert.ok(
           Math.abs(hit / seen - p) < 5 * Math.sqrt((p * (1 - p)) / seen),

@@ -9,7 +9,10 @@ import { SEED } from '../run/chaos-run.ts';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** A program of test/lab/wire/programs in the embedded kernel, warp clock: everything that it said, by name. */
+/**
+ * Runs a program from test/lab/wire/programs in the embedded kernel with the warp clock. Returns its printed values by
+ * name.
+ */
 export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<string, unknown>> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'room-'));
   try {
@@ -23,7 +26,7 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
       bundle: true,
       platform: 'node',
       format: 'esm',
-      // a native module: /chaos/node_modules has it
+      // This native module cannot be bundled. The guest has it in /chaos/node_modules.
       alias: { koffi: '/chaos/node_modules/koffi/index.js' },
       external: ['/chaos/*'],
     });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 import { LinkLab } from './link-lab.ts';
 
-/** Probe packets given to the kernel ahead of their time, on the host's kernel. Needs root, and Linux 6.5. */
+/** Tests probe packets that are submitted ahead of time on the host kernel. Requires root and Linux 6.5. */
 
 const CUT: DesiredEffect = { link: 'l1', direction: 'a>b', fault: 'f', kind: 'cut' };
 
@@ -19,7 +19,7 @@ describe('the link namespace with io_uring send chains', function () {
     await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
     lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
-    // the first packet must not wait for ARP
+    // The first packet must not wait for ARP.
     const mac = lab.link('n2')?.mac ?? '';
     lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', mac, 'dev', 'eth1');
     const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', 7000);
@@ -65,8 +65,8 @@ describe('the link namespace with io_uring send chains', function () {
     await lab.close();
   });
 
-  // The kernel takes its time to give a ring up, and writes to it meanwhile. When the rings were memory of V8's, what the
-  // next worker's start had put there broke: most runs of this ended by SIGSEGV.
+  // The kernel keeps writing to a ring while it closes it. If the ring were in V8's memory, this would corrupt the next
+  // worker and cause a SIGSEGV.
   it('can be closed during a chain and restarted repeatedly', async () => {
     for (let k = 0; k < 25; k++) {
       await start();

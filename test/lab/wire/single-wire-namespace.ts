@@ -8,7 +8,7 @@ import {
 import { libc } from '../../../src/linux/syscall/libc.ts';
 import { baseRuleset } from '../../../src/wire/rules/nft-commands.ts';
 
-/** One wire, both of its node ends and the room in one namespace: n1 = w1a | w1b = n2. Needs root. */
+/** One wire and both of its node ends in a single namespace: n1 = w1a | w1b = n2. Requires root. */
 export class SingleWireNamespace {
   readonly #fds: NamespaceFds;
   readonly #sockets = new Map<string, number>();
@@ -40,7 +40,7 @@ export class SingleWireNamespace {
     return this.#fds.net;
   }
 
-  /** `body` must not call it again: the way out leads home */
+  /** Calls must not be nested, because leaving always returns to the original namespace. */
   inside<T>(body: () => T): T {
     return inNetns(this.#fds.net, body);
   }
@@ -53,7 +53,7 @@ export class SingleWireNamespace {
     this.run('nft', ['-f', '-'], text);
   }
 
-  /** packets of each named counter */
+  /** Returns the packet count of each named counter. */
   counters(): Map<string, number> {
     const listed = JSON.parse(this.run('nft', ['-j', 'list', 'counters'])) as {
       nftables: { counter?: { name: string; packets: number } }[];
@@ -65,7 +65,7 @@ export class SingleWireNamespace {
     );
   }
 
-  /** Send frames out of a node's end. veth hands them over before the call returns, or soon after. */
+  /** Sends frames from a node end. The veth pair delivers them before the call returns, or soon after. */
   send(device: 'n1' | 'n2', frames: readonly Buffer[]): void {
     const fd = this.#sockets.get(device) ?? this.#socket(device);
     for (const frame of frames) libc.send(fd, frame, frame.length, 0);

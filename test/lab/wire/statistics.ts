@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict';
 import { meanAndError, runLengths, type LossChain } from './markov.ts';
 
-/** Two-sided, 2 in a million: each build of the engine or the kernel draws another sample. */
+/** A two-sided significance level of 2 in a million, because each build of the engine or kernel draws a new sample. */
 const Z = 4.75;
-/** of each bin of a chi-square test: the usual rule */
+/** The usual minimum for a chi-square test. */
 const MIN_EXPECTED_PER_BIN = 5;
 
-/** 'x' is a frame that was lost, '.' one that was not: as the chain says, its mean and the lengths of all runs. */
+/**
+ * Checks the loss ratio and the run lengths against the chain. In the string, 'x' is a lost frame and '.' a delivered
+ * one.
+ */
 export function assertLosses(outcomes: string, chain: LossChain): void {
   const { mean, error } = meanAndError(chain, outcomes.length);
   const ratio = outcomes.replaceAll('.', '').length / outcomes.length;
   const text = `${ratio} lost, expected ${mean.toFixed(4)} ± ${(Z * error).toFixed(4)}`;
   assert.ok(Math.abs(ratio - mean) < Z * error, text);
-  // the first run and the last are cut
+  // The first and last runs are incomplete.
   const runs = (outcomes.match(/x+|\.+/g) ?? []).slice(1, -1);
   for (const outcome of ['x', '.']) {
     const lengths = runs.filter((run) => run.startsWith(outcome)).map((run) => run.length);
@@ -20,7 +23,7 @@ export function assertLosses(outcomes: string, chain: LossChain): void {
   }
 }
 
-/** Chi-square of how often 1, 2, ... were seen against their probabilities; rare ones in one bin. */
+/** Runs a chi-square test of the observed values 1, 2, ... against their probabilities. Rare values share a bin. */
 function assertDistribution(
   observed: readonly number[],
   probabilities: readonly number[],
@@ -50,16 +53,16 @@ function assertDistribution(
   );
 }
 
-/** The quantile of 1 in a million of the chi-square distribution (Wilson and Hilferty 1931). */
+/** Returns the chi-square critical value for a significance level of 1 in a million (Wilson and Hilferty 1931). */
 function chiSquareCritical(degreesOfFreedom: number): number {
   const h = 2 / (9 * degreesOfFreedom);
   return degreesOfFreedom * (1 - h + Z * Math.sqrt(h)) ** 3;
 }
 
-/** The most that a measured distribution may be off, of the theoretical mean or quantile. */
+/** The tolerance relative to the theoretical mean or quantile. */
 const MAX_RELATIVE_ERROR = 0.01;
 
-/** Delays as theory has them: mean, and quantiles of 5 to 95 %, within 1 %; Kolmogorov and Smirnov agree. */
+/** Checks that the mean and the 5% to 95% quantiles are within 1% of theory, and runs a Kolmogorov-Smirnov test. */
 export function assertDelays(delays: readonly number[], quantile: (ratio: number) => number): void {
   const sorted = delays.toSorted((a, b) => a - b);
   const n = sorted.length;
@@ -76,34 +79,34 @@ export function assertDelays(delays: readonly number[], quantile: (ratio: number
     const k = Math.floor((percent / 100) * n);
     near(sorted[k] ?? NaN, theory[k] ?? NaN, `${percent} %`);
   }
-  // the largest distance of the two distribution functions, both steps of 1 / n
+  // Find the largest distance between the two distribution functions, which both have steps of 1 / n.
   let below = 0;
   let distance = 0;
   for (const [k, delay] of sorted.entries()) {
     while (below < n && (theory[below] ?? Infinity) <= delay) below++;
     distance = Math.max(distance, Math.abs(below - k) / n);
   }
-  // 2 in a million (Kolmogorov); a step of ours beside it
+  // The Kolmogorov critical value for 2 in a million, plus one step.
   assert.ok(distance < 2.63 / Math.sqrt(n) + 1 / n, `distance ${distance} of ${n}`);
 }
 
-/** netem holds four jitters at most (its table has 16 bits, 8192 are one). */
+/** A netem table spans at most four jitters, because it has 16 bits and 8192 equals one jitter. */
 const clamp = (x: number): number => Math.max(-4, Math.min(32767 / 8192, x));
 
-/** Quantiles with a jitter of 1, as tc-netem(8) means them. */
+/** The quantile functions of tc-netem(8) for a jitter of 1. */
 export const JITTERS = {
   uniform: (u: number): number => 2 * u - 1,
   normal: (u: number): number => clamp(normalQuantile(u)),
-  // iproute2's pareto.c: shape 3, its mean taken off, times 4/3
+  // As in iproute2's pareto.c: shape 3, minus its mean, times 4/3.
   pareto: (u: number): number => clamp((4 / 3) * ((1 - u) ** (-1 / 3) - 1.5)),
-  // paretonormal.c: a quarter of one, three quarters of the other
+  // As in paretonormal.c: one quarter normal and three quarters pareto.
   paretonormal: (u: number): number => JITTERS.normal(u) / 4 + (3 / 4) * JITTERS.pareto(u),
-  /** the sum of two uniform ones */
+  /** The sum of two uniform jitters. */
   triangular: (u: number): number =>
     u < 0.5 ? 2 * Math.sqrt(2 * u) - 2 : 2 - 2 * Math.sqrt(2 - 2 * u),
 } as const;
 
-/** So narrow that 1 % of each quantile are five standard errors of 10,000 packets. */
+/** These jitters are small enough that 1% of each quantile is five standard errors for 10,000 packets. */
 export const JITTERS_NS = {
   uniform: 150e3,
   normal: 75e3,
@@ -112,7 +115,7 @@ export const JITTERS_NS = {
   triangular: 100e3,
 } as const;
 
-/** By bisection of the distribution function: slow, plain, and not the one that makes the tables. */
+/** Uses bisection of the CDF, which is slow but independent of the code that builds the tables. */
 function normalQuantile(u: number): number {
   let [low, high] = [-8, 8];
   for (let k = 0; k < 60; k++) {
@@ -123,7 +126,7 @@ function normalQuantile(u: number): number {
   return (low + high) / 2;
 }
 
-/** Marsaglia 2004: a Taylor series about 0. */
+/** Uses a Taylor series around 0 (Marsaglia 2004). */
 function normalCdf(x: number): number {
   let term = x;
   let sum = x;

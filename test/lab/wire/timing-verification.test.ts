@@ -5,9 +5,9 @@ import { runInEmbeddedKernel } from './run-in-embedded-kernel.ts';
 interface StreamResult {
   readonly doses: readonly VerificationReport[];
   readonly sent: number;
-  /** by the time stamps of the node that received */
+  /** Measured with the receiving node's timestamps. */
   readonly delays: readonly number[];
-  /** frames that the node's interface has counted */
+  /** The frames that the node's interface has counted. */
   readonly arrived: number;
 }
 
@@ -37,7 +37,7 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     return found;
   }
 
-  /** An interval misses one time in a thousand; one that is half as wide again, one in a million. */
+  /** The interval misses one time in a thousand. Widened by half, it misses one time in a million. */
   function assertInInterval({ interval }: VerificationReport, value: number): void {
     const [low, high] = interval ?? [NaN, NaN];
     const off = Math.abs(value - (low + high) / 2);
@@ -48,7 +48,7 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     const { measured, asked, hit } = findReport('delay', 'delay');
     assert.equal(asked, 20e6);
     assert.ok(hit > 200, String(hit));
-    // the warp clock ticks in steps of 20 us
+    // The warp clock ticks in steps of 20 us.
     assert.ok(Math.abs((measured ?? 0) - 20e6) < 40e3, String(measured));
     assert.ok(Math.abs((measured ?? 0) - mean(resultFor('delay').delays)) < 60e3);
   });
@@ -58,13 +58,13 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
     assert.ok(delay.hit > 500, String(delay.hit));
     assertInInterval(delay, 20e6);
     assertInInterval(jitter, 5e6);
-    // 20 ms apart frames hardly hold each other up: the receiver's spread is the jitter
+    // Frames that are 20 ms apart rarely block each other, so the receiver's spread equals the jitter.
     const seen = standardDeviation(resultFor('jitter').delays);
     assert.ok(Math.abs((jitter.measured ?? 0) - seen) < 0.1 * seen, String(seen));
   });
 
   it('corrects for frames that block each other', () => {
-    // the receiver's mean is higher by 5^3 / 600 ms: a frame is no earlier than the one 5 ms before it
+    // The receiver's mean is 5^3 / 600 ms higher, because a frame cannot overtake the one sent 5 ms earlier.
     assert.ok(Math.abs(mean(resultFor('in a crowd').delays) - 20.21e6) < 0.1e6);
     assertInInterval(findReport('in a crowd', 'delay'), 20e6);
     assertInInterval(findReport('in a crowd', 'jitter'), 5e6);

@@ -34,7 +34,7 @@ describe('the archive of an exported run', () => {
   const packed = (sources) => buffer(packArchive(METADATA, sources));
   const small = () => packed([{ name: 'run/run.json', text: 'the original text' }]);
 
-  /** An archive with a valid manifest, followed by any members. */
+  /** Builds an archive with a valid manifest, followed by arbitrary members. */
   const crafted = (members, manifest = {}) => {
     const tar = pack();
     const text = JSON.stringify({ ...METADATA, members: 9, bytes: 999, ...manifest });

@@ -10,10 +10,10 @@ const span = (step, fromMs, toMs) => [
 ];
 const verification = (step, quantity) => ({ type: 'dose', step, quantity, ...at });
 
-/** Comments of frames 'in 5 x' (enters after 5 ms, with the content x) and 'out 7 x'. */
+/** Returns the comments for frames written as 'in 5 x' (enters at 5 ms with content x) or 'out 7 x'. */
 function comments(events, frames, mtu = 1500) {
   const outcomes = new FrameOutcomes(new WireFaultTimeline(events), () => mtu);
-  // what entered shortly before the end may be on its way
+  // Add a late frame, because frames that enter shortly before the end may still be in transit.
   for (const frame of [...frames, 'in 60000 end']) {
     const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;

@@ -6,7 +6,7 @@ import {
   sectionBlock,
 } from '../../../src/capture/pcapng.ts';
 
-/** type, body and options of the blocks in a file, read by the words of the specification */
+/** Parses the type and body of each block, following the specification. */
 function parseBlocks(bytes) {
   const blocks = [];
   for (let at = 0; at < bytes.length;) {

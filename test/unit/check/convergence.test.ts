@@ -9,7 +9,7 @@ import { healthyHostEvents, S } from './make-run.ts';
 function analyze(spec) {
   const { run, events } = makeConvergingRun(spec);
   const convergence = buildConvergenceReport(run.plan, events, createCheckContext(run, events));
-  // the flow at the start and at the end of the cut, then the tables
+  // The flow's values at the start and the end of the cut, then those of the tables.
   const values = evaluateRun(run, events, healthyHostEvents).measures.map(({ value }) => value);
   const [{ flows: [flow], tables: [tables] }] = convergence.events; // prettier-ignore
   return { convergence, figures: values, flow, tables };
@@ -135,7 +135,7 @@ describe('convergence', () => {
       ['detected 8000', 'computed 8000', 'in-fib 8000'],
     );
     assert.deepEqual(stagesOf([routingStep(18.0001, 'r2', 'detected'), routingStep(18.5, 'r1', 'computed')]), ['in-fib 8000']);
-    // FRR dates its own messages, so a later step is not the cause.
+    // FRR timestamps its messages itself, so a later step is not the cause.
     assert.deepEqual(stagesOf([routingStep(17.5, 'r1', 'in-zebra'), routingStep(18.0001, 'r1', 'computed')]), ['in-zebra 7500', 'in-fib 8000']);
   });
 

@@ -11,7 +11,9 @@ export const routingStep = (atS, node, stage, what = stage) => ({
   ...{ node, protocol: 'ospf', stage, what },
 });
 
-/** A cut from 10 s to 30 s: the flow `users` takes the spare link at 14 s, and is back at 32 s. */
+/**
+ * Creates a run with a cut from 10 s to 30 s. The flow `users` moves to the spare link at 14 s, and returns at 32 s.
+ */
 export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ...rest } = {}) {
   const measures = ['users', 'fib'].flatMap((id) =>
     ['start', 'end'].map((side) => {

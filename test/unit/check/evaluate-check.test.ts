@@ -23,14 +23,14 @@ function runCheck(check: PlannedCheck, spec: RunSpec): CheckResult {
   return evaluateCheck(check, createCheckContext(run, events));
 }
 
-/** x over a run of 100 s with a step from 20 s to 60 s */
+/** Signal x in a run of 100 s, with a step from 20 s to 60 s. */
 const x = (values: Values, resolutionMs = 0): RunSpec => ({
   signals: { x: values },
   steps: { cut: [20, 60] },
   resolutionMs,
 });
 
-/** below the limit but for these stretches */
+/** Values that exceed the limit only in these periods. */
 const withViolations = (...spans: readonly (readonly [number, number])[]): Values => [
   [-1, 1],
   ...spans.flatMap(([from, to]) => [[from, 2], [to, 1]] as const), // prettier-ignore
@@ -242,7 +242,7 @@ describe('a fault that lasts for the whole window', () => {
     );
   });
 
-  // its effect is seen at once, a part of a look later, or a whole one
+  // The effect is seen immediately, or up to one sampling interval later.
   for (const lateS of [0, 0.001, 0.5, 0.999]) {
     for (const check of checks) {
       it(`never passes when the effect is seen ${String(lateS)} s late: ${check.form}`, () => {

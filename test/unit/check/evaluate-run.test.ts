@@ -53,7 +53,7 @@ const withMeasurement = (dose: Partial<FaultVerificationEvent>): RunSpec => ({
   ],
 });
 
-/** read from the time stamps of frames */
+/** A measurement that is derived from frame timestamps. */
 const timedMeasurement = (quantity: string, asked: number, measured: number, half: number): Partial<FaultVerificationEvent> => ({
   ...{ quantity, asked, measured, hit: 500 },
   interval: [measured - half, measured + half],
@@ -221,7 +221,7 @@ describe('a fault with a frame filter', () => {
     const { outcome: found, reason } = judged({ ...none, near: 900 });
     assert.equal(found, 'pass');
     assert.match(reason, /; no traffic hit the fault in 'cut'$/);
-    // nobody had as much to send
+    // No sender came close to the size limit.
     assert.equal(judged({ ...none, near: 0 }).outcome, 'inconclusive');
   });
 

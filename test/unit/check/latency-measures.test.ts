@@ -7,7 +7,7 @@ import type { RunEvent } from '../../../src/events/events.ts';
 import { buildPlots } from '../../../src/report/html/plots.ts';
 import { during, makeRun, makeMeasure, S } from './make-run.ts';
 
-/** The events of 10 s of pings. `delayMsAt` returns null for a lost packet. */
+/** Returns the events of 10 s of pings. `delayMsAt` returns null for a lost packet. */
 function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | null): RunEvent[] {
   const events: RunEvent[] = [];
   const set = (signal, value, t, since) => events.push({ t, type: 'signal', signal, value, since });

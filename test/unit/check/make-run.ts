@@ -14,11 +14,11 @@ export const S = 1e9;
 export const position = { file: 'x.yml', line: 1, column: 1 };
 
 export interface RunSpec {
-  /** name -> [second, value] ...; declared with `resolutionMs` */
+  /** The [second, value] pairs of each signal. Signals are declared with `resolutionMs`. */
   readonly signals?: Readonly<Record<string, readonly (readonly [number, SignalValue])[]>>;
   readonly types?: Readonly<Record<string, SignalType>>;
   readonly resolutionMs?: number;
-  /** step -> [start, end] in seconds; end null: the run was over first */
+  /** The [start, end] of each step in seconds. A null end means that the run ended first. */
   readonly steps?: Readonly<Record<string, readonly [number, number | null]>>;
   readonly endS?: number;
   readonly reason?: RunEndReason | 'truncated';
@@ -32,7 +32,7 @@ export interface RunSpec {
 
 const template = flakyWanRun(1).run;
 
-/** A run with just these signals and steps; t = 0 is ready. */
+/** Creates a run with only these signals and steps. The lab is ready at t = 0. */
 export function makeRun(spec: RunSpec): { readonly run: RunFile; readonly events: RunEvent[] } {
   const { signals = {}, types = {}, steps = {}, endS = 100, reason = 'completed' } = spec;
   const events: RunEvent[] = [{ t: -S, type: 'run-started', scenario: 'x', seed: 1 }];
@@ -137,7 +137,7 @@ export function makeMeasure(
   return { name: 'm', form, text, expression: parseExpression(text), window, position };
 }
 
-/** host.ndjson of a machine that was fast enough and was left as found */
+/** The host.ndjson of a machine that was fast enough and was cleaned up. */
 export const healthyHostEvents: readonly HostEvent[] = [
   { wall: 1000, type: 'started', argv: [], pid: 1 },
   { wall: 1001, type: 'fingerprint', when: 'before', digest: 'a' },

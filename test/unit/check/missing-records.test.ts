@@ -4,7 +4,7 @@ import { PROMISED_RECORDS } from '../../../src/events/run-file.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
-/** A run whose checks all hold, with logs as this version writes them. */
+/** Creates a run whose checks all pass, with logs in the current format. */
 function makeCompleteRun(clock = 'real') {
   const old = flakyWanRun(1);
   const checks = old.run.plan.checks.filter(({ name }) => /^adjacency|never loops/.test(name));
@@ -111,7 +111,7 @@ describe('a run with incomplete logs', () => {
       getResult({ ...complete, host }).reason,
       /fast enough \(the engine recorded no timing data\)/,
     );
-    // the warp clock waits for everybody
+    // The warp clock needs no timing data, because it waits for all processes.
     const warp = { ...complete, run: { ...complete.run, clock: 'warp' }, host };
     assert.equal(getResult(warp).outcome, 'pass');
   });

@@ -4,7 +4,7 @@ import { computeMeasuredEffect } from '../../../src/desired-state/measured-effec
 
 const S = 1e9;
 
-/** Of a fault that was in force for 40 s: as the engine writes it, and as it is judged. */
+/** Measures a fault that was active for 40 s the way the engine does, and verifies the measurement. */
 function verifyLoss(ratio, [hit, seen], dependence) {
   const configured = { quantity: 'loss', ratio, ...(dependence && { dependence }) };
   const measurement = computeMeasuredEffect(configured, { seen, hit }, 40 * S);
@@ -28,7 +28,7 @@ describe('verification of a loss ratio', () => {
   });
 
   it('allows a larger error for correlated burst loss', () => {
-    // 40 s are worth 143 looks
+    // 40 s equal 143 independent samples.
     const bursts = { per: 'time', correlationNs: 0.14 * S };
     assert.equal(verifyLoss(0.3, [410, 1000], bursts), 'as-asked');
     assert.equal(verifyLoss(0.3, [600, 1000], bursts), 'off');

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { exitCodeForError } from '../../../src/cli/exit-code.ts';
 import type { ErrorCode } from '../../../src/errors/chaos-error.ts';
 
-/** The type demands every code: a new one does not compile until it is here, and then needs its line. */
+/**
+ * The type requires every code, so a new code does not compile until it is listed here. The test then requires its
+ * documentation.
+ */
 const codes: Readonly<Record<ErrorCode, true>> = {
   usage: true,
   invalid: true,

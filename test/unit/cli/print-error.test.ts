@@ -14,10 +14,10 @@ const fileError = (code: string, path?: string): Error =>
   Object.assign(new Error(`${code}: so it is`), { code, ...(path !== undefined && { path }) });
 
 describe('printError', () => {
-  // [what happened, exit code, what is said]
+  // Each case has an error, its exit code and its message.
   const cases: readonly (readonly [Error, number, string])[] = [
     [fileError('ENOSPC', '/x/report.html'), EXIT.cannotRunHere, 'no space left: /x/report.html'],
-    // of a file that is open the kernel does not say the name
+    // An error from an open file descriptor does not include the path.
     [fileError('ENOSPC'), EXIT.cannotRunHere, 'no space left'],
     [fileError('EDQUOT'), EXIT.cannotRunHere, 'disk quota exceeded'],
     [fileError('ENOENT', '/x'), EXIT.usage, '/x does not exist'],

@@ -6,7 +6,7 @@ describe('etcd adapter', () => {
     etcdAdapter.classifyError(new EtcdError(code, ''))?.told;
 
   it('does not classify a write as failed if it may have filled the quota', () => {
-    // FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNAVAILABLE
+    // The codes are FAILED_PRECONDITION, RESOURCE_EXHAUSTED and UNAVAILABLE.
     assert.deepEqual(
       [outcomeFor(9), outcomeFor(8), outcomeFor(14)],
       ['failed', 'unknown', 'unknown'],

@@ -6,7 +6,7 @@ import {
 } from '../../../src/desired-state/delay-table.ts';
 import type { JitterPart } from '../../../src/desired-state/delay-table.ts';
 
-/** Mean, standard deviation and skewness of what netem makes of a table, ns. */
+/** Returns the mean, standard deviation and third central moment of the delays from a table, in nanoseconds. */
 function moments(parts: readonly JitterPart[]): { mean: number; sd: number; third: number } {
   const { jitterNs, table } = buildDelayTable(parts);
   const delays = [...table].map((t) => (t / TABLE_SCALE) * jitterNs);

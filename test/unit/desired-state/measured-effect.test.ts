@@ -43,7 +43,7 @@ describe('computeMeasuredEffect', () => {
       ];
       if (low > 0.3 || high < 0.3) missed++;
     }
-    // 3 are expected
+    // About 3 misses are expected.
     assert.ok(missed <= 10, String(missed));
   });
 
@@ -57,7 +57,7 @@ describe('computeMeasuredEffect', () => {
     const chain = width({ ...loss, dependence: { per: 'frame', correlation: 0.9 } });
     const bursts = width({ ...loss, dependence: { per: 'time', correlationNs: 0.14e9 } });
     assert.ok(Math.abs(chain / alone - Math.sqrt(19)) < 0.1, String(chain / alone));
-    // 100 s are worth 357 independent looks
+    // The effective sample size for 100 s is 357.
     assert.ok(Math.abs(bursts / alone - Math.sqrt(10_000 / 357)) < 0.2, String(bursts / alone));
   });
 });

@@ -10,7 +10,7 @@ const workflows = [...text.matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block])
   yaml.load(block),
 );
 
-/** Every line that a job gives to a shell. */
+/** All shell lines of all jobs. */
 const scripts = workflows.flatMap((workflow) =>
   Object.values(workflow.jobs ?? workflow).flatMap((job) => [
     ...(job.steps ?? []).flatMap(({ run = [] }) => run),

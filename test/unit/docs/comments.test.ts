@@ -7,7 +7,9 @@ import { globSync } from 'tinyglobby';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const sources = globSync(['{src,test,scripts}/**/*.{ts,tsx,mjs}'], { cwd: root });
 
-/** `selector.ts`, `wire/rules/selector.ts`; `x-run.ts` is that of any kind. */
+/**
+ * Returns the file names in comments, such as `selector.ts`. The placeholder for a plug-in's runtime part is ignored.
+ */
 function findFileNames(text: string): readonly string[] {
   const comments = text.match(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm) ?? [];
   const names = comments.join('\n').match(/(?<![\w.*{}/-])[\w./-]+\.(ts|tsx|mjs)\b/g) ?? [];

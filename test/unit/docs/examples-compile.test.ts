@@ -3,17 +3,17 @@ import { existsSync } from 'node:fs';
 import ts from 'typescript';
 import { readDocExamples, root } from './examples.ts';
 
-/** The examples compiled where they say they are, against the real sources, with the project's own options. */
+/** Compiles the examples at their stated paths, against the real sources and with the project's compiler options. */
 function compile(files: ReturnType<typeof readDocExamples>): readonly ts.Diagnostic[] {
   const config = ts.readConfigFile(`${root}tsconfig.json`, (path) => ts.sys.readFile(path));
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, root);
-  // what other programs import
+  // Resolve the package name that other programs import.
   options.paths = { 'chaos-orchestrator': [`${root}src/index.ts`] };
   const host = ts.createCompilerHost({ ...options, noEmit: true });
   const fileExists = host.fileExists.bind(host);
   const getSourceFile = host.getSourceFile.bind(host);
   host.fileExists = (path) => files.has(path) || fileExists(path);
-  // a kind that is built from nothing has a folder that is not there
+  // The folder of a new plug-in does not exist on disk.
   delete host.directoryExists;
   host.getSourceFile = (path, languageVersion, ...rest) => {
     const example = files.get(path);
@@ -29,7 +29,7 @@ function compile(files: ReturnType<typeof readDocExamples>): readonly ts.Diagnos
 }
 
 describe('the code in docs/', () => {
-  // tests are run instead, by examples-contract.test.ts
+  // Example tests are run by examples-contract.test.ts instead.
   const files = new Map([...readDocExamples()].filter(([path]) => !path.endsWith('.test.ts')));
 
   it('compiles against the real sources', () => {

@@ -11,7 +11,7 @@ type DescribeContract = (kind: unknown) => void;
 
 const tests = [...readDocExamples().keys()].filter((path) => path.endsWith('.test.ts'));
 
-/** The registries and their contracts, where the kinds of the guides are among those that ship. */
+/** The registries, extended with the plug-ins from the guides, and their contract tests. */
 const families = await importWithExamples<
   Record<string, readonly [KindRegistry, DescribeContract]>
 >(`

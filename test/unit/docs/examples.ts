@@ -22,7 +22,7 @@ export interface DocExample {
   readonly text: string;
 }
 
-/** Code blocks of docs/ that begin with a path, `// src/...ts`, by the path that they have there. */
+/** Returns the code blocks in docs/ that begin with a path comment, keyed by that path. */
 export function readDocExamples(): ReadonlyMap<string, DocExample> {
   const found = new Map<string, DocExample>();
   for (const page of globSync('docs/**/*.md', { cwd: root })) {
@@ -34,7 +34,7 @@ export function readDocExamples(): ReadonlyMap<string, DocExample> {
   return found;
 }
 
-/** The lines that guides give for `kinds.ts` of a family, of the kinds whose code they have. */
+/** Returns the lines that the guides add to a `kinds.ts` file for their examples. */
 function findRegistrationLines(
   registry: string,
   examples: ReadonlyMap<string, DocExample>,
@@ -46,7 +46,7 @@ function findRegistrationLines(
   );
 }
 
-/** The sources with the examples in their places, and registered. */
+/** Returns an esbuild plug-in that adds the examples to the sources and registers them. */
 function examplesPlugin(examples: ReadonlyMap<string, DocExample>): Plugin {
   return {
     name: 'examples',
@@ -67,7 +67,9 @@ function examplesPlugin(examples: ReadonlyMap<string, DocExample>): Plugin {
   };
 }
 
-/** A module of these lines, which import from the root of the project as if the examples lay in it. */
+/**
+ * Bundles and imports a module. Its imports resolve from the project root, as if the examples were part of the project.
+ */
 export async function importWithExamples<T>(contents: string): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-examples-'));
   try {
@@ -84,7 +86,7 @@ export async function importWithExamples<T>(contents: string): Promise<T> {
   }
 }
 
-/** In `directory`, the compiled sources with the faults of the guides among them. */
+/** Writes the compiled sources to `directory`, with the example faults from the guides added. */
 export function writeDistWithExampleFaults(dist: string, directory: string): void {
   for (const name of readdirSync(dist)) {
     if (name !== 'fault') symlinkSync(join(dist, name), join(directory, name));

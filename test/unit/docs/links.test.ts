@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = globSync(['*.md', 'docs/**/*.md', 'labs/README.md', 'src/**/*.md'], { cwd: root });
 const folders = ['bench', 'docs', 'labs', 'scenarios', 'scripts', 'src', 'test'];
 
-/** As GitHub makes them of headings. */
+/** Converts headings to anchors as GitHub does. */
 function headingAnchors(text: string): readonly string[] {
   return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
@@ -27,7 +27,7 @@ function checkLink(page: string, link: string): string | undefined {
   return hasAnchor ? undefined : `${page}: ${link}: no such heading`;
 }
 
-/** `src/wire/room.ts`, `test/lab/{a,b}.test.ts`, `docs/contributing/writing-*.md`; not what a reader is to write. */
+/** Returns the repository paths and globs in backticks, except files that the reader is supposed to create. */
 function findPaths(text: string): readonly string[] {
   const examplePaths = [...text.matchAll(/^```ts\n\/\/ (\S+)$/gm)].map(([, path]) => path);
   const prose = text.replaceAll(/^```[\s\S]*?^```/gm, '');

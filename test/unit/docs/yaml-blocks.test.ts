@@ -13,7 +13,7 @@ describe('YAML examples', () => {
       : [text];
     if (blocks.length === 0) continue;
 
-    // prettier makes them of flow maps that are too long for a line
+    // Prettier splits flow maps that are too long for one line.
     it(`have no multi-line flow map: ${file}`, () => {
       const lines = blocks.join('').split('\n');
       assert.deepEqual(

@@ -10,7 +10,7 @@ import type { StartedLab } from '../../../src/lab/lab.ts';
 import { serveLab } from '../../../src/engine/lab-server.ts';
 import type { LabReply } from '../../../src/events/lab-control.ts';
 
-/** r1 is gone: nothing can be done in it. Commands in r2 are started here. */
+/** A fake lab in which every operation on r1 fails. Commands for r2 run on this machine. */
 const lab = {
   topology: { nodes: [{ name: 'r1' }, { name: 'r2' }] },
   node: (name: string) => ({
@@ -53,7 +53,7 @@ describe('serveLab', () => {
   });
 
   it('returns the complete output when a command exits, and leaves its background process running', async () => {
-    // it writes on, to nobody, and must not die of that
+    // The background process keeps writing without a reader, and must survive that.
     const script = `while sleep 0.01; do echo more || exit; done & seq 1 50000; echo $! >&2; exit 3`;
     const exec = { type: 'exec', node: 'r2', argv: ['sh', '-c', script], terminal: false };
     const replies = (await sendRequest(JSON.stringify(exec)))
@@ -71,7 +71,7 @@ describe('serveLab', () => {
       const counted = outputOf('stdout').replaceAll('more\n', '').trimEnd().split('\n');
       assert.deepEqual([counted.length, counted.at(-1)], [50_000, '50000']);
       await sleep(200);
-      process.kill(backgroundPid, 0); // ESRCH where it does not run
+      process.kill(backgroundPid, 0); // Throws ESRCH if it is not running.
     } finally {
       process.kill(backgroundPid, 'SIGKILL');
     }

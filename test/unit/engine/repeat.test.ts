@@ -13,7 +13,7 @@ describe('repeat', () => {
     mock.timers.reset();
   });
 
-  /** When the body is called in a second, by timers that are ahead of the lab clock by so much. */
+  /** Returns the call times within one second, with timers that are `aheadMs` ahead of the lab clock. */
   async function callsMs(aheadMs: number, bodyMs = 0): Promise<readonly number[]> {
     let timerMs = 0;
     let extraMs = 0;

@@ -15,7 +15,7 @@ describe('engine.json', () => {
       text,
     );
     assert.notEqual(serializeEngineFile({ ...run, plan: { ...run.plan, seed: 99 } }), text);
-    // nor of the lab's picture
+    // It does not depend on the lab's drawing either.
     const topology = { ...run.plan.topology, drawing: { places: { 'fw-a': { x: 1, y: 2 } } } };
     assert.equal(serializeEngineFile({ ...run, plan: { ...run.plan, topology } }), text);
   });

@@ -4,8 +4,8 @@ const position = { file: 'lab.clab.yml', line: 1, column: 1 };
 const octet = (n: number): string => n.toString(16).padStart(2, '0');
 
 /**
- * A lab of nodes (`sw...` are switches) and links `a b`, which are called `a~b`. The n-th port of the m-th node has the
- * address 02:00:00:00:<m>:<n>, m from 0, n from 1.
+ * Builds a topology from node names and links. Names that start with `sw` are switches. The link `a b` gets the ID
+ * `a~b`. Port n (from 1) of node m (from 0) has the address 02:00:00:00:<m>:<n>.
  */
 export function createFaultTopology(names: readonly string[], links: readonly string[]): Topology {
   const used = new Map<string, number>();

@@ -7,7 +7,9 @@ import type { PlannedStep } from '../../../src/plan/plan.ts';
 import type { WireDirection } from '../../../src/desired-state/desired-effect.ts';
 import { lab, S } from '../observe/two-site-lab.ts';
 
-/** A fault from 10 to 16 s, and what is heard meanwhile: `heeded` says whether anybody does as it says. */
+/**
+ * Sets up a reaction monitor for a fault that is active from 10 s to 16 s, and a function that measures the reaction.
+ */
 export async function createReactionFixture(
   kind: string,
   params: unknown,
@@ -23,7 +25,7 @@ export async function createReactionFixture(
   return { heeding: monitor, heeded: measure };
 }
 
-/** What nodes learn of their neighbours, to be read once. */
+/** Returns a fake lab whose nodes report each of these neighbor updates once. */
 export function createNeighborLab(updates: Readonly<Record<string, NeighborNews[]>>): StartedLab {
   const node = (name: string): unknown => ({
     inNet: () => ({

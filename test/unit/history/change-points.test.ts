@@ -70,7 +70,7 @@ describe('findChangePoints', () => {
       for (const length of [6, 12, 30]) {
         const all = series(300, () => findChangePoints(series(length, next)));
         const alarms = all.filter((found) => found.length > 0).length;
-        // 300 series with a rate of 1/30 have more than 18 once in a hundred times
+        // At a rate of 1/30, 300 series give more than 18 false positives once in 100 tries.
         assert.ok(alarms <= 18, `${name}, ${String(length)} values: ${String(alarms)} of 300`);
       }
     }

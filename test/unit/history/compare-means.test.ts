@@ -10,8 +10,8 @@ const assertNear = (value, expected, by) => {
 };
 
 describe('compareMeans', () => {
-  // scipy 1.17: permutation_test(alternative='two-sided', n_resamples=inf) of the difference of means; the interval is
-  // where it does not reject at 5 %, tried in steps of 0.02
+  // The reference is permutation_test(alternative='two-sided', n_resamples=inf) of scipy 1.17, on the difference of
+  // means. The interval is the range in which it does not reject at 5 %, searched in steps of 0.02.
   it('matches scipy', () => {
     const from = [1.2, 1.9, 0.7, 2.4, 1.1, 1.6, 0.9, 2.2];
     const found = compareMeans(from, [2.1, 3, 1.8, 2.9, 2.6, 3.4, 1.7]);
@@ -60,13 +60,13 @@ describe('compareMeans', () => {
         );
         if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) covered++;
       }
-      // 5 % of 150 is 7.5, and more than 15 once in 300 times
+      // 5 % of 150 is 7.5. More than 15 occurs once in 300 tries.
       assert.ok(alarms <= 15, `${String(alarms)} alarms`);
       assert.ok(covered >= rounds - 15, `${String(covered)} of ${String(rounds)} intervals`);
     }
   });
 
-  // scipy 1.17: twice the smaller tail of hypergeom
+  // The reference is twice the smaller tail of hypergeom in scipy 1.17.
   it('gives exact p-values for rare failures', () => {
     const failures = (count, runs) => Array.from({ length: runs }, (_, i) => Number(i < count));
     for (const [before, after, expected] of [
@@ -115,7 +115,7 @@ describe('compareMeans', () => {
 });
 
 describe('benjaminiHochberg', () => {
-  // scipy 1.17: false_discovery_control(chances) <= 0.05
+  // The reference is false_discovery_control(pValues) <= 0.05 in scipy 1.17.
   it('matches scipy', () => {
     const chances = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];
     assert.deepEqual([...benjaminiHochberg(chances, 0.05)], [1, 0]);

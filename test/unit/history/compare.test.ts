@@ -56,7 +56,7 @@ describe('compareRuns', () => {
     const again = compare(batch, batch);
     assert.equal(singleScenario(again).measures[0].judged, 'steady');
     assert.match(renderComparisonText(again), /^The runs are identical in 1 scenario/);
-    // five nights of the same three runs are no fifteen witnesses
+    // Five batches of the same three runs are not fifteen samples.
     const batches = Array.from({ length: 5 }, () => batch).flat();
     assert.equal(
       singleScenario(compare(batches, makeBatchEntries('b', 10, usual))).measures[0].before.length,
@@ -111,7 +111,7 @@ describe('compareRuns', () => {
       const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
       if (all.some(({ judged }) => judged === 'moved')) alarms++;
     }
-    // 1 % of 40, and more than 3 once in 1,000 times
+    // At 1 %, 40 rounds give more than 3 false positives once in 1,000 tries.
     assert.ok(alarms <= 3, `${alarms} of ${rounds}`);
   });
 

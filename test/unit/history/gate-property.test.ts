@@ -18,7 +18,7 @@ const SCENARIOS = ['one', 'two'];
 const numRuns = Number(process.env.CHAOS_TEST_SEEDS ?? 0) + 40;
 const seed = Number(process.env.CHAOS_TEST_SEED ?? 1);
 
-/** An older night may have had other values and failures. Its runs repeat whenever a night has the same state. */
+/** An older batch may have had other values and failures. Batches with the same state have identical runs. */
 const batchState = fc.record({
   level: fc.constantFrom(1, 1, 1, 2, 10),
   failingSeeds: fc.constantFrom(0, 0, 0, 1, 99),
@@ -33,7 +33,7 @@ const histories = fc.record({
   clock: fc.constantFrom('warp', 'real'),
   baseline: fc.constantFrom('earlier', 'previous'),
   scenario: fc.constantFrom(...SCENARIOS),
-  /** how many runs of that scenario get worse, and by how much a value does */
+  /** The number of that scenario's runs that get worse. `factor` is by how much. */
   affected: fc.integer({ min: 1, max: 10 }),
   factor: fc.constantFrom(1.12, 1.5, 10),
   keepsDigest: fc.boolean(),
@@ -68,7 +68,9 @@ const solidInSome = (outcome) =>
     checks: run.checks.with(1, { name: 'solid', outcome }),
   }));
 
-/** Each takes the newest runs of one scenario. A run that it marks `notRun` is recorded as one that could not run. */
+/**
+ * Each function changes the newest runs of one scenario. A run that it marks with `notRun` is recorded as not started.
+ */
 const WORSENINGS = {
   'the mean gets worse by more than the tolerance': (runs, { affected, factor, better }) => {
     const total = runs.reduce((sum, { measures }) => sum + measures[0].value, 0);
@@ -113,7 +115,10 @@ describe('the gate on generated histories', () => {
   before(() => (directory = mkdtempSync(join(tmpdir(), 'chaos-gate-'))));
   after(() => rmSync(directory, { recursive: true }));
 
-  /** The newest night repeats the one before it, changed by `worsen`. Everything goes through the history file. */
+  /**
+   * Evaluates the gate after a batch that repeats the previous one, changed by `worsen`. All runs go through the
+   * history file.
+   */
   function gateAfter(history, worsen) {
     const { nights: batches } = history;
     const earlier = batches.flatMap((state, i) => makeBatch(history, state, i));

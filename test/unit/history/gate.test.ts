@@ -18,7 +18,7 @@ const checksWithOutcome = (outcome) => [{ name: 'holds', outcome }];
 
 describe('the gate', () => {
   const { normal } = createNoiseSources(21);
-  // The same spread for every night, so that no test depends on the random numbers that others have drawn.
+  // Every batch has the same variation, so that no test depends on the random numbers that other tests have drawn.
   const at = (level) => (seed) => level + Math.sin(seed);
   const good = makeBatchEntries('a', 10, at(10));
 
@@ -66,7 +66,7 @@ describe('the gate', () => {
     const { outcome, worse } = gate(good, failed);
     assert.equal(outcome, 'worse');
     assert.equal(worse[0].why, 'failed in 1 of 10 runs, but never in the baseline (10 runs)');
-    // what failed before now and then may do so again
+    // A check that failed occasionally in the baseline may do so again.
     assert.equal(
       gate(failed, failingIn(1, makeBatchEntries('c', 10, at(10)))).outcome,
       'nothing-worse',

@@ -1,4 +1,4 @@
-/** A run of the warp clock that passed; its digest is its own. */
+/** Returns a passed warp clock run with a unique checksum. */
 export function makeRunEntry(overrides = {}) {
   const seed = overrides.seed ?? 1;
   const scenario = overrides.scenario ?? 'flaky-wan';
@@ -14,7 +14,7 @@ export function makeRunEntry(overrides = {}) {
   };
 }
 
-/** `count` runs with a measure each: `next(seed)` gives its value, or its fields with a status. */
+/** Returns `count` runs with one measure each. `next(seed)` returns its value, or its fields including a status. */
 export function makeBatchEntries(night, count, next, overrides = {}) {
   return Array.from({ length: count }, (_, i) => {
     const seed = i + 1;

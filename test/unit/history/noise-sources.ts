@@ -1,7 +1,9 @@
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import { mersenne } from 'pure-rand/generator/mersenne';
 
-/** Sources of noise as nightly figures have it: bell-shaped, with wild values, two outcomes, rare ones, small counts. */
+/**
+ * Returns generators for typical noise in measures: normal, heavy-tailed, two outcomes, rare events and small counts.
+ */
 export function createNoiseSources(seed) {
   const random = mersenne(seed);
   const uniform = () => uniformFloat64(random);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { renderOpenMetrics } from '../../../src/history/open-metrics.ts';
 import { makeBatchEntries, makeRunEntry } from './make-run-entries.ts';
 
-// the grammar of OpenMetrics 1.0, as far as gauges go
+// The grammar of OpenMetrics 1.0 for gauges.
 const NAME = '[a-zA-Z_:][a-zA-Z0-9_:]*';
 const LABEL = String.raw`[a-zA-Z_][a-zA-Z0-9_]*="(?:[^"\\\n]|\\[\\"n])*"`;
 const SAMPLE = new RegExp(
@@ -10,7 +10,7 @@ const SAMPLE = new RegExp(
 );
 const META = new RegExp(`^# (TYPE|UNIT|HELP) (${NAME}) (.+)$`);
 
-/** Every sample with its labels, of a text that keeps to the format. */
+/** Validates the format and returns every sample, keyed by name and labels. */
 function parseMetrics(text) {
   assert.ok(`\n${text}`.endsWith('\n# EOF\n'));
   const samples = new Map();

@@ -313,7 +313,7 @@ describe('a reworded scenario', () => {
   });
 });
 
-/** In the format of the releases that had no `formerly`. */
+/** A history file in the format of the releases that had no `formerly`. */
 const OLD_HISTORY = `\
 {"version":1,"id":"k","kind":{"scenario":"flaky-wan","about":"","variant":[],"clock":"warp","madeOf":{},"checks":["old","settled"],"measures":[]}}
 {"version":1,"stamp":"report.json 1 1 2","kind":"k","run":{"id":"a","directory":"a","report":"report.html","seed":1,"digest":"a","startedAt":"2026-12-10T02:00:00.000Z","invokedAt":"2026-12-10T02:00:00.000Z","durationMs":1,"wallMs":1,"outcome":"pass","reason":"","isAsAsked":true,"outcomes":["pass","pass"],"values":[]}}

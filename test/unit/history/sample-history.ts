@@ -4,7 +4,7 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 
 const { report } = renderReports(flakyWanRun(1));
 
-/** Small, quick and the same each time. */
+/** A small, fast, deterministic random number generator. */
 function createRandom(seed) {
   let state = seed;
   return () => {
@@ -17,7 +17,7 @@ function createRandom(seed) {
 
 const formatSeconds = (value) => `${value.toFixed(2)} s`;
 
-/** name -> what it asks, its measures (level, noise), and its answer */
+/** The question, the measures as [level, noise] and the answer of each scenario. */
 const SCENARIOS = {
   'flaky-wan': {
     about: report.run.about,
@@ -68,8 +68,8 @@ const SCENARIOS = {
 const UNITS = { lost: '', roots: '', amplification: '', 'loss-of-users': '%' };
 
 /**
- * Nights as a lab of real daemons has them: made of a report, with figures of its kind. In the last one a scenario fails for
- * the first time, one still does, one is fixed, one could not run, one was killed, and one run does not repeat.
+ * Builds a realistic history from one report, with plausible values. In the last batch, one scenario fails for the
+ * first time, one still fails, one is fixed, one could not run, one was killed, and one is not repeatable.
  */
 export function makeSampleHistory({
   nights = 14,

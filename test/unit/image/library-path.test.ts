@@ -10,7 +10,7 @@ const RUNPATH = 29;
 const DEBUG = 21;
 const LOADED_AT = 0x10000;
 
-/** A program of nothing but its headers, a dynamic section and the strings of that, loaded at another address than 0. */
+/** Builds a minimal ELF file with headers, a dynamic section and its strings, loaded at a nonzero address. */
 function createElf(entries: readonly (readonly [number, number])[], strings: string): Buffer {
   const file = Buffer.alloc(0x400);
   file.write('\x7fELF\x02\x01', 0, 'latin1');

@@ -3,7 +3,10 @@ import { BuildTimeEstimator } from '../../../src/kernel/build-estimator.ts';
 
 const MINUTE_MS = 60_000;
 
-/** A build whose share costs `costMs` of CPU in all, at so many processors' worth a minute; what it says at each minute. */
+/**
+ * Simulates a build that needs `costMs` of CPU time, with the given number of processors in each minute. Returns the
+ * estimate after each minute.
+ */
 function simulateEstimates(costMs: number, processors: readonly number[]): readonly number[] {
   const estimator = new BuildTimeEstimator();
   let cpuMs = 5000;
@@ -32,7 +35,7 @@ describe('BuildTimeEstimator', () => {
 
   it('adapts within a minute when the machine load changes', () => {
     const estimatesMin = simulateEstimates(20 * MINUTE_MS, [2, 2, 1, 1, 2, 2]);
-    // 20 minutes of CPU: after 2, 2, 1, 1, 2 and 2 of them are left
+    // The build needs 20 CPU minutes. These are the minutes left after each simulated minute.
     [9, 8, 15, 14, 6, 5].forEach((expectedMin, i) =>
       assert(Math.abs((estimatesMin[i] ?? NaN) - expectedMin) < 0.5, String(estimatesMin)),
     );
@@ -43,7 +46,7 @@ describe('BuildTimeEstimator', () => {
     for (let second = 0; second <= 60; second++) {
       estimator.add({ atMs: second * 1000, cpuMs: second * 2000, fraction: 0.5 + second / 600 });
     }
-    // a tenth took a minute
+    // A tenth of the work took one minute.
     assert(Math.abs((estimator.remainingMs ?? NaN) - 4 * MINUTE_MS) < 1);
   });
 
@@ -53,7 +56,7 @@ describe('BuildTimeEstimator', () => {
     estimator.add({ atMs: 0, cpuMs: 0, fraction: 0 });
     estimator.add({ atMs: 1000, cpuMs: 2000, fraction: 0.001 });
     assert.equal(estimator.remainingMs, undefined);
-    // it is stopped
+    // A stopped build uses no CPU time.
     const stopped = new BuildTimeEstimator();
     for (const atMs of [0, 1000]) stopped.add({ atMs, cpuMs: 5000, fraction: atMs / 10_000 });
     assert.equal(stopped.remainingMs, undefined);

@@ -60,7 +60,7 @@ describe('kernel build progress file', () => {
     await once(build, 'exit');
     assert.equal(await waited, 'ended');
     assert.deepEqual(lines, ['compiling']);
-    // another process has its pid
+    // Another process has reused the PID.
     writeFileSync(file(), JSON.stringify({ ...leftover, pid: process.pid }));
     assert.equal(readBuildProgress(directory.path()), undefined);
     assert.equal(await awaitBuild(directory.path(), silentListener), 'ended');

@@ -21,7 +21,7 @@ describe('the kernel build over several series', () => {
   beforeEach(() => (cache = mkdtempSync(join(tmpdir(), 'kernel-cache-'))));
   afterEach(() => rmSync(cache, { recursive: true, force: true }));
 
-  /** @param errors what a step throws, by 'STAGE SERIES' */
+  /** @param errors the errors that steps throw, keyed by 'STAGE SERIES' */
   function build(
     errors: Record<string, Error> = {},
     candidates = KERNEL_SERIES,

@@ -10,7 +10,7 @@ import {
 } from '../../../src/kernel/compile-objects.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-/** What `make -n` prints for one file, but for the traps in the middle. */
+/** Returns the output of `make -n` for one file, with fewer traps than the real one. */
 function dryRunLine(target: string, command: string): string {
   const directory = target.replace(/[^/]+$/, '');
   const name = target.slice(directory.length);
@@ -45,7 +45,7 @@ describe('kernel object compilation', () => {
     );
     const numbers = Array.from({ length: 24 }, (_, k) => k);
     const sources = numbers.map((k) => {
-      // the last one tells a header something before it includes it
+      // The last file defines a macro before it includes the header that uses it.
       const early = k === 23 ? '#define OTHER\n' : '';
       writeFileSync(
         at(`f${k}.c`),

@@ -48,7 +48,7 @@ describe('kernels in the cache', () => {
     writeFileSync(join(directory, 'info.json'), JSON.stringify(complete));
   }
 
-  /** What root built for everybody is found as well, where there is such: it is left out here. */
+  /** Excludes any kernels in the shared cache. */
   const builtHere = (): readonly EmbeddedKernel[] =>
     listBuiltKernels().filter((kernel) => kernel.path.startsWith(cache));
   const cachedHere = (): number =>

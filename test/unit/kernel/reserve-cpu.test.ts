@@ -12,7 +12,7 @@ const CPUS = availableParallelism();
 const module = fileURLToPath(new URL('../../../src/kernel/reserve-cpu.ts', import.meta.url));
 let tests = 0;
 
-/** Names that runs on this machine do not go by. */
+/** Returns a lock namespace that real runs on this machine do not use. */
 const purpose = () => `test ${process.pid} ${tests++}`;
 
 describe('reserveCpu', function () {
@@ -34,7 +34,7 @@ describe('reserveCpu', function () {
     const [free] = reservations.filter(({ cpu }) => cpu !== late.cpu);
     const child = spawn('taskset', ['--cpu-list', String(late.cpu), 'sleep', '60']);
     try {
-      // taskset has set its CPU
+      // Wait until taskset has set the affinity.
       while (readArgv(child.pid)[0] !== 'sleep') await sleep(5);
       late.started(child.pid);
       free.release();

@@ -47,7 +47,7 @@ describe('SandboxProcess', () => {
     sandbox.kill();
     assert.deepEqual(await sandbox.exited, { code: null, signal: 'SIGKILL', stall: null });
     assert.deepEqual(lines, ['{hello}', '{interrupt}', '{resume}']);
-    sandbox.send('interrupt'); // to nobody: no error
+    sandbox.send('interrupt'); // Sending after the exit must not throw.
   });
 
   it('reports a signal that an intermediate shell turned into an exit code', async () => {

@@ -46,7 +46,7 @@ describe('node services', () => {
     assert.deepEqual(notices, [notice, notice]);
   });
 
-  /** What is told of a service that was started and has ended so, with what it wrote. */
+  /** Starts a service, ends it with the given exit status and log, and returns its warnings. */
   async function warningsAfterExit(name, end, log) {
     const runDirectory = directory.path();
     const netns = openSync('/proc/self/ns/net', 'r');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { LabStages, startNodeInStages } from '../../../src/lab/start-node.ts';
 
 describe('startNodeInStages', () => {
-  /** In which order nodes without daemons run their exec lines; each line takes as long as it says. */
+  /** Returns the order in which nodes without daemons run their exec lines. Each line takes `takesMs`. */
   async function execOrder(nodes) {
     const stages = new LabStages();
     const order = [];
@@ -37,7 +37,7 @@ describe('startNodeInStages', () => {
         until,
       );
     }
-    // who waits before its daemons has been created all the same
+    // A node that waits only before its daemons already counts as created.
     const late = { name: 'second', ...wait('first', 'healthy') };
     const third = { name: 'third', ...wait('second', 'linked', 'created') };
     assert.deepEqual(await execOrder([third, late, first]), ['first', 'third', 'second']);

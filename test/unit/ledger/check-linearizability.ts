@@ -2,7 +2,7 @@ import type { RegisterOperation, RegisterValue } from '../../../src/ledger/regis
 
 export type RegisterAction =
   | RegisterOperation['act']
-  /** `applied` null: nobody was told whether the value was the one that was expected */
+  /** `applied` is null if the client never learned whether the comparison succeeded. */
   | {
       readonly type: 'compare-and-set';
       readonly expected: RegisterValue;
@@ -12,16 +12,16 @@ export type RegisterAction =
 
 export type HistoryOperation = Omit<RegisterOperation, 'act'> & { readonly act: RegisterAction };
 
-/** Could all operations have taken effect one after the other, each between its beginning and its end? */
+/** Whether all operations could have taken effect sequentially, each between its start and its end. */
 export type Linearizability = 'yes' | 'no' | 'not-decided';
 
-/** Steps of the search in all, so that an answer comes in about a second. */
+/** Limits the search to about a second. */
 const MAX_STEPS = 300_000;
 
 /**
- * Wing and Gong's search for an order in which every operation could have taken effect, with Lowe's memo of what was tried.
- * Registers are independent of each other, so each is searched alone (P-compositionality). Exact for any history, and slow: what
- * decides in runs is compared with it.
+ * Checks linearizability with the search of Wing and Gong, and Lowe's memoization. Registers are independent, so each
+ * is searched separately (P-compositionality). It is exact but slow, and serves as the reference for the fast check
+ * that runs use.
  */
 export function checkLinearizability(
   operations: readonly HistoryOperation[],
@@ -49,7 +49,10 @@ function groupByRegister(
   return [...registers.values()];
 }
 
-/** A write without an answer whose value nobody saw can always have come last: without it the search is shorter. */
+/**
+ * Drops unanswered writes whose value was never observed. They can always be ordered last, so dropping them only
+ * shortens the search.
+ */
 function withoutUnobservedWrites(
   operations: readonly HistoryOperation[],
 ): readonly HistoryOperation[] {
@@ -67,7 +70,7 @@ function withoutUnobservedWrites(
 const HEAD = 0;
 const END = -1;
 
-/** One moment of the history: an operation begins or ends. Moments are a list that operations are taken out of. */
+/** The start or end of an operation. The search removes these points from a linked list. */
 interface HistoryPoint {
   readonly operation: number;
   readonly isEnd: boolean;
@@ -98,7 +101,7 @@ function searchOrder(
       } else at = list.next(at);
       continue;
     }
-    // an operation ended before anything that could come next: the last choice was wrong
+    // An operation ended before any remaining candidate began, so backtrack.
     const last = order.pop();
     if (last === undefined) return 'no';
     taken[last.operation >>> 5]! &= ~(1 << (last.operation & 31));
@@ -109,7 +112,7 @@ function searchOrder(
   return 'yes';
 }
 
-/** Marks the operation as taken, unless the same ones were taken with the same outcome before. */
+/** Marks the operation as taken, unless the same set of operations has already been tried with the same value. */
 function markIfUntried(
   tried: Set<string>,
   taken: Uint32Array,
@@ -126,7 +129,7 @@ function markIfUntried(
   return false;
 }
 
-/** The value after it, or undefined where it cannot have been so. */
+/** Returns the register's value after the operation, or undefined if the operation is impossible. */
 function applyOperation(
   { act }: HistoryOperation,
   value: RegisterValue,
@@ -152,7 +155,7 @@ class HistoryPointList {
   readonly #previous: Int32Array;
   readonly #begins: Int32Array;
   readonly #ends: Int32Array;
-  /** operations with an end that have not been taken */
+  /** The number of completed operations that have not been taken. */
   openEnds = 0;
 
   constructor(operations: readonly HistoryOperation[]) {
@@ -162,7 +165,7 @@ class HistoryPointList {
         ? [begin]
         : [begin, { operation, isEnd: true, atNs: completedNs }];
     });
-    // of the same moment beginnings are first: what touches was at the same time
+    // At equal times, starts come before ends, so operations that touch are concurrent.
     points.sort((a, b) => a.atNs - b.atNs || Number(a.isEnd) - Number(b.isEnd));
     this.#moments = [undefined, ...points];
     const length = points.length + 1;
@@ -196,7 +199,7 @@ class HistoryPointList {
     this.openEnds -= 1;
   }
 
-  /** In the reverse order of taking. */
+  /** Operations must be put back in the reverse order of `take`. */
   putBack(operation: number): void {
     const end = this.#ends[operation] ?? END;
     if (end !== END) {

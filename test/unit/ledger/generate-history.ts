@@ -2,7 +2,7 @@ import type { RunEvent } from '../../../src/events/events.ts';
 import type { LedgerLog, LedgerRequestEvent } from '../../../src/ledger/ledger-log.ts';
 import { formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
 
-/** Whole numbers from 0 up to below `n`, of a seed (mulberry32). */
+/** Returns a seeded generator of integers in [0, n) (mulberry32). */
 export function createRandom(seed: number): (n: number) => number {
   let state = seed;
   return (n) => {
@@ -15,7 +15,10 @@ export function createRandom(seed: number): (n: number) => number {
 
 export type HistoryAnomaly = 'none' | 'lost' | 'duplicated' | 'stale' | 'reordered';
 
-/** What a store without fault would give clients whose requests overlap, some of which are never answered, or refused. */
+/**
+ * Simulates a correct database with overlapping requests, some of which fail or get no response, and then plants the
+ * given anomaly.
+ */
 export function generateHistory(
   seed: number,
   anomaly: HistoryAnomaly,
@@ -108,7 +111,7 @@ export function generateHistory(
   };
 }
 
-/** One answered read gives a value that was overwritten before it began; 0 where none can. */
+/** Makes one read return a value that was overwritten before it began. Returns the number of changed reads, 0 or 1. */
 function plantStale(requests: LedgerRequestEvent[], randomBelow: (n: number) => number): number {
   const written = requests.filter((r) => r.does === 'write' && r.told === 'acked');
   const candidates = requests.flatMap((read, at) => {
@@ -125,7 +128,7 @@ function plantStale(requests: LedgerRequestEvent[], randomBelow: (n: number) => 
   return 1;
 }
 
-/** The events of a log, as a run writes them. */
+/** Returns the events of a log in the order in which a run writes them. */
 export function toRunEvents({ requests, contents, closedNs }: LedgerLog): RunEvent[] {
   return [
     ...requests,

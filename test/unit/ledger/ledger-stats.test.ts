@@ -89,14 +89,14 @@ describe('computeLedgerStats', () => {
     assert.equal(lost?.count, 3);
     assert.deepEqual(lost.divided, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
     assert.deepEqual(clients.map((item) => item.lost), [3, 0]); // prettier-ignore
-    // behind proxies nobody knows who did
+    // Behind proxies, the member is unknown.
     const behind = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
     const proxied = computeStats({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
     assert.deepEqual([proxied.lost?.count, proxied.lost?.divided], [3, null]);
   });
 
   it('reports which member acknowledged the lost records and when, excluding its downtime', () => {
-    // m1 dies at 5 s and comes back at 12 s, m2 takes over from 7 s to 10 s
+    // Member m1 is down from 5 s to 12 s, and m2 takes over from 7 s to 10 s.
     const requests = Array.from({ length: 32 }, (_, i) => {
       const atS = i / 2;
       const member = atS >= 7 && atS <= 10 ? 'm2' : 'm1';

@@ -26,7 +26,7 @@ const swap = (
   // prettier-ignore
   operation({ type: 'compare-and-set', expected, value, applied }, times);
 
-/** Small histories with a known answer; those of MIT 6.824 are tests of Porcupine too. */
+/** Small histories with a known result. Porcupine also tests those from MIT 6.824. */
 const KNOWN_HISTORIES: readonly {
   of: string;
   answer: 'yes' | 'no';
@@ -95,7 +95,7 @@ describe('register linearizability', () => {
   });
 });
 
-/** Overlapping operations with values at random: about half of these histories have no order. */
+/** Returns overlapping operations with random values. About half of these histories are not linearizable. */
 function randomHistory(seed: number): RegisterOperation[] {
   const randomBelow = createRandom(seed);
   const count = 3 + randomBelow(7);
@@ -130,7 +130,7 @@ describe('findSmallestProof', () => {
   });
 
   it('handles very long histories', () => {
-    // three clients write and read one register in turn, two hundred requests a second, for ten minutes
+    // Three clients take turns writing and reading one register, at 200 requests per second for ten minutes.
     const operations = Array.from({ length: 120_000 }, (_, i) => {
       const times: OperationTimes = [i * 5e6, i * 5e6 + 4e6];
       const round = Math.floor(i / 2);
@@ -146,7 +146,7 @@ describe('findSmallestProof', () => {
   });
 });
 
-/** By trying every subset in which each value that is read is written. */
+/** Finds the size of the smallest proof by trying every subset that includes the writes of its reads. */
 function bruteForceProofSize(operations: readonly RegisterOperation[]): number {
   let smallest = Infinity;
   for (let mask = 1; mask < 2 ** operations.length; mask += 1) {

@@ -1,4 +1,4 @@
-/** Requests of the ledger `orders`. Each begins at the given second and is acknowledged 100 ms later. */
+/** Creates a request of the ledger `orders`. It begins at the given second and is acknowledged 100 ms later. */
 function request(client: string, second: number, operation: object, revision?: number) {
   const since = Math.round(second * 1e9);
   return {

@@ -5,8 +5,8 @@ import { formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
 const S = 1e9;
 
 /**
- * Two sites with a database each: b is promoted at 40 s, a goes on until 80 s, and only b's rows stay. Client b has nobody to write to
- * from 30 s on, when the link between the sites is cut.
+ * Simulates two sites with one database each. The link between them is cut at 30 s, so client b cannot write. Database
+ * b is promoted at 40 s, database a keeps acknowledging until 80 s, and only b's rows survive.
  */
 export function splitBrainEvents(): RunEvent[] {
   const events: RunEvent[] = [];

@@ -66,7 +66,7 @@ describe('stale reads', () => {
       const requests = [];
       let revision = 0;
       for (let step = 0; step < 40; step += 1) {
-        // Requests take effect in this order and overlap their neighbours.
+        // Requests take effect in this order and overlap their neighbors.
         const times = { since: step * 10 - randomBelow(30), t: step * 10 + randomBelow(30) };
         if (randomBelow(2) === 0) {
           revision += 1;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { addressBytes } from '../../../src/net/ip-address.ts';
 
 describe('addressBytes for IPv6', () => {
-  // RFC 4291 2.2, its examples
+  // The examples of RFC 4291, section 2.2.
   const cases: Readonly<Record<string, string>> = {
     '2001:db8:0:0:8:800:200c:417a': '20010db80000000000080800200c417a',
     '2001:db8::8:800:200c:417a': '20010db80000000000080800200c417a',

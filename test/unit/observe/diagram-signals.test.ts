@@ -8,7 +8,7 @@ const withDatabases = {
   nodes: [...lab.nodes, node('db-1', 'etcd'), node('pg-a', 'postgres')],
 };
 
-/** What stands at each part of the lab while the signals have these values. */
+/** Returns the diagram label of each lab element for these signal values. */
 function getLabels(kind: string, params: object, values: Readonly<Record<string, string>>) {
   const found = observerKinds[kind] ?? probeKinds[kind];
   const diagramSignals = found?.shows?.('x', found.schema.parse(params), withDatabases) ?? [];

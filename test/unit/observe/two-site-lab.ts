@@ -58,7 +58,7 @@ const LINKS: readonly (readonly [string, string, string])[] = [
   ['spare', 'r1:eth3', 'r2:eth3'],
 ];
 
-/** Two bridges joined by `dci`, a firewall at each, a router behind each, two links between the routers. */
+/** Two bridges connected by `dci`. Each has a firewall with a router behind it, and two links connect the routers. */
 export const lab: Topology = {
   name: 'two-site',
   file: 'lab.clab.yml',
@@ -75,7 +75,7 @@ export const lab: Topology = {
   notHonoured: [],
 };
 
-/** A SetSignal that keeps the last values, and what was set when; it refuses a signal that was never declared. */
+/** Provides a `SetSignal` that records the latest values and the time of each change. It rejects undeclared signals. */
 export class SignalRecorder {
   readonly set: SetSignal;
   readonly log: { path: string; value: SignalValue; atNs: number; sinceNs: number }[] = [];
@@ -93,12 +93,12 @@ export class SignalRecorder {
     };
   }
 
-  /** undefined: never set */
+  /** Returns undefined if the signal was never set. */
   get(path: string): SignalValue | undefined {
     return this.#values.get(path);
   }
 
-  /** [value, since when in seconds] of one signal */
+  /** Returns the changes of one signal as [value, start time in seconds]. */
   history(path: string): readonly (readonly [SignalValue, number])[] {
     return this.log.filter((e) => e.path === path).map((e) => [e.value, e.sinceNs / S] as const);
   }
@@ -154,7 +154,7 @@ export function frame(
   return { tNs: Math.round(tS * S), link: id, direction, stage, ...macs, vlans, body };
 }
 
-/** Of a switch, at the end of `fw-b~sw-b` where it is. */
+/** Returns a BPDU that sw-b sends into the link `fw-b~sw-b`. */
 export function bpdu(tS: number, overrides: object = {}): ControlFrame {
   const defaults = { rootId: '8000.aac1ab000001', helloTimeMs: 1000, topologyChangeAck: false };
   const body = {

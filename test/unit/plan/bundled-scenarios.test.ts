@@ -31,7 +31,7 @@ function getLabFile({ lab }: Scenario): string {
   return lab.file;
 }
 
-/** The example that the language was decided on. */
+/** The reference example of the scenario language. */
 const example = `name: fw-pair-lossy-dci
 lab: { file: ../labs/two-site-firewall/two-site-firewall.clab.yml, env: { ADVERT: $advert in s } }
 params:

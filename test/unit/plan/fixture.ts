@@ -48,7 +48,9 @@ function link(id: string, a: string, b: string): TopologyLink {
   };
 }
 
-/** Two sites, a firewall and a client each, one link between them; two parallel links to the server. */
+/**
+ * Two sites with a firewall each, joined by one link. Site a also has a client, and two parallel links to the server.
+ */
 export const topology: Topology = {
   name: 'two-sites',
   file: 'lab.clab.yml',
@@ -196,7 +198,7 @@ const udp: ProbeKind<{ readonly from: string; readonly to: string; readonly rate
   ],
 };
 
-/** Plug-ins of the tests' own, so that a change of a real one breaks its own tests and not these. */
+/** Test-only plug-ins, so that a change to a real plug-in does not break these tests. */
 export const kinds: PluginKinds = {
   faults: {
     impair,
@@ -240,7 +242,7 @@ export function plan(text: string, { topology: lab = topology, ...options }: Opt
   return makePlan(scenario, lab, { seed: 1, kinds, ...options });
 }
 
-/** The base with one thing replaced. */
+/** Returns the base scenario with one substring replaced. */
 export function replaceInBase(from: string, to: string): string {
   assert.equal(
     base.split(from).length,
@@ -250,7 +252,7 @@ export function replaceInBase(from: string, to: string): string {
   return base.replace(from, to);
 }
 
-/** Plan a text that is wrong at the place of its ¶; yields the problem that is reported there. */
+/** Plans an invalid scenario, and returns the problem that is reported at the position of its ¶ marker. */
 export function getProblemAtMark(
   marked: string,
   code: ChaosError['code'] = 'invalid',

@@ -25,7 +25,7 @@ const timeline = 'timeline:\n  - { id: cut, at: 1s, for: 1s, black-hole: { link:
 const never = (condition) => `${head}${timeline}expect:\n  - name: it\n    never: ${condition}\n`;
 const VALID_PATH = 'client-a~sw-a > dci > fw-b~sw-b';
 
-/** A condition with a mark at the impossible value, the message, and the suggestion. */
+/** Each case has a condition with a marker at the impossible value, the message, and the suggestion. */
 const rejected = [
   ['flow.way == ¶"client-a~sw-a > dcj > fw-b~sw-b"', /no link 'dcj'/, VALID_PATH],
   ['flow.way != ¶"client-a~sw-a>dci>fw-b~sw-b"', /joined by ' > '/, VALID_PATH],

@@ -13,7 +13,7 @@ const lab: Topology = {
   ...twoSites,
   nodes: [...twoSites.nodes, etcd('db-1'), node('pg-a', 'postgres')],
 };
-/** One node, which is nothing special. */
+/** A lab with one plain node. */
 const minimalLab: Topology = { ...lab, nodes: [node('client-a', 'linux')], links: [] };
 const twoClusters: Topology = {
   ...lab,
@@ -31,7 +31,9 @@ const ringLab: Topology = {
   }),
 };
 
-/** Parameters of a kind with a mark before what is refused, what is said there, and the lab where it is not the usual one. */
+/**
+ * A kind, its parameters with a marker before the invalid value, the expected message, and optionally a different lab.
+ */
 type Case = readonly [kind: string, written: string, message: RegExp, lab?: Topology];
 
 const observers: readonly Case[] = [
@@ -62,11 +64,11 @@ const observers: readonly Case[] = [
   ['address', '{ address: 10.0.0.1, nodes: [r1, ¶r9] }', /no node 'r9'/],
 ]; // prettier-ignore
 
-/** Between what the probes have in common. */
+/** Cases for the `from` and `to` parameters that probes share. */
 const endpointCases: readonly (readonly [written: string, message: RegExp])[] = [
   ['{ from: ¶fw-z, to: fw-a }', /no node 'fw-z'/],
   ['{ to: fw-a, from: ¶fw-z }', /no node 'fw-z'/],
-  // the name is there twice, and the sender is looked at first
+  // The name occurs twice, and the sender is checked first.
   ['{ from: ¶fw-z, to: fw-z }', /no node 'fw-z'/],
   ['{ to: fw-z, from: ¶fw-z }', /no node 'fw-z'/],
   ['{ from: fw-a, to: ¶fw-z }', /no node 'fw-z'/],

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { base, replaceInBase, getPlanError, getProblemAtMark } from './fixture.ts';
 
-/** name, what is replaced in the base, by what (¶ is where the problem must be), message, more (near, hint, expected) */
+/**
+ * The test name, the text to replace in the base scenario, its replacement (¶ marks the expected position), the
+ * message, and a pattern for the suggestion, hint or expected value.
+ */
 type Case = readonly [string, string, string, RegExp, RegExp?];
 
 const shape: readonly Case[] = [
@@ -141,7 +144,7 @@ const meaning: readonly Case[] = [
   ['env in a wrong unit', '$advert in s', '$advert in ¶kbit', /'kbit': this unit does not apply to a duration such as 20ms/],
 ]; // prettier-ignore
 
-/** For these the replacement moves what is wrong elsewhere: the whole text, with its mark. */
+/** In these cases the problem is outside the replaced text, so each gives the whole scenario with its marker. */
 const fullTextCases: readonly (readonly [string, string, RegExp, RegExp?])[] = [
   ['a step without a start', replaceInBase('- { id: bursts, at: 20s, ', '- ¶{ id: bursts, '), /the step has no start time/, /exactly one of at, after, when/],
   ['a step without an end', replaceInBase('- { id: bursts, at: 20s, for: 5m', '- ¶{ id: bursts, at: 20s'), /the step has no duration/],

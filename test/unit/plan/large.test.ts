@@ -76,7 +76,7 @@ describe('large inputs', () => {
         evaluate(condition.expression, () => true),
         value,
       );
-      // it travels as JSON
+      // The expression must survive JSON serialization.
       assert.deepEqual(JSON.parse(JSON.stringify(condition.expression)), condition.expression);
     });
   }

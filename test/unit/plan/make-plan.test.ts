@@ -276,7 +276,7 @@ describe('makePlan', () => {
       'black-hole: { link: dci, toward: west }',
       'faults: [{ black-hole: { link: dci } }, { impair: { link: fw-a~sw-a, delay: 4 * 5ms } }]',
     );
-    // a text with an operator and no parameter is not an expression: 4 * 5ms is refused, 4 * $advert is not
+    // A string without a parameter is not an expression, so 4 * 5ms is rejected while 4 * $advert is accepted.
     assert.throws(() => plan(text), { code: 'invalid' });
     const fine = plan(text.replace('4 * 5ms', '4 * $advert'));
     const step = fine.steps[2];

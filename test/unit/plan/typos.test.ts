@@ -23,7 +23,7 @@ expect:
   - { name: back, eventually: p.ok, of: hole.end, within: 2s }
 `;
 
-/** All that is said when the first `from` is `to`. */
+/** Returns all error messages after replacing the first `from` with `to`. */
 function getMessages(from: string, to: string): readonly string[] {
   assert(SCENARIO.includes(from));
   const lab = readTopology(LAB, 'l.clab.yml', { environment: {}, directory: '/' });

@@ -3,9 +3,9 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 
 /**
- * How many steps the parts of a run take for a lab of N nodes in a chain, and for one of twice as many: counts of V8's, of
- * blocks of code, which are the same on each machine. In a process of its own: only what is compiled after the counting
- * has begun is counted whole.
+ * Counts the work of each phase of a run, for a chain of N nodes and for one twice as long. It uses V8's block coverage
+ * counts, which are the same on every machine. It runs in a separate process, because only code that is compiled after
+ * coverage starts is fully counted.
  */
 const N = 200;
 
@@ -34,7 +34,7 @@ recovery: 5s
 
 interface MeasuredWork {
   readonly steps: number;
-  /** files below src/ of which a function was called */
+  /** The files under src/ in which a function was called. */
   readonly files: readonly string[];
 }
 
@@ -46,7 +46,7 @@ function measureWork(body: () => void): MeasuredWork {
 
 function takeCoverage(): MeasuredWork {
   let scripts: readonly Profiler.ScriptCoverage[] = [];
-  // it answers at once: the debugger is in this thread
+  // The callback is synchronous, because the inspector runs in this thread.
   session.post('Profiler.takePreciseCoverage', (error, { result }) => {
     if (error !== null) throw error;
     scripts = result;

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { ChannelMultiplexer } from '../../../src/remote/channel.ts';
 
-/** Both ends of a channel. */
+/** Returns both ends of a channel. */
 export async function createChannelPair() {
   const [toServer, toClient] = [new PassThrough(), new PassThrough()];
   const channels = new ChannelMultiplexer(toServer);

@@ -44,7 +44,7 @@ describe('the answer of a scenario', () => {
       });
     };
     assert.equal(answerWithUnknownTime(42), 'Two masters for at least 42 s, lost 6 %.');
-    // it may have been more than ten
+    // The true value may be above 10 s.
     assert.equal(answerWithUnknownTime(8), undefined);
     assert.equal(answerWithUnknownTime(5), 'One master, 6 % lost.');
   });

@@ -80,7 +80,7 @@ describe('report.json', () => {
     const begins = lines.findIndex((line) => line.includes('the violation begins'));
     assert.match(lines[begins + 1] ?? '', /gw\.masters: 1 -> 2/);
     assert.match(lines[0] ?? '', /^bursts: .*, active since 20 s \(11\.94 s earlier\)$/);
-    // three adverts in a row were sent and did not pass
+    // Three consecutive VRRP advertisements were sent and lost.
     assert.doesNotMatch(lines.slice(0, begins).join('\n'), /delivered/);
   });
 });

@@ -13,7 +13,7 @@ import {
 const NO_MASK = (line) => line;
 const EMPTY_REPORT = { faults: [], checks: [] };
 
-/** What `texts` give as lines, each written at its moment. */
+/** Returns the page lines for `texts`, each written at its given time. */
 function toLines(log, texts, mask = NO_MASK) {
   const whole = Buffer.from(texts.map(([, text]) => text).join('')).toString('latin1');
   let bytes = 0;

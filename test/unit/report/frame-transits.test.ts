@@ -76,7 +76,7 @@ describe('matchFrameTransits', () => {
   it('reports a frame as lost if the link was cut, even near the end', () => {
     const cut = [edge(95, 'on'), frame(99, 'in'), edge(99.5, 'off')];
     assert.deepEqual(outcomes(...cut, dose('cut', 9)), ['lost']);
-    // something came through
+    // One frame got through the cut.
     assert.deepEqual(outcomes(...cut, dose('cut', 8)), ['delivery unknown']);
   });
 

@@ -28,7 +28,7 @@ const suites = parser.parse(xml, true).testsuites.testsuite;
 const cases = suites.flatMap(({ testcase }) => testcase);
 const elementText = (one) => (typeof one === 'string' ? one : (one?.['#text'] ?? ''));
 
-/** What each of them takes of a case, as its source has it. */
+/** Each test follows the source code of the CI tool that it names. */
 describe('junit.xml in CI tools', () => {
   it('gives GitLab the failure text, and the report link in a single system-out', () => {
     const failed = cases.filter(({ failure }) => failure !== undefined);
@@ -49,7 +49,7 @@ describe('junit.xml in CI tools', () => {
 
   it('gives GitLab, mikepenz/action-junit-report and EnricoMi the file of each case', () => {
     const files = cases.map((one) => one['@file']);
-    // one outside of the project has no page there
+    // A file outside the project cannot be linked.
     assert.deepEqual(new Set(files), new Set(['scenarios/flaky-wan.yml', undefined]));
     assert.equal(files.at(-1), undefined);
   });

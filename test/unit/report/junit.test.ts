@@ -15,7 +15,7 @@ interface ParsedTestCase {
   readonly skipped?: { readonly '@message': string };
 }
 
-/** Read by somebody else's parser. */
+/** Renders a report and parses it with an independent XML parser. */
 function parseJunit(of: Report): { suite: Record<string, unknown>; cases: ParsedTestCase[] } {
   const xml = renderRunJunit(of);
   const parser = new XMLParser({

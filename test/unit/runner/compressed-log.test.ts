@@ -37,7 +37,7 @@ describe('a compressed log', () => {
     assert.deepEqual(readdirSync(directory.path()), ['events.ndjson.gz']);
     assert.equal(statSync(at('events.ndjson.gz')).mode & 0o777, 0o600);
     assert.equal(gunzipSync(readFileSync(at('events.ndjson.gz'))).toString(), text);
-    // who knows it by its old name finds it all the same
+    // The log can still be read by its old name.
     for (const name of ['events.ndjson.gz', 'events.ndjson']) {
       const { records, cut, digest, damage } = readEventsFile(at(name));
       assert.equal(records.length, 12_000);
@@ -69,7 +69,7 @@ describe('a compressed log', () => {
   });
 
   it('is read in chunks by a worker thread if it is large', () => {
-    // what hardly compresses, in more pieces than there are places for them
+    // Random data compresses poorly, and needs more chunks than the buffer can hold.
     const text = Array.from({ length: 8000 }, (_, t) =>
       line(t, { said: randomBytes(600).toString('hex') }),
     ).join('');
@@ -112,7 +112,7 @@ describe('a compressed log', () => {
   });
 
   it('is rejected if it would exhaust the memory', () => {
-    // 300 MB of nothing, in parts
+    // 300 MB of zeros, in several members.
     const part = gzipSync(Buffer.alloc(30e6));
     writeFileSync(at('events.ndjson.gz'), Buffer.concat(Array.from({ length: 10 }, () => part)));
     const { damage } = readEventsFile(at('events.ndjson.gz'));
@@ -151,7 +151,7 @@ describe('a compressed log', () => {
       const compressed = gzipSync(events);
       rmSync(at('events.ndjson'));
       const changed = Buffer.from(compressed);
-      // the checksum in the end: all of the text is there, and nobody knows whether it is that of the run
+      // Corrupt the gzip checksum. The text is complete, but it cannot be trusted.
       changed[compressed.length - 6] = (changed[compressed.length - 6] ?? 0) ^ 1;
       for (const bytes of [compressed.subarray(0, 3000), compressed.subarray(0, -3), changed]) {
         writeFileSync(at('events.ndjson.gz'), bytes);

@@ -154,14 +154,14 @@ describe('copying bound files into a run directory', () => {
   it('reports an unreadable file at the position of its node', () => {
     const secret = join(scratchDirectory.path(), 'secret');
     mkdirSync(secret);
-    // whatever the umask
+    // Set the modes explicitly, regardless of the umask.
     for (const path of [scratchDirectory.path(), secret]) chmodSync(path, 0o755);
     writeFileSync(join(secret, 'key'), 'k');
     for (const path of [join(secret, 'key'), secret]) {
       chmodSync(path, 0);
       const check = () => boundFileNotices(createTopology(secret));
       try {
-        // root reads everything
+        // Root can read everything, so switch to another user.
         assert.throws(process.geteuid() === 0 ? () => asUser(65534, check) : check, {
           code: 'invalid',
           problems: [

@@ -28,7 +28,7 @@ describe('pruneBatches', () => {
     return pruneBatches(directory.path(), count, env, (name) => [`table-${name}.md`]);
   };
 
-  /** As a run leaves it. */
+  /** Writes the files of a finished run. */
   function writeRun(
     path,
     batch,
@@ -57,7 +57,7 @@ describe('pruneBatches', () => {
     const history = readHistory(directory.path());
     assert.equal(history.length, 6);
     assert.equal(history[0].report, null);
-    // what is gone is no night that could be removed
+    // A removed batch does not count again.
     assert.deepEqual(keep(2).removed, []);
   });
 

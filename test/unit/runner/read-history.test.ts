@@ -32,7 +32,7 @@ describe('the history of a directory', () => {
     rmSync(root, { recursive: true });
   });
 
-  /** As a run leaves it; `hour` is when. */
+  /** Writes the files of a run that started at `hour`. */
   function addRun(
     directory: string,
     hour: number,
@@ -153,7 +153,7 @@ describe('the history of a directory', () => {
   it('reads a report only once, until it is rewritten', () => {
     addRun('a', 1, { reason: 'before' });
     writeDashboard(root);
-    // a line that says something else shows that the report is not opened
+    // Change the history line, to prove that the report is not opened.
     const lines = readFileSync(historyFile(), 'utf8');
     writeFileSync(historyFile(), lines.replace('before', 'from the line'));
     assert.deepEqual(reasons(), ['from the line']);

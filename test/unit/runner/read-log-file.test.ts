@@ -9,7 +9,7 @@ describe('readEventsFile', () => {
   it('returns every record and the checksum, regardless of chunk boundaries', () => {
     const directory = mkdtempSync(join(tmpdir(), 'log-'));
     const path = join(directory, 'events.ndjson');
-    // three pieces, with characters of several bytes at their ends
+    // The log spans three chunks, with multi-byte characters at their boundaries.
     const line = (t) => `${JSON.stringify({ t, type: 'notice', message: 'ü€😀'.repeat(20) })}\n`;
     const text = Array.from({ length: 90_000 }, (_, t) => line(t)).join('');
     try {

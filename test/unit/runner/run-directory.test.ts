@@ -83,7 +83,7 @@ describe('a run directory', () => {
       for (const path of [directory, prepareRunDirectory(join(base.path(), 'named'))]) {
         assert.equal(statSync(path).mode & 0o777, 0o755);
       }
-      // somebody was faster
+      // Another user created these files first.
       writeFileSync(join(directory, 'run.json'), '');
       symlinkSync(join(base.path(), 'elsewhere'), join(directory, 'engine.json'));
       writeRunFile(directory, run('now'));
@@ -188,7 +188,7 @@ describe('a run directory', () => {
 
   it('gets a unique name', () => {
     const parent = join(base.path(), 'reports');
-    // of two runs that start in one second neither has the other's
+    // Two runs that start in the same second get different directories.
     assert.equal(createUniqueDirectory(parent, 'x'), join(parent, 'x'));
     assert.equal(createUniqueDirectory(parent, 'x'), join(parent, 'x-2'));
     assert(existsSync(join(parent, 'x-2')));

@@ -8,7 +8,7 @@ const plan = { needs: {}, topology: { nodes } } as never;
 const onExistingLab = { needs: {}, topology: { nodes, attached: { lab: 'x' } } } as never;
 
 describe('Scheduler', () => {
-  /** Which of them have their turn, after each of them that ends. */
+  /** Ends the runs one by one, and returns the active runs before each end. */
   const traceActiveRuns = async (plans: readonly never[], machine) => {
     const scheduler = new Scheduler(() => machine);
     const running = new Map<number, Disposable>();

@@ -4,7 +4,7 @@ import { resolveParams, substituteParams } from '../../../src/scenario/params.ts
 import { ProblemCollector } from '../../../src/scenario/problem-collector.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
 
-/** What becomes of a fault's text; or what is said of it. */
+/** Returns the substituted value of a fault's argument, or its error messages. */
 function substitute(written: string): unknown {
   const fault = `exec: { node: r1, argv: [sh, -c, ${JSON.stringify(written)}], undo: [] }`;
   const lines = ['name: s', 'lab: x', 'params: { n: 3 }', 'timeline:'];
@@ -50,7 +50,7 @@ describe('strings with a $', () => {
       String(substitute('echo $HOME; ls')),
       new RegExp(`; ${hint.replaceAll('$', '\\$')}$`),
     );
-    // a slip of the pen, for which there is a better hint
+    // A typo gets a name suggestion instead.
     assert.equal(substitute('$m'), "unknown parameter '$m'; ");
   });
 });

@@ -7,7 +7,7 @@ import { useTempDirectory } from '../../scratch.ts';
 
 const program = fileURLToPath(new URL('../../../scripts/pack-prebuilt.mjs', import.meta.url));
 
-/** What npm 12 says of a package, and those before it, from what the npm of this machine says. */
+/** Expressions that convert the local npm's output to the format before npm 12, and to the format of npm 12. */
 const FORMS = {
   'an array': 'Object.values(said)',
   'an object by name': 'Object.fromEntries(Object.values(said).map((one) => [one.name, one]))',

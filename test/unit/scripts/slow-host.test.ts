@@ -16,7 +16,7 @@ const VERDICTS = {
   },
 };
 
-/** A test file that gives one report to assertHeld. */
+/** Returns a test file that passes one report to `assertRunPassed`. */
 function testFile(outcome) {
   const report = {
     verdict: VERDICTS[outcome],

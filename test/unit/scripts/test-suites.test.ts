@@ -12,7 +12,7 @@ const read = (path) => readFileSync(join(root, path), 'utf8');
 const everyTest = globSync('test/**/*.test.*', { cwd: root }).sort();
 const { scripts } = JSON.parse(read('package.json'));
 
-/** The test files that a shell line runs through an npm script. */
+/** Returns the test files that a shell line runs through an npm script. */
 function testsRunBy(line) {
   const [, script, rest = ''] =
     /\bnpm (?:run )?(?:--silent )?(test[:\w]*)(?: --silent)?(?: -- (.*))?$/u.exec(line) ?? [];

@@ -8,7 +8,7 @@ const { run, events, host } = flakyWanRun(1);
 const lines = events.split('\n');
 
 describe('a run in progress', () => {
-  // the last: all is written but the seal of the runner
+  // At 100 %, everything is written except the runner's final record.
   for (const fraction of [0, 0.1, 0.5, 0.9, 1]) {
     it(`has no result after ${String(fraction * 100)} % of its events`, () => {
       const text = lines.slice(0, Math.floor(lines.length * fraction)).join('\n');

@@ -10,7 +10,7 @@ const CONFIGURATIONS = {
   '/etc/nginx/conf.d/app.conf': 'server {}\n',
 };
 
-/** Names of what is started in a node with these packages that binds these files. */
+/** Returns the names of the services that start in a node with these packages and bound files. */
 function startedServices(mappedImage, packages, bound) {
   const binds = bound.map((target) => ({ source: '/x', target, readOnly: false }));
   const plain = { name: 'a', kind: 'linux', image: mappedImage, exec: [], env: {} };

@@ -9,7 +9,7 @@ const node: TopologyNode = {
   ...{ env: {}, labels: {}, sysctls: {}, position },
 };
 
-/** 'x': it spoils a run, '-': it does not. */
+/** Returns the warnings in a log, prefixed with 'x' if they make the run inconclusive and '-' otherwise. */
 function classifyLog(image: string, service: string, log: string, files = {}): readonly string[] {
   const bound = new Map(Object.entries({ '/etc/haproxy/haproxy.cfg': '', ...files }));
   const { services = [] } = images[image]?.start(node, [], (path) => bound.get(path)) ?? {};
@@ -20,7 +20,7 @@ function classifyLog(image: string, service: string, log: string, files = {}): r
   );
 }
 
-// as the daemons of our images have written them
+// The log lines come from the daemons of the built-in images.
 describe('daemon log warnings', () => {
   it("reports keepalived's disabled checks and unknown keywords", () => {
     const log = `Tue Nov 14 22:13:20 2023: Starting VRRP child process, pid=6

@@ -8,14 +8,14 @@ function createNode(definition, mapImage = (image) => image) {
   return readTopology(JSON.stringify(lab), 'lab.yml', { environment: {}, mapImage }).nodes[0];
 }
 
-/** @param files their texts, by path in the node */
+/** @param files The file contents by path in the node. */
 function ignored(definition, files = {}, mapImage?) {
   const binds = Object.keys(files).map((path) => `file:${path}`);
   const node = createNode({ ...definition, binds }, mapImage);
   return findIgnoredByBuiltIn(node, () => new Map(Object.entries(files)));
 }
 
-/** The messages that make a run inconclusive. */
+/** Returns the messages that make a run inconclusive. */
 function blocking(definition, files = {}, mapImage?): string {
   return ignored(definition, files, mapImage)
     .flatMap(({ message, otherLab }) => (otherLab ? [message] : []))

@@ -16,7 +16,7 @@ function node(env: Record<string, string> = {}): TopologyNode {
   return { name: 'n', ...plain, env, labels: {}, sysctls: {}, position };
 }
 
-/** A link from `n` to another node. */
+/** Creates a link from `n` to another node. */
 function link(interfaceName: string, mac: string): TopologyLink {
   return {
     id: interfaceName,
@@ -33,7 +33,7 @@ function start(name: string, files: Record<string, string>, topologyNode = node(
   return image(name).start(topologyNode, [], (path) => files[path]);
 }
 
-/** Those that every version has. */
+/** Returns the names of the services that every version has. */
 const names = (started: ImageStartPlan): readonly string[] =>
   started.services.filter((s) => s.ifPresent !== true).map((s) => s.name);
 
@@ -78,7 +78,7 @@ describe('bridge image', () => {
     );
     assert.deepEqual(validate({ STP: 'true' }), ["invalid value 'true' for STP"]);
     assert.deepEqual(validate({ MAX_AGE: '41' }), ["invalid value '41' for MAX_AGE"]);
-    // the root would be forgotten between two of its hellos
+    // The root would expire between two hellos.
     const timers = { STP: 'on', HELLO_TIME: '10', MAX_AGE: '6' };
     assert.deepEqual(validate(timers), ['MAX_AGE 6 is too short for a HELLO_TIME of 10']);
     assert.deepEqual(validate({ ...timers, MAX_AGE: '22' }), []);

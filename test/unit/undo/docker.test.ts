@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createDockerClient, parseDockerSocketPath } from '../../../src/undo/docker.ts';
 
 describe('createDockerClient', () => {
-  /** What it was made with: docker-modem keeps it. */
+  /** Returns the docker-modem object, which holds the client's options. */
   const getClientOptions = async (address: string, timeoutMs?: number): Promise<unknown> =>
     (await createDockerClient(address, timeoutMs)).modem;
 

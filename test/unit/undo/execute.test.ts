@@ -12,7 +12,7 @@ import { useTempDirectory } from '../../scratch.ts';
 
 const nodeRef: NodeRef = { name: 'r1', init: null };
 
-/** A node whose commands run here. */
+/** A context whose node runs its commands on this machine. */
 const localContext: UndoContext = {
   engine: null,
   node: () =>

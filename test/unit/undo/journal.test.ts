@@ -6,15 +6,15 @@ import { createJournalFile, openJournal } from '../../../src/undo/journal-file.t
 import type { UndoAction } from '../../../src/undo/undo-action.ts';
 import { UndoJournal, type JournalEntry, type UndoStep } from '../../../src/undo/journal.ts';
 
-/** A journal whose lines and whose steps' doings come in one list. */
+/** A journal that records its entries and the effects of its steps in one list. */
 class RecordingJournal {
   readonly lines: string[] = [];
   readonly journal: UndoJournal;
 
-  /** what happens instead when this is undone */
+  /** Replaces the undo of a step, by name. */
   readonly undoOverrides: Map<string, () => Promise<string>> = new Map();
 
-  /** @param stepBudgetMs short where a test waits for its end, long where something is to come before it */
+  /** @param stepBudgetMs short if a test waits for the timeout, long if the timeout must not occur */
   constructor(stepBudgetMs: number) {
     const write = ({ id, state }: JournalEntry): void => {
       this.lines.push(`${String(id)} ${state}`);

@@ -12,7 +12,7 @@ import { startPrograms } from '../../../src/undo/programs.ts';
 import { saveProgram } from '../../../src/undo/saved-program.ts';
 import { RestartTracker } from '../../../src/undo/restart-tracker.ts';
 
-/** This machine's own network stands in for that of a node. */
+/** A fake node that uses this machine's network namespace. */
 const node = {
   name: 'srv',
   initPid: null,
@@ -23,7 +23,7 @@ const node = {
 describe('startPrograms', () => {
   it('restores the arguments, environment and directory, and skips a running program', async () => {
     const env = { PATH: process.env.PATH, WORDS: "it's a $test" };
-    // nobody else on this machine sleeps for so long
+    // Use a duration that no other sleep process on this machine has.
     const argv = ['sleep', `98.${process.pid}`];
     const child = spawn(argv[0], argv.slice(1), { env, cwd: '/usr' });
     while (readArgv(child.pid)[0] !== 'sleep') await wait(5);
@@ -82,7 +82,7 @@ describe('startPrograms', () => {
     const action = { do: 'start-programs', node: mark, programs: [program] };
     const context = { engine: null, node: () => Promise.resolve(node) };
 
-    /** Started by an undo, and dead. */
+    /** Restarts the program with an undo action, and then kills it. */
     async function restartAndKill(): Promise<RestartTracker> {
       const tracker = new RestartTracker(context);
       const message = await executeUndo(action, context);

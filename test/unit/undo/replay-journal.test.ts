@@ -47,7 +47,7 @@ describe('replayJournal', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Makes a directory that undoing removes. */
+  /** Creates a directory in a step whose undo removes it. */
   async function createDirectoryStep(
     scope: UndoScope,
     name: string,
@@ -62,7 +62,7 @@ describe('replayJournal', () => {
     });
   }
 
-  /** What an engine that is killed then leaves behind. */
+  /** Writes a journal and closes it without cleanup, as a killed engine would. */
   async function leaveJournal(
     body: (scope: UndoScope, journal: UndoJournal) => Promise<void>,
   ): Promise<void> {
@@ -86,7 +86,7 @@ describe('replayJournal', () => {
     const { undone, failures } = await replayJournal(path);
     assert.deepEqual(undone, [`${at('chaos-b')} removed`, `${at('chaos-a')} removed`]);
     assert.deepEqual(failures, []);
-    // the engine has undone that, as far as the journal knows
+    // According to the journal, the engine has already undone this step.
     assert.deepEqual(listCreated(), ['chaos-over']);
     assert.deepEqual(states().slice(-4), ['3 undoing', '3 undone', '2 undoing', '2 undone']);
     const lines = states().length;
@@ -216,7 +216,7 @@ describe('replayJournal', () => {
       assert.equal((await replayJournal(path)).failures.length, 1);
       assert.equal((await replayJournal(path)).failures.length, 1);
       const whole = readFileSync(path, 'utf8');
-      // as if it had ended before the act did, and before its undoing did
+      // Simulate an engine that died during the change, and one that died during the undo.
       for (const end of ['"planned"', '"undoing"']) {
         truncateSync(path, 0);
         appendFileSync(path, whole.slice(0, whole.indexOf('\n', whole.indexOf(end)) + 1));
@@ -240,7 +240,7 @@ describe('replayJournal', () => {
       readArgv(pid).join() === argv.join();
     const killer = setInterval(() => {
       const found = listProcesses().find(isTarget);
-      // it has been seen to run by then, or hasn't: it was not started again either way
+      // The restart must fail whether or not the program has been seen running by then.
       if (found !== undefined) setTimeout(() => kill(found.pid), 300);
     }, 100);
     try {
@@ -361,7 +361,7 @@ function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // it was killed before
+    // Already killed.
   }
 }
 

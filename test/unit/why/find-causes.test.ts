@@ -8,7 +8,9 @@ const steps = [
   { id: 'c', faults: [] },
 ];
 
-/** @param fails of which steps and faults are there, and the draw; null: inconclusive */
+/**
+ * @param fails Decides from the remaining steps and faults, and the draw, whether a run fails. Null means inconclusive.
+ */
 async function find(fails, tries = 3) {
   const runs = [];
   const finding = await findCauses(steps, tries, async (without, draw) => {

@@ -14,7 +14,7 @@ const planned = {
   faults: [],
 };
 
-/** Of a run of 100 s in which `cut` was played from 10 s to 30 s. */
+/** Pins the plan of a 100 s run in which `cut` was active from 10 s to 30 s. */
 function pinned(steps) {
   const { run, events } = makeRun({ steps: { cut: [10, 30] }, plan: { steps } });
   return toPinnedPlan(run.plan, events, computeRunTimes(run, events), {

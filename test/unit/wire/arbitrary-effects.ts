@@ -9,7 +9,7 @@ import type {
 const ratio = fc.integer({ min: 0, max: 1000 }).map((n) => n / 1000);
 const ns = fc.integer({ min: 1, max: 500_000_000 });
 
-/** Few classes, so that some wants meet on the same frames. */
+/** Uses few classes, so that some effects apply to the same frames. */
 const match: fc.Arbitrary<FrameClass> = fc.oneof(
   { weight: 3, arbitrary: fc.constant({}) },
   {
@@ -39,7 +39,7 @@ const target = fc.record({
   fault: fc.constantFrom('one', 'two#0', 'two#1', 'cut[3]'),
 });
 
-/** Wants of kinds that combine with anything. */
+/** Generates effects of the kinds that can be combined freely. */
 export const anyEffect: fc.Arbitrary<DesiredEffect> = fc
   .tuple(
     target,

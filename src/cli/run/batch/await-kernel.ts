@@ -9,7 +9,7 @@ import type { Io } from '../../io.ts';
 import { toRunRequest } from './run-with-retries.ts';
 import type { RunSettings } from '../run-settings.ts';
 
-/** Where the embedded kernel is being built: waits for it, unless these runs are done sooner without it. */
+/** Waits for an embedded kernel build in progress, unless the runs would finish sooner without that kernel. */
 export async function awaitKernel(
   plannedRuns: readonly PlannedRun[],
   settings: RunSettings,
@@ -39,7 +39,7 @@ async function findBuildToAwait(
   for (const plannedRun of plannedRuns) {
     const { plan, place, noFaults } = toRunRequest(plannedRun, settings);
     const driver = resolveDriver(plan.topology, place);
-    // containers have kernels of their own choice: runner/place.ts
+    // The kernel for containers is chosen separately (see `choosePlacement`).
     if (driver !== 'netns') continue;
     const needs = findKernelNeeds(plan, { driver, noFaults });
     const build =

@@ -4,13 +4,13 @@ import { HEADROOM_MB, type MachineCapacity } from '../../../runner/scheduler.ts'
 import { mayHold, type HoldSettings } from '../hold-options.ts';
 import type { RunSettings } from '../run-settings.ts';
 
-/** `--jobs`; otherwise a run per core, as far as there is memory for them. */
+/** Returns the number of parallel runs: `--jobs`, or one per core as far as memory allows. */
 export function chooseConcurrency(
   plannedRuns: readonly Pick<PlannedRun, 'inputs'>[],
   settings: Pick<RunSettings, 'jobs'> & HoldSettings,
   machine: MachineCapacity,
 ): number {
-  // a lab that runs already is one for all, and so is the person at the keyboard
+  // Runs cannot share an existing lab or an interactive prompt.
   const isShared =
     mayHold(settings) ||
     plannedRuns.some(({ inputs }) => inputs.plan.topology.attached !== undefined);
@@ -21,8 +21,8 @@ export function chooseConcurrency(
 }
 
 /**
- * In which order runs start, as places in `cells`. Of several at a time the longest come first: one that starts when the
- * others are done leaves their cores idle. How long a run takes grows with its lab time and with the nodes that live in it.
+ * Returns the indexes of the runs in start order. Parallel runs start longest first, because a long run that starts
+ * last leaves the other cores idle. A run's duration grows with its lab time and its number of nodes.
  */
 export function chooseStartOrder(
   plannedRuns: readonly Pick<PlannedRun, 'inputs'>[],

@@ -14,7 +14,10 @@ import { toRunRequest } from './run-with-retries.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
 
-/** About results, and so for whoever fetches them: no lab host says which files are written or removed here. */
+/**
+ * Options that control the results. They belong to `chaos attach`, because a lab host must not decide which local files
+ * are written or removed.
+ */
 export const RESULT_OPTIONS = [
   'out',
   'junit',
@@ -25,7 +28,7 @@ export const RESULT_OPTIONS = [
   'allow-inconclusive',
 ] as const;
 
-/** What of a cell is not in the run that it asks for. */
+/** The fields of a planned run that its run request does not contain. */
 export type PlannedRunNote = Pick<PlannedRun, 'label' | 'set' | 'images'>;
 
 export function checkDetach(settings: RunSettings): void {
@@ -45,7 +48,7 @@ export function checkDetach(settings: RunSettings): void {
   );
 }
 
-/** Leave runs to the lab host, and print by what they are found again. */
+/** Submits the runs to the lab host, and prints the job ID for `chaos attach`. */
 export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
   const { settings } = batch;
   using signals = new ProcessSignals();
@@ -87,7 +90,7 @@ export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promis
   return code;
 }
 
-/** What the lab host lacks for a scenario is said now, and not in the morning. */
+/** Rejects the scenarios that the lab host cannot run, so that the user finds out before disconnecting. */
 async function filterRunnable(
   batch: BatchRequest,
   host: LabHost,

@@ -10,11 +10,11 @@ import { printAndCaptureError, type RejectedScenario } from './rejected-scenario
 
 export interface FoundScenarios {
   readonly scenarios: readonly Scenario[];
-  /** files that could not be read */
+  /** The files that could not be read. */
   readonly rejected: readonly RejectedScenario[];
 }
 
-/** Files as they are named; of directories every scenario below them. Errors are said at once, for all files. */
+/** Reads the given files, and all scenarios below the given directories. Prints the errors of all files immediately. */
 export function findScenarios(
   paths: readonly string[],
   tags: readonly string[],

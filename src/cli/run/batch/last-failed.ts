@@ -20,7 +20,6 @@ import { findReportsRoot } from '../output/update-dashboard.ts';
 import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 
-/** A run that is to be made again. */
 interface Rerun {
   readonly scenario: string;
   readonly file: string;
@@ -37,8 +36,8 @@ interface SelectedRuns {
 }
 
 /**
- * `--last-failed`: repeats every latest result that is not a pass, with its seed and parameters and the current scenario file.
- * FILEs narrow the selection.
+ * Plans the runs of `--last-failed`. Each latest result that is not a pass is repeated with its seed and parameters and
+ * the current scenario file. FILE arguments narrow the selection.
  */
 export async function planLastFailed(
   settings: RunSettings,
@@ -74,7 +73,7 @@ export async function planLastFailed(
   }
   const found = await planReruns(selectedReruns, settings, io, host);
   const [only, ...more] = found.cells;
-  // one run would take the directory of the night for its own
+  // A single run would otherwise use the batch directory as its run directory.
   const out =
     only === undefined ||
     more.length > 0 ||
@@ -134,7 +133,7 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
   return { reruns: selectedReruns, unreadable: rejected };
 }
 
-/** A kernel or a clock that is named goes before that of the run. */
+/** Returns the settings of the original run. An explicit `--kernel` or `--clock` takes precedence. */
 function originalSettings(run: RunFile, { kernel, clock }: RunSettings): PlannedRun['asBefore'] {
   return {
     driver: run.driver,
@@ -153,7 +152,8 @@ async function planReruns(
   const plannedRuns: PlannedRun[] = [];
   const rejected: RejectedScenario[] = [];
   for (const { scenario, file, seed, set, images, asBefore } of reruns) {
-    // A bundled scenario must not stand in for a recorded file that is gone: its pass would hide the failure.
+    // A bundled scenario must not replace a recorded file that no longer exists, because its pass would hide the
+    // failure.
     if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
       const error = new ChaosError('not-found', `the scenario ${file} does not exist`, {
         hint: 'if it has moved, give its new path: chaos run --last-failed FILE',

@@ -13,11 +13,11 @@ export interface PlannedBatch {
 }
 
 export interface BatchRequest extends PlannedBatch {
-  /** with the directory that they go to */
+  /** The settings, including the output directory. */
   readonly settings: RunSettings;
 }
 
-/** Every run that files, seeds and parameters ask for, and scenarios of which none can be made. */
+/** Plans all runs for the given files, seeds and parameters. Also returns the scenarios that were rejected. */
 export async function planBatch(
   settings: RunSettings,
   io: Io,
@@ -33,7 +33,7 @@ export async function planBatch(
         driver: settings.driver,
         images: parseAssignments(settings.image, '--image'),
         set: parseAssignments(settings.set),
-        // a seed that is named replaces the seeds of the file's sweep
+        // An explicit seed replaces the seeds of the scenario's sweep.
         seeds: settings.seeds ?? settings.seed?.toString(),
       });
       for (const { inputs } of scenarioRuns) checkHold(inputs.plan, settings);

@@ -25,12 +25,12 @@ import { createCaller } from '../../process-signals.ts';
 import { toRunRequest, type PlannedRunContext } from './run-with-retries.ts';
 import { tableFileNames } from '../output/table-files.ts';
 
-/** Beside the runs of a loop: those of the one before, until this one is complete. */
+/** The subdirectory that keeps the runs of the previous batch until the new batch is complete. */
 const PREVIOUS_DIRECTORY = 'previous';
 
 type ResumeContext = Pick<PlannedRunContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
 
-/** The run is done and its loop is not: what goes on with the loop may take it. */
+/** Marks a finished run in an unfinished batch, so that a resumed batch can reuse it. */
 export function markAsResumable({
   directory,
   result,
@@ -41,20 +41,20 @@ export function markAsResumable({
   try {
     writeFileSync(join(directory, UNFINISHED_BATCH_MARKER), '');
   } catch (error) {
-    // without its mark it runs again
+    // Without the marker, the run is simply repeated.
     if (!isDiskFull(error)) throw error;
   }
 }
 
-/** What came of it is the scenario's, and not that of somebody who ended it. */
+/** Returns true if the run ended on its own and was not cut short. */
 function ranToCompletion({ endReason }: RunResult): boolean {
   return endReason === 'completed' || endReason === 'never-ready';
 }
 
 /**
- * The run that an interrupted loop has left for a cell. It stands for a new one only when that would be the same: made of the
- * same plan and files, by the same build, on the same kernel and images. What nobody can tell, as of a lab that runs
- * already or of images in the machine's Docker, is another.
+ * Finds the result that an interrupted batch left for a planned run. It is reused only if the plan, files, build,
+ * kernel and images are the same. Runs that cannot be verified are never reused: those on an existing lab or on the
+ * host's Docker daemon.
  */
 export async function findResumableRun(
   plannedRun: PlannedRun,
@@ -74,7 +74,7 @@ export async function findResumableRun(
   const evaluated = evaluateRunDirectory(directory);
   const { report, result } = evaluated;
   if (!ranToCompletion(result)) return undefined;
-  // what this build says of it is what its reports say
+  // Update the reports if this build evaluates the run differently.
   const reportPath = join(directory, 'report.json');
   if (!exists(reportPath) || readTextFile(reportPath) !== toSafeJson(report)) {
     writeReports(directory, evaluated);
@@ -100,8 +100,8 @@ async function usesSameComponents(
 }
 
 /**
- * Runs of an earlier loop make place for those of `cells`, and are kept until these are complete. Where a new run does not come to
- * be, nothing of an old one is in its place. Gives where they are; undefined: there were none.
+ * Moves the runs of an earlier batch aside until their replacements are complete. If a new run never starts, no old
+ * result is left in its directory. Returns the directory of the moved runs, or undefined if there were none.
  */
 export function movePreviousBatch(
   plannedRuns: readonly PlannedRun[],
@@ -114,7 +114,7 @@ export function movePreviousBatch(
   let previousDirectory: string | undefined;
   for (const plannedRun of plannedRuns) {
     const directory = resolve(io.cwd, parent, plannedRun.name);
-    // who is writing there, or has something to undo there, is told so when the cell's turn comes
+    // A directory that is in use or has pending undo actions causes an error later, when its run starts.
     if (
       !isRunDirectory(directory) ||
       activeDirectories.includes(directory) ||
@@ -123,7 +123,7 @@ export function movePreviousBatch(
       continue;
     const to = previousPath(directory);
     if (exists(to)) {
-      // one that was cut short: the whole one is there already
+      // Do not replace a complete previous run with an incomplete one.
       const isIncomplete = !exists(join(directory, UNFINISHED_BATCH_MARKER));
       if (isIncomplete || !isRunDirectory(to)) continue;
     }
@@ -144,12 +144,12 @@ function previousPath(directory: string): string {
   return join(dirname(directory), PREVIOUS_DIRECTORY, basename(directory));
 }
 
-/** Directories of a read-only layer, those that are mounted and those of other users stay where they are. */
+/** Directories that are on a read-only layer, are mount points or belong to another user stay in place. */
 const UNMOVABLE_ERRORS: readonly unknown[] = ['EXDEV', 'EBUSY', 'EACCES', 'EPERM'];
 
 function tryMove(directory: string, to: string): boolean {
   try {
-    // who collects junit.xml of everything below would take it for one of now; `chaos report` makes it again
+    // A CI job that collects all junit.xml files would treat this one as current. `chaos report` can regenerate it.
     rmSync(join(directory, 'junit.xml'), { force: true });
     mkdirSync(dirname(to), { recursive: true });
     removeTree(to);
@@ -161,7 +161,7 @@ function tryMove(directory: string, to: string): boolean {
   }
 }
 
-/** A loop has come to its end: the next one begins anew, and what its whole runs replace goes. */
+/** Ends a batch. Removes the resume markers, and the previous runs that completed runs have replaced. */
 export function finishBatch(runs: readonly FinishedRun[]): void {
   for (const { directory, result, report } of runs) {
     rmSync(join(directory, UNFINISHED_BATCH_MARKER), { force: true });

@@ -1,17 +1,17 @@
 import type { Io } from '../../io.ts';
 import { printError } from '../../print-error.ts';
 
-/** A scenario that was asked for, of which no run could be made. */
+/** A requested scenario for which no run could be planned. */
 export interface RejectedScenario {
-  /** its name, or its file where that could not be read */
+  /** The scenario name, or the file name if the file could not be read. */
   readonly scenario: string;
   readonly file: string;
   readonly code: number;
-  /** what the terminal was told */
+  /** The error text that was printed. */
   readonly said: string;
 }
 
-/** Say an error as `sayError` does, and keep what was said. */
+/** Prints an error with `printError`, and returns the exit code and the printed text. */
 export function printAndCaptureError(
   error: unknown,
   io: Io,
@@ -25,7 +25,7 @@ export function printAndCaptureError(
   return { code, said: errorOutput.trimEnd() };
 }
 
-/** The first line of it, without the program's name. */
+/** Returns the first line of a printed error, without the program name. */
 export function firstErrorLine(errorOutput: string): string {
   return (errorOutput.split('\n')[0] ?? '').replace(/^chaos: /, '');
 }

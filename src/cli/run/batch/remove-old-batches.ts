@@ -11,10 +11,7 @@ import type { PlannedRunOutcome } from './run-queue.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { tableFileNames } from '../output/table-files.ts';
 
-/**
- * `--keep`: old nights make room for the one that has just been. One that somebody has interrupted is none yet, and whole ones are
- * not removed for it.
- */
+/** Applies `--keep` after a batch. An interrupted batch removes nothing, so it cannot displace complete batches. */
 export function removeOldBatches(
   outcomes: readonly PlannedRunOutcome[],
   { keep, out }: RunSettings,
@@ -39,7 +36,7 @@ export function removeOldBatches(
       io.err(`  ${join(shortRoot, directory)} was kept: ${reason}\n`);
     }
   } catch (error) {
-    // the runs are done, and what came of them is to be told
+    // The runs have finished, so their results must still be reported.
     io.err(`--keep: ${errorMessage(error)}\n`);
   }
 }

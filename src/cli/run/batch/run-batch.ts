@@ -22,7 +22,7 @@ import { chooseConcurrency } from './concurrency.ts';
 import { writeSummary } from '../output/markdown-summary.ts';
 import { reportOutcomes } from '../output/report-outcomes.ts';
 
-/** The runs of a command, and all that is said and written of them together. Gives the exit code. */
+/** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(
   { cells: plannedRuns, rejected, settings }: BatchRequest,
   runner: Runner,
@@ -39,7 +39,7 @@ export async function runBatch(
   if (dashboard !== undefined && !settings.json)
     io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
   const codes = [...rejected, ...outcomes].map(({ code }) => code);
-  // of the last night all had passed
+  // `--last-failed` found nothing to rerun.
   return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);
 }
 
@@ -71,7 +71,7 @@ async function runAll(
   }
 }
 
-/** The run that is there has one. Should the new one be refused, who collects it would take it for its result. */
+/** Removes the junit.xml of an old run. If the new run is rejected, a CI job would treat the old file as its result. */
 export function removeStaleJunit(directory: string): void {
   if (!isRunDirectory(directory)) return;
   readOrDefault(undefined, () => rmSync(join(directory, 'junit.xml'), { force: true }));

@@ -29,15 +29,14 @@ import { openBatchProgress, type BatchProgress } from '../progress/batch-progres
 import { chooseStartOrder } from './concurrency.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 
-/** What became of a cell. */
 export interface PlannedRunOutcome {
   readonly cell: PlannedRun;
   readonly code: number;
   readonly finished: FinishedRun | undefined;
   readonly note: string;
-  /** why it did not run, as the terminal was told */
+  /** The printed error that explains why it did not run. */
   readonly said?: string;
-  /** why it is here though it did not run now */
+  /** Set if the result was reused from an interrupted batch. */
   readonly reuseNote?: string;
 }
 
@@ -46,37 +45,37 @@ export interface BatchContext {
   readonly runner: Runner;
   readonly io: Io;
   readonly interrupts: ProcessSignals;
-  /** when the command began: what all its runs have in common */
+  /** The time at which the command started. All of its runs share this value. */
   readonly invokedAt: string;
-  /** runs at once */
+  /** The number of parallel runs. */
   readonly jobs: number;
-  /** of several runs: the directory that those of each are in */
+  /** The parent of the run directories, if there are several runs. */
   readonly parent: string | undefined;
 }
 
-/** Of all runs that a lost connection has taken; why is said once. */
+/** Marks runs lost with the connection. The cause is printed once. */
 const CONNECTION_LOST_NOTE = 'no result';
 
-/** A plain loop over the cells, `jobs` at a time; an interrupt ends it after the runs at hand. */
+/** Executes the planned runs, `jobs` at a time. After an interrupt, no more runs start. */
 export async function runQueue(
   plannedRuns: readonly PlannedRun[],
   initialContext: BatchContext,
 ): Promise<PlannedRunOutcome[]> {
   const outcomes: PlannedRunOutcome[] = [];
   const { settings, parent } = initialContext;
-  // where the user has named it, an earlier loop may have left runs
+  // A directory that the user named may contain runs from an earlier batch.
   const isRestart = parent !== undefined && settings.out !== undefined;
   const kept = isRestart
     ? await prepareBatchDirectory(plannedRuns, parent, initialContext)
     : undefined;
-  // what goes on is one night
+  // A resumed batch keeps its original start time.
   const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
   const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
   using board = await openBoardIfNeeded(plannedRuns, context);
   const runContext = { ...context, board, io: board?.io ?? context.io };
   const queue = chooseStartOrder(plannedRuns, context.jobs).values();
   const worker = async (): Promise<void> => {
-    // one iterator for all workers: each takes what is next
+    // All workers share one iterator, so each takes the next waiting run.
     for (const index of queue) {
       const plannedRun = plannedRuns[index];
       if (plannedRun !== undefined)
@@ -85,7 +84,7 @@ export async function runQueue(
   };
   await Promise.all(Array.from({ length: context.jobs }, worker));
   const { lost, isDetached } = context.runner;
-  // what has not been fetched has not failed
+  // A detached run that was not downloaded has not failed.
   if (isDetached === true) lost?.throwIfAborted();
   else if (outcomes.some(({ note }) => note === CONNECTION_LOST_NOTE))
     printError(lost?.reason, runContext.io);
@@ -104,7 +103,7 @@ async function openBoardIfNeeded(
   return isAlone ? undefined : await openBatchProgress(plannedRuns.length, io, settings.quiet);
 }
 
-/** What an interrupted loop has left goes on; what a finished one has left makes place. */
+/** Returns the reusable runs of an interrupted batch, and moves all other earlier runs aside. */
 async function prepareBatchDirectory(
   plannedRuns: readonly PlannedRun[],
   parent: string,
@@ -119,7 +118,7 @@ async function prepareBatchDirectory(
     if (run !== undefined) kept.set(plannedRun, run);
     if (interrupts.received !== undefined) return kept;
   }
-  // only the lab host can say whether they still stand
+  // Only the lab host can confirm that these runs are reusable, so they stay while it is unreachable.
   const needsLabHost = ({ name }: PlannedRun): boolean =>
     context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_BATCH_MARKER));
   const replaced = plannedRuns.filter(
@@ -138,7 +137,7 @@ async function prepareBatchDirectory(
   return kept;
 }
 
-/** What keeps a run from being judged or prepared is said when the cell runs. */
+/** An error from evaluating or preparing a run is reported later, when the run starts. */
 function ignoreChaosError(error: unknown): undefined {
   if (!(error instanceof ChaosError)) throw error;
 }
@@ -160,7 +159,7 @@ async function runOrReuse(
           finished: undefined,
           note: 'not started: interrupted',
         };
-  // a detached run may be done already
+  // A detached run may have finished already.
   const interruptedBefore = runner.isDetached === true ? undefined : interrupted();
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (kept !== undefined) {
@@ -230,7 +229,9 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
   return exitCodeForOutcome(finished.result.outcome, { allowInconclusive });
 }
 
-/** One run: all that there is to say. Of several a line as each ends; tell-outcomes.ts says what they come to. */
+/**
+ * Prints the full result of a single run, or one line for a run in a batch. `reportOutcomes` prints the batch summary.
+ */
 function printFinishedRun(
   finished: FinishedRun,
   plannedRun: PlannedRun,

@@ -21,15 +21,15 @@ export interface PlannedRunContext {
   readonly runner: Runner;
   readonly io: Io;
   readonly interrupts: Interrupts;
-  /** when the command began */
+  /** The time at which the command started. */
   readonly invokedAt: string;
-  /** its directory; undefined: a new one under reports/ */
+  /** The run directory. If undefined, a new one is created under reports/. */
   readonly out: string | undefined;
-  /** of several runs: where all of them are shown; undefined: this one is shown alone */
+  /** The shared progress display of a batch. Undefined if this run is shown alone. */
   readonly board: BatchProgress | undefined;
 }
 
-/** Run one cell; again when the host spoiled it and `--retry-stalled` allows. */
+/** Executes one planned run. Retries it if a slow host invalidated it and `--retry-stalled` allows that. */
 export async function runWithRetries(
   plannedRun: PlannedRun,
   context: PlannedRunContext,
@@ -51,10 +51,10 @@ export async function runWithRetries(
     ) {
       return finished;
     }
-    // the next one takes its place
+    // The retry uses the same directory.
     out ??= shortenPath(finished.directory, io.cwd);
     const stalledDirectory = `${out}-stalled-${retry.toString()}`;
-    // one of an earlier loop may be there
+    // An earlier batch may have left a directory with this name.
     removeTree(stalledDirectory);
     if (existsSync(out)) renameSync(out, stalledDirectory);
     io.err(

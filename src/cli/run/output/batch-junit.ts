@@ -5,8 +5,8 @@ import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenari
 import type { PlannedRunOutcome } from '../batch/run-queue.ts';
 
 /**
- * One JUnit document of everything that was asked for: runs, those that did not come to be, scenarios that were refused.
- * @param cwd what paths of runs start at: CI systems keep files by their path below it
+ * Returns one JUnit document for a batch, including runs that never started and rejected scenarios.
+ * @param cwd the base of the run paths, because CI systems store artifacts by their path below it
  */
 export function formatBatchJunit(
   outcomes: readonly PlannedRunOutcome[],
@@ -50,7 +50,7 @@ export function formatBatchJunit(
   ]);
 }
 
-/** name=value, as on the command line */
+/** Returns a run's parameters as name=value, as on the command line. */
 export function formatAssignments({ set }: PlannedRunOutcome['cell']): readonly string[] {
   return Object.entries(set).map(([name, value]) => `${name}=${value}`);
 }

@@ -4,9 +4,10 @@ import { ChaosError } from '../../../errors/chaos-error.ts';
 import { makeDirectory } from '../../../linux/fs/make-directory.ts';
 
 /**
- * Whether the file of an option can be written, asked before the first run and not after the last.
- * @param usualName what it is called where only a directory was given
- * @returns what is there; undefined: nothing yet
+ * Checks that the file named by an option is writable, so that the command fails before the first run and not after the
+ * last.
+ * @param defaultName the file name to suggest if the path is a directory
+ * @returns the file's stats, or undefined if it does not exist yet
  */
 export function checkWritable(
   option: string,
@@ -20,7 +21,7 @@ export function checkWritable(
     });
   }
   if (stats === undefined) makeDirectory(dirname(path));
-  // what it refuses names the path
+  // The error from this call includes the path.
   accessSync(stats === undefined ? dirname(path) : path, constants.W_OK);
   return stats;
 }

@@ -9,17 +9,20 @@ import { firstErrorLine, type RejectedScenario } from '../batch/rejected-scenari
 import { formatOutcomeWord } from './print-report.ts';
 import type { PlannedRunOutcome } from '../batch/run-queue.ts';
 
-/** All that was asked for: runs, and scenarios of which none could be made. */
+/** The outcomes of all planned runs, and the scenarios that were rejected. */
 export interface BatchResults {
   readonly outcomes: readonly PlannedRunOutcome[];
   readonly rejected: readonly RejectedScenario[];
 }
 
-/** More than these are a line and a path each. */
+/** With more problem runs than this, each gets only one line and its report path. */
 const MAX_DETAILED_RUNS = 5;
 const MAX_LISTED_CHECKS = 3;
 
-/** What somebody has to look at: runs that were none, then those that do not pass, each with the path of its report. */
+/**
+ * Lists the runs that need attention: first those that did not run, then those that did not pass, with their report
+ * paths.
+ */
 export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io): string {
   const problems = outcomes.filter((outcome) => !isPass(outcome));
   const notRun = problems.filter(({ finished }) => finished === undefined);
@@ -43,7 +46,7 @@ function isPass({ finished, note, reuseNote: kept }: PlannedRunOutcome): boolean
   return finished?.report.verdict.outcome === 'pass' && finished.bug === null && isComplete;
 }
 
-/** What kept several from running is said once. */
+/** Runs that did not run for the same reason share one line. */
 function formatNotRun(notRun: readonly PlannedRunOutcome[]): readonly string[] {
   const reasonFor = ({ note, said: errorOutput = '' }: PlannedRunOutcome): string =>
     errorOutput === '' ? note : `${note}: ${firstErrorLine(errorOutput)}`;
@@ -78,7 +81,7 @@ function formatRun(
   ];
 }
 
-/** '17 others passed', and which of them are of an earlier night */
+/** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
 export function formatPassedSummary({ outcomes, rejected }: BatchResults): string {
   const passed = outcomes.filter(isPass);
   const kept = outcomes.filter((outcome) => outcome.reuseNote !== undefined);

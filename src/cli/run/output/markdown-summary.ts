@@ -10,15 +10,15 @@ import type { BatchResults } from './format-outcomes.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 
-/** Whether `--summary FILE` can be written, asked before the first run and not after the last. */
+/** Checks that `--summary FILE` is writable before the first run starts. */
 export function prepareSummary({ summary: path }: RunSettings, io: Io): void {
   if (path === undefined) return;
   const stats = checkWritable('--summary', path, 'summary.md');
-  // if this command is killed, nobody takes what an earlier one has written for its results
+  // If this command is killed, an old summary must not be mistaken for its result.
   if (stats?.isFile() === true && !isGithubStepSummary(path, io)) writeFileSync(path, '');
 }
 
-/** One summary of all that was asked for. The file that GitHub gives to a step may have words of others in it, which stay. */
+/** Writes the summary of a batch. Appends to GitHub's step summary, because other programs also write to that file. */
 export function writeSummary(results: BatchResults, { summary: path }: RunSettings, io: Io): void {
   if (path === undefined) return;
   const entries = sanitizeStrings(toSummaryEntries(results, io.cwd));

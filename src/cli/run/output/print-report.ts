@@ -4,7 +4,7 @@ import { renderTerminalDetails } from '../../../report/terminal-details.ts';
 import { renderTerminalSummary } from '../../../report/terminal-summary.ts';
 import type { Io } from '../../io.ts';
 
-/** What has come of a run, on standard output: on one screen, or all of it. */
+/** Prints a run's result to standard output: a one-screen summary, or all details with `verbose`. */
 export function printReport(
   report: Report,
   reportPath: string,
@@ -19,7 +19,7 @@ function supportsColor({ outIsTty, env }: Io): boolean {
   return outIsTty && env['NO_COLOR'] === undefined && env['TERM'] !== 'dumb';
 }
 
-/** What passes is quiet among several, and what does not stands out: 'pass', 'FAIL' */
+/** Returns 'pass' in lower case and other outcomes in upper case, so that they stand out in a list. */
 export function formatOutcomeWord({ verdict: { outcome } }: Report): string {
   const word = OUTCOME_LABELS[outcome];
   return outcome === 'pass' ? word.toLowerCase() : word.toUpperCase();

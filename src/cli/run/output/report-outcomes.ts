@@ -22,22 +22,23 @@ import { tableFileNames } from './table-files.ts';
 import { checkWritable } from './check-writable.ts';
 
 /**
- * Whether `--junit FILE` can be written, asked before the first run and not after the last. What an earlier command has written
- * there goes: if this one is killed, nobody takes that for its results.
+ * Checks that `--junit FILE` is writable before the first run starts. Removes an old file, which could be mistaken for
+ * the result if this command is killed.
  */
 export function prepareJunit(path: string): void {
   const stats = checkWritable('--junit', path, 'junit.xml');
-  // `/dev/stdout` is where the shell wants it, and may be a file
+  // `/dev/stdout` may be redirected to a regular file, which must not be removed.
   if (stats?.isFile() !== true || /^\/(?:dev|proc)\//u.test(path)) return;
   writeFileSync(path, '');
   try {
     rmSync(realpathSync(path));
   } catch {
-    // its directory is another's, or it is mounted: empty, it is no result either
+    // The directory belongs to another user, or the file is a mount point. An empty file is not mistaken for a result
+    // either.
   }
 }
 
-/** What several runs (or one) come to: tables in the terminal, JSON, JUnit. `parent` is where several runs are. */
+/** Reports the results of one or more runs as terminal tables, JSON and JUnit. `parent` is the directory of a batch. */
 export function reportOutcomes(
   { outcomes, rejected }: BatchResults,
   settings: RunSettings,
@@ -69,14 +70,14 @@ export function reportOutcomes(
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }
 
-/** Only on a terminal: the command is of no use in a CI log. */
+/** Prints the `chaos open` command, but only in a terminal. It is useless in a CI log. */
 function printOpenHint(run: FinishedRun | undefined, io: Io): void {
   if (run === undefined || !io.outIsTty) return;
   const command = formatShellCommand(['chaos', 'open', shortenPath(run.directory, io.cwd)]);
   io.out(`${formatLabeledLine('open', command)}\n`);
 }
 
-/** Of each scenario that ran several times. */
+/** Builds a table for each scenario that ran more than once. */
 function buildTables(finished: readonly FinishedRun[], parent: string): readonly RunTable[] {
   return [...groupBy(finished, ({ report }) => report.run.scenario).values()]
     .filter((group) => group.length > 1)
@@ -91,7 +92,7 @@ function buildTable(runs: readonly FinishedRun[], parent: string): RunTable {
   );
 }
 
-/** The runs of a scenario side by side, beside their directories; a scenario that ran once has no table. */
+/** Writes the tables next to the run directories. */
 function writeTables(parent: string, tables: readonly RunTable[]): void {
   const style = readPageAssets()?.style ?? '';
   for (const table of tables) {

@@ -1,4 +1,4 @@
-/** The runs of a scenario side by side, as files beside their directories. */
+/** Returns the file names of the table that compares a scenario's runs. */
 export function tableFileNames(
   scenario: string,
 ): readonly [json: string, md: string, html: string] {

@@ -14,12 +14,11 @@ import { firstErrorLine } from '../batch/rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 import type { BatchResults } from './format-outcomes.ts';
 
-/** Where runs go that nobody has given another place. */
 const DEFAULT_REPORTS_DIRECTORY = 'reports';
 
 /**
- * The page of all runs, as it is after these. What keeps it from being written is said, and says nothing about the runs.
- * @returns its path, as short as it can be said; undefined: there is none
+ * Updates the dashboard after a batch. A failure to write it is printed, and does not affect the result of the runs.
+ * @returns the shortest form of its path, or undefined if there is no dashboard
  */
 export function updateDashboardAfterBatch(
   results: BatchResults,
@@ -30,8 +29,8 @@ export function updateDashboardAfterBatch(
   const hasRun = results.outcomes.some(({ finished }) => finished !== undefined);
   const wasStopped =
     !hasRun && results.outcomes.some(({ said: errorOutput = '' }) => errorOutput === '');
-  // A typing error in a single new scenario is not recorded, nor is a command that was stopped at once. But if a scenario has
-  // run before, its old result must not count as the latest.
+  // A typing error in a single new scenario is not recorded, nor is a command that was stopped immediately. But if a
+  // scenario has run before, its old result must not count as the latest.
   const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStopped;
   const requested = listNotRun(results);
   const notRun =
@@ -58,19 +57,19 @@ function hasRunBefore(notRun: readonly NotRun[], root: string | undefined): bool
   );
 }
 
-/** Whether `--out` is a directory of runs from an earlier command. */
+/** Returns true if `--out` is a directory of runs from an earlier command. */
 function hasHistory({ out }: RunSettings, io: Io): boolean {
   return out !== undefined && exists(resolve(io.cwd, out, HISTORY_FILE));
 }
 
 interface OutputLocation {
-  /** `--out` */
+  /** The value of `--out`. */
   readonly out: string | undefined;
-  /** several runs: they are in it, and it is none itself */
+  /** Whether `out` contains several runs instead of being a run directory. */
   readonly isBatch: boolean;
 }
 
-/** The same for runs of any command. */
+/** Updates the dashboard for the runs of any command. Returns its path, or undefined if it was not written. */
 export function updateDashboard(
   location: OutputLocation,
   notRun: readonly NotRun[],
@@ -91,7 +90,7 @@ export function updateDashboard(
   }
 }
 
-/** One run that was given a place of its own is nobody's neighbour. */
+/** Returns the directory that gets the dashboard. A single run outside reports/ has none. */
 export function findReportsRoot(
   out: string | undefined,
   isBatch: boolean,

@@ -10,13 +10,13 @@ import { formatClockDuration } from './format-progress.ts';
 const HEARTBEAT_MS = 30_000;
 const REDRAW_MS = 250;
 
-/** Several runs: a line for each that is over, and in a terminal one for each at work. */
+/** The progress display of a batch: a line per finished run and, in a terminal, a live line per active run. */
 export interface BatchProgress extends Disposable {
-  /** for all that is said while runs are at work */
+  /** Use this for all output while runs are active. */
   readonly io: Io;
-  /** who is told how a run goes on */
+  /** Returns the progress listener for a run. */
   follow(label: string, run: RunFile): RunProgress;
-  /** a run is over, or will not be */
+  /** Reports a run that has finished or will not start. */
   ended(line: string): void;
 }
 
@@ -72,14 +72,14 @@ function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgre
       const tracker = new RunTracker(run.plan);
       activeRuns.set(label, tracker);
       const kernel = formatKernelChoice(run);
-      // nearly always the same for all
+      // Nearly all runs use the same kernel, so print each choice once.
       if (!kernels.has(kernel)) screen.print(kernel);
       kernels.add(kernel);
       return {
         ...silentProgress,
         message(message) {
           tracker.update(message);
-          // nobody asks for them here, and they would add up
+          // Discard the finished steps. They are not shown here and would accumulate.
           tracker.takeFinishedSteps();
           const urgent = formatUrgentMessage(message);
           if (urgent !== undefined) screen.print(`!  ${label}: ${urgent}`);
@@ -90,13 +90,13 @@ function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgre
     },
     ended(line) {
       done += 1;
-      // a log has room for the whole answer
+      // A log file gets the full line.
       screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
       if (!screen.isLive) timer.refresh();
     },
     [Symbol.dispose]() {
       clearInterval(timer);
-      // what comes next is what they come to
+      // Leave an empty line before the summary.
       screen.draw([]);
       screen.print('');
       screen[Symbol.dispose]();

@@ -3,7 +3,7 @@ import type { NodeInitExit } from '../../../events/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../../events/events.ts';
 import { formatLabTimestamp } from '../../format-time.ts';
 
-/** One line for people about a transition, without its time; undefined for what is not worth one. */
+/** Describes an event in one line, without its time. Returns undefined for events that are not shown. */
 export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
   switch (event.type) {
     case 'phase':

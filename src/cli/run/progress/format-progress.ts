@@ -5,11 +5,10 @@ import type { RunFile } from '../../../events/run-file.ts';
 import type { TrackedStep, RunTracker } from './run-tracker.ts';
 import { truncateLine } from './screen.ts';
 
-/** Steps that are still to come, below those that go on. */
 const MAX_UPCOMING_STEPS = 5;
 const MAX_NAME_WIDTH = 24;
 
-/** What is asked, and of what. */
+/** Formats the header of a run: the scenario and its question, the lab size and the kernel. */
 export function formatRunHeader(run: RunFile): readonly string[] {
   const { plan, docker, noFaults } = run;
   const question = extractQuestion(plan.about);
@@ -21,7 +20,7 @@ export function formatRunHeader(run: RunFile): readonly string[] {
   ];
 }
 
-/** A step that is over, with what was not as usual meanwhile, as far as there is room. */
+/** Formats a finished step, with as many of its unusual signals as fit. */
 export function formatFinishedStep(
   tracker: RunTracker,
   step: TrackedStep,
@@ -34,7 +33,7 @@ export function formatFinishedStep(
   return appendWhileFitting(head, tracker.signals.describePeriod(fromNs, toNs), columns);
 }
 
-/** What goes on at this moment, what is still to come, and how far it is. */
+/** Formats the live block: active steps, upcoming steps and overall progress. */
 export function formatLiveLines(
   tracker: RunTracker,
   wallMs: WallTimes,
@@ -83,13 +82,12 @@ export function formatLiveLines(
 }
 
 export interface WallTimes {
-  /** since the start */
   readonly elapsedMs: number;
-  /** since ready; null: it is not */
+  /** Null until the lab is ready. */
   readonly sinceReadyMs: number | null;
 }
 
-/** '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left' */
+/** Formats the overall progress: '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left'. */
 export function formatTimeProgress(
   tracker: RunTracker,
   { elapsedMs, sinceReadyMs: sinceReady }: WallTimes,
@@ -111,7 +109,7 @@ function padStepName({ steps }: RunTracker, name: string): string {
   return name.padEnd(width);
 }
 
-/** Texts that fit beside each other, and how many more there are. */
+/** Appends as many texts as fit on the line, followed by the number of omitted ones. */
 function appendWhileFitting(head: string, texts: readonly string[], columns: number): string {
   let line = head;
   for (const [i, text] of texts.entries()) {
@@ -125,7 +123,7 @@ function appendWhileFitting(head: string, texts: readonly string[], columns: num
   return line;
 }
 
-/** '0m31s', '4m00s', '1h05m' */
+/** Formats a duration as '0m31s', '4m00s' or '1h05m'. */
 export function formatClockDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const pad = (n: number): string => String(n).padStart(2, '0');

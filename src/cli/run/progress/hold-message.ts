@@ -1,6 +1,6 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 
-/** Says why a lab is held, how to enter it and how to go on. */
+/** Explains why a lab is held, how to enter it and how to continue. */
 export function formatHoldMessage({
   cause,
   lab,

@@ -7,7 +7,7 @@ function formatKernelLine({ kernel, clock, why }: RunFile): string {
   return `kernel    ${kernel}, ${formatClockName(clock)}: ${why}`;
 }
 
-/** Before the start, where everything is asked for: the timeline, where it runs and why, how long it takes. */
+/** Formats the `--verbose` header of a run: its timeline, where it runs and why, and its expected duration. */
 export function formatIntroduction(run: RunFile): string {
   const { plan, clock, docker, noFaults } = run;
   const labTime = formatElapsedMs((plan.ready.holdNs + plan.longestNs) / 1e6);

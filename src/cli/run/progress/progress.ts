@@ -26,7 +26,7 @@ export interface ProgressOptions {
   readonly verbose: boolean;
 }
 
-/** What a person sees of a run while it goes on. */
+/** Starts showing the progress of a run. */
 export async function startProgress(
   run: RunFile,
   io: Io,
@@ -59,7 +59,7 @@ export async function startProgress(
 function waitForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
   const input = process.stdin;
   if (!input.isTTY) {
-    // A replay of a paused run goes on at once. A kept lab waits for a signal or for `chaos lab down`.
+    // A replay of a paused run continues immediately. A kept lab waits for a signal or for `chaos lab down`.
     const offerResume = pauseAt === null ? () => () => undefined : silentProgress.offerResume;
     return { offerResume, [Symbol.dispose]: () => undefined };
   }
@@ -79,7 +79,10 @@ function waitForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & 
   };
 }
 
-/** A line for each step as it ends; in a terminal what goes on below them, elsewhere a sign of life now and then. */
+/**
+ * Prints a line when a step ends. A terminal shows the live state below these lines. Other outputs get a periodic
+ * heartbeat line.
+ */
 function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): ProgressView {
   const tracker = new RunTracker(run.plan);
   const getWallTimes = createWallClock(tracker, nowMs);
@@ -114,7 +117,7 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
     [Symbol.dispose]() {
       clearInterval(timer);
       printFinishedSteps(true);
-      // what comes next is the answer
+      // Leave an empty line before the result.
       screen.draw([]);
       screen.print('');
     },
@@ -131,11 +134,14 @@ function createWallClock(tracker: RunTracker, nowMs: () => number): () => WallTi
   };
 }
 
-/** What nobody should have to find in the report: it changes what the run is, or asks for something. */
+/**
+ * Formats a message that the user must see immediately, because it affects the run or asks for input. Returns undefined
+ * for other messages.
+ */
 export function formatUrgentMessage(message: EngineMessage): string | undefined {
   if (message.type === 'lab-open') return formatHoldMessage(message);
   if (message.type === 'stood-still') {
-    // below a second it is in the verdict if it matters
+    // A stall of less than a second appears in the result if it matters.
     return message.ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(message.ms)}`;
   }
   if (message.type !== 'event') return undefined;

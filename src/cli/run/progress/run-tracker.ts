@@ -4,30 +4,30 @@ import type { RunEvent } from '../../../events/events.ts';
 import { evaluate, getSignalPaths } from '../../../scenario/expression/evaluate.ts';
 import { UnusualSignals } from './unusual-signals.ts';
 
-/** What happens between two moments of a run: before ready, in a step, after the last one. Times in ns since ready. */
+/** The progress of one step. Times are in nanoseconds since ready. */
 export interface TrackedStep {
   readonly name: string;
-  /** how long it lasts at most, as far as that is planned */
+  /** The longest planned duration. */
   readonly maxDurationNs: number;
   fromNs: number | null;
   toNs: number | null;
-  /** why it never was */
+  /** The reason why the step was skipped. */
   skipped?: string;
 }
 
-/** Of a probe it is known later what became of what it sent. */
+/** A finished step is reported after this delay, because a probe learns the outcome of its packets late. */
 const REPORT_DELAY_NS = 3e9;
 
-/** A run as it goes on, as far as its engine has told. Knows no terminal. */
+/** Tracks the state of a run from the engine's messages. It produces no output. */
 export class RunTracker {
   readonly #plan: Plan;
   readonly #steps: readonly TrackedStep[];
   readonly #unreported = new Set<TrackedStep>();
   readonly signals: UnusualSignals;
-  /** how long it is about, with what is watched at the end */
+  /** The estimated duration, including the observation at the end. */
   readonly estimatedNs: number;
   phase = 'starting';
-  /** before ready since the engine began, then since ready */
+  /** The time since the engine started or, once the lab is ready, the time since ready. */
   labMs: number | null = null;
   isReady = false;
   isRecovering = false;
@@ -67,7 +67,9 @@ export class RunTracker {
     if (this.isReady) this.labMs = event.t / 1e6;
   }
 
-  /** What a person should hear of as soon as it is over. `all`: nothing more will be known. */
+  /**
+   * Returns the finished steps that are due to be reported, each only once. Set `all` when no more events will arrive.
+   */
   takeFinishedSteps(all = false): readonly TrackedStep[] {
     if (this.#unreported.size === 0) {
       const runningNs = this.#steps.flatMap(({ fromNs, toNs }) =>
@@ -83,7 +85,7 @@ export class RunTracker {
     return due;
   }
 
-  /** The conditions that do not hold yet, of ready or of recovery. */
+  /** Returns the ready or recovery conditions that are not met yet. */
   pendingConditions(): readonly string[] {
     const { ready, recovery } = this.#plan;
     const conditions: readonly PlannedCondition[] = !this.isReady

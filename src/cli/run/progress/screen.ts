@@ -1,11 +1,11 @@
 import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
 import type { Io } from '../../io.ts';
 
-/** Where it is shown how runs go on: lines that stay, and in a terminal a few below them that are drawn anew. */
+/** The output area for progress. It has permanent lines and, in a terminal, a block below them that is redrawn. */
 export interface Screen extends Disposable {
-  /** somebody watches: `draw` does something */
+  /** True for an interactive terminal. Otherwise `draw` does nothing. */
   readonly isLive: boolean;
-  /** what a line may be long */
+  /** The maximum line length. */
   readonly columns: number;
   print(text: string): void;
   draw(lines: readonly string[]): void;
@@ -34,7 +34,7 @@ async function createLiveScreen(io: Io): Promise<Screen> {
   const block = createLogUpdate(terminal, { showCursor: true });
   let drawn: readonly string[] = [];
   const columns = (): number => (terminal.columns > 0 ? terminal.columns : DEFAULT_COLUMNS);
-  /** A terminal that became narrower has made several lines of one: as many above the block are still there. */
+  /** Clears the block. If the terminal became narrower, lines have wrapped, and the extra rows must be erased too. */
   const clear = (): void => {
     const rows = drawn.map((line) => Math.max(1, Math.ceil(line.length / columns())));
     block.clear();
@@ -48,7 +48,7 @@ async function createLiveScreen(io: Io): Promise<Screen> {
       clear();
       return;
     }
-    // no line may wrap, nor the block be higher than the terminal
+    // Lines must not wrap, and the block must not be taller than the terminal.
     const maxRows = terminal.rows > 1 ? terminal.rows - 1 : 1;
     drawn = lines
       .slice(-maxRows)
@@ -71,7 +71,7 @@ async function createLiveScreen(io: Io): Promise<Screen> {
   };
 }
 
-/** A line that is too long ends with a whole word and '…'. */
+/** Truncates a long line at a word boundary and appends '…'. */
 export function truncateLine(line: string, columns: number): string {
   if (line.length <= columns) return line;
   const cut = line.slice(0, Math.max(0, columns - 1));
@@ -79,7 +79,7 @@ export function truncateLine(line: string, columns: number): string {
   return `${(end * 2 > columns ? cut.slice(0, end) : cut).trimEnd()}…`;
 }
 
-/** The same streams, for whoever writes while something is drawn. */
+/** Returns an `Io` whose `err` prints above the redrawn block. */
 export function createScreenIo(screen: Screen, io: Io): Io {
   return {
     ...{ out: io.out, outIsTty: io.outIsTty, errIsTty: io.errIsTty, env: io.env },

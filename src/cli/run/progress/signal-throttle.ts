@@ -3,27 +3,30 @@ import { formatNs } from '../../../check/format.ts';
 
 type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
 
-/** A signal that changes more often than this within CALM_NS is summed up: a probe that loses packets changes with each of them. */
+/**
+ * A signal that changes more often than this within `QUIET_PERIOD_NS` is summarized. For example, a probe's signal changes with
+ * every lost packet.
+ */
 const MAX_CHANGES = 4;
 const QUIET_PERIOD_NS = 10e9;
 
 interface SignalChanges {
-  /** when it last changed, the latest MOST_CHANGES times */
+  /** The times of the last `MAX_CHANGES` changes. */
   recentNs: readonly number[];
-  /** that nobody was told of */
+  /** The number of changes that were not printed. */
   suppressedCount: number;
   firstNs: number;
   lastNs: number;
   text: string;
 }
 
-/** Which changes of signals are worth a line each. events.ndjson has them all. */
+/** Limits how many changes of a signal are printed. events.ndjson still has all of them. */
 export class SignalThrottle {
   readonly #signals = new Map<string, SignalChanges>();
 
   /**
-   * Is this change one of too many?
-   * @param text what a line would say of it
+   * Records a change, and returns true if it should not be printed.
+   * @param text the line that describes the change
    */
   suppress({ signal, t }: SignalEvent, text: string): boolean {
     const previous = this.#signals.get(signal);
@@ -36,7 +39,10 @@ export class SignalThrottle {
     return isSuppressed;
   }
 
-  /** A line for each signal that is calm again at this time; of all that were left out where none is given. */
+  /**
+   * Returns a summary line for each suppressed signal that is quiet again at `nowNs`. Without `nowNs`, summarizes all
+   * suppressed signals.
+   */
   takeSummaries(nowNs: number = Infinity): readonly string[] {
     const lines: string[] = [];
     for (const [signal, changes] of this.#signals) {

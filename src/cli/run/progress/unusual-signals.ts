@@ -14,14 +14,14 @@ interface UnusualPeriod extends DisplayedValue {
   toNs: number;
 }
 
-/** What signals are when all is well (at ready), and when each of them was something else. */
+/** Records the baseline value of each signal at ready, and the periods in which the signal differed from it. */
 export class UnusualSignals {
   readonly #paths: readonly string[];
   readonly #now = new Map<string, DisplayedValue>();
   readonly #baseline = new Map<string, DisplayedValue>();
   readonly #periods = new Map<string, UnusualPeriod[]>();
 
-  /** @param paths the first ones are told first */
+  /** @param paths the signals to describe, in output order */
   constructor(paths: readonly string[]) {
     this.#paths = paths;
   }
@@ -38,7 +38,7 @@ export class UnusualSignals {
     this.#periods.set(signal, periods);
   }
 
-  /** What holds now is how it should be. */
+  /** Uses the current values as the baseline. */
   ready(): void {
     for (const [path, value] of this.#now)
       if (value.value !== null) this.#baseline.set(path, value);
@@ -48,7 +48,7 @@ export class UnusualSignals {
     return this.#now.get(path)?.value ?? null;
   }
 
-  /** 'gw.masters = 2', 'ping-b.ok = false': what is not as usual */
+  /** Describes the signals that currently differ from the baseline: 'gw.masters = 2', 'ping-b.ok = false'. */
   now(): readonly string[] {
     return this.#paths.flatMap((path) => {
       const [value, baseline] = [this.#now.get(path), this.#baseline.get(path)];
@@ -58,7 +58,7 @@ export class UnusualSignals {
     });
   }
 
-  /** 'gw.masters = 2 for 1.9 s in 5 episodes' */
+  /** Describes the signals that differed in a time range: 'gw.masters = 2 for 1.9 s in 5 episodes'. */
   describePeriod(fromNs: number, toNs: number): readonly string[] {
     return this.#paths.flatMap((path) => {
       const periods = (this.#periods.get(path) ?? []).filter(
@@ -74,7 +74,7 @@ export class UnusualSignals {
     });
   }
 
-  /** Nobody asks for what was over by then. */
+  /** Discards the periods that ended before this time. */
   discardBefore(beforeNs: number): void {
     for (const [path, periods] of this.#periods) {
       const kept = periods.filter(({ toNs }) => toNs > beforeNs);
@@ -83,7 +83,7 @@ export class UnusualSignals {
   }
 }
 
-/** As an expression would say it; of a number that had several values the least and the most. */
+/** Formats values in expression syntax. Several numbers are shown as a range. */
 function formatState(path: string, values: readonly DisplayedValue[]): string {
   const [first] = values;
   if (first === undefined) return path;
@@ -95,7 +95,7 @@ function formatState(path: string, values: readonly DisplayedValue[]): string {
   return `${path} = ${sorted[0]?.shown ?? ''} to ${sorted.at(-1)?.shown ?? ''}`;
 }
 
-/** To two digits or so: reports have exact figures, with how exactly they are known. */
+/** Rounds to about two digits. The reports have the exact values and their resolution. */
 function roundDuration(ns: number): number {
   const unit = ns >= 10e9 ? 1e9 : ns >= 1e9 ? 1e8 : 1e6;
   return Math.max(unit, Math.round(ns / unit) * unit);

@@ -11,7 +11,6 @@ const REDRAW_MS = 250;
 
 export type ProgressView = Omit<RunProgress, 'offerResume'>;
 
-/** What changes the status line. */
 interface StatusLineState {
   labMs: number | null;
   phase: string;
@@ -19,7 +18,7 @@ interface StatusLineState {
   readonly throttle: SignalThrottle;
 }
 
-/** Every transition as a line, with its times; in a terminal a status line below them. */
+/** Prints each state change with its lab time and elapsed time. A terminal also shows a status line below. */
 export function createVerboseProgress(screen: Screen): ProgressView {
   const started = performance.now();
   const elapsed = (): string => formatElapsedMs(performance.now() - started);
@@ -58,7 +57,7 @@ function applyMessage(status: StatusLineState, message: EngineMessage): string |
       status.phase = message.text;
       return message.text;
     case 'stood-still':
-      // below a second it is in the verdict if it matters
+      // A stall of less than a second appears in the result if it matters.
       return message.ms < 1000
         ? undefined
         : `the engine stalled for ${formatElapsedMs(message.ms)}`;
@@ -86,7 +85,7 @@ function applyMessage(status: StatusLineState, message: EngineMessage): string |
   }
 }
 
-/** What a message is worth: nothing, a line, or several where signals were summed up before. */
+/** Returns the lines to print for a message, after any pending summaries of suppressed signals. */
 function formatMessage(
   status: StatusLineState,
   message: EngineMessage,
@@ -97,7 +96,7 @@ function formatMessage(
   const event = message.type === 'event' ? message.event : undefined;
   const isSuppressed =
     event?.type === 'signal' && text !== undefined && throttle.suppress(event, text);
-  // whoever reads that a step begins or ends sees what was there before
+  // Print all pending summaries before a step starts or ends.
   const isBoundary =
     event?.type === 'run-ended' ||
     (event?.type === 'edge' && (event.edge === 'start' || event.edge === 'end'));

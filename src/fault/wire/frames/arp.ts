@@ -3,7 +3,7 @@ import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { macToBytes } from '../../../net/mac-address.ts';
 import { ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
-/** RFC 826: Ethernet, IPv4, lengths 6 and 4 */
+/** RFC 826: Ethernet, IPv4, and address lengths 6 and 4. */
 const HEADER = Buffer.of(0, 1, 8, 0, 6, 4);
 const BROADCAST = 'ff:ff:ff:ff:ff:ff';
 
@@ -12,11 +12,11 @@ export interface ArpFrameFields {
   readonly senderMac: string;
   readonly senderIp: string;
   readonly targetIp: string;
-  /** length of the frame; the rest is padding */
+  /** The frame length, reached by padding. */
   readonly bytes?: number;
 }
 
-/** A broadcast ARP frame; with equal addresses an announcement (RFC 5227 2.3, gratuitous ARP). */
+/** Builds a broadcast ARP frame. With equal IP addresses, it is a gratuitous ARP (RFC 5227 2.3). */
 export function buildArpFrame({
   operation,
   senderMac,
@@ -29,7 +29,8 @@ export function buildArpFrame({
     encodeU16BE(operation === 'request' ? 1 : 2),
     macToBytes(senderMac),
     addressBytes(senderIp),
-    // whom a request asks is not known; a gratuitous reply says its own address (RFC 5227 does not use it)
+    // The target MAC address is unknown in a request. A gratuitous reply repeats the sender's (RFC 5227 does not use
+    // it).
     operation === 'request' ? Buffer.alloc(6) : macToBytes(senderMac),
     addressBytes(targetIp),
   ]);

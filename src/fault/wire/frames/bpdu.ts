@@ -2,15 +2,15 @@ import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { macToBytes } from '../../../net/mac-address.ts';
 import { buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
-/** IEEE 802.1D-2004 table 7-10: the Bridge Group Address */
+/** IEEE 802.1D-2004 table 7-10. */
 const BRIDGE_GROUP_ADDRESS = '01:80:c2:00:00:00';
-/** 802.2 LLC: both SAPs 0x42, unnumbered information */
+/** The 802.2 LLC header: both SAPs are 0x42, and the control field is unnumbered information. */
 const LLC = Buffer.of(0x42, 0x42, 0x03);
 
 export interface ConfigBpdu {
-  /** who sends it: bridge identifier and source address */
+  /** The sender's address, used in the bridge ID and as the source address. */
   readonly mac: string;
-  /** of the root, which it says that it is */
+  /** The priority of the sender, which claims to be the root. */
   readonly priority: number;
   readonly version: 'stp' | 'rstp';
   readonly helloNs: number;
@@ -19,12 +19,12 @@ export interface ConfigBpdu {
 }
 
 const PORT_ID = 0x8001;
-/** 802.1D-2004 9.3.3: port role designated, learning, forwarding, agreement */
+/** The flags of 802.1D-2004 9.3.3: designated port role, learning, forwarding and agreement. */
 const RST_DESIGNATED = 0b0111_1100;
 
 /**
- * What a bridge sends that takes itself for the root: a Configuration BPDU (802.1D-1998 9.3.1) or an RST BPDU
- * (802.1D-2004 9.3.3), with root path cost 0 and message age 0.
+ * Builds the BPDU of a bridge that claims to be the root: a Configuration BPDU (802.1D-1998 9.3.1) or an RST BPDU
+ * (802.1D-2004 9.3.3). Root path cost and message age are 0.
  */
 export function buildConfigBpdu(bpdu: ConfigBpdu): CraftedFrame {
   const { mac, priority, version } = bpdu;
@@ -40,13 +40,13 @@ export function buildConfigBpdu(bpdu: ConfigBpdu): CraftedFrame {
       bridgeId,
       encodeU16BE(PORT_ID),
       ...[0, bpdu.maxAgeNs, bpdu.helloNs, bpdu.forwardDelayNs].map(encodeTimer),
-      // version 1 length, which rapid spanning tree has and says is 0
+      // RSTP adds the Version 1 Length field, which is 0.
       ...(rapid ? [Buffer.of(0)] : []),
     ]),
   );
 }
 
-/** A Topology Change Notification, 802.1D-1998 9.3.2. */
+/** Builds a Topology Change Notification (802.1D-1998 9.3.2). */
 export function buildTopologyChangeBpdu(mac: string): CraftedFrame {
   return buildBpduFrame(mac, Buffer.concat([encodeU16BE(0), Buffer.of(0, 0x80)]));
 }
@@ -56,7 +56,7 @@ function buildBpduFrame(mac: string, bpdu: Buffer): CraftedFrame {
   return buildEthernetFrame(BRIDGE_GROUP_ADDRESS, mac, payload.length, payload);
 }
 
-/** in 1/256 s */
+/** Encodes a time in units of 1/256 s. */
 function encodeTimer(ns: number): Buffer {
   return encodeU16BE(Math.round((ns * 256) / 1e9));
 }

@@ -1,11 +1,11 @@
 import { macToBytes } from '../../../net/mac-address.ts';
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 
-/** Bytes of frames that faults send. Everything on the wire is big-endian. */
+/** Helpers that build the frames that faults send. All fields are big-endian. */
 
-/** IEEE 802.3: shorter ones are padded; without the frame check sequence */
+/** The IEEE 802.3 minimum, without the frame check sequence. Shorter frames are padded. */
 export const MIN_ETHERNET_FRAME_BYTES = 60;
-/** with a payload of 1500 bytes, without tag and frame check sequence */
+/** A frame with a 1500-byte payload, without VLAN tag and frame check sequence. */
 export const MAX_ETHERNET_FRAME_BYTES = 1514;
 export const ETHERNET_HEADER_BYTES = 14;
 
@@ -20,7 +20,7 @@ export function encodeU16BE(value: number): Buffer {
   return Buffer.of((value >>> 8) & 0xff, value & 0xff);
 }
 
-/** The Internet checksum, RFC 1071. */
+/** Computes the Internet checksum (RFC 1071). */
 export function internetChecksum(...parts: readonly Buffer[]): number {
   const bytes = Buffer.concat(parts);
   let sum = 0;
@@ -31,7 +31,7 @@ export function internetChecksum(...parts: readonly Buffer[]): number {
   return ~sum & 0xffff;
 }
 
-/** A frame with an EtherType, or with a length where that is 1500 or less (802.3). */
+/** Builds an Ethernet frame. A `typeOrLength` of 1500 or less is an 802.3 length, and a larger one is an EtherType. */
 export function buildEthernetFrame(
   destination: string,
   source: string,

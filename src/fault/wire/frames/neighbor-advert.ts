@@ -5,13 +5,17 @@ import { internetChecksum, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from '.
 
 const ICMPV6 = 58;
 const ALL_NODES = { ip: 'ff02::1', mac: '33:33:00:00:00:01' };
-/** type 136, code 0; checksum; "override": it replaces what a cache has (RFC 4861 4.4) */
+/**
+ * ICMPv6 type 136, code 0. The checksum follows, then the Override flag, which replaces cached entries (RFC 4861 4.4).
+ */
 const TYPE = Buffer.of(136, 0);
 const FLAGS = Buffer.of(0x20, 0, 0, 0);
-/** option "target link-layer address", of 8 bytes */
+/** The Target Link-Layer Address option, 8 bytes long. */
 const OPTION = Buffer.of(2, 1);
 
-/** An unsolicited neighbour advertisement to all nodes (RFC 4861 7.2.6): what gratuitous ARP is to IPv4. */
+/**
+ * Builds an unsolicited neighbor advertisement to all nodes (RFC 4861 7.2.6), the IPv6 equivalent of gratuitous ARP.
+ */
 export function buildNeighborAdvert({
   mac,
   address,
@@ -32,7 +36,7 @@ export function buildNeighborAdvert({
     encodeU16BE(ICMPV6),
   ];
   const sum = encodeU16BE(internetChecksum(...pseudoHeader, TYPE, encodeU16BE(0), body));
-  // version 6; neighbours alone send with a hop limit of 255
+  // IP version 6. Neighbor discovery requires a hop limit of 255.
   const header = Buffer.concat([Buffer.of(0x60, 0, 0, 0), length, Buffer.of(ICMPV6, 255)]);
   const packet = Buffer.concat([header, source, destination, TYPE, sum, body]);
   return buildEthernetFrame(ALL_NODES.mac, mac, ETHER_TYPE.ipv6, packet, 14 + packet.length);

@@ -3,16 +3,16 @@ import { addressBytes, getIpFamily } from '../../../net/ip-address.ts';
 import type { CraftedFrame } from '../../../desired-state/desired-effect.ts';
 import { internetChecksum, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from './ethernet.ts';
 
-/** IANA protocol number, and the groups and addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3 */
+/** The IANA protocol number, followed by the multicast addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3. */
 const VRRP = 112;
 const GROUP = { ipv4: '224.0.0.18', ipv6: 'ff02::12' } as const;
 const GROUP_MAC = { ipv4: '01:00:5e:00:00:12', ipv6: '33:33:00:00:00:12' } as const;
-/** a router must throw away what has another (RFC 5798 5.1.1.3) */
+/** Routers must discard packets with any other TTL (RFC 5798 5.1.1.3). */
 const TTL = 255;
 const ADVERTISEMENT = 1;
-/** precedence of the type of service, as routers send it */
+/** The IP precedence that routers use for advertisements. */
 const INTERNETWORK_CONTROL = 0xc0;
-/** IP protocol number, its length here, and that of its proof */
+/** The authentication header: its IP protocol number, its length here, and the length of its integrity check value. */
 const AH = 51;
 const AH_BYTES = 24;
 const ICV_BYTES = 12;
@@ -22,19 +22,21 @@ export interface VrrpAdvert {
   readonly group: number;
   readonly priority: number;
   readonly intervalNs: number;
-  /** of the packet: the router's own address, not the virtual one */
+  /** The source address of the packet. It is the router's own address, not the virtual address. */
   readonly source: string;
   readonly addresses: readonly string[];
-  /** version 2: simple text password, RFC 2338 5.3.6 */
+  /** The simple text password of version 2 (RFC 2338 5.3.6). */
   readonly password?: string;
-  /** with a password: it is a key, and an authentication header proves it (RFC 2338 5.3.6.3) */
+  /** Uses the password as the key of an authentication header (RFC 2338 5.3.6.3). */
   readonly isSigned?: true;
 }
 
-/** of the authentication data */
+/** The length of the authentication data. */
 export const PASSWORD_BYTES = 8;
 
-/** VRRPv2 (RFC 3768 5.1) or VRRPv3 over IPv4 or IPv6 (RFC 5798 5.1), from the virtual router's MAC address. */
+/**
+ * Builds a VRRPv2 (RFC 3768 5.1) or VRRPv3 (RFC 5798 5.1) advertisement, sent from the virtual router's MAC address.
+ */
 export function buildVrrpAdvert(advert: VrrpAdvert, sequence = 0): CraftedFrame {
   const family = getIpFamily(advert.source);
   const mac = `00:00:5e:00:0${family === 'ipv6' ? '2' : '1'}:${hexByte(advert.group)}`;
@@ -45,7 +47,7 @@ export function buildVrrpAdvert(advert: VrrpAdvert, sequence = 0): CraftedFrame 
 function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
   const [source, group] = [addressBytes(advert.source), addressBytes(GROUP.ipv4)];
   const length = encodeVrrp(advert, 0).length;
-  // version 2 has no pseudo header in its checksum
+  // The version 2 checksum has no pseudo-header.
   const pseudoHeader =
     advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), encodeU16BE(length)];
   const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
@@ -61,7 +63,7 @@ function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
     ]);
   if (!isSigned) return Buffer.concat([header(internetChecksum(header(0))), payload]);
   const zeroedAuthHeader = buildAuthenticationHeader(source, sequence, Buffer.alloc(ICV_BYTES));
-  // what routers on the way may change counts as zero
+  // Fields that may change in transit are zero in the signed data.
   const signed = Buffer.concat([header(0, 0), zeroedAuthHeader, payload]);
   const digest = createHmac('md5', encodePassword(advert.password)).update(signed).digest();
   const icv = digest.subarray(0, ICV_BYTES);
@@ -72,7 +74,7 @@ function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
   ]);
 }
 
-/** RFC 4302 2, with HMAC-MD5-96 (RFC 2403). keepalived has the sender's address as the index of its parameters. */
+/** Follows RFC 4302 2, with HMAC-MD5-96 (RFC 2403). keepalived uses the sender's address as the SPI. */
 function buildAuthenticationHeader(source: Buffer, sequence: number, icv: Buffer): Buffer {
   const number = Buffer.alloc(4);
   number.writeUInt32BE(sequence);
@@ -121,7 +123,7 @@ function encodeVrrp(
   ]);
 }
 
-/** The rest of it is zeros. */
+/** Pads the password with zeros. */
 function encodePassword(password = ''): Buffer {
   const data = Buffer.alloc(PASSWORD_BYTES);
   data.write(password, 'latin1');

@@ -1,2 +1,2 @@
-// The page of a comparison needs no script; the build makes its style from this folder.
+// The comparison page needs no script. This folder exists so that the build produces its style sheet.
 export {};

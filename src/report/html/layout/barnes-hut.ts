@@ -1,25 +1,25 @@
 import type { NodePosition } from './graph.ts';
 
-/** Points that are near each other: the mean of them, and what they are. */
+/** A group of nearby points, with their centroid. */
 interface PointCluster {
   readonly x: number;
   readonly y: number;
   readonly count: number;
-  /** of the longer side of the box around them */
+  /** The longer side of the bounding box. */
   readonly width: number;
-  /** undefined: they are few */
+  /** Undefined for a leaf. */
   readonly halves: readonly [PointCluster, PointCluster] | undefined;
   readonly points: readonly NodePosition[];
 }
 
 const MAX_LEAF_POINTS = 6;
 
-/** A cell that is this many of its widths away counts as one point. */
+/** A cluster that is this many of its widths away counts as one point. */
 const FAR_DISTANCE_RATIO = 1;
 
 /**
- * What all points do to one, by looking at few of them: what is far away counts as one point (Barnes and Hut 1986, with
- * halves instead of quarters).
+ * Approximates the force of all points on one point by treating each distant cluster as a single point (Barnes and Hut
+ * 1986). It uses a binary tree instead of a quadtree.
  */
 export class BarnesHutTree {
   readonly #root: PointCluster;
@@ -28,7 +28,7 @@ export class BarnesHutTree {
     this.#root = buildCluster(points);
   }
 
-  /** What pushes this point, each other by the square of how near it is. */
+  /** Returns the total inverse-square repulsion that the other points exert on this one. */
   repulsionAt(at: NodePosition): NodePosition {
     const sum = { x: 0, y: 0 };
     addClusterForce(this.#root, at, sum);

@@ -5,15 +5,15 @@ export interface NodeBox {
   readonly height: number;
 }
 
-/** px by which the middle of a link is moved aside, the least first */
+/** Sideways offsets in px for the middle of a link, smallest first. */
 const CANDIDATE_BENDS = [0, 26, -26, 44, -44, 64, -64, 90, -90, 120, -120];
-/** px that links of one pair are apart */
+/** The distance between links that join the same pair of nodes. */
 const PARALLEL_PX = 22;
 const SAMPLE_POINTS = 16;
 
 /**
- * How far each link is bent, so that none runs through a node that it does not join, and no two lie on each other. A link
- * that finds no way is straight.
+ * Computes how far to bend each link, so that it neither crosses an unrelated node nor overlaps another link. A link
+ * stays straight if no bend works.
  */
 export function computeBends(
   positions: readonly Readonly<NodePosition>[],
@@ -27,7 +27,7 @@ export function computeBends(
     const pair = [a, b].sort((x, y) => x - y).join(' ');
     const others = taken.get(pair) ?? [];
     taken.set(pair, others);
-    // aside is another way when the link is written the other way round
+    // The offset changes its sign if the link's ends are in reverse order.
     const sign = a < b ? 1 : -1;
     const isFree = (bend: number): boolean =>
       others.every((other) => Math.abs(other - bend * sign) >= PARALLEL_PX) &&
@@ -43,7 +43,10 @@ export function computeBends(
   });
 }
 
-/** A point of a link, from 0 at its first end to 1; the same curve as the page draws (quadratic). */
+/**
+ * Returns a point on a link, from 0 at its first end to 1 at the other. Uses the same quadratic curve that the page
+ * draws.
+ */
 export function pointOnLink(
   from: Readonly<NodePosition>,
   to: Readonly<NodePosition>,
@@ -65,7 +68,7 @@ function crossesNode(
   position: Readonly<NodePosition>,
   { width, height }: NodeBox,
 ): boolean {
-  // far from it: most are
+  // Fast path: most nodes are far from the link.
   const reach = Math.abs(bend) + width / 2;
   if (position.x < Math.min(from.x, to.x) - reach || position.x > Math.max(from.x, to.x) + reach) {
     return false;

@@ -2,13 +2,14 @@ import { adjacencyLists, type Graph } from './graph.ts';
 
 export interface CoarsenedGraph {
   readonly graph: Graph;
-  /** the node of the coarser graph that each node is in */
+  /** For each node, the node of the coarser graph that contains it. */
   readonly groupOf: readonly number[];
 }
 
 /**
- * The same graph from further away: nodes whose neighbours are all free are in a group with them, and what is left joins
- * the smallest group next to it. Of a connected graph no group is a single node, so that a few steps lead to one node.
+ * Builds a coarser graph by grouping nodes. A node whose neighbors are all ungrouped forms a group with them. Each
+ * remaining node joins the smallest adjacent group. In a connected graph every group has several nodes, so a few rounds
+ * reduce the graph to one node.
  */
 export function coarsen(graph: Graph): CoarsenedGraph {
   const { size, edges } = graph;
@@ -20,7 +21,7 @@ export function coarsen(graph: Graph): CoarsenedGraph {
     sizes[group] = (sizes[group] ?? 0) + 1;
   };
   const isFree = (node: number): boolean => groupOf[node] === -1;
-  // hubs last: one that began would take a whole fabric
+  // Hubs come last, because a hub would otherwise put a whole fabric into one group.
   const order = neighbors.map((_, node) => node);
   order.sort((a, b) => (neighbors[a]?.length ?? 0) - (neighbors[b]?.length ?? 0) || a - b);
   for (const node of order) {

@@ -6,8 +6,8 @@ const ROUNDS = 30;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 /**
- * Places of a connected graph: first those of a coarser one, then its nodes around them, pushed and pulled in few
- * rounds (Hu 2005). Links are about 1 long.
+ * Computes a multilevel force-directed layout of a connected graph (Hu 2005). It lays out a coarser graph, puts each
+ * node near its group, and relaxes the forces for a few rounds. Links have a length of about 1.
  */
 export function layoutConnectedGraph(graph: Graph): readonly NodePosition[] {
   if (graph.size === 1) return [{ x: 0, y: 0 }];

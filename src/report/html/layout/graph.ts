@@ -1,7 +1,7 @@
-/** Nodes are numbers from 0. */
+/** A graph whose nodes are numbered from 0. */
 export interface Graph {
   readonly size: number;
-  /** each between two nodes, none from one to itself */
+  /** Pairs of nodes, without self-loops. */
   readonly edges: readonly (readonly [number, number])[];
 }
 
@@ -10,7 +10,7 @@ export interface NodePosition {
   y: number;
 }
 
-/** Where each node stands in a frame, px. */
+/** The position of each node in a frame, in px. */
 export interface GraphLayout {
   readonly width: number;
   readonly height: number;

@@ -1,13 +1,13 @@
 import { adjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
 import { layoutConnectedGraph } from './force-layout.ts';
 
-/** The page is so wide; a picture that is higher than a screen shows no whole. */
+/** The width of the page, and a height that fits on one screen. */
 const FRAME = { width: 1180, height: 760, margin: 24 };
 
-/** Between parts that no link connects, in lengths of a link. */
+/** The gap between unconnected components, in link lengths. */
 const GAP = 1;
 
-/** Places of a large lab's nodes, by work that grows little faster than the lab. */
+/** Lays out a large lab in close to linear time. */
 export function layoutLargeGraph(graph: Graph): GraphLayout {
   const parts = findComponents(graph).map((part) => ({
     part,
@@ -17,7 +17,7 @@ export function layoutLargeGraph(graph: Graph): GraphLayout {
   const widest = parts.reduce((max, { box }) => Math.max(max, box.width), 0);
   const rowWidth = Math.max(widest, Math.sqrt((area * FRAME.width) / FRAME.height));
   const places = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
-  // in rows, the highest first
+  // Pack the components in rows, tallest first.
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
   for (const { part, box } of parts.sort((a, b) => b.box.height - a.box.height)) {
     if (left > 0 && left + box.width > rowWidth)
@@ -34,12 +34,12 @@ export function layoutLargeGraph(graph: Graph): GraphLayout {
 }
 
 interface GraphComponent {
-  /** numbers in the whole graph */
+  /** The node numbers in the whole graph. */
   readonly nodes: readonly number[];
   readonly graph: Graph;
 }
 
-/** What links connect, each by itself. */
+/** Returns the connected components. */
 function findComponents(graph: Graph): readonly GraphComponent[] {
   const neighbors = adjacencyLists(graph);
   const at = new Map<number, { readonly part: number; readonly number: number }>();
@@ -65,7 +65,7 @@ function findComponents(graph: Graph): readonly GraphComponent[] {
   return parts.map(({ nodes, edges }) => ({ nodes, graph: { size: nodes.length, edges } }));
 }
 
-/** Turned so that it is widest from left to right, with its corner at 0. */
+/** Rotates a layout so that its longest axis is horizontal, and moves it to the origin. */
 function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
   const mean = { x: 0, y: 0 };
   for (const { x, y } of places) {
@@ -95,7 +95,7 @@ function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
   };
 }
 
-/** Into the frame, as large as it fits. */
+/** Scales a layout to fill the frame. */
 function scaleToFrame({ width, height, places }: GraphLayout): GraphLayout {
   const available = {
     width: FRAME.width - 2 * FRAME.margin,

@@ -6,41 +6,40 @@ import { layoutInTiers } from './tiered-layout.ts';
 import { layoutLargeGraph } from './large-layout.ts';
 import { assignTiers } from './tiers.ts';
 
-/** A lab as a drawing, which is the same each time. px. */
+/** The deterministic layout of a lab, in px. */
 export interface LabLayout {
   readonly width: number;
   readonly height: number;
-  /** there is room for the names of few nodes only: the others are dots */
+  /** True if there is space for only a few node names. The other nodes are drawn as dots. */
   readonly isLarge: boolean;
-  /** of the topology's nodes, in its order */
+  /** The node positions, in topology order. */
   readonly places: readonly Readonly<NodePosition>[];
   readonly boxes: readonly NodeBox[];
-  /** of the topology's links, in its order: see bendsOf */
+  /** The link bends, in topology order. See `computeBends`. */
   readonly bends: readonly number[];
 }
 
-/** Up to here nodes are drawn with their names. */
+/** Labs up to this size show all node names. */
 const MAX_NAMED_NODES = 40;
 const DOT: NodeBox = { width: 9, height: 9 };
 const CARD_HEIGHT = 38;
 const MIN_CARD_WIDTH = 62;
-/** of a text in a card */
 const MAX_CARD_CHARACTERS = 24;
-/** px between two cards, at least */
+/** The minimum distance between two cards, in px. */
 const GAP = { x: 18, y: 34 };
 const ROW_PX = 80;
 const MARGIN = 16;
-/** px between neighbours in a row: room for what a fault does to the link that joins them */
+/** The distance in px between linked nodes in a row. It leaves space for the fault marker on the link. */
 const LINK_GAP = 78;
-/** A ring of more nodes than this is no row. */
+/** A larger ring is not drawn as a row. */
 const MAX_RING_NODES_IN_ROW = 4;
 const MAX_ROW_NODES = 200;
 const MAX_ROWS = 8;
 
 interface LabLayoutOptions {
-  /** nodes that are users, where no role says who is one */
+  /** The nodes to treat as users if no role identifies any. */
   readonly users?: ReadonlySet<string>;
-  /** the longest text that stands below the name of a node, in characters */
+  /** Returns the length of the longest text below a node's name, in characters. */
   readonly textBelow?: (node: string) => number;
 }
 
@@ -67,7 +66,7 @@ export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): L
 }
 
 function cardSize({ name }: TopologyNode, textBelow: number): NodeBox {
-  // longer texts are cut off by the page
+  // The page truncates longer texts.
   const text = Math.max(
     Math.min(MAX_CARD_CHARACTERS, name.length) * 7,
     Math.min(MAX_CARD_CHARACTERS, textBelow) * 6,
@@ -76,7 +75,7 @@ function cardSize({ name }: TopologyNode, textBelow: number): NodeBox {
   return { width, height: CARD_HEIGHT };
 }
 
-/** undefined: rows would not show what it is, as of a ring or a long chain. */
+/** Places the nodes in rows. Returns undefined if rows would hide the structure, as with a ring or a long chain. */
 function tryTieredLayout(
   nodes: readonly TopologyNode[],
   users: ReadonlySet<string>,
@@ -111,18 +110,18 @@ function tryTieredLayout(
   const rows = nodes.map(({ labels }, i) => {
     const tier = tiers[i] ?? 0;
     const nodeWidth = (boxes[i]?.width ?? 0) + (isLarge ? 4 : GAP.x);
-    // few above many: they stand apart, so that their links can be told from each other
+    // Spread out a short row next to a long one, so that its links can be distinguished.
     const width = isLarge
       ? Math.max(nodeWidth, (0.6 * nodeWidth * longest) / (sizes[tier] ?? 1))
       : nodeWidth;
     return { site: labels['site'] ?? labels['graph-group'] ?? '', tier, width };
   });
-  // links of a wide row to the next one need room to spread
+  // The links from a wide row to the next row need space to fan out.
   const rowHeight = isLarge ? Math.max(ROW_PX, longest * 2.5) : ROW_PX;
   return layoutInTiers(rows, graph, rowHeight, isLarge ? 0 : LINK_GAP);
 }
 
-/** The same picture, so much larger that no two nodes touch. */
+/** Scales the layout so that no two nodes touch. */
 function scaleToSeparate(
   places: readonly Readonly<NodePosition>[],
   boxes: readonly NodeBox[],
@@ -134,7 +133,7 @@ function scaleToSeparate(
       const [one, other, box, next] = [places[i], places[j], boxes[i], boxes[j]];
       if (one === undefined || other === undefined || !box || !next) continue;
       const wide = ((box.width + next.width) / 2 + GAP.x) / Math.abs(other.x - one.x);
-      // the ones that follow are further away still
+      // The remaining nodes are even farther away.
       if (wide <= scale) break;
       const high = ((box.height + next.height) / 2 + GAP.y) / Math.abs(other.y - one.y);
       scale = Math.max(scale, Math.min(wide, high));
@@ -144,7 +143,7 @@ function scaleToSeparate(
   return places.map(({ x, y }) => ({ x: x * factor, y: y * factor }));
 }
 
-/** With its corner at 0, and room for everything that is drawn. */
+/** Moves the layout to the origin and computes a size that contains all of it. */
 function fitFrame(
   places: readonly Readonly<NodePosition>[],
   boxes: readonly NodeBox[],

@@ -1,12 +1,13 @@
 import type { Topology } from '../../../lab/topology.ts';
 import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
-/** Between nodes that nobody has drawn, px. */
+/** The distance between nodes that have no manual position. */
 const SPACING_PX = 90;
 
 /**
- * Where people have put the nodes: by an editor's annotations, else by the labels `graph-posX` and `graph-posY`. Nodes that
- * came later stand below, under their neighbours. undefined: most nodes have no place of their own.
+ * Returns the positions from an editor's annotations, or else from the labels `graph-posX` and `graph-posY`. Nodes
+ * without a position go in a bottom row, under their neighbors. Returns undefined unless most nodes have a position and
+ * all positions differ.
  */
 export function findManualPositions(
   { nodes, drawing }: Topology,

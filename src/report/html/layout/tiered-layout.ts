@@ -1,20 +1,19 @@
 import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
 export interface RowNode {
-  /** '' where it is at none */
+  /** An empty string if the node belongs to no site. */
   readonly site: string;
   readonly tier: number;
-  /** px that it takes, with the room to its neighbours */
+  /** The width in px, including the gap to its neighbors. */
   readonly width: number;
 }
 
 const SWEEPS = 12;
 
 /**
- * Rows one below the other, sites side by side, each node as near below and above its neighbours as the others let it. It is
- * the same each time, and one more node moves few of the others.
- *
- * @param aside px between nodes of one row that are linked or at two sites, beside their own room
+ * Lays out tiers as rows, with sites side by side. Each node is aligned with its neighbors in other rows as closely as
+ * possible. The layout is deterministic, and adding a node moves few other nodes.
+ * @param extraGap additional px between nodes of a row that are linked or belong to different sites
  */
 export function layoutInTiers(
   nodes: readonly RowNode[],
@@ -26,7 +25,7 @@ export function layoutInTiers(
   const sides = computeSiteOrder(nodes, neighbors);
   const rows: number[][] = [];
   for (const [i, { tier }] of nodes.entries()) (rows[tier] ??= []).push(i);
-  // where it stands in its row, then px
+  // Holds the index in the row at first, and px after the first sweep.
   const x = nodes.map(() => 0);
   for (const row of rows) {
     row.sort((a, b) => (sides[a] ?? 0) - (sides[b] ?? 0) || a - b);
@@ -40,7 +39,7 @@ export function layoutInTiers(
   };
   for (let sweep = 0; sweep < SWEEPS; sweep += 1) {
     for (const row of sweep % 2 === 0 ? rows : [...rows].reverse()) {
-      // crossings first: orders settle before distances do
+      // Reduce crossings first: the order must settle before the distances can.
       if (sweep < SWEEPS / 2) {
         const means = new Map(row.map((node) => [node, meanNeighborX(node)]));
         row.sort(
@@ -61,7 +60,10 @@ export function layoutInTiers(
   return nodes.map(({ tier }, i) => ({ x: x[i] ?? 0, y: tier * rowHeight }));
 }
 
-/** Sites from left to right by their names; who is at none, or alone at one, stands between those that it is linked to. */
+/**
+ * Orders sites from left to right by name. A node that has no site, or is alone at its site, goes between its
+ * neighbors.
+ */
 function computeSiteOrder(
   nodes: readonly RowNode[],
   neighbors: readonly (readonly number[])[],
@@ -83,8 +85,8 @@ function computeSiteOrder(
 }
 
 /**
- * As near to what is wished as it goes, in this order, each at least so far from the one before it: least squares, by
- * pooling whoever is too near (Kruskal 1964).
+ * Returns the positions closest to the desired ones that keep the order and the minimum distances. Uses least squares
+ * with the pool adjacent violators algorithm (Kruskal 1964).
  */
 function enforceSpacing(
   desired: readonly number[],

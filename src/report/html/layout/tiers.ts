@@ -1,20 +1,20 @@
 import { adjacencyLists, type Graph } from './graph.ts';
 
-/** Roles whose nodes stand at the edge of a network, where its users are. */
+/** Matches the roles of nodes at the edge of a network, where its users are. */
 const USER_ROLES = /client|user|host|desktop|phone/iu;
 
 export interface TieredNode {
   readonly role: string;
-  /** it is one of those whom a run asks whether they are served */
+  /** True if the run tests whether this node gets service. */
   readonly isServed: boolean;
   readonly image: string;
-  /** as the lab says it; absent: it does not */
+  /** The tier from the lab's labels, if any. */
   readonly tier?: number;
 }
 
 /**
- * The row that each node stands in, from 0 at the top: users, then what is one link away from them, and so on, so that links
- * join neighbouring rows or stay within one. Where nobody is known to be a user, whoever has the fewest links is at the bottom.
+ * Assigns a row to each node, from 0 at the top. Users come first, then nodes one link away, and so on, so that links
+ * stay within a row or join adjacent rows. If no users are known, the nodes with the fewest links go at the bottom.
  */
 export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonly number[] {
   if (nodes.every(({ tier }) => tier !== undefined)) {
@@ -31,14 +31,14 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
     }
   };
   const byRole = nodes.flatMap(({ role }, i) => (USER_ROLES.test(role) ? [i] : []));
-  // and hosts like them
+  // Single-link nodes with the same image as a served node also count as users.
   const images = new Set(nodes.flatMap(({ isServed, image }) => (isServed ? image : [])));
   const served = nodes.flatMap(({ isServed, image }, i) =>
     isServed || (images.has(image) && neighbors[i]?.length === 1) ? [i] : [],
   );
   const users = byRole.length > 0 ? byRole : served;
   spread(users);
-  // parts of the lab without any
+  // Handle the components that have no users.
   for (const start of nodes.keys()) {
     if (tiers[start] !== undefined) continue;
     const component = findReachable(start, neighbors);
@@ -51,7 +51,7 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   return users.length > 0 ? found : found.map((tier) => last - tier);
 }
 
-/** 10, 30, 30 are the tiers 0, 1, 1 */
+/** Converts levels to ranks, for example 10, 30, 30 to 0, 1, 1. */
 function toRanks(levels: readonly number[]): readonly number[] {
   const order = [...new Set(levels)].sort((a, b) => a - b);
   const rankOf = new Map(order.map((level, rank) => [level, rank]));

@@ -17,11 +17,11 @@ interface NetworkSource {
   readonly histories: SignalHistories;
   readonly times: RunTimes;
   readonly span: Span;
-  /** those of the page, whose steps need not be there twice */
+  /** The lanes of the page. Their steps are not stored a second time. */
   readonly lanes: readonly PageLane[];
 }
 
-/** The picture of the lab, with all that can be said of its parts at any moment of the run. */
+/** Builds the topology diagram, with the states of its parts throughout the run. */
 export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { plan, events, times, span } = source;
   const { topology } = plan;
@@ -48,7 +48,7 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
     ...buildLifecycleOverlays(events, span, hasNodeFault, internStates),
     ...buildSignalOverlays(definitions, source, internStates),
   ];
-  // what can hold at once: leader, and has the address
+  // Reserve space for labels that can appear together, such as being the leader and owning the address.
   const longest = new Map<string, number>();
   for (const { at, as } of shown) {
     if (at.type !== 'node') continue;

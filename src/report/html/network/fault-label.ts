@@ -4,13 +4,12 @@ import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { ExpectedEffect } from '../../../desired-state/desired-effect.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
 
-/** Longer descriptions stand under the pointer, and the kind's name in the picture. */
+/** A longer description appears only in the tooltip, and the diagram shows the fault kind instead. */
 const MAX_CHARACTERS = 24;
 
 /**
- * What a fault does, short enough for the middle of a link: 'cut', 'loss 30%, delay 20 ms'.
- *
- * @param described its own description, as the plan has it
+ * Returns a label that fits in the middle of a link, such as 'cut' or 'loss 30%, delay 20 ms'.
+ * @param description the fault's description from the plan
  */
 export function toFaultLabel(
   kind: FaultKind<unknown>,

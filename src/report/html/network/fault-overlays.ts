@@ -8,7 +8,7 @@ import type { RunEvent } from '../../../events/events.ts';
 import { toFaultLabel } from './fault-label.ts';
 import type { PageOverlayTarget, PageOverlay, PageSteps } from './network-data.ts';
 
-/** Where faults act, while they are in force. */
+/** Builds overlays that mark the targets of faults while they are active. */
 export function buildFaultOverlays(
   plan: Plan,
   events: readonly RunEvent[],
@@ -39,7 +39,7 @@ export function buildFaultOverlays(
       const about = describeEach?.[fault] ?? describe;
       const key = `${id}#${String(fault)}`;
       const { say, look } = toFaultLabel(kind, params, about);
-      // the figures of a trace are those of all its rows, and of no moment
+      // The values of a trace are averages over all its rows.
       const as = internStates({ true: { say: traces.has(key) ? `${say} on average` : say, look } });
       const targets = toOverlayTargets(selected.get(key) ?? target, endpointsByName);
       return targets.map((at) => ({ at, by: id, as, steps, about }));
@@ -47,7 +47,7 @@ export function buildFaultOverlays(
   });
 }
 
-/** What signals or chance have named in the run. */
+/** Returns the targets that were selected during the run, by signals or at random. */
 function collectSelectedTargets(events: readonly RunEvent[]): ReadonlyMap<string, FaultTarget> {
   return new Map(
     events.flatMap((event) =>
@@ -60,7 +60,7 @@ function toOverlayTargets(
   { directions, endpoints, nodes = [] }: FaultTarget,
   endpointsByName: ReadonlyMap<string, Topology['links'][number]['a']>,
 ): readonly PageOverlayTarget[] {
-  // a node that is taken as a whole: its wires are gone with it, which says nothing more
+  // A node fault marks only the node. Marking its links too would add no information.
   if (nodes.length > 0) return nodes.map((node) => ({ type: 'node', node }));
   return [
     ...directions.map(({ link, direction }) => ({ type: 'way', link, direction }) as const),

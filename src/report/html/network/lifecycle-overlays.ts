@@ -6,10 +6,9 @@ import type { PageOverlay } from './network-data.ts';
 const FENCED = 'fenced';
 
 /**
- * Nodes that are off, and daemons that have ended, until they are there again. A node that was turned off while no fault
- * did it was fenced by another one.
- *
- * @param isTaken whether a fault that acts on a node is in force there
+ * Builds overlays for nodes that are down and daemons that have exited. A node that was turned off without a fault was
+ * fenced by another node.
+ * @param hasNodeFault returns true if a node fault is active on the node at that time
  */
 export function buildLifecycleOverlays(
   events: readonly RunEvent[],
@@ -29,7 +28,7 @@ export function buildLifecycleOverlays(
     history.steps.push(Math.max(t, span.fromNs) / 1e6, value);
   };
   for (const event of events) {
-    // what ends with the lab says nothing
+    // Ignore the exits during teardown.
     if (event.t > span.toNs) break;
     if (event.type === 'node-down') {
       const reason =

@@ -1,24 +1,24 @@
 import type { DiagramSignalTarget, DiagramSignalState } from '../../../observe/diagram-signals.ts';
 
-/** The lab as a drawing, and what changes in it. Plain JSON; px, and ms since ready. */
+/** The topology diagram and its changes over time, as plain JSON. Lengths are in px, and times in ms since ready. */
 export interface PageNetwork {
-  /** nodes are dots, whose names show under the pointer */
+  /** True if nodes are drawn as dots, with their names in tooltips. */
   readonly isLarge: boolean;
   readonly width: number;
   readonly height: number;
   readonly nodes: readonly PageNode[];
   readonly links: readonly PageLink[];
   readonly shown: readonly PageOverlay[];
-  /** what `as` of those says, each once */
+  /** The distinct state tables that `PageOverlay.as` refers to. */
   readonly states: readonly Readonly<Record<string, DiagramSignalState>>[];
-  /** why nodes do not stand where people have put them */
+  /** The reason why the manual node positions were not used. */
   readonly problem?: string;
 }
 
 export interface PageNode {
   readonly name: string;
   readonly image: string;
-  /** its middle */
+  /** The center of the node. */
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -28,7 +28,7 @@ export interface PageLink {
   readonly id: string;
   readonly a: PageLinkEnd;
   readonly b: PageLinkEnd;
-  /** by how much its middle is aside; absent: it is straight */
+  /** The sideways offset of the link's middle. Absent for a straight link. */
   readonly bend?: number;
 }
 
@@ -37,23 +37,23 @@ export interface PageLinkEnd {
   readonly interface: string;
 }
 
-/** A part of the lab that there is something to say of, at times. */
+/** A state that is drawn on a part of the topology and changes over time. */
 export interface PageOverlay {
   readonly at: PageOverlayTarget;
-  /** the signal, or the step whose fault it is */
+  /** The name of the signal, or the ID of the fault's step. */
   readonly by: string;
   readonly sole?: string;
-  /** the place in `states` of what its values mean */
+  /** The index in `states` of the table that maps its values to labels. */
   readonly as: number;
-  /** flat, as in lanes; absent: those of the lane that is called as `by` is */
+  /** Alternating times and values, as in lanes. If absent, the steps of the lane named `by` apply. */
   readonly steps?: PageSteps;
-  /** of a fault: all that it does, in its own words */
+  /** The full description of a fault. */
   readonly about?: string;
 }
 
 export type PageOverlayTarget =
   | DiagramSignalTarget
-  /** frames that enter at the first end of the link, or at the second */
+  /** One direction of a link. */
   | { readonly type: 'way'; readonly link: string; readonly direction: 'a>b' | 'b>a' };
 
 export type PageSteps = readonly (number | string | boolean | null)[];

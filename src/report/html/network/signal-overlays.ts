@@ -9,7 +9,7 @@ import type { PageLane } from '../page-data.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
 import type { PageOverlay } from './network-data.ts';
 
-/** A signal that has no lane changes more often than this where nobody looks at each change. */
+/** The limit for a signal without a lane, whose individual changes cannot be inspected. */
 const MAX_STEPS = 400;
 
 interface SignalOverlaySource {
@@ -18,7 +18,7 @@ interface SignalOverlaySource {
   readonly lanes: readonly PageLane[];
 }
 
-/** What signals have said of parts of the lab in this run. */
+/** Builds overlays from the signal histories of a run. */
 export function buildSignalOverlays(
   definitions: readonly DiagramSignal[],
   { histories, span, lanes }: SignalOverlaySource,
@@ -32,7 +32,7 @@ export function buildSignalOverlays(
     const states = values.flatMap((value) =>
       Object.hasOwn(as, String(value)) ? as[String(value)] : [],
     );
-    // ports that always forward, nodes that are never master; routers that never were neighbours lack nothing
+    // Skip ports that always forward, nodes that are never master, and routers that were never neighbors.
     const isRelevant =
       at.type === 'neighbours' ? states.some((state) => state?.look === 'good') : states.length > 0;
     if (!isRelevant) return [];
@@ -51,7 +51,10 @@ export function buildSignalOverlays(
   });
 }
 
-/** What signals of every observer and probe can say: their kinds know it, so it holds for runs of any version. */
+/**
+ * Returns the overlay definitions of all observers and probes. They come from the plug-ins, so they also apply to runs
+ * of other versions.
+ */
 export function collectOverlayDefinitions({
   observers,
   probes,

@@ -1,6 +1,6 @@
 /**
- * What a kind says of parameters that a plan has. Those of another version may lack what it reads: undefined then, as a picture
- * is no reason to have no report.
+ * Calls a plug-in with parameters from a stored plan. A plan from another version may lack fields that the plug-in
+ * reads. Returns undefined in that case, because a missing detail must not prevent the report.
  */
 export function tolerateOldParams<T>(callPlugin: () => T): T | undefined {
   try {

@@ -7,7 +7,7 @@ import type { ReportChain } from '../../report.ts';
 import { focusSpan } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** The chain of events under a failed check; each moment leads to the timeline. */
+/** Shows the chain of events under a failed check. Each time links to the timeline. */
 export function EventChain({
   chain,
   isOpen,

@@ -8,7 +8,7 @@ import { data, focusSpan } from './state.ts';
 import { describeViolation } from './violations.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** more violations than this are in the strip, and not as buttons */
+/** Further violations appear only in the strip. */
 const MAX_BUTTONS = 5;
 
 type ReportCheckOutcome = ReportCheck['outcome'];
@@ -27,7 +27,7 @@ const LIMIT_LABELS: Readonly<Record<ReportCheck['budget'][number]['of'], string>
   within: 'Took',
 };
 
-/** The checks that need attention. They appear above the timeline. */
+/** Shows the checks that need attention, above the timeline. */
 export function FailedChecks() {
   return (
     <>
@@ -39,7 +39,7 @@ export function FailedChecks() {
   );
 }
 
-/** The remaining checks. They appear below the timeline, collapsed. */
+/** Shows the remaining checks below the timeline, collapsed. */
 export function OtherChecks() {
   return (
     <>
@@ -157,7 +157,7 @@ interface BudgetMeterProps {
   readonly outcome: string;
 }
 
-/** What was spent of a budget; the line is what was allowed. */
+/** Shows how much of a budget was used. The line marks the limit. */
 function BudgetMeter({ use, outcome }: BudgetMeterProps) {
   const observed = use.observed ?? Infinity;
   const over = observed > use.allowed;
@@ -182,7 +182,7 @@ function formatBudgetUse(use: ReportCheck['budget'][number]): string {
   return `${use.observed === null ? missing : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
 }
 
-/** The whole run as a strip: the window that was judged, and what went wrong in it. */
+/** Shows the whole run as a strip, with the check's window and its violations. */
 function WindowStrip({ check }: { readonly check: ReportCheck }) {
   const { window } = check;
   const violations = [...check.violations, ...getOmittedViolations(check).spans];

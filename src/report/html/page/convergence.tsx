@@ -23,11 +23,11 @@ import { isPrinting } from './printed.ts';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** What is drawn before somebody asks for more. */
+/** The number of items that are shown until the reader expands the list. */
 const INITIAL_EVENTS = 4;
 const INITIAL_NODES = 1;
 
-/** For each edge of a fault: how long flows and tables took, and where the time went. */
+/** Shows how long flows and forwarding tables took to converge after each fault start or end, split into phases. */
 export function Convergence() {
   const isExpanded = useSignal(false);
   const { convergence } = data.report;
@@ -187,7 +187,7 @@ function TableRows({ tables, event, scaleMs }: ConvergenceRowProps & { tables: R
 interface PhaseBarProps {
   readonly phases: readonly ReportPhase[];
   readonly endMs: number;
-  /** the longest of the event, which fills the column */
+  /** The longest time of the event, which fills the column. */
   readonly scaleMs: number;
 }
 

@@ -1,13 +1,13 @@
 import { signal, type Signal } from '@preact/signals';
 import { currentViewUrl } from './url-sync.ts';
 
-/** What became of the last link that was to be copied; '' after a while. */
+/** The result message of the last copy. It is reset to '' after a few seconds. */
 export const copyStatus: Signal<string> = signal('');
 
 const SHOWN_MS = 4000;
 let timer = 0;
 
-/** Puts a link to the moment that is looked at into the clipboard. */
+/** Copies a link to the current view to the clipboard. */
 export function copyViewLink(): void {
   const showStatus = (text: string): void => {
     copyStatus.value = text;
@@ -16,7 +16,7 @@ export function copyViewLink(): void {
       copyStatus.value = '';
     }, SHOWN_MS);
   };
-  // a page that came by plain http has no clipboard
+  // A page that was loaded over plain HTTP has no clipboard.
   const clipboard = navigator.clipboard as Clipboard | undefined;
   const showFailure = (): void => {
     showStatus('Cannot use the clipboard. Copy the link from the address bar.');

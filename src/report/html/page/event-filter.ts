@@ -3,14 +3,14 @@ import type { PageLine } from '../page-data.ts';
 
 export interface EventLineFilter {
   readonly kinds: ReadonlySet<PageLine['kind']>;
-  /** '' is all of them */
+  /** An empty string selects all nodes. */
   readonly node: string;
   readonly search: string;
 }
 
 /**
- * Whether a kind of event is shown before the reader changes the filter. The list opens on steps and state changes.
- * Daemon logs appear once the reader narrows the list, and control packets once a time is selected.
+ * Returns true if a kind of event is shown before the reader changes the filter. The list starts with steps and state
+ * changes. Daemon logs appear once the reader narrows the list, and control packets once a time is selected.
  */
 export function isShownByDefault(
   kind: PageLine['kind'],
@@ -21,7 +21,7 @@ export function isShownByDefault(
   return kind !== 'probe' && kind !== 'detail';
 }
 
-/** The lines that somebody wants to see. What was done to the lab stays whichever node is looked at. */
+/** Returns the lines that match a filter. Fault lines match every node. */
 export function filterEventLines(
   lines: readonly PageLine[],
   { kinds, node, search: words }: EventLineFilter,
@@ -39,13 +39,13 @@ export function filterEventLines(
   );
 }
 
-/** The name by itself: not r1 in r10, nor fw-a in fw-a-2. */
+/** Matches the whole name only: not r1 in r10, or fw-a in fw-a-2. */
 function wholeWordPattern(name: string): RegExp {
   const text = name.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`);
   return new RegExp(`(?<![\\w-])${text}(?![\\w-])`, 'u');
 }
 
-/** The first line at a moment or after it. */
+/** Returns the index of the first line at or after a time. */
 export function findLineIndex(lines: readonly PageLine[], ms: number): number {
   return partitionPoint(lines, ({ t }) => t >= ms);
 }

@@ -15,7 +15,7 @@ import {
 } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** rows on the page at a time, on each side of the moment that is looked at */
+/** The number of rows that are rendered on each side of the cursor. */
 const MAX_ROWS = 80;
 
 const KINDS: readonly (readonly [PageLine['kind'], string])[] = [
@@ -38,7 +38,7 @@ const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
   detail: 'fault',
 };
 
-/** What happened around the moment that is looked at; where none is, in the part of the run that the timeline shows. */
+/** Lists the events around the cursor. Without a cursor, lists the events in the visible span of the timeline. */
 export function EventList() {
   const at = cursorMs.value;
   const [search, setSearch] = useState('');
@@ -136,7 +136,6 @@ function NodeFilter({
   );
 }
 
-/** The lines of the part that the timeline shows. */
 function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
   const { fromMs, toMs } = visibleSpan.value;
   const first = findLineIndex(lines, fromMs);
@@ -213,7 +212,7 @@ function EventRows({ before, after, at }: EventRowsProps) {
   );
 }
 
-/** To the other end of what was picked. */
+/** Moves the cursor to the end of the picked item. */
 function GoToEndButton({ ms }: { readonly ms: number }) {
   return (
     <button

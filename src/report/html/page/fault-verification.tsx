@@ -12,7 +12,7 @@ import { CollapsedSection } from './collapsed-section.tsx';
 import { data, focusSpan } from './state.ts';
 import { VERIFICATION_LABELS } from './labels.ts';
 
-/** What each fault was asked to do, and what it did, by direction, counted where it acts. */
+/** Shows the configured and the measured effect of each fault, by direction. */
 export function FaultVerificationSection() {
   const { report } = data;
   if (report.faults.length === 0) return null;
@@ -75,7 +75,7 @@ function renderFaultRows(fault: ReportFault) {
       )}
       {dose === undefined ? (
         <td colSpan={6}>
-          {/* what was done in a node names it */}
+          {/* The measured text of a node fault already names the node. */}
           {fault.measured.startsWith('not ') ? `${fault.target}: ` : ''}
           {fault.measured}
         </td>

@@ -17,7 +17,7 @@ export function HelpButton() {
   );
 }
 
-/** What the keyboard does. */
+/** Lists the keyboard shortcuts. */
 export function HelpDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
   const open = isHelpOpen.value;

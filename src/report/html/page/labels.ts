@@ -6,7 +6,7 @@ export const VERIFICATION_LABELS = {
   unknown: 'not measured',
 } as const;
 
-/** A figure and its unit stay on one line. */
+/** Keeps each number and its unit on one line. */
 export function withNonBreakingUnits(text: string): string {
   return text.replace(/(\d) (s|ms|µs|%|kbit\/s|episodes?|times)(?![\w])/g, '$1\u00a0$2');
 }

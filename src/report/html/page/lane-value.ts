@@ -4,17 +4,17 @@ import { data } from './state.ts';
 
 export type LaneValue = PageLane['steps'][number];
 
-/** A stretch in which a signal has one value. */
+/** A period in which a signal has one value. */
 export interface LaneEpisode extends ReportSpan {
   readonly value: LaneValue;
-  /** Set on an episode of many values if one of them is bad. */
+  /** Set on an episode with mixed values if one of them is bad. */
   readonly includesBad?: boolean;
 }
 
-/** the value of a bucket in which there were several (lanes.ts) */
+/** The value of a bucket that had several values. See lanes.ts. */
 export const MIXED_VALUE = '~';
 
-/** What of a lane lies in a span, cut to it. */
+/** Returns the episodes of a lane, clipped to a span. */
 export function episodesInSpan(
   { steps }: PageLane,
   { fromMs, toMs }: ReportSpan,
@@ -33,8 +33,8 @@ export function episodesInSpan(
 }
 
 /**
- * The same for a picture of which a column is this wide: episodes beside each other that are thinner than that are one, of many
- * values. One by itself stays, however short it was.
+ * Returns the episodes to draw. Adjacent episodes that are narrower than a column are merged into one with mixed
+ * values. A single short episode is always kept.
  */
 export function mergeThinEpisodes(
   lane: PageLane,
@@ -60,7 +60,7 @@ export function mergeThinEpisodes(
   return drawn;
 }
 
-/** Whether the episode is an outage, or contains one. */
+/** Returns true if the episode is an outage or contains one. */
 export function isBadEpisode(
   { type, badValues = [] }: PageLane,
   { value, includesBad }: LaneEpisode,
@@ -70,7 +70,7 @@ export function isBadEpisode(
   return includesBad ?? (type === 'boolean' && badValues.length > 0);
 }
 
-/** The whole of the episode that a moment lies in. */
+/** Returns the complete episode that contains a time. */
 export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): LaneEpisode | undefined {
   const at = findStepIndex(steps, ms);
   if (at < 0) return undefined;
@@ -79,7 +79,7 @@ export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): LaneE
 
 const distinctValuesCache = new WeakMap<PageLane, readonly LaneValue[]>();
 
-/** All that it ever was, each once, in the order of the run. */
+/** Returns the distinct values of a lane, in order of first appearance. */
 export function distinctLaneValues(lane: PageLane): readonly LaneValue[] {
   const known = distinctValuesCache.get(lane) ?? [
     ...new Set(lane.steps.filter((_, i) => i % 2 === 1)),
@@ -88,7 +88,7 @@ export function distinctLaneValues(lane: PageLane): readonly LaneValue[] {
   return known;
 }
 
-/** 'true', '2', 'unknown', 'changing' */
+/** Formats a value, for example 'true', '2', 'unknown' or 'changing'. */
 export function formatLaneValue(value: LaneValue): string {
   return value === null ? 'unknown' : value === MIXED_VALUE ? 'changing' : String(value);
 }
@@ -97,7 +97,7 @@ function stepEndMs(steps: PageLane['steps'], at: number): number {
   return at + 2 < steps.length ? Number(steps[at + 2]) : data.span.toMs;
 }
 
-/** Where the last step at or before a moment is; -2: there is none. */
+/** Returns the index of the last step at or before a time, or -2 if there is none. */
 function findStepIndex(steps: PageLane['steps'], ms: number): number {
   let [low, high] = [0, steps.length / 2];
   while (low < high) {

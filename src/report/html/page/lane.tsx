@@ -19,22 +19,22 @@ import { formatTickLabel, YAxis } from './y-axis.tsx';
 interface SignalLaneProps {
   readonly lane: PageLane;
   readonly width: number;
-  /** the first of its observer or probe */
+  /** True for the first lane of an observer or probe. */
   readonly first: boolean;
 }
 
-/** more are drawn when they come near the window */
+/** With more lanes, each is drawn only when it comes near the viewport. */
 const MAX_EAGER_LANES = 40;
 const BOOLEAN_PX = 24;
 const STATE_PX = 26;
 const COUNT_PX = 40;
-/** a state or count is written into its piece when there is room for it */
+/** The approximate width of a character, for deciding whether a label fits into its episode. */
 const CHARACTER_PX = 6.3;
 const MAX_LABELS = 80;
 /** Even the shortest outage is drawn this wide. */
 const MIN_OUTAGE_PX = 2;
 
-/** One signal over time. */
+/** Shows one signal over time. */
 export function SignalLane({ lane, width, first }: SignalLaneProps) {
   const height = { boolean: BOOLEAN_PX, state: STATE_PX, count: COUNT_PX }[lane.type];
   const chart = useRef<SVGSVGElement>(null);
@@ -83,7 +83,7 @@ function LaneChart({ lane, width, height }: LaneChartProps) {
   );
 }
 
-/** For who has no mouse: the keys go from change to change. */
+/** Shows the signal name as a button. While it has the focus, the arrow keys move from change to change. */
 function LaneName({ lane }: { readonly lane: PageLane }) {
   const pickAt = (ms: number): void => {
     const episode = episodeAt(lane, ms);
@@ -113,7 +113,7 @@ function LaneName({ lane }: { readonly lane: PageLane }) {
   );
 }
 
-/** finer than any moment of a lane */
+/** Smaller than the time resolution of any lane. */
 const EPSILON_MS = 1e-4;
 
 function ValueAtCursor({ lane }: { readonly lane: PageLane }) {
@@ -141,7 +141,7 @@ function BooleanEpisodes({ lane, pieces, x }: EpisodesProps) {
   );
 }
 
-/** Drawn over the other values, so that a short outage is never hidden. */
+/** Draws outages over the other values, so that a short outage is never hidden. */
 function Outages({ lane, pieces, x, height }: EpisodesProps & { readonly height: number }) {
   const bars = (predicate: (episode: LaneEpisode) => boolean, minWidth?: number): string =>
     spansToPath(pieces.filter(predicate), x, 3, height - 8, minWidth);
@@ -169,7 +169,9 @@ function Outages({ lane, pieces, x, height }: EpisodesProps & { readonly height:
   );
 }
 
-/** Writes the value into each episode that has room for it. A boolean value that is drawn as a thin line has no label. */
+/**
+ * Writes the value into each episode that is wide enough. A boolean value that is drawn as a thin line has no label.
+ */
 function ValueLabels({ lane, pieces, x }: EpisodesProps) {
   const labeled = lane.badValues?.[0] ?? true;
   const shown = lane.type === 'boolean' ? withValue(pieces, labeled) : pieces;
@@ -207,7 +209,7 @@ function CountAxis({ lane }: { readonly lane: PageLane }) {
   return <YAxis height={COUNT_PX} ticks={ticks} />;
 }
 
-/** A step function with its height as the count. */
+/** Draws a count as a step function. */
 function CountEpisodes({ lane, pieces, x }: EpisodesProps) {
   const highest = highestCount(lane);
   const y = (value: number): number => countY(value, highest);
@@ -248,7 +250,7 @@ function StateEpisodes({ lane, pieces, x }: EpisodesProps) {
   );
 }
 
-/** What no check that reads this signal allowed. */
+/** Underlines the violations that this signal caused. */
 function ViolationMarks({
   lane,
   x,

@@ -5,7 +5,7 @@ import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** What each client of a store was told, and what its members lack. */
+/** Shows the write results of each database client, and the records that each member is missing. */
 export function LedgerSections() {
   return (
     <>

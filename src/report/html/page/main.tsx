@@ -48,6 +48,6 @@ if (root !== null) {
   render(<ReportPage />, root);
   installShortcuts();
   followSectionLinks();
-  // somebody sent a link to a moment
+  // The URL links to a specific time.
   if (isZoomed.peek() || cursorMs.peek() !== null) showTimeline();
 }

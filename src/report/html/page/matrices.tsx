@@ -9,10 +9,10 @@ import { DiagramTimeLabel } from './topology-section.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** With more columns a cell has room for its mark alone. */
+/** With more columns, a cell has space only for its mark. */
 const MAX_WIDE_COLUMNS = 10;
 
-/** Who reaches whom at the moment under the cursor. */
+/** Shows the reachability between nodes at the cursor's time. */
 export function MatrixSections() {
   return (
     <>
@@ -28,7 +28,7 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
   const id = `matrix-${probe}`;
   const rows = groupBy(pairs, ({ from }) => from);
   const receivers = new Set(pairs.map(({ to }) => to));
-  // in the order of the rows, so that a node meets itself on the diagonal
+  // Use the order of the rows, so that each node meets itself on the diagonal.
   const columns = [...new Set([...rows.keys(), ...receivers])].filter((node) =>
     receivers.has(node),
   );

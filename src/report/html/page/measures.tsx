@@ -6,12 +6,11 @@ import { CollapsedSection } from './collapsed-section.tsx';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
-/** What the figures have to be said about them, each once. */
 function distinctNotes(measures: readonly ReportMeasure[]): readonly string[] {
   return [...new Set(measures.flatMap((measure) => measure.notes))];
 }
 
-/** Figures with how exactly each is known, and from how much. */
+/** Shows each measure with its resolution and sample count. */
 export function MeasuresSection() {
   const { measures } = data.report;
   if (measures.length === 0) return null;

@@ -4,27 +4,27 @@ import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { PageOverlay, PageSteps } from '../network/network-data.ts';
 import { data, readoutMs } from './state.ts';
 
-/** What is said of a part of the lab at a moment. */
+/** The state of one part of the topology at the diagram's time. */
 export interface ActiveOverlayState extends DiagramSignalState {
   readonly shown: PageOverlay;
-  /** it should be the only one, and is not */
+  /** True if the state should be unique, but another node has it too. */
   readonly isConflict: boolean;
 }
 
 interface OverlayTrack {
   readonly shown: PageOverlay;
-  /** ms, and what is said from then on */
+  /** The times at which the state changes, and the state from each time on. */
   readonly fromMs: readonly number[];
   readonly states: readonly (DiagramSignalState | undefined)[];
 }
 
-/** the value of a bucket in which there were several (lanes.ts) */
+/** The value of a bucket that had several values. See lanes.ts. */
 const MIXED_VALUE = '~';
 const CHANGING: DiagramSignalState = { say: 'changing rapidly', look: 'wait' };
 
 const tracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const { network, lanes } = data;
-  // steps are unpacked when they are read: only those of lanes that the picture shows
+  // Steps are unpacked on first access, so read only the lanes that the diagram shows.
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
   return network.shown.map((shown) => {
     const stateTable = network.states[shown.as] ?? {};
@@ -54,7 +54,7 @@ function buildTrack(
   return { shown, fromMs, states: says };
 }
 
-/** Every moment at which the picture changes, in order. */
+/** The sorted times at which the diagram changes. */
 export const changeTimesMs: ReadonlySignal<readonly number[]> = computed(() => {
   const { fromMs, toMs } = data.span;
   const all = new Set(tracks.value.flatMap((track) => track.fromMs));
@@ -63,11 +63,11 @@ export const changeTimesMs: ReadonlySignal<readonly number[]> = computed(() => {
 
 interface DiagramTime {
   readonly ms: number;
-  /** why this one, where nobody has chosen it */
+  /** The reason for showing this time, if the reader did not choose it. */
   readonly reason: string;
 }
 
-/** The moment that the picture shows: that of the cursor, else one that is worth a look. */
+/** The time that the diagram shows: the cursor's time, or else an interesting default. */
 export const diagramTime: ReadonlySignal<DiagramTime> = computed(() => {
   const at = readoutMs.value;
   return at === null ? defaultTime.value : { ms: at, reason: '' };
@@ -89,12 +89,12 @@ const defaultTime: ReadonlySignal<DiagramTime> = computed(() => {
     : { ms: (first.fromMs + first.toMs) / 2, reason: `during step “${step.id}”` };
 });
 
-/** The change that made the picture what it is at the moment: it is drawn anew when there is another. */
+/** The index of the last change before the diagram's time. The diagram is redrawn only when it changes. */
 const latestChangeIndex: ReadonlySignal<number> = computed(() =>
   lastIndexUpTo(changeTimesMs.value, diagramTime.value.ms),
 );
 
-/** Everything that is said at the moment. */
+/** All states at the diagram's time. */
 export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = computed(() => {
   const at = changeTimesMs.value[latestChangeIndex.value] ?? data.span.fromMs;
   const now = tracks.value.flatMap(({ shown, fromMs, states: says }) => {
@@ -111,7 +111,7 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
   }));
 });
 
-/** Index of the last one up to a moment, -1 if there is none. */
+/** Returns the index of the last time at or before `ms`, or -1 if there is none. */
 export function lastIndexUpTo(sorted: readonly number[], ms: number): number {
   return partitionPoint(sorted, (each) => each > ms) - 1;
 }

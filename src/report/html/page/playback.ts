@@ -2,7 +2,10 @@ import { signal, type Signal } from '@preact/signals';
 import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
 import { cursorMs, visibleSpan } from './state.ts';
 
-/** How long the picture stands before its next change, at most and at least, ms; the second is less where there are many. */
+/**
+ * The maximum and minimum time in ms for which each state is displayed. With many changes, the minimum shrinks so that
+ * playback fits into `whole`.
+ */
 const SPEEDS = {
   slow: { most: 2400, least: 900, whole: 180_000 },
   normal: { most: 1200, least: 450, whole: 60_000 },
@@ -14,7 +17,9 @@ export const PLAYBACK_SPEEDS: readonly PlaybackSpeed[] = ['slow', 'normal', 'fas
 export const playbackSpeed: Signal<PlaybackSpeed> = signal('normal');
 export const isPlaying: Signal<boolean> = signal(false);
 
-/** From the cursor on, to the end of what the timeline shows; from its start where there is no cursor, or at its end. */
+/**
+ * Plays from the cursor to the end of the visible span. Starts at the beginning if the cursor is not within the span.
+ */
 function play(): void {
   const { fromMs, toMs } = visibleSpan.value;
   const at = cursorMs.value;
@@ -48,7 +53,7 @@ export function togglePlay(): void {
   else play();
 }
 
-/** To the next moment at which the picture changes, or to the one before. */
+/** Moves the cursor to the next or previous change of the diagram. */
 export function stepToChange(direction: 1 | -1): void {
   pause();
   const changes = changeTimesMs.value;
@@ -59,7 +64,7 @@ export function stepToChange(direction: 1 | -1): void {
   if (at !== undefined) cursorMs.value = at;
 }
 
-/** Lab ms for each ms here: what is dull goes by fast, and what changes can be seen. */
+/** Returns the lab time per unit of real time. Idle periods pass quickly, and changes are slow enough to see. */
 function speedAt(ms: number): number {
   if (playbackSpeed.value === 'real time') return 1;
   const { toMs } = visibleSpan.value;
@@ -78,7 +83,7 @@ function displayDurationMs(gapMs: number): number {
   return Math.min(most, Math.max(gapMs, Math.min(least, whole / (changeTimesMs.value.length + 1))));
 }
 
-/** Who wants no motion sees one picture after the other. */
+/** With reduced motion, playback jumps from one change to the next. */
 function prefersReducedMotion(): boolean {
   return window.matchMedia('(prefers-reduced-motion: reduce)').matches;
 }

@@ -8,7 +8,10 @@ import {
 } from './playback.ts';
 import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
 
-/** Plays the run in the picture, or goes through it change by change. Arrows step and the space bar plays while it has the focus. */
+/**
+ * Plays the run in the diagram, or steps through its changes. While it has the focus, the arrow keys step and the space
+ * bar plays.
+ */
 export function PlaybackControls() {
   const changes = changeTimesMs.value;
   const index = lastIndexUpTo(changes, diagramTime.value.ms);

@@ -13,7 +13,7 @@ interface SignalPlotProps {
   readonly width: number;
 }
 
-/** A quantity over time, one line a signal; the band is from the lowest to the highest of each second. */
+/** Plots a quantity over time, with one line per signal. The band shows the minimum and maximum of each second. */
 export function SignalPlot({ plot, width }: SignalPlotProps) {
   const span = visibleSpan.value;
   const x = createTimeScale(span, width);
@@ -65,7 +65,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
 interface SeriesLegendProps {
   readonly series: PageSeries;
   readonly index: number;
-  /** the plot of one signal has its name already */
+  /** False if the plot has the same name as its only signal. */
   readonly isNamed: boolean;
 }
 
@@ -94,8 +94,8 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
 }
 
 /**
- * The top of the axis. A few seconds far above all others would press those flat: then they run out of the picture, and
- * a note next to the plot says how high they go.
+ * Computes the top of the axis. A few outliers would flatten all other values, so they are clipped, and a note next to
+ * the plot gives the peak.
  */
 function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
   const lines = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
@@ -104,14 +104,14 @@ function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highes
   const highest = sorted.at(-1) ?? 0;
   const usual = sorted[Math.floor(sorted.length * 0.99)] ?? 0;
   const hasOutliers = usual > 0 && highest > usual * 4;
-  // of nothing but zeros any axis is right: one that people know
+  // If all values are zero, use an axis from 0 to 1.
   const minTop = highest === 0 ? 1 : hasOutliers ? usual * 1.3 : highest;
   const power = 10 ** Math.floor(Math.log10(minTop));
   const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
   return { top, highest: hasOutliers ? highest : null };
 }
 
-/** A second has one value, from its start to its end; one that is not known is a hole. */
+/** Returns a step line with one value per second. Unknown values leave a gap. */
 function linePath(
   series: PageSeries,
   x: TimeScale,
@@ -159,7 +159,7 @@ function forEachVisiblePoint(
 ): void {
   fromMs.forEach((at, i) => {
     const [left, right] = [x(at), x(fromMs[i + 1] ?? toMs)];
-    // one point beyond each edge, so that lines run out of the picture
+    // Include one point beyond each edge, so that lines reach the edges.
     const length = Math.max(1, right - left);
     if (right < -length || left > width + length) return;
     visit(left, right, i);

@@ -1,6 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
 
-/** The page is on its way to paper, which has no window: everything is drawn, at the width of a page. */
+/** True while the page is being printed. Everything is then drawn, at the width of the paper. */
 export const isPrinting: Signal<boolean> = signal(false);
 
 /** The collapsed sections that were opened for printing. They are closed again afterwards. */

@@ -7,7 +7,7 @@ import { formatResultLabel } from '../result-label.ts';
 import { data } from './state.ts';
 import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
 
-/** The verdict in a sentence, and the four axes that it is made of. */
+/** Shows the result as a sentence, and the four parts that it consists of. */
 export function ReportHeader() {
   const { report } = data;
   const { run, verdict } = report;
@@ -39,7 +39,7 @@ export function ReportHeader() {
   );
 }
 
-/** A breadcrumb if the run has a dashboard, and plain text otherwise. */
+/** Shows a breadcrumb if the run has a dashboard, and plain text otherwise. */
 function ReportBreadcrumb() {
   const recorded = document
     .querySelector(`meta[name="${DASHBOARD_META}"]`)
@@ -80,7 +80,10 @@ function ResultTiles() {
   );
 }
 
-/** The answer to the scenario's question, what clients of a store lost, and what was made of the checks: each once. */
+/**
+ * Shows the answer to the scenario's question, the writes that database clients lost, and the check results, without
+ * repetition.
+ */
 function ResultSummary() {
   const { verdict } = data.report;
   const { answer, judgement } = verdict;

@@ -13,7 +13,7 @@ const BUILD_LABELS: Readonly<Record<string, string>> = {
   engine: 'Engine build',
 };
 
-/** How to run it again, and what it was made of. */
+/** Shows how to reproduce the run, and the versions that it used. */
 export function RunDetails() {
   const { report } = data;
   const { run } = report;
@@ -104,7 +104,7 @@ function ReproduceCommand() {
   const command = formatShellCommand(data.report.run.command);
   const [copied, setCopied] = useState(false);
   const copy = (): void => {
-    // a page from file:// may have no clipboard: the text can be selected all the same
+    // A page from file:// may have no clipboard. The reader can still select the text.
     const clipboard = navigator.clipboard as Clipboard | undefined;
     void clipboard?.writeText(command).then(() => {
       setCopied(true);

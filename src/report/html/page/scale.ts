@@ -1,7 +1,7 @@
 import type { ReportSpan } from '../../report.ts';
 import { formatDecimal } from '../../../check/format.ts';
 
-/** Lab time to px of a drawing this wide. */
+/** Maps lab time to an x coordinate in px. */
 export type TimeScale = (ms: number) => number;
 
 export function createTimeScale({ fromMs, toMs }: ReportSpan, width: number): TimeScale {
@@ -9,12 +9,12 @@ export function createTimeScale({ fromMs, toMs }: ReportSpan, width: number): Ti
   return (ms) => (ms - fromMs) * factor;
 }
 
-/** Round moments about 90 px apart, ms. */
+/** Returns round times in ms that are about 90 px apart. */
 export function computeTimeTicks({ fromMs, toMs }: ReportSpan, width: number): readonly number[] {
   const targetStep = ((toMs - fromMs) / Math.max(1, width)) * 90;
   const power = 10 ** Math.floor(Math.log10(targetStep));
   const nice = [1, 2, 5, 10].map((n) => n * power);
-  // seconds and minutes, where they are near
+  // Also consider round numbers of seconds and minutes.
   const step =
     [...nice, 15e3, 30e3, 60e3, 120e3, 300e3, 600e3, 1800e3, 3600e3]
       .filter((candidate) => candidate >= targetStep && (candidate < 1e4 || candidate % 5e3 === 0))
@@ -24,7 +24,7 @@ export function computeTimeTicks({ fromMs, toMs }: ReportSpan, width: number): r
   return ticks;
 }
 
-/** A moment as the axis says it: '120 s', '31.94 s', '31.9402 s'. */
+/** Formats a time with a precision that suits the span: '120 s', '31.94 s', '31.9402 s'. */
 export function formatAxisTime(ms: number, span: ReportSpan): string {
   const width = span.toMs - span.fromMs;
   const decimals = width > 100_000 ? 1 : width > 10_000 ? 2 : width > 500 ? 3 : 4;

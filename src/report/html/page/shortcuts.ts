@@ -11,17 +11,17 @@ import {
 } from './state.ts';
 import { showViolation } from './violations.ts';
 
-/** What a key does, wherever the page has the focus but where somebody types. */
+/** A shortcut that works everywhere on the page except in text inputs. */
 export interface KeyboardShortcut {
-  /** as KeyboardEvent.key says it; any of these */
+  /** The values of `KeyboardEvent.key` that trigger it. */
   readonly keys: readonly string[];
-  /** as people read them, with a space between two */
+  /** The key names for the help dialog, separated by spaces. */
   readonly label: string;
   readonly about: string;
   readonly press: (event: KeyboardEvent) => void;
 }
 
-/** parts of the picture that the cursor moves by */
+/** The cursor's step size, as a fraction of the visible span. */
 const STEP = 1 / 200;
 const LARGE_STEP = 1 / 20;
 
@@ -94,7 +94,7 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
   },
 ];
 
-/** Takes keys that nothing else on the page wants. */
+/** Handles the keys that no element on the page uses. */
 export function installShortcuts(): void {
   document.addEventListener('keydown', (event) => {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -107,7 +107,9 @@ export function installShortcuts(): void {
 
 const TEXT_INPUT_SELECTOR = 'input:not([type=checkbox], [type=range]), select, textarea, dialog';
 
-/** Somebody types, moves a slider, or scrolls a wide table with it. */
+/**
+ * Returns true if the focused element needs the key, for example for typing, moving a slider or scrolling a wide table.
+ */
 function isHandledByTarget({ key, target }: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false;
   if (target.closest(TEXT_INPUT_SELECTOR) !== null) return true;

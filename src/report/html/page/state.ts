@@ -6,7 +6,7 @@ import type { PageData } from '../page-data.ts';
 
 const element = document.getElementById('data');
 const embedded: Signal<PageData> = signal(parseEmbeddedData());
-// `chaos serve` writes the data of a run that goes on anew, and says so by this event
+// `chaos serve` rewrites the data of a run in progress, and then dispatches this event.
 element?.addEventListener('change', () => {
   embedded.value = parseEmbeddedData();
 });
@@ -15,47 +15,50 @@ function parseEmbeddedData(): PageData {
   return unpackPageData(JSON.parse(element?.textContent ?? '') as PackedPageData);
 }
 
-/** The embedded run. Its members are read in components, which are drawn again when it goes on, and not as modules load. */
+/**
+ * The embedded run. Read its members in components, not at module load, so that they are redrawn when a live run
+ * updates.
+ */
 export const data: PageData = new Proxy({} as PageData, {
   get: (_, member) => embedded.value[member as keyof PageData],
 });
 
-/** a millisecond of lab time across the screen is as near as it gets */
+/** The highest zoom level shows 1 ms of lab time. */
 const MIN_SPAN_MS = 1;
 
-/** null: the whole run, however long it is by now */
+/** null means the whole run, which may still be growing. */
 const zoomState: Signal<ReportSpan | null> = signal(null);
 /** The part of the run that the timeline shows. */
 export const visibleSpan: ReadonlySignal<ReportSpan> = computed(() => zoomState.value ?? data.span);
-/** The part that was chosen; null: the whole run. */
+/** The zoomed span, or null for the whole run. */
 export const zoomedSpan: ReadonlySignal<ReportSpan | null> = zoomState;
-/** The moment that is looked at; null: none. */
+/** The time of the cursor, or null if there is no cursor. */
 export const cursorMs: Signal<number | null> = signal(null);
-/** The moment under the pointer. */
+/** The time under the pointer. */
 export const hoverMs: Signal<number | null> = signal(null);
-/** The moment whose values stand beside the names. */
+/** The time whose values appear next to the signal names. */
 export const readoutMs: ReadonlySignal<number | null> = computed(
   () => hoverMs.value ?? cursorMs.value,
 );
 const picked: Signal<{ readonly atMs: number; readonly what: TimelineItem } | null> = signal(null);
-/** What was picked in the timeline, as long as the cursor is at it. */
+/** The item that was picked in the timeline, as long as the cursor stays there. */
 export const pickedItem: ReadonlySignal<TimelineItem | null> = computed(() => {
   const last = picked.value;
   return last !== null && last.atMs === cursorMs.value ? last.what : null;
 });
-/** The events around the cursor stay in sight, whatever else is. */
+/** True while the panel with the events around the cursor is pinned on screen. */
 export const isEventPanelOpen: Signal<boolean> = signal(false);
-/** How often somebody picked a moment: each is an entry in the browser's history. */
+/** The number of picks so far. Each pick creates an entry in the browser's history. */
 export const pickCount: Signal<number> = signal(0);
 
-/** A thing in the timeline: an episode, a frame, a step. */
+/** An item in the timeline, such as an episode, a frame or a step. */
 export interface TimelineItem extends ReportSpan {
   readonly text: string;
 }
 
 export const isZoomed: ReadonlySignal<boolean> = computed(() => zoomState.value !== null);
 
-/** Shows a part of the run, cut to what there is. */
+/** Zooms to a span, clamped to the run. */
 export function showSpan(span: ReportSpan): void {
   const whole = data.span;
   const wholeMs = whole.toMs - whole.fromMs;
@@ -68,7 +71,7 @@ export function showWholeRun(): void {
   zoomState.value = null;
 }
 
-/** A span with room on both sides, the cursor at its start, and the events around that. */
+/** Zooms to a span with some padding, puts the cursor at its start, and opens the event panel. */
 export function focusSpan(span: ReportSpan, text?: string): void {
   batch(() => {
     const paddingMs = Math.max(2000, (span.toMs - span.fromMs) * 0.4);
@@ -84,7 +87,7 @@ export function showTimeline(): void {
     ?.scrollIntoView({ block: 'start', behavior: scrollBehavior() });
 }
 
-/** Puts the cursor at a moment, for good: with the events around it, and an entry in the browser's history. */
+/** Moves the cursor, opens the event panel, and creates an entry in the browser's history. */
 export function pickTime(atMs: number, item: TimelineItem | null = null): void {
   batch(() => {
     moveCursor(atMs);
@@ -94,7 +97,7 @@ export function pickTime(atMs: number, item: TimelineItem | null = null): void {
   });
 }
 
-/** Moves the cursor; the timeline follows it. */
+/** Moves the cursor, and pans the timeline to keep it visible. */
 export function moveCursor(ms: number): void {
   const whole = data.span;
   const atMs = Math.max(whole.fromMs, Math.min(ms, whole.toMs));
@@ -106,7 +109,7 @@ export function moveCursor(ms: number): void {
   });
 }
 
-/** Nearer (factor < 1) or further, around a moment. */
+/** Zooms in (factor < 1) or out around a time. */
 export function zoom(factor: number, aroundMs?: number): void {
   const { fromMs, toMs } = visibleSpan.value;
   const around = aroundMs ?? cursorMs.value ?? (fromMs + toMs) / 2;

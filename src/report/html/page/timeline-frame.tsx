@@ -11,7 +11,7 @@ interface WidthProps {
 
 const STEP_PX = 22;
 
-/** Where faults are in force: behind everything, from top to bottom. */
+/** Shades the periods with active faults, behind all rows. */
 export function FaultShading({ width }: WidthProps) {
   const x = createTimeScale(visibleSpan.value, width);
   const spans = data.steps.flatMap(({ active }) => active);
@@ -32,7 +32,7 @@ export function FaultShading({ width }: WidthProps) {
   );
 }
 
-/** One path for many spans; none thinner than `minWidth` px, none outside the drawing. */
+/** Returns one SVG path for many spans. Each is at least `minWidth` px wide and is clamped to the drawing. */
 export function spansToPath(
   spans: readonly ReportSpan[],
   x: (ms: number) => number,
@@ -76,7 +76,7 @@ export function TimeAxis({ width }: WidthProps) {
   );
 }
 
-/** The steps of the timeline, each in a row of its own where they overlap; dark where its faults are in force. */
+/** Shows the steps, with overlapping steps in separate rows. A bar is dark while its faults are active. */
 export function StepRows({ width }: WidthProps) {
   const rows = packIntoRows(data.steps);
   const x = createTimeScale(visibleSpan.value, width);
@@ -143,7 +143,7 @@ function packIntoRows(steps: readonly PageStep[]): readonly (readonly PageStep[]
   return rows;
 }
 
-/** The moment that is looked at: a line through everything, and a slider for hands and keyboards. */
+/** Shows the cursor as a line through all rows, with a slider for touch and keyboard input. */
 export function TimelineCursor({
   width,
   selection,

@@ -4,12 +4,15 @@ import type { PageLane, PagePlot, PageStep, PageTrack } from '../page-data.ts';
 import { episodeAt, episodesInSpan, formatLaneValue } from './lane-value.ts';
 import { data, visibleSpan, type TimelineItem } from './state.ts';
 
-/** What a click may miss a thing by, px. */
+/** The distance by which a click may miss an item. */
 const CLICK_TOLERANCE_PX = 5;
-/** In a thing that is longer than this part of the picture the moment that was clicked is meant, not the start of the thing. */
+/**
+ * If an item covers more than this fraction of the visible span, a click selects the clicked time instead of the item's
+ * start.
+ */
 const LONG_ITEM_FRACTION = 0.15;
 
-/** What lies at a moment in a row of the timeline, and where the cursor goes when that is picked. */
+/** Returns the item at a time in a timeline row, and the cursor position for picking it. */
 export function hitTestTimeline(
   name: string | undefined,
   ms: number,
@@ -39,7 +42,7 @@ function findItem(
   return step === undefined ? null : toStepItem(step);
 }
 
-/** The shortest episode that the pointer is at: a long one is easily met beside it. */
+/** Returns the shortest episode near the pointer, because longer ones are easy to hit elsewhere. */
 function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): TimelineItem | null {
   const near = episodesInSpan(lane, { fromMs: ms - toleranceMs, toMs: ms + toleranceMs });
   const whole = near.flatMap(({ fromMs }) => episodeAt(lane, fromMs) ?? []);
@@ -47,7 +50,7 @@ function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): Timeline
   return shortest === undefined ? null : toEpisodeItem(lane, shortest);
 }
 
-/** 'gw.masters = 2 for 391 ms, which "two masters stay within budget" counts' */
+/** Describes an episode, for example 'gw.masters = 2 for 391 ms, a violation of “two masters stay within budget”'. */
 export function toEpisodeItem(
   lane: PageLane,
   { fromMs, toMs, value }: NonNullable<ReturnType<typeof episodeAt>>,

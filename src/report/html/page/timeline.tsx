@@ -15,7 +15,7 @@ import { HelpButton } from './help.tsx';
 import { data, visibleSpan, isZoomed, focusSpan, readoutMs, showWholeRun, zoom } from './state.ts';
 import { toStepItem } from './timeline-items.ts';
 
-/** Faults shaded behind every signal, on one scale of lab time; drag to look closer. */
+/** Shows all signals on one axis of lab time, with the faults shaded behind them. */
 export function TimelineSection() {
   const body = useRef<HTMLDivElement>(null);
   const ruler = useRef<HTMLDivElement>(null);
@@ -102,7 +102,7 @@ function CursorTime() {
   );
 }
 
-/** Lanes by the observer or probe that they belong to; those that nobody asked about are a click away. */
+/** Groups the lanes by observer or probe. Lanes that the scenario does not reference are collapsed. */
 function Lanes({ width }: { readonly width: number }) {
   const owners = [...new Set(data.lanes.map(({ owner }) => owner))];
   return (
@@ -149,10 +149,10 @@ function LaneGroup({ name, lanes, width }: LaneGroupProps) {
   );
 }
 
-/** px that styles/print.css leaves to the timeline on a page of A4 or US letter */
+/** The width that styles/print.css leaves for the timeline on A4 or US Letter paper. */
 const PAPER_PX = 676;
 
-/** The width of an element, px; it follows the window and the paper. */
+/** Returns the width of an element in px. It updates when the window is resized or the page is printed. */
 function useWidth(ref: { readonly current: HTMLElement | null }): number {
   const [width, setWidth] = useState(0);
   // Measured before the first paint, so that the sections below are in place when a link scrolls to one.

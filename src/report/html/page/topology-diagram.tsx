@@ -6,14 +6,14 @@ import { describeLinkDirection } from './topology-state-list.tsx';
 import { data } from './state.ts';
 
 const CARD_HEIGHT = 38;
-/** A large lab is drawn smaller, and what is to be read in it larger: about that wide on the page, px. */
+/** The approximate width on the page. A large lab is scaled down to it, so its text is scaled up to stay readable. */
 const PAGE_PX = 760;
-/** px of a line of a link's text */
+/** The line height of a link label. */
 const LINE_PX = 13;
-/** px between the edge of a card and the mark of a port */
+/** The distance between the edge of a card and a port mark. */
 const PORT_PX = 11;
 
-/** The lab as a drawing. What changes in it is drawn over what does not. */
+/** Draws the topology. The changing states are drawn over the static parts. */
 export function TopologyDiagram() {
   const { network } = data;
   return (
@@ -39,11 +39,11 @@ interface Point {
   readonly y: number;
 }
 
-/** Looks up parts by name: made once for a network. */
+/** Lookup tables that are built once per network. */
 interface NetworkIndex {
   readonly nodes: ReadonlyMap<string, PageNode>;
   readonly links: ReadonlyMap<string, PageLink>;
-  /** by 'node interface' */
+  /** Keyed by 'node interface'. */
   readonly ends: ReadonlyMap<string, PageLink>;
 }
 
@@ -66,7 +66,7 @@ function getNetworkIndex(network: PageNetwork): NetworkIndex {
   return networkIndex;
 }
 
-/** All of them in one line: there may be thousands, and no moment changes them. */
+/** Draws all links as one static path, because there may be thousands. */
 function PlainLinks({ network }: NetworkProps) {
   return (
     <path class="link-plain" d={network.links.map((link) => linkPath(link, network)).join('')} />
@@ -158,7 +158,7 @@ function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** At the corner of a user: is everything that it asks for there? */
+/** Shows in the corner of a client node whether all its probes succeed. */
 function ProbeBadge({
   node,
   flows,
@@ -182,7 +182,7 @@ function ProbeBadge({
   );
 }
 
-/** Both ways of a link alike are one line; one way is half of it, with an arrow where it leads. */
+/** Draws one line if both directions of a link look the same, and otherwise an arrow for each affected direction. */
 function LinkStates({ network, now }: CurrentStateProps) {
   return (
     <>
@@ -212,10 +212,10 @@ function LinkStates({ network, now }: CurrentStateProps) {
 
 interface LinkStateGroup {
   readonly link: PageLink;
-  /** of what enters at each end */
+  /** The states of the direction that starts at each end. */
   readonly a: readonly ActiveOverlayState[];
   readonly b: readonly ActiveOverlayState[];
-  /** of the link as such */
+  /** The states of the link as a whole. */
   readonly whole: readonly ActiveOverlayState[];
 }
 
@@ -248,7 +248,7 @@ interface ArrowProps {
   readonly look: string;
 }
 
-/** Beside the middle of the line, on its right as traffic goes. */
+/** Draws an arrow next to the link, on the right side in the direction of travel. */
 function Arrow({ from, to, bend, look }: ArrowProps) {
   const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y));
   const offset = { x: (-4 * (to.y - from.y)) / length, y: (4 * (to.x - from.x)) / length };
@@ -266,7 +266,7 @@ function Arrow({ from, to, bend, look }: ArrowProps) {
   );
 }
 
-/** What links suffer, in words beside their middles; one that would lie on another is in the list alone. */
+/** Labels each affected link near its middle. A label that would overlap something appears only in the state list. */
 function LinkLabels({ network, now }: CurrentStateProps) {
   const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) =>
     boxAround(x, y, width, CARD_HEIGHT),
@@ -289,7 +289,7 @@ function LinkLabels({ network, now }: CurrentStateProps) {
               { x: middle.x, y: middle.y - height / 2 - 6 },
               { x: middle.x, y: middle.y + height / 2 + 6 },
             ];
-        // on another link it would be taken for that one's: rather on its own
+        // A label on another link would be misread, so fall back to the middle of this link.
         const others = network.links.filter((other) => other !== link);
         const position = [...candidates, middle].find(({ x, y }) => {
           const box = boxAround(x, y, width, height);
@@ -356,7 +356,7 @@ function isInsideDiagram(
   return left >= 0 && top >= 0 && right <= width && bottom <= height;
 }
 
-/** Marks at the ends of links: a port that blocks, or is on its way. */
+/** Marks the ports that are blocking or in transition, at the ends of their links. */
 function PortMarks({ network, now }: CurrentStateProps) {
   const { ends } = getNetworkIndex(network);
   return (
@@ -403,7 +403,7 @@ function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Po
   return pointOnLink(a, b, link.bend ?? 0, 0.5);
 }
 
-/** Routers that speak with each other: a line beside the link between them, broken where they do not. */
+/** Draws a line next to the link between routing neighbors. Its style shows whether their session is up. */
 function NeighborLines({ network, now }: CurrentStateProps) {
   const { nodes } = getNetworkIndex(network);
   const pairs = new Map<string, { from: Point; to: Point; isGood: boolean }>();
@@ -433,10 +433,10 @@ function NeighborLines({ network, now }: CurrentStateProps) {
   );
 }
 
-/** Of more parts than these the names would hide the picture. */
+/** More labels would hide the diagram. */
 const MAX_NAMES = 16;
 
-/** Very many nodes: only those that there is something to say of have a colour, and a name where there is room. */
+/** Draws a large lab as dots. Only nodes with a state get a color, and a label if there is space. */
 function NodeDots({ network }: NetworkProps) {
   const { nodes } = getNetworkIndex(network);
   const now = activeStates.value;

@@ -6,7 +6,7 @@ import { diagramTime } from './network-state.ts';
 import { PlaybackControls } from './player.tsx';
 import { data, visibleSpan } from './state.ts';
 
-/** The lab at the moment under the cursor: who serves, who stands still, what each link suffers. */
+/** Shows the roles of the nodes and the faults on the links at the cursor's time. */
 export function TopologySection() {
   const { network } = data;
   if (network.nodes.length < 2) return null;

@@ -2,10 +2,10 @@ import { activeStates, type ActiveOverlayState } from './network-state.ts';
 import { data } from './state.ts';
 
 const MAX_LINES = 14;
-/** what is wrong first */
+/** Problems come first. */
 const ORDER = { bad: 0, wait: 1, lead: 2, off: 3, good: 4 } as const;
 
-/** The picture in words: for who cannot see it, and for who wants to know exactly. */
+/** Describes the diagram in text, for screen readers and for exact details. */
 export function TopologyStateList() {
   const lines = toListItems(activeStates.value);
   const shown = lines.slice(0, MAX_LINES);
@@ -27,7 +27,7 @@ interface StateListItem {
   readonly look: keyof typeof ORDER;
   readonly subject: string;
   readonly label: string;
-  /** the step whose fault it is, or the probes that say so */
+  /** The step that caused the state, or the probes that report it. */
   readonly about: string;
 }
 
@@ -77,7 +77,7 @@ function toListItem(
         about: by,
       };
     }
-    // as many as there are links: those that are as they should be need no words
+    // There is one neighbor pair per link, so list only those with a problem.
     case 'neighbours': {
       const pair = [at.from, at.to].sort().join(' and ');
       return look === 'good'
@@ -96,7 +96,7 @@ function toListItem(
   }
 }
 
-/** 'from sw-a to sw-b' */
+/** Returns, for example, 'from sw-a to sw-b'. */
 export function describeLinkDirection({
   link,
   direction,

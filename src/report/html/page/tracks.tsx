@@ -4,10 +4,13 @@ import { createTimeScale, type TimeScale } from './scale.ts';
 import { data, visibleSpan } from './state.ts';
 
 const TRACK_PX = 22;
-/** these carry the story; the others are a click away */
+/** The first tracks are the most relevant. The others are collapsed. */
 const INITIAL_TRACKS = 3;
 
-/** Control frames on the links with faults: a short tick came through, a tall one did not, of one at the top it is not known. */
+/**
+ * Shows the control frames on links with faults. A short tick is a delivered frame, a tall tick a dropped one, and a
+ * tick at the top an unknown delivery.
+ */
 export function FrameTracks({ width }: { readonly width: number }) {
   const { tracks } = data;
   const [open, setOpen] = useState(tracks.length <= INITIAL_TRACKS + 1);

@@ -10,15 +10,15 @@ import {
   showSpan,
 } from './state.ts';
 
-/** moves that follow each other this fast, ms, are one: browsers refuse more than a few new addresses a second */
+/** Cursor moves within this time cause one URL update. Browsers allow only a few updates per second. */
 const DEBOUNCE_MS = 300;
 
-/** What the address asks for and this run does not have; '' where there is nothing to say. */
+/** The URL fragment if it names a time outside this run, or else ''. */
 export const invalidFragment: Signal<string> = signal('');
 
 /**
- * Keeps the moment that is looked at in the address. What somebody picked is an entry in the browser's history, so back and forward
- * go through it; what the cursor passes on its way is not.
+ * Keeps the cursor and the zoom in the URL. Each pick creates a history entry, so Back and Forward step through the
+ * picks. Other cursor moves replace the current entry.
  */
 export function syncViewWithUrl(): void {
   applyUrl();
@@ -45,13 +45,13 @@ export function syncViewWithUrl(): void {
   });
 }
 
-/** The address of this page with the moment that is looked at. */
+/** Returns the URL of this page with the current cursor and zoom. */
 export function currentViewUrl(): string {
   const hash = formatViewFragment({ atMs: cursorMs.peek(), span: zoomedSpan.peek() });
   return `${location.href.replace(/#.*$/su, '')}${hash}`;
 }
 
-/** Shows what the address asks for. */
+/** Restores the view that the URL describes. */
 function applyUrl(): void {
   const requested = parseViewFragment(location.hash, data.span);
   invalidFragment.value = requested === 'wrong' ? location.hash.slice(1, 60) : '';
@@ -64,7 +64,7 @@ function applyUrl(): void {
   });
 }
 
-/** Not a heading, say, that somebody linked to. */
+/** Returns false for other fragments, such as a link to a heading. */
 function isViewFragment(hash: string): boolean {
   return typeof parseViewFragment(hash, data.span) === 'object';
 }
@@ -73,6 +73,6 @@ function writeHistory(method: 'pushState' | 'replaceState', hash: string): void 
   try {
     history[method](null, '', hash === '' ? location.href.replace(/#.*$/su, '') : hash);
   } catch {
-    // a page in the sandbox of a CI server's frame has no address of its own
+    // A page in a CI server's sandboxed frame cannot change its URL.
   }
 }

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { visibleSpan, hoverMs, pickTime, showWholeRun, showSpan, zoom } from './state.ts';
 import { hitTestTimeline } from './timeline-items.ts';
 
-/** px over the ruler, from and to */
+/** The selected range, in px along the ruler. */
 export interface DragSelection {
   readonly from: number;
   readonly to: number;
@@ -12,18 +12,18 @@ interface ElementRef {
   readonly current: HTMLElement | null;
 }
 
-/** less than this is a click */
+/** A shorter drag counts as a click. */
 const MIN_DRAG_PX = 6;
 
 interface DragStart {
   readonly px: number;
-  /** what is there: once the pointer is captured, events no longer say */
+  /** The item under the pointer. Events no longer report it once the pointer is captured. */
   readonly thing: string | undefined;
 }
 
 /**
- * The mouse over the timeline: values follow it; a click picks what is there; a drag selects and zooms; a double click shows the
- * whole run. A finger taps, and scrolls the page.
+ * Handles pointer input on the timeline. Hovering shows values, a click picks an item, a drag zooms in, and a double
+ * click shows the whole run. On a touch screen, a tap picks and a drag scrolls the page.
  */
 export function useDrag(body: ElementRef, ruler: ElementRef): DragSelection | null {
   const [selection, setSelection] = useState<DragSelection | null>(null);

@@ -1,12 +1,12 @@
 import { useEffect, useState } from 'preact/hooks';
 import { isPrinting } from './printed.ts';
 
-/** px above and below the window: scrolling meets nothing that is not drawn yet */
+/** The distance above and below the viewport, large enough that scrolling never reveals an undrawn element. */
 const MARGIN = '900px';
 
 /**
- * Whether an element is in the window, or was, or is near it.
- * @param always it is one of few, which are drawn at once
+ * Returns true once an element has been in or near the viewport.
+ * @param always true to draw immediately, for pages with few such elements
  */
 export function useNearViewport(
   ref: { readonly current: Element | null },

@@ -1,7 +1,7 @@
 import { formatDecimal } from '../../../check/format.ts';
 import type { ReportSpan } from '../../report.ts';
 
-/** What an address says of a run: the moment that is looked at, and the part that the timeline shows; null: none, all of it. */
+/** The view that a URL fragment describes. A null `atMs` means no cursor, and a null `span` means the whole run. */
 export interface TimelineView {
   readonly atMs: number | null;
   readonly span: ReportSpan | null;
@@ -10,7 +10,7 @@ export interface TimelineView {
 const MS_PER = { ms: 1, s: 1e3, m: 60e3, min: 60e3, h: 3600e3 } as const;
 const TIME_PATTERN = /^(-?\d+(?:\.\d+)?)(ms|s|min|m|h)?$/u;
 
-/** '#t=41.2s&from=30s&to=50s', or '' where nothing is chosen */
+/** Returns a fragment such as '#t=41.2s&from=30s&to=50s', or '' for the default view. */
 export function formatViewFragment({ atMs, span }: TimelineView): string {
   const parts = [
     ...(atMs === null ? [] : [`t=${formatSeconds(atMs, 6)}`]),
@@ -21,7 +21,10 @@ export function formatViewFragment({ atMs, span }: TimelineView): string {
   return parts.length === 0 ? '' : `#${parts.join('&')}`;
 }
 
-/** undefined: the address speaks of something else; 'wrong': of a moment that this run does not have */
+/**
+ * Parses a URL fragment. Returns undefined if it does not describe a view, and 'wrong' if its times are not in this
+ * run.
+ */
 export function parseViewFragment(
   hash: string,
   whole: ReportSpan,
@@ -37,7 +40,7 @@ export function parseViewFragment(
   return { atMs, span: from === null && to === null ? null : { fromMs, toMs } };
 }
 
-/** an address is rounded: the end of the run may lie a little after it */
+/** Times in a URL are rounded, so they may be slightly outside the run. */
 const ROUNDING_TOLERANCE_MS = 1;
 
 function parseTimeMs(text: string, { fromMs, toMs }: ReportSpan): number | undefined {

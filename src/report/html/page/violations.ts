@@ -2,13 +2,13 @@ import { formatMs } from '../../format-values.ts';
 import type { ReportCheck, ReportSpan } from '../../report.ts';
 import { cursorMs, data, focusSpan } from './state.ts';
 
-/** '“two masters stay within budget” was violated for 391 ms' */
+/** Returns, for example, '“two masters stay within budget” was violated for 391 ms'. */
 export function describeViolation({ name }: ReportCheck, { fromMs, toMs }: ReportSpan): string {
   const lasted = toMs > fromMs ? ` for ${formatMs(toMs - fromMs)}` : '';
   return `“${name}” was violated${lasted}`;
 }
 
-/** Shows the next violation of any check, or the one before; after the last one it stays there. */
+/** Shows the next or previous violation of any check. Does not wrap around. */
 export function showViolation(direction: 1 | -1): void {
   const all = data.report.checks
     .flatMap((check) => check.violations.map((violation) => ({ check, violation })))

@@ -21,7 +21,7 @@ export function YAxis({ height, ticks }: YAxisProps) {
   );
 }
 
-/** At most five characters for any usual value: 0.25, 1500, 25k, 1.5M. */
+/** Formats any usual value in at most five characters: 0.25, 1500, 25k, 1.5M. */
 export function formatTickLabel(value: number): string {
   const [divisor, suffix] =
     value >= 1e9 ? [1e9, 'G'] : value >= 1e6 ? [1e6, 'M'] : value >= 1e4 ? [1e3, 'k'] : [1, ''];

@@ -1,6 +1,6 @@
-// Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named and runs the commands of
-// checks.json in its nodes, each until it says what is expected; protocols take their time. One JSON line for each.
-// Arguments: the run directory, the driver.
+// Runs in the embedded kernel. It starts the lab in topology.json and runs the commands in checks.json in its nodes.
+// Each is retried until its output matches, because protocols need time. It prints one JSON line per command.
+// Arguments: the run directory and the driver.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';

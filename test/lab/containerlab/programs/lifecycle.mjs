@@ -1,6 +1,6 @@
-// Runs in the embedded kernel: brings the pair of topology.json up with the driver that is named, turns node a off and on
-// in every way there is, and says as one JSON line each what it and its neighbour are like then. Arguments: the run
-// directory, the driver.
+// Runs in the embedded kernel. It starts the two nodes in topology.json, and turns node a off and on in every possible
+// way. After each step, it prints the state of the node and its neighbor as a JSON line. Arguments: the run directory
+// and the driver.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -27,7 +27,7 @@ const [a, b] = ['a', 'b'].map((name) => lab.node(name));
 
 const printSnapshot = (what, facts) => console.log(JSON.stringify({ what, ...facts }));
 const stdoutOf = async (node, ...argv) => (await node.exec(argv)).stdout;
-/** Those of processes and those of the node come by different ways. */
+/** Node events are sorted before service events, because they arrive through different channels. */
 const takeEvents = () => {
   const all = events.splice(0).filter(({ type }) => type !== 'notice');
   const isService = ({ type }) => type.startsWith('service');
@@ -36,7 +36,7 @@ const takeEvents = () => {
   );
 };
 
-/** What a link is like that the lab file has asked for, as its node sees it. */
+/** Returns the state of a node's interfaces, as the node sees it. */
 async function links(node) {
   const all = JSON.parse(await stdoutOf(node, 'ip', '-details', '-json', 'address', 'show'));
   return all
@@ -61,7 +61,7 @@ async function state() {
   };
 }
 
-/** Files that a node writes, an address and a rule that an operator gives it. */
+/** Changes files and addresses in the node, as a program or an operator would. */
 async function leaveTraces() {
   await a.exec(['sh', '-c', 'echo x >/run/left; echo x >/etc/left; echo x >/etc/pair.txt']);
   await a.exec(['ip', 'address', 'add', '10.9.9.9/32', 'dev', 'eth1']);
@@ -76,7 +76,7 @@ const down = () =>
     ['node-down', 'service-exited'].every((what) => events.some(({ type }) => type === what)),
   );
 
-/** One probe from a to b for all of it: it must follow a into each new network namespace. */
+/** A single probe from a to b runs throughout. It must follow a into each new network namespace. */
 const values = new Map();
 const abort = new AbortController();
 const probe = await startIcmp(
@@ -113,7 +113,7 @@ printSnapshot('off', {
 await a.power.turnOn();
 printSnapshot('on', { ...(await state()), answered: await answered(true), events: takeEvents() });
 
-/** A first process that ends by another hand than ours. */
+/** Kill the init process from outside the driver. */
 await leaveTraces();
 process.kill(a.initPid, 'SIGKILL');
 await down();

@@ -1,5 +1,5 @@
-// Runs in the embedded kernel: brings the lab of topology.json up with the driver that is named, and says as one JSON
-// line what each node runs and how it is configured. Arguments: the run directory, the driver.
+// Runs in the embedded kernel. It starts the lab in topology.json, and prints each node's processes and configuration
+// as one JSON line. Arguments: the run directory and the driver.
 import { readFileSync } from 'node:fs';
 import { locateImageLayers } from '/chaos/dist/engine/lab-lifecycle.js';
 import { processesInNetns } from '/chaos/dist/linux/process/processes.js';
@@ -20,7 +20,7 @@ const lab = await drivers[driver].start(topology, {
   onEvent: (event) => events.push(event),
 });
 
-/** What the lab binds and what the image writes; of others a node of netns sees the machine's. */
+/** Returns the files that the lab binds and those that the image writes. */
 function listConfigFiles({ topology, services }) {
   const written = services.some(({ name }) => name === 'keepalived')
     ? ['/etc/keepalived/node.conf']
@@ -63,7 +63,7 @@ function read(path) {
   }
 }
 
-/** What the lab file and the image say of it: indexes are the driver's own. */
+/** Returns the properties that the lab file and the image determine. Indexes depend on the driver. */
 function linkFacts({ ifname, mtu, address, gso_max_segs, linkinfo }) {
   const bridge = linkinfo?.info_data;
   const port = linkinfo?.info_slave_data;

@@ -1,6 +1,6 @@
-// Runs in a sandbox for a Docker of its own: opens it as a lab does, starts a container as containerlab would (privileged,
-// without a network), runs commands in it, ends it. Says as one JSON line what came of it. Arguments: the run directory,
-// dist of chaos.
+// Runs in a sandbox with a private Docker. It opens Docker as a lab does, starts a privileged container without a
+// network like containerlab, runs commands in it, and kills it. It prints the results as one JSON line. Arguments: the
+// run directory and the dist directory of chaos.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;

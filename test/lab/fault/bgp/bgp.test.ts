@@ -80,13 +80,13 @@ describe('BGP faults with FRR and BIRD', function () {
     run = new RunEvents(scenario);
   });
 
-  /** The prefixes that the node's kernel lacked when the step looked. */
+  /** Returns the prefixes that were missing from the node's kernel when the step ran. */
   function getMissingPrefixes(step: string, node: keyof typeof LEARNED): readonly string[] {
     const present = run.actionOutput(step).match(/^\S+(?= .*via 10\.0\.)/gmu) ?? ([] as string[]);
     return LEARNED[node].filter((prefix) => !present.includes(prefix));
   }
 
-  /** The fewest sessions that the observer counted in the five seconds from `atS`. */
+  /** Returns the lowest session count that the observer reported in the five seconds from `atS`. */
   function minSessions(atS: number): number {
     const counts = run.events.flatMap((event) =>
       event.type === 'signal' &&

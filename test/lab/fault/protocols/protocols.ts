@@ -15,7 +15,7 @@ const ALL_WORDS = [...Object.values(PROTOCOL_WORDS).flat(), 'UDP, length'];
 const LISTEN_S = 2.5;
 const SLOT_S = 4;
 
-/** Prints the words that tcpdump uses for the frames that reach the server. */
+/** Returns a step that prints tcpdump's names for the frames that reach the server. */
 function listen(id: string, atS: number): object {
   const patterns = ALL_WORDS.map((word) => `-e '${word}'`).join(' ');
   const tcpdump = `timeout ${LISTEN_S} tcpdump -lni eth1 -Q in -Z root 2>/dev/null`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { RunEvents } from '../run-events.ts';
 
-/** wire/nft-text.test.ts tries each class on this machine's kernel; kernels differ in what they know of a second tag. */
+/** Kernels differ in how they handle a second VLAN tag. The nftables rule tests cover each class on the host kernel. */
 describe('frames behind two VLAN tags, in the embedded kernel', function () {
   this.timeout(300_000);
 
@@ -13,7 +13,7 @@ describe('frames behind two VLAN tags, in the embedded kernel', function () {
     );
     for (const [step, sent] of Object.entries({ icmp: 100, udp: 50, ipv4: 150, large: 50 })) {
       const { seen } = verifications.find((verification) => verification.step === step);
-      // a packet of each probe may be at an edge
+      // One packet of each probe may fall on a step boundary.
       assert.ok(Math.abs(seen - sent) <= 2, `${step}: ${seen} of ${sent}`);
     }
   });

@@ -13,8 +13,8 @@ import { makePlain } from '../../../../src/image/make-plain.ts';
 import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
 
 /**
- * In a mount namespace of its own: any tree, made plain and put together again in an overlay, has the digest that it had, which
- * is of every path with its type, mode, owner, capability and contents.
+ * Runs in a private mount namespace. It checks that any file tree keeps its digest when it is made plain and then
+ * reassembled in an overlay. The digest covers each path with its type, mode, owner, capability and contents.
  */
 const OVERLAY_OPTIONS: Readonly<Record<AttributeLayerMode, string>> = {
   'layer below': 'metacopy=on',

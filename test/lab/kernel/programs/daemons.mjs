@@ -1,5 +1,6 @@
-// Runs in a guest: two keepalived routers and two OSPF routers over lossy links for a minute of lab time, every frame
-// captured. Argument: the run directory. Plain commands on purpose: this is about the kernel, not about our lab.
+// Runs in a guest: two keepalived routers and two OSPF routers on a lossy link for a minute of lab time, with every
+// frame captured. The argument is the run directory. It uses plain commands on purpose, to test the kernel without the
+// lab code.
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { appendFileSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -40,7 +41,7 @@ for (const [node, dev, n] of [
     '40%',
   );
 }
-// as hex text: it must be complete without any flush at the end
+// Write unbuffered, because the capture must be complete without a final flush.
 start(
   'ra',
   ['tcpdump', '-i', 'wa', '-l', '-n', '-XX', '-tt', '-Z', 'root', '-w', '/tmp/capture', '-U'],

@@ -1,4 +1,4 @@
-// Runs in a sandbox: says what it sees and may do, then waits for a word.
+// Runs in a sandbox. Reports its environment and permissions, then waits for input.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
@@ -20,7 +20,7 @@ console.log(
     empty: Object.fromEntries(
       ['/tmp', '/root', '/home', '/var/tmp', '/var/lib', '/run'].map((at) => [at, list(at)]),
     ),
-    // on the host's kernel they are the host's files
+    // On the host kernel, these would be the host's files.
     ...(runDirectory === '/run-dir' && {
       intoOurCode: attempt(() => writeFileSync('/chaos/dist/intruder', '')),
       intoTheSystem: attempt(() => writeFileSync('/usr/intruder', '')),
@@ -28,7 +28,7 @@ console.log(
   }),
 );
 console.log('this is no message');
-// no fsync, and the file stays open: it must be readable outside at once
+// The file must be readable outside immediately, without fsync.
 writeFileSync(`${runDirectory}/written`, 'at once', { flag: 'w', flush: false });
 console.log(JSON.stringify({ written: true }));
 createInterface({ input: process.stdin })

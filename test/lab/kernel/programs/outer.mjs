@@ -1,4 +1,5 @@
-// Stands for the CLI: starts a sandbox, follows it, ends when it ends. A test kills it, or something below it.
+// Stands in for the CLI: starts a sandbox, forwards its messages, and exits with it. Tests kill this process or a
+// descendant.
 import { startSandbox } from '../../../../dist/kernel/start-sandbox.js';
 
 const [kernel, clock, runDirectory, program, seed, stallAfterMs] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-// Runs in a guest: says three beats, then a process of its own spins without a system call: lab time stands still.
+// Runs in a guest. After three heartbeats, a child process spins without system calls, which stops lab time.
 import { spawn } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 

@@ -1,5 +1,5 @@
-// Runs in a guest: two bridges joined by two links without a rate, and one broadcast: the frames never stop. Ends after
-// three seconds of lab time.
+// Runs in a guest. Two bridges are joined by two links without a rate limit, so one broadcast loops forever. Exits
+// after three seconds of lab time.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 

@@ -1,5 +1,5 @@
-// Runs in a sandbox: processes that end by themselves for nothing: sessions of their own, deaf to SIGTERM, SIGHUP and
-// to the end of input, in network namespaces with interfaces, and with mounts.
+// Runs in a sandbox, and starts processes that never exit voluntarily. They have separate sessions, ignore SIGTERM,
+// SIGHUP and end of input, and hold network namespaces, interfaces and mounts.
 import { execFileSync, spawn } from 'node:child_process';
 
 const ignoreSignals = 'trap "" TERM HUP INT; while :; do sleep 1000 & wait; done';

@@ -23,7 +23,7 @@ interface ReportFields {
   }[];
 }
 
-/** Somebody's lab, deployed with the stock containerlab on a machine with Docker: the embedded kernel plays it. */
+/** The lab is deployed with unmodified containerlab on a machine with Docker, which the embedded kernel simulates. */
 describe('an existing lab', function () {
   this.timeout(1_200_000);
   const machine = useDockerMachine();
@@ -55,13 +55,13 @@ describe('an existing lab', function () {
   const inNode = (node: string, command: string): Promise<string> =>
     runOk('docker', 'exec', `clab-ring-${node}`, 'sh', '-c', command);
 
-  /** Read by the node's own programs: nothing of ours has a part in it. */
+  /** The node's own programs read its state, without involving chaos. */
   const STATE_COMMANDS: Readonly<Record<string, string>> = {
     rules: 'nft -s list ruleset',
     queues: 'tc qdisc show',
     links: 'ip -d link show',
     addresses: 'ip address show',
-    // a line for a route: those of OSPF may still come, with all of their next hops
+    // One line per route. OSPF routes are skipped, because they and their next hops may still be arriving.
     routes: 'ip -o route show table all | grep -v "proto ospf" | sort',
     policy: 'ip rule show',
     settings: 'sysctl -a 2>/dev/null | grep ^net | grep -v stable_secret | grep -v "route.*gc"',
@@ -70,7 +70,7 @@ describe('an existing lab', function () {
     stopped: 'ps ax -o stat=,args= | grep ^T || true',
   };
 
-  /** By node and what was looked at. */
+  /** Returns the state of all nodes, keyed by node and aspect. */
   async function readNodeState(): Promise<Readonly<Record<string, string>>> {
     const script = Object.values(STATE_COMMANDS).join('; echo @@@; ');
     const state: Record<string, string> = {};
@@ -82,7 +82,10 @@ describe('an existing lab', function () {
     return state;
   }
 
-  /** A queue, rules, a route; what asks a daemon that stands still waits for it. Each comes when it can. */
+  /**
+   * Waits for the qdiscs, rules and route of the faults. They appear at different times, because requests to a paused
+   * daemon block.
+   */
   async function waitForFaultsInR1(): Promise<void> {
     const all = /tbf ca01:.*netem ca10:.*table netdev chaos.*198\.51\.100\.0\/24 blackhole/s;
     const deadline = performance.now() + 60_000;
@@ -151,7 +154,7 @@ describe('an existing lab', function () {
     await waitForFaultsInR1();
     await run.signal('SIGKILL');
     await run.ended;
-    // rules end with their engine, by the kernel; the rest is done by the watchdog, from the journal
+    // The kernel removes the rules when the engine exits. The watchdog undoes the rest from the journal.
     await runOk('timeout', '60', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
     assert.deepEqual(await readNodeState(), untouched);
   });

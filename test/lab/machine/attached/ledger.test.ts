@@ -30,7 +30,7 @@ describe('ledger records in an existing lab', function () {
     return (await runOk(...argv)).split('\n').filter((line) => line !== '').length;
   };
 
-  /** A busy machine may spoil what is measured, and not what is left behind. */
+  /** A busy machine may invalidate the measurements, but must not affect the cleanup. */
   async function run(out: string, ...set: readonly string[]): Promise<void> {
     const result = await machine().chaos(
       'run',

@@ -1,6 +1,6 @@
-// Runs in the embedded kernel, which plays a machine that has Docker: mounts this checkout and what has been built for
-// it, starts dockerd where every machine has it, and then does what files `request-<n>.json` in the run directory ask
-// for. Answers are JSON lines {id, ...}. Arguments: the run directory.
+// Runs in the embedded kernel, which simulates a machine with Docker. It mounts the checkout and its build cache,
+// starts dockerd on the standard socket, and then executes the `request-<n>.json` files in the run directory. Responses
+// are JSON lines {id, ...}. The argument is the run directory.
 import { spawn, spawnSync } from 'node:child_process';
 import {
   existsSync,
@@ -38,10 +38,10 @@ for (const { from, to } of mounts) {
   rmdirSync(mounted);
 }
 rmdirSync('/layers');
-// what the sandbox's own programs look for is not there on a machine
+// A real machine does not have these sandbox mounts.
 runOrThrow('umount', '/chaos/images');
 runOrThrow('umount', '/chaos/programs');
-// as systemd leaves it: a mount that is made below and not kept private shows
+// Use shared propagation as systemd does, so that mounts leaked by a child are visible.
 runOrThrow('mount', '--make-rshared', '/');
 if (docker !== 'none') await startDocker();
 emit({ id: 0, ready: true });
@@ -67,7 +67,7 @@ async function startDocker() {
     await sleep(100);
   }
   if (docker !== 'with our images') return;
-  // what a daemon makes with its first container (a directory, a control group) stays: it is there before any test
+  // The first container leaves a directory and a cgroup behind, so start one before any test.
   const first = await daemon.createContainer({
     Image: 'chaos/linux',
     Cmd: ['true'],
@@ -102,7 +102,7 @@ const outputLines = (...argv) => {
 };
 const listNames = (directory) => (existsSync(directory) ? readdirSync(directory).sort() : []);
 
-/** Everything below a directory, without what goes away meanwhile. */
+/** Lists all paths below a directory, ignoring entries that disappear in the meantime. */
 function listRecursively(directory, at = '') {
   let entries = [];
   try {
@@ -117,7 +117,7 @@ function listRecursively(directory, at = '') {
   return paths.sort();
 }
 
-/** Processes by their words, without those of the kernel and this one. */
+/** Lists the command lines of all processes, except kernel threads and this process. */
 function listProcesses() {
   return listNames('/proc')
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
@@ -128,7 +128,7 @@ function listProcesses() {
           .trim();
         return commandLine === '' ? [] : [commandLine];
       } catch {
-        return []; // ended meanwhile
+        return []; // The process has exited.
       }
     })
     .sort();
@@ -186,7 +186,7 @@ async function handleRequest(request) {
   } else if (type === 'end') process.exit(0);
 }
 
-// hostfs tells of no changes: it is looked for them
+// Poll for requests, because hostfs has no change notifications.
 for (let next = 1; ;) {
   const path = join(runDirectory, `request-${next}.json`);
   if (!existsSync(path)) {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 
-/** What the frames at a router's interface say of its neighbour. All are times, in seconds. */
+/** The evidence about a neighbor in the frames at a router's interface. All values are times in seconds. */
 interface Evidence {
-  /** it can come up, or go down, only at one of these */
+  /** The only times at which the neighbor can come up, or go down. */
   readonly mayRise: number[];
   readonly mayFall: number[];
-  /** it is certain to be up, or down, at each of these */
+  /** The times at which the neighbor is certainly up, or down. */
   readonly up: number[];
   readonly down: number[];
 }
@@ -15,10 +15,13 @@ const DESCRIPTION = { more: 2, init: 4 };
 const BGP = { open: 1, notification: 3, keepalive: 4 };
 const THREE_WAY = { up: 0, down: 2 };
 
-/** Seconds, as in r1.conf and r2.conf. */
+/** In seconds, as configured in r1.conf and r2.conf. */
 const HOLD = { ospf: 4, isis: 3, bgp: 9 };
 
-/** Seconds that a daemon may take to act on a frame: bgpd has taken 11 ms. The log files hold the times to the resolution. */
+/**
+ * The time in seconds that a daemon may take to react to a frame. bgpd has taken 11 ms. The comparison with the log
+ * files checks the exact resolution.
+ */
 const REACTION = 0.05;
 
 const times = (frames) => frames.map(({ at }) => at);
@@ -27,14 +30,17 @@ const sent = (frames) => frames.filter(({ isInbound }) => !isInbound);
 const filterByType = (frames, ...wantedTypes) =>
   frames.filter(({ types }) => types.some((type) => wantedTypes.includes(type)));
 
-/** When a timer runs out that each of the frames restarts. `slack` decides those that come just then. */
+/**
+ * Returns the expiry times of a timer that each frame restarts. `slack` decides the cases in which a frame arrives just
+ * at the expiry.
+ */
 function getExpiries(frames, hold, slack) {
   return times(frames)
     .map((at) => at + hold)
     .filter((at, i) => at + slack < (frames[i + 1]?.at ?? Infinity));
 }
 
-/** RFC 2328 10.3: Full once both databases are described and the last request is answered. */
+/** A neighbor is Full once both databases are described and the last request is answered (RFC 2328 10.3). */
 function getExchangeEnd(frames): number[] {
   const last = filterByType(frames, OSPF.description).filter(
     ({ descriptionFlags }) => !(descriptionFlags & DESCRIPTION.more),
@@ -56,7 +62,7 @@ function getOspfEvidence(frames): Evidence {
   const up = starts.flatMap((start, i) =>
     getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
-  // ospfd restarts the dead timer on more packets than hellos
+  // ospfd also restarts the dead timer on packets other than hellos.
   const silences = [hellos, frames].flatMap((alive) =>
     getExpiries(received(alive), HOLD.ospf, -REACTION),
   );
@@ -68,7 +74,10 @@ function getOspfEvidence(frames): Evidence {
   };
 }
 
-/** RFC 5303: each hello carries its sender's state of the adjacency. Initializing proves nothing: isisd may stay up through it. */
+/**
+ * Each hello carries its sender's adjacency state (RFC 5303). Initializing proves nothing, because isisd may stay up
+ * during it.
+ */
 function getIsisEvidence(frames): Evidence {
   const [outbound, inbound] = [sent(frames), received(frames)];
   return {
@@ -82,7 +91,10 @@ function getIsisEvidence(frames): Evidence {
   };
 }
 
-/** Frames don't tell which of two colliding connections was Established for a moment, so none is certain to be up. */
+/**
+ * The frames do not show which of two colliding connections was briefly Established, so the session is never certainly
+ * up.
+ */
 function getBgpEvidence(frames): Evidence {
   const messages = received(frames).filter(({ types }) => types.length > 0);
   const connections = [...new Set(messages.map(({ stream }) => stream))].map((id) =>
@@ -112,7 +124,10 @@ const EVIDENCE = {
   bgp: getBgpEvidence,
 };
 
-/** Each of the `edges` of a neighbour that is up at first has its cause in the frames, and no frame contradicts them. */
+/**
+ * Asserts that each transition of an initially up neighbor has a cause in the frames, and that no frame contradicts
+ * them.
+ */
 export function assertMatchesFrames(transitions, frames, { protocol, end, isInRun }): void {
   const { mayRise, mayFall, up, down } = EVIDENCE[protocol](
     frames.filter((frame) => frame.protocol === protocol && frame.end === end),

@@ -17,7 +17,7 @@ function runChaos(...args) {
   assert.equal(status, 0, stdout + stderr);
 }
 
-/** A run of a scenario of this folder, in the warp clock. Times are seconds since ready. */
+/** A run of a scenario in this folder, with the warp clock. Times are in seconds since ready. */
 export class FrrScenarioRun {
   readonly events;
   readonly #out;
@@ -58,7 +58,10 @@ export class FrrScenarioRun {
     );
   }
 
-  /** The frames that pass a display filter, as tshark decodes them: by default those that keep neighbours alive. */
+  /**
+   * Returns the frames that match a display filter, decoded by tshark. The default selects the frames that keep
+   * neighbors alive.
+   */
   frames(displayFilter = 'ospf.msg == 1 || isis.hello || bgp || bfd') {
     runChaos('pcap', this.#out);
     const filter = `(${displayFilter}) && !icmp && !icmpv6`;
@@ -79,7 +82,7 @@ export class FrrScenarioRun {
       'bfd.sta',
     ];
     const argv = ['-r', join(this.#out, 'frames.pcapng'), '-Y', filter, '-T', 'fields'];
-    // each segment is in the file twice, sent and received, and is no retransmission for that
+    // Each segment is in the file twice, as sent and as received, and must not count as a retransmission.
     argv.push(
       '-o',
       'tcp.analyze_sequence_numbers:false',

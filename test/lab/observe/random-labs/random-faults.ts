@@ -115,7 +115,7 @@ function pickLink(lab) {
   return lab.pick(lab.pick(lab.segments).links);
 }
 
-/** A more specific route for one of the service addresses, on a random router. */
+/** Adds a more specific route for one of the service addresses on a random router. */
 function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   const node = lab.pick(lab.routers);
   const { device, peer } = lab.pick(
@@ -126,7 +126,7 @@ function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   return { node, on: `${ip} add ${text}`, off: `${ip} del ${text}` };
 }
 
-/** Timeline steps for a random fault, and its description. */
+/** Returns the timeline steps for a random fault, and its description. */
 export function randomFault(lab, id, atS, forS) {
   const kind = lab.pick([...Object.keys(FAULTS), ...COMMON, ...COMMON]);
   const chosen = FAULTS[kind](lab);
@@ -138,7 +138,7 @@ export function randomFault(lab, id, atS, forS) {
   const description = { kind, atS, forS, text: JSON.stringify(fault) };
   if (fault.on === undefined)
     return { ...description, steps: [{ id, at: `${atS}s`, for: `${forS}s`, ...fault }] };
-  // An earlier fault may have removed what a command needs. The lab is then just in another random state.
+  // A command can fail because an earlier fault removed its target. The lab is then just in another random state.
   const createAction = (phase, s) => ({
     id: `${id}-${phase}`,
     at: `${s}s`,

@@ -26,9 +26,9 @@ export class RandomLab {
   links = [];
   /** Lines for `ip -batch`, and further commands, by node. */
   batches = {};
-  /** { kind, ends: [{ node, device, addresses }], links: [[endpoint, endpoint]], switches } */
+  /** Each is `{ kind, ends: [{ node, device, addresses }], links: [{ name, endpoints }], switches }`. */
   segments = [];
-  /** { node, prefixes, text }: the arguments of `ip route add` for each family */
+  /** Each is `{ node, side, texts }`, with the arguments of `ip route add` for each family. */
   routes = [];
   vrfs = new Set();
   /** Routers whose link to the host is outside their VRF. Routes lead from one table to the other. */
@@ -83,7 +83,7 @@ export class RandomLab {
     return choices[Math.floor(uniform(this.#random) * choices.length)];
   }
 
-  /** The words that select a node's table in `ip route`. */
+  /** Returns the arguments that select a node's table in `ip route`. */
   tableOf(node) {
     return this.vrfs.has(node) ? `vrf ${VRF}` : '';
   }
@@ -130,7 +130,7 @@ export class RandomLab {
   }
 
   #router(name) {
-    // Each router hashes on ports with its own seed, so that the witness's flows cover all equal-cost paths.
+    // Each router hashes on ports with a different seed, so that the test flows cover all equal-cost paths.
     const hashing = ['ipv4', 'ipv6'].flatMap((family) => [
       [`net.${family}.fib_multipath_hash_fields`, String(0x37)],
       [`net.${family}.fib_multipath_hash_policy`, '3'],

@@ -1,7 +1,9 @@
-// Plays a run that acts outside a sandbox, in two processes as a real one: the runner starts the watchdog and then the
-// engine, which brings every kind of fault that a journal alone can undo into force in a router that was there before, and
-// out of it, again and again, in an order of its seed. Arguments: what it plays; where our compiled modules are; the run
-// directory; the registry of acting runs; the pid of the router's first process; the seed.
+// Simulates a run outside a sandbox, with two processes like a real one. The runner starts the watchdog and then the
+// engine. The engine repeatedly injects and heals every fault kind that a journal alone can undo, in an existing router
+// and in a seeded order.
+//
+// Arguments: the role, the directory of the compiled modules, the run directory, the registry of active runs, the PID
+// of the router's init process, and the seed.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -70,7 +72,7 @@ async function runEngine() {
       .map(([, one]) => one);
   for (let round = 1; ; round++) {
     const names = [];
-    // what stands still answers no command: last in, first out
+    // Frozen processes do not answer commands, so freeze them last and thaw them first.
     for (const [name, kind, input] of [
       ...shuffled(CHANGING_FAULTS),
       ...shuffled(FREEZING_FAULTS),

@@ -1,5 +1,5 @@
-// Runs in the embedded kernel, warp clock: what the room says of delay, jitter and rate, beside what the receiving node's
-// own time stamps say; and the same after somebody has changed the wire behind its back with tc.
+// Runs in the embedded kernel with the warp clock. It prints the measured delay, jitter and rate together with the
+// receiving node's own timestamps. Some cases first change the wire externally with tc.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type {
   FrameClass,
@@ -31,7 +31,7 @@ interface StreamCase {
   readonly seconds?: number;
   readonly perSecond?: number;
   readonly bytes?: number;
-  /** arguments of `tc qdisc change dev w1b` once the fault is in force */
+  /** Arguments for `tc qdisc change dev w1b`, which runs once the fault is active. */
   readonly tampered?: readonly string[];
 }
 
@@ -47,7 +47,7 @@ async function stream(name: string, { wants, ...options }: StreamCase): Promise<
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
   const from = lab.reports.length;
   const before = receivedFrames();
-  // doses are added up by fault
+  // Measurements accumulate per fault name, so each case needs unique names.
   const namedEffects = wants.map((effect) => ({ ...effect, fault: `${name} ${effect.fault}` }));
   const boundary = await lab.edge(name, namedEffects);
   if (tampered !== undefined)
@@ -63,7 +63,7 @@ async function stream(name: string, { wants, ...options }: StreamCase): Promise<
     report.type === 'stream' && report.id === name && report.isLast ? true : undefined,
   );
   await lab.edge(`${name} healed`, []);
-  // a queue that was full takes its time
+  // A full queue needs time to drain.
   await sleep(15_000);
   const { sent, received } = lab.stream(name);
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));

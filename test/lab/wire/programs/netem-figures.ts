@@ -1,5 +1,6 @@
-// Runs in the embedded kernel, warp clock: what a netem with our options does to frames, measured by sending some
-// from n1 to n2 (a veth pair with the netem on n1) and looking at kernel time stamps. One JSON object a line.
+// Runs in the embedded kernel with the warp clock. It measures the effect of the encoded netem options from kernel
+// timestamps, by sending frames over a veth pair from n1 (which has the netem) to n2. It prints one JSON object per
+// line.
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLOCK_ID, monotonicNs, readTimespecSeconds } from '../../../../src/linux/syscall/clock.ts';
@@ -84,7 +85,7 @@ class NetemPath {
     return this.#sinceStart(this.#clock, 0);
   }
 
-  /** 1.7e18 is beyond 2^53: all times are since the kernel's start of time */
+  /** Times are relative to the kernel's start time, because 1.7e18 ns exceeds 2^53. */
   #sinceStart(timespec: Buffer, offset: number): number {
     return (
       (readTimespecSeconds(timespec, offset) - 1_700_000_000) * 1e9 +
@@ -107,7 +108,7 @@ class NetemPath {
     }
   }
 
-  /** `count` frames, one every ms; then what arrived, and a fresh start */
+  /** Sends `count` frames, one per millisecond, then returns and resets the results. */
   async probe(count: number, tailMs = 100): Promise<NetemResult> {
     for (let k = 0; k < count; k++) {
       this.send();
@@ -117,7 +118,7 @@ class NetemPath {
     return this.figures(tailMs);
   }
 
-  /** `count` frames as fast as may be: for losses, which know no time */
+  /** Sends `count` frames as fast as possible, for effects that do not depend on timing. */
   async flood(count: number): Promise<NetemResult> {
     for (let k = 0; k < count; k++) {
       this.send();
@@ -148,7 +149,7 @@ interface NetemResult {
   readonly received: number;
   readonly damaged: number;
   readonly meanNs: number;
-  /** correlation of neighbouring delays */
+  /** The correlation between consecutive delays. */
   readonly neighbours: number;
   readonly minNs: number;
   readonly maxNs: number;
@@ -198,7 +199,7 @@ print('corrupt', await path.flood(5000));
 path.impair({ delayNs: 10e6, reorderRatio: 0.2, reorderGap: 1 });
 print('reorder', await path.probe(2000));
 
-// netem's own delay correlation: the second word of the options that follow the header
+// Set netem's delay correlation, which is the second word after the options header.
 const correlated = encodeNetemOptions(composeNetem([{ delayNs: 2e6, jitterNs: 400e3 }]));
 correlated.writeUInt32LE(Math.round(0.9 * 0xffffffff), 24 + 4);
 path.change(correlated);

@@ -1,4 +1,5 @@
-// Runs in the embedded kernel, warp clock: the room with netem, under a stream of 1000 packets a second.
+// Runs in the embedded kernel with the warp clock. It tests the link namespace with netem, under a stream of 1000
+// packets per second.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Impairment, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 import { LinkLab, type BoundaryReport } from '../link-lab.ts';
@@ -22,7 +23,9 @@ lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? ''
 
 let port = 7000;
 
-/** A stream over what `plan` does at times from now on; then all is healed, and the last packets come in. */
+/**
+ * Runs a stream while the boundaries from `plan` are applied. Then it clears all faults and waits for the last packets.
+ */
 async function stream(
   name: string,
   seconds: number,
@@ -38,7 +41,7 @@ async function stream(
     id: name, sendFd: send, receiveFds: [receive], firstAtNs, intervalNs: 1e6, packet: new Uint8Array(64),
     sendOffset: 0, receiveOffset: 0, drainEveryNs: 500e6,
   }); // prettier-ignore
-  // between two packets, never at the moment of one
+  // Schedule boundaries between two packets, never at the same time as one.
   for (const [k, boundary] of plan(firstAtNs + 100.4e6).entries()) {
     lab.linkNamespace.schedule({ id: `${name} ${String(k)}`, ...boundary });
   }
@@ -65,7 +68,7 @@ async function stream(
   );
 }
 
-/** What became of each packet that was sent while the first edge's state was in force. */
+/** Returns the outcome of each packet sent while the first boundary's state was active. */
 function packetOutcomes(
   stream: ReturnType<LinkLab['stream']>,
   fromNs: number,
@@ -80,7 +83,10 @@ function packetOutcomes(
   };
 }
 
-/** Losses and order of all packets; delays of those sent while the first edge's state was in force. */
+/**
+ * Returns the loss and reordering of all packets, and the delays of those sent while the first boundary's state was
+ * active.
+ */
 function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: number): object {
   const delays = stream.sent
     .map((sentNs, k) => [sentNs, (stream.received.get(k) ?? NaN) - sentNs] as const)
@@ -104,7 +110,7 @@ function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: 
   };
 }
 
-/** Edges alternate between cut and open: packets on the wrong side of one. */
+/** Counts the packets with the wrong outcome, for boundaries that alternate between cut and open. */
 function countWrongSide(
   stream: ReturnType<LinkLab['stream']>,
   boundaries: readonly BoundaryReport[],
@@ -128,7 +134,7 @@ const alternate =
       wants: k % 2 === 0 ? wants : [],
     }));
 
-/** Injected, changed, removed; and so on. */
+/** Repeatedly injects, changes and removes a fault. */
 const cycles =
   (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
     Array.from({ length: 3 * count }, (_, k) => ({
@@ -140,9 +146,9 @@ console.log(JSON.stringify({ name: 'abilities', value: await lab.linkNamespace.s
 await stream('neutral', 1, () => []);
 await stream('delay', 2, once([impair({ delayNs: DELAY })]));
 
-// for statistics: each packet by itself
+// Reports each packet separately, for statistical tests.
 const statistics = (name: string, wants: readonly DesiredEffect[]): Promise<void> =>
-  // doses go on where a fault of that name was
+  // Counters accumulate per fault name, so each case needs unique names.
   stream(
     name,
     10.2,
@@ -154,7 +160,7 @@ const gemodel = { p: 0.05, r: 0.2, lossBad: 0.9, lossGood: 0.01 };
 await statistics('gemodel', [impair({ gemodel })]);
 const fourState = { p13: 0.04, p31: 0.2, p32: 0.1, p23: 0.3, p14: 0.02 };
 await statistics('four-state', [impair({ fourState })]);
-// four jitters are less than half of the time between two packets: none waits for another
+// Four jitters are less than half of the packet interval, so no packet waits for another.
 for (const distribution of ['uniform', 'normal', 'pareto', 'paretonormal'] as const) {
   const jitterNs = JITTERS_NS[distribution];
   await statistics(distribution, [impair({ delayNs: 1e6, jitterNs, distribution })]);

@@ -3,13 +3,13 @@ import type { Io } from '../../../../src/cli/io.ts';
 
 export interface FakeIo {
   readonly io: Io;
-  /** all that was written */
+  /** Returns everything that was written. */
   readonly output: () => string;
-  /** what a person sees of it in the end, line by line */
+  /** Returns the lines that a terminal would finally show. */
   readonly screenLines: () => readonly string[];
 }
 
-/** @param size of its terminal; undefined: there is none */
+/** @param size the terminal size, or undefined for no terminal */
 export function fakeIo(size?: { columns: number; rows: number }, env = {}): FakeIo {
   let output = '';
   const write = (text: string | Uint8Array): boolean => {
@@ -25,7 +25,7 @@ export function fakeIo(size?: { columns: number; rows: number }, env = {}): Fake
   return { io, output: () => output, screenLines: () => renderScreen(output) };
 }
 
-/** Cursor moves and erasures as a terminal does them, as far as we use them. */
+/** Emulates the cursor movements and erase sequences that chaos uses. */
 function renderScreen(output: string): readonly string[] {
   const lines = [''];
   let [row, column] = [0, 0];

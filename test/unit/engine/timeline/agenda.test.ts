@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agenda } from '../../../../src/engine/timeline/agenda.ts';
 
-/** Moments are told by hand. */
+/** A clock that the test advances explicitly. */
 class ManualClock {
   #nowNs = 0;
   readonly #sleepers = new Set<() => void>();

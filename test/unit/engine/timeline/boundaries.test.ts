@@ -42,7 +42,7 @@ const bursts = fault(
   [ab, ba],
 );
 
-/** time, wanted kinds with their fault, changes */
+/** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
   return computeBoundaries(steps, seed).map(({ atNs, wants, changes, node }) =>
     [

@@ -37,7 +37,7 @@ const defaultInputs: StepPlacementInputs = {
   skipped: new Map(),
 };
 
-/** 'x 3..5' for each that is placed, else what is known */
+/** Formats a placed step as 'x 3..5', and any other step by its state. */
 function summarize(steps: PlannedStep[], inputs: Partial<StepPlacementInputs> = {}): string[] {
   return [...placeSteps(steps, { ...defaultInputs, ...inputs })].map(([id, placed]) => {
     if (placed.type === 'waiting') return `${id} waits until ${String(placed.untilNs / S)}`;

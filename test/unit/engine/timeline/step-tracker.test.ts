@@ -31,7 +31,7 @@ function guarded(then: 'heal' | 'stop'): PlannedStep {
   return step('a', 1, 9, { guard, ends: { type: 'guard' } });
 }
 
-/** 'a 1..9', or what else it is */
+/** Formats a placed step as 'a 1..9', and any other step by its state. */
 function formatPlacement(live: StepTracker, nowS: number): string[] {
   return [...live.place(nowS * S)].map(([id, placed]) => {
     if (placed.type !== 'placed') return `${id} ${placed.type}`;
@@ -39,7 +39,7 @@ function formatPlacement(live: StepTracker, nowS: number): string[] {
   });
 }
 
-/** The signal has this value from then on. */
+/** Sets the signal's value from `atS` on. */
 function set(signals: SignalBoard, live: StepTracker, value: number | string, atS: number): void {
   signals.set(typeof value === 'string' ? 'x.name' : 'x.n', value, atS * S);
   live.settle(atS * S);
@@ -86,7 +86,7 @@ describe('StepTracker', () => {
     const live = new StepTracker([guarded('stop'), step('b', 6, 7)], signals);
     startStep(live, 'a', 1);
     set(signals, live, 2, 3);
-    // its time has come, and the room has not said so yet
+    // The guard is due, but the link namespace has not reported the boundary yet.
     const placed = live.place(5.001 * S).get('b');
     assert.deepEqual(placed, { type: 'waiting', untilNs: Infinity });
   });

@@ -5,7 +5,10 @@ import type { CommandResult } from '../../../../src/linux/process/spawn.ts';
 
 type VtyshResponse = Partial<Pick<CommandResult, 'code' | 'stdout' | 'stderr'>>;
 
-/** What vtysh of FRR 8.4.4 answers; gives the lines that daemons were given. */
+/**
+ * Injects a config fault against canned responses of FRR 8.4.4's vtysh. Returns how often commands were applied, and
+ * the error.
+ */
 async function applyConfig(
   vtysh: readonly string[],
   answers: { readonly check?: VtyshResponse; readonly give?: VtyshResponse },

@@ -11,7 +11,7 @@ describe('generateBursts', () => {
   const total = lengths.reduce((a, b) => a + b, 0);
 
   it('covers the configured fraction of the time', () => {
-    // 1500 bursts: the standard error of the share is sqrt(2 * 0.3 * 0.7 * 0.14 / 1000) = 0.0077
+    // With 1500 bursts, the standard error of the fraction is sqrt(2 * 0.3 * 0.7 * 0.14 / 1000) = 0.0077.
     assert.ok(Math.abs(total / span.toNs - 0.3) < 4 * 0.0077, String(total / span.toNs));
   });
 

@@ -10,7 +10,7 @@ function parse(input: unknown): ImpairParams {
   return impair.schema.parse(input);
 }
 
-/** path: message of each problem */
+/** Returns `path: message` for each schema error. */
 function getProblems(input: unknown): string[] {
   const result = impair.schema.safeParse(input);
   assert.ok(!result.success, 'the input was accepted');

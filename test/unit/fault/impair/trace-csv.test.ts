@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readTraceCsv } from '../../../../src/fault/impair/trace-csv.ts';
 
-/** `line:column message` of each problem */
+/** Returns `line:column message` for each problem. */
 function getProblems(text: string): readonly string[] {
   const { problems: found } = readTraceCsv(text);
   return found.map(({ line, column, message }) => `${String(line)}:${String(column)} ${message}`);

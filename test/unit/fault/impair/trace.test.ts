@@ -29,7 +29,7 @@ function getPhases(params: ImpairParams, fromS: number, toS: number): readonly F
   return impair.phases?.(params, at, 'f', span, xoroshiro128plus(1)) ?? [];
 }
 
-/** `from-to row` in seconds */
+/** Formats each phase as `from-to row`, in seconds. */
 function formatPhases(found: readonly FaultPhase[]): readonly string[] {
   return found.map(
     ({ fromNs, toNs, row }) =>

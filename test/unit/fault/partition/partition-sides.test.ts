@@ -13,7 +13,7 @@ import type { BlockedSenders } from '../../../../src/fault/partition/partition-s
 const nodes = (n: number): readonly string[] =>
   Array.from({ length: n }, (_, i) => `n${String(i + 1)}`);
 
-/** 'n1: n4 n5' for each that does not hear somebody */
+/** Returns a line such as 'n1: n4 n5' for each node that has blocked senders. */
 function formatBlocked(blocked: BlockedSenders): readonly string[] {
   return [...blocked]
     .filter(([, senders]) => senders.size > 0)
@@ -65,7 +65,6 @@ describe('partition shapes', () => {
       for (const node of nodes(n))
         assert.ok(countReachable(ring, node) > n / 2, `${node} of ${String(n)}`);
       const views = [...ring.values()].map((senders) => [...senders].sort().join());
-      // of an even number the two across from each other may be deaf to the same one only when n is 4
       assert.equal(new Set(views).size, n);
       for (const [receiver, senders] of ring) {
         for (const sender of senders)

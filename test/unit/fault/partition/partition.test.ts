@@ -20,7 +20,7 @@ function resolvePartition(
   return partition.inLab?.(partition.schema.parse(input), names);
 }
 
-/** `link direction: cut` or `link direction: addresses` for each wire */
+/** Returns `link direction: cut` or `link direction: addresses` for each affected direction. */
 function formatCuts(found: ResolveResult): readonly string[] {
   assert.ok(found !== undefined && 'params' in found, JSON.stringify(found));
   const desiredStates = (found.directions ?? []).flatMap((at) =>

@@ -37,7 +37,7 @@ describe('rogue-vrrp verification', () => {
       attached: {},
     });
     assert.equal(attached.heeded(), null);
-    // who is as good there says nothing of this one
+    // A router with equal priority on another LAN does not affect the result.
     const both = await withMaster();
     both.heeding.onFrame(frame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
     assert.deepEqual(both.heeded(), { seen: 1, hit: 0 });

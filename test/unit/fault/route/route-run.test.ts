@@ -4,7 +4,10 @@ import { injectRoute } from '../../../../src/fault/route/route-runtime.ts';
 import type { NodeFaultContext } from '../../../../src/fault/inject.ts';
 import type { UndoStep } from '../../../../src/undo/journal.ts';
 
-/** Gives what the node is told, and what undoes it; `shown` is what it answers to that. */
+/**
+ * Injects a route fault into a fake node, and returns the commands that it ran and the undo command. `respond` provides
+ * their output.
+ */
 async function inject(
   params: object,
   respond: (argv: readonly string[]) => string,
@@ -52,7 +55,7 @@ describe('route leak', () => {
     ]);
   });
 
-  /** Without the blocks that they stand in. */
+  /** Returns the configuration lines without their enclosing blocks. */
   function getNetworkLines(argv: readonly string[]): readonly string[] {
     return argv.filter((word) => /network/u.test(word));
   }

@@ -45,12 +45,12 @@ describe('selectLabContainers', () => {
         message,
       });
     }
-    // not as containers
+    // The lab is held by chaos, but has no containers.
     assert.throws(() => selectLabContainers(external, 'mine', '/labs/mine.clab.yml'), {
       code: 'cannot-run-here',
       hint: /^write lab: \/labs\/mine\.clab\.yml in the scenario .*\n {2}or: containerlab deploy --topo \/labs\/mine\.clab\.yml$/,
     });
-    // one that containerlab has deployed under the same name is meant
+    // A containerlab lab with the same name takes precedence.
     assert.equal(selectLabContainers(external, 'other', '/labs/other.clab.yml').length, 1);
   });
 });

@@ -4,7 +4,7 @@ import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 
 const NODES = 'nodes: {a: {kind: linux, image: linux}, b: {kind: linux, image: linux}}';
 
-/** A lab file with these lines under `topology:`; the first of them is line 3. */
+/** Builds a lab file with these lines under `topology:`. The first of them is line 3. */
 const topology = (...lines: string[]): string =>
   ['name: lab', 'topology:', ...lines.map((line) => `  ${line}`), ''].join('\n');
 
@@ -14,7 +14,7 @@ const links = (...lines: string[]): string =>
 interface BadLabCase {
   readonly what: string;
   readonly text: string;
-  /** line:column */
+  /** The expected position as line:column. */
   readonly at: string;
   readonly says: RegExp;
   readonly near?: string;

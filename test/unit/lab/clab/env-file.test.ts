@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { parseEnvFile } from '../../../../src/lab/clab/env-file.ts';
 
 describe('parseEnvFile', () => {
-  // what github.com/joho/godotenv 1.5.1 gives for the same text
+  // The expected values come from github.com/joho/godotenv 1.5.1.
   const cases: readonly (readonly [string, Readonly<Record<string, string>>])[] = [
     ['A=1', { A: '1' }],
     ['A: 1', { A: '1' }],
@@ -14,7 +14,7 @@ describe('parseEnvFile', () => {
     ["A='a # b\\n'", { A: 'a # b\\n' }],
     ['A="a\\nb"', { A: 'a\nb' }],
     ['A="a\\rb"', { A: 'a\rb' }],
-    // an escaped backslash before an n is no line feed
+    // An escaped backslash before an n is not a line feed.
     ['A="C:\\\\new"', { A: 'C:\\new' }],
     ['A="say \\"x\\" # y"', { A: 'say "x" # y' }],
     ['A="two\nlines"\nB=1', { A: 'two\nlines', B: '1' }],

@@ -15,7 +15,7 @@ describe('lab key reference', () => {
   });
 
   it('has a column for every driver that starts labs from files', () => {
-    // a lab that runs already has been raised by containerlab itself
+    // An attached lab was started by containerlab.
     const labFileDrivers = Object.keys(drivers).filter((name) => name !== 'attach');
     assert.deepEqual([...LAB_FILE_DRIVERS].sort(), labFileDrivers.sort());
   });

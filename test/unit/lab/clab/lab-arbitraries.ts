@@ -5,7 +5,7 @@ import { labFields, nodeShape } from '../../../../src/lab/clab/lab-fields.ts';
 import { getElementShape, linkTypes } from '../../../../src/lab/clab/shape.ts';
 import type { FieldShapes, LinkType, ValueShape } from '../../../../src/lab/clab/shape.ts';
 
-/** What YAML, Go templates and containerlab's substitution each take for something else. */
+/** Strings that have a special meaning in YAML, Go templates or containerlab's substitution. */
 const trickyStrings = fc.constantFrom(
   'yes', 'No', 'y', 'null', '~', '010', '0x10', '1_000', '1e3', '.inf', '1.10', '2001-01-01', '<<', '=', '-', '- a', '#',
   'a # b', 'a: b', 'a:', "it's", '"quoted"', '$HOME', '${X:-y}', '$$', '{{ .x }}', '{{{', '}}', ' lead', 'trail ', '\t', '',
@@ -36,7 +36,7 @@ const anyValue: fc.Arbitrary<DocumentValue> = fc.letrec<{ value: DocumentValue }
   ),
 })).value; // prettier-ignore
 
-/** Any value of a shape. */
+/** Generates any value of a shape. */
 export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
   switch (shape) {
     case 'text':
@@ -66,7 +66,7 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
   }
 }
 
-/** A map with some of the fields. */
+/** Generates a map with some of the fields. */
 function arbitraryRecord(
   fields: FieldShapes,
   maxKeys: number,
@@ -103,7 +103,7 @@ const nodes = fc.dictionary(
   },
 );
 
-/** Any lab file that has the right form; what it says need not make sense. */
+/** Generates a lab file with a valid structure. Its content need not make sense. */
 export const anyLab: fc.Arbitrary<LabDocument> = fc
   .tuple(
     arbitraryRecord({ ...labFields, topology: 'any' }, 3),

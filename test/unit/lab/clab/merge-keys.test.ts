@@ -10,7 +10,7 @@ const readNodes = (...lines: string[]): unknown => {
   return (document['topology'] as { readonly nodes: unknown }).nodes;
 };
 
-// what containerlab 0.79 (yaml.v2 2.4.0, strict) makes of the same texts; run, not read
+// The expected values were obtained by running containerlab 0.79 (yaml.v2 2.4.0, strict).
 describe("aliases and '<<' in lab files", () => {
   it('accepts an alias as a whole node', () => {
     assert.deepEqual(readNodes('a: &a {kind: linux, exec: [ip a]}', 'b: *a'), {

@@ -17,7 +17,7 @@ function readFirstNodeSettings(node: string): NodeSettings | undefined {
   return read(`    a: ${node}`).nodes[0]?.settings;
 }
 
-/** What is said of a file that is refused. */
+/** Returns the problem messages of a rejected file. */
 function readProblems(nodes: string): readonly string[] {
   try {
     read(nodes);

@@ -21,7 +21,6 @@ function readProblems(lines, more) {
   return [];
 }
 
-/** By node. */
 function readPackagesByNode(lines) {
   return Object.fromEntries(read(lines).nodes.map(({ name, packages }) => [name, packages]));
 }

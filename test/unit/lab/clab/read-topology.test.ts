@@ -89,7 +89,7 @@ topology:
 
   it("lets the file's sysctls override the image's", () => {
     const topology = read(inherited, { HOME: '/h' });
-    // image frr: 1; defaults of the file: 0
+    // The frr image sets 1, and the file's defaults set 0.
     assert.equal(getNode(topology, 'R1.Core').sysctls['net.ipv4.ip_forward'], '0');
     assert.equal(getNode(topology, 'R1.Core').sysctls['net.ipv6.conf.all.forwarding'], '1');
   });
@@ -389,7 +389,7 @@ describe('readTopology: links', () => {
       "- endpoints: ['a:eth1', 'b:eth1']",
       '- {type: veth-stitch, endpoints: [{node: b, interface: e1, mac: "02:00:00:00:00:AA"}, {node: c, interface: e1}]}',
     );
-    // sha256('a:eth1') and sha256('b:eth1') begin so (sha256sum)
+    // The first bytes of sha256('a:eth1') and sha256('b:eth1'), from sha256sum.
     assert.equal(links[0]?.a.mac, 'aa:c1:ab:5d:9f:6a');
     assert.equal(links[0].b.mac, 'aa:c1:ab:97:c3:fd');
     assert.equal(links[1]?.a.mac, '02:00:00:00:00:aa');

@@ -28,7 +28,7 @@ describe('lab file round trip', () => {
     });
     fc.assert(
       fc.property(anyLab, styles, (lab, style) => {
-        // js-yaml writes YAML 1.2 and knows nothing of templates: what it writes may well mean something else
+        // js-yaml writes YAML 1.2 and does not escape templates, so its output may mean something else.
         const text = dump(toPlainValue(lab), style).replaceAll('{{', '{ {').replaceAll('$', '');
         const document = tryRead(text);
         if (document !== undefined) {

@@ -5,7 +5,7 @@ import { substitute } from '../../../../src/lab/clab/substitute.ts';
 
 const environment = { BAR: 'bar', FOO: 'foo', EMPTY: '' };
 
-/** What containerlab's library (hellt/envsubst 0.2.0, no replace, no digit) makes of the same texts; run, not read. */
+/** The expected values were obtained by running containerlab's library (hellt/envsubst 0.2.0, no replace, no digit). */
 const cases: readonly (readonly [string, string])[] = [
   ['', ''],
   ['$BAR baz', 'bar baz'],
@@ -85,7 +85,7 @@ describe('substitute', () => {
     );
     fc.assert(
       fc.property(fc.array(part, { maxLength: 20 }), (parts) => {
-        // a marker that stands once, anywhere: its place is known in both texts
+        // The marker occurs only once, so its offset is known in both texts.
         const source = [...parts, '@', ...parts].join('');
         const { text, originalOffset } = substitute(source, environment, 'f');
         assert.equal(originalOffset(text.indexOf('@')), source.indexOf('@'));

@@ -17,7 +17,7 @@ const data: TemplateValue = {
 const render = (text: string, given: TemplateValue = data): string =>
   renderTemplate(text, given, 'f').text;
 
-/** What Go's text/template with containerlab's functions makes of the same texts; run, not read. */
+/** The expected values were obtained by running Go's text/template with containerlab's functions. */
 const cases: readonly (readonly [string, string])[] = [
   ['a {{ .prefix }} {{ $.num }}', 'a leaf 2'],
   ['{{- $p := "r" -}}\n {{ $p }}1', 'r1'],

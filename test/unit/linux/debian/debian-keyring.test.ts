@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createTrustedKeysDirectory } from '../../../../src/linux/debian/debian-keyring.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-/** https://ftp-master.debian.org/keys.html */
+/** From https://ftp-master.debian.org/keys.html. */
 const PUBLISHED = {
   'Debian 12, archive': 'B8B80B5B623EAB6AD8775C45B7C5D7D6350947F8',
   'Debian 12, security': '05AB90340C0C5E797F44A8C8254CF3B5AEC0A8F0',
@@ -17,7 +17,7 @@ const PUBLISHED = {
 
 const PUBLIC_KEY = 6;
 
-/** Fingerprints of the public keys in a file of OpenPGP packets (RFC 4880, 4.2 and 12.2). */
+/** Returns the fingerprints of the public keys in a file of OpenPGP packets (RFC 4880, 4.2 and 12.2). */
 function fingerprints(file: Buffer): readonly string[] {
   const found: string[] = [];
   for (let at = 0; at < file.length;) {

@@ -23,7 +23,7 @@ import {
 import { asUser } from '../../../as-user.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-/** In passwd(5) of every Debian, and of nobody's. */
+/** The first UID is in every Debian passwd(5) file, and the second is in none. */
 const NOBODY = 65534;
 const UNKNOWN = 64321;
 
@@ -36,7 +36,7 @@ describe('ownership checks', () => {
     hint,
   });
 
-  /** Only root can give things to others, and be somebody else for a while. */
+  /** Only root can change a file's owner and temporarily switch users. */
   function requireRoot(context: Mocha.Context): void {
     if (process.getuid?.() === 0) return;
     assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'needs root');
@@ -123,7 +123,7 @@ describe('ownership checks', () => {
     chownSync(at('ann'), UNKNOWN, UNKNOWN);
     assert.equal(runtimeDirectory(environment), undefined);
     assert.match(userRuntimePath(environment, 'chaos-labs'), /\/chaos-labs-0$/);
-    // below it, what is ours can be moved away
+    // The parent's owner could move root's directory away.
     mkdirSync(at('ann/root'), { mode: 0o700 });
     assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: at('ann/root') }), undefined);
     assert.equal(runtimeDirectory({ XDG_RUNTIME_DIR: 'relative' }), undefined);

@@ -37,7 +37,7 @@ describe('missing files and processes', () => {
 
   it('does not treat a process or directory as missing when descriptors run out', () => {
     const source = (name) => pathToFileURL(join(import.meta.dirname, '../../../../src', name)).href;
-    // a limit below the three files that are always open: what other threads of node close meanwhile frees nothing
+    // The limit covers only the three standard descriptors, so files that other threads close do not free a slot.
     const program = `
       import { execFileSync } from 'node:child_process';
       const { readProcess, argvOf } = await import('${source('host/processes.ts')}');

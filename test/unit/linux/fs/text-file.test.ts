@@ -10,7 +10,7 @@ import { useTempDirectory } from '../../../scratch.ts';
 
 const TEXT = 'name: Zürich\r\ncost: 5 €\n';
 
-/** `text` in an encoding that Buffer has no name for. */
+/** Encodes UTF-16BE, which Buffer does not support directly. */
 const bigEndian = (text) => Buffer.from(text, 'utf16le').swap16();
 
 const decodeProblems = (bytes) => {

@@ -3,7 +3,7 @@ import { BPF, assembleBpf } from '../../../../src/linux/packet/classic-bpf.ts';
 import { CONTROL_TRAFFIC_FILTER, SNAP_BYTES } from '../../../../src/linux/packet/packet-capture.ts';
 import { arp, bpdu, ether, ipv4, ipv6, ospf, tcp, udp } from '../../../lab/wire/frames.ts';
 
-/** What the kernel's interpreter does with such a program; a load beyond the frame ends it with 0. */
+/** Runs a program like the kernel's interpreter. A load beyond the frame returns 0. */
 function interpret(program: Buffer, frame: Buffer): number {
   let [a, x] = [0, 0];
   for (let at = 0; ; at++) {
@@ -34,14 +34,14 @@ function interpret(program: Buffer, frame: Buffer): number {
   }
 }
 
-/** An IPv4 frame whose fragment offset is not 0. */
+/** Builds an IPv4 frame with a non-zero fragment offset. */
 function laterFragment(): Buffer {
   const frame = ipv4(17, udp(49152, 3784));
   frame.writeUInt16BE(185, 20);
   return frame;
 }
 
-/** An IPv4 header with options: the ports come later. */
+/** Builds a frame with IPv4 options, which shift the ports. */
 function withOptions(): Buffer {
   const plain = ipv4(17, udp(49152, 3784));
   const frame = Buffer.concat([plain.subarray(0, 34), Buffer.alloc(8, 1), plain.subarray(34)]);
@@ -73,7 +73,7 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, taken: boolean])[
   ['a frame of 14 bytes', Buffer.alloc(14), false],
 ];
 
-/** The frame with tags, as they stand on the wire where the kernel takes none out. */
+/** Inserts VLAN tags as they appear on the wire, with none stripped by the kernel. */
 function tagged(frame: Buffer, ...types: readonly number[]): Buffer {
   const tags = types.map((type) => Buffer.of(type >> 8, type & 0xff, 0, 10));
   return Buffer.concat([frame.subarray(0, 12), ...tags, frame.subarray(12)]);

@@ -12,10 +12,10 @@ import {
 
 describe('process information from /proc', () => {
   it('returns the arguments of a running process, and none after it exits', async () => {
-    // it reads its standard input, for ever
+    // `cat` blocks on its standard input.
     const child = spawn('cat', ['-', '/a b', '']);
     try {
-      // the kernel tells of a new program before it has put its arguments down
+      // The kernel reports the new program before it has stored the arguments.
       while (readArgv(child.pid ?? 0).length === 0) await new Promise(setImmediate);
       assert.deepEqual(readArgv(child.pid ?? 0), ['cat', '-', '/a b', '']);
     } finally {

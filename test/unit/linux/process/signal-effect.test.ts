@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { predictSignalEffect } from '../../../../src/linux/process/signal-effect.ts';
 
-/** What a shell that has done `set-up` does at a signal. */
+/** Predicts the effect of a signal on a shell that has run `setUp`. */
 async function predictForShell(setUp, signal) {
   const child = spawn('bash', ['--norc', '-c', `${setUp}; echo ready; read -r`]);
   try {

@@ -13,7 +13,7 @@ describe('collectCommandResult', () => {
     const argv = ['sh', '-c', 'sleep 1000 & echo $!'];
     const result = await collectCommandResult(spawn('sh', argv.slice(1)), argv);
     const survivor = Number(result.stdout);
-    // it runs: ESRCH otherwise
+    // This throws ESRCH if the process is not running.
     process.kill(survivor, 0);
     process.kill(survivor, 'SIGKILL');
     assert.deepEqual(result, { argv, code: 0, signal: null, stdout: `${survivor}\n`, stderr: '' });
@@ -47,7 +47,7 @@ describe('collectCommandResult', () => {
       const argv = ['sh', '-c', `${script}\nexec sleep 1000`];
       const stdio = ['pipe', 'pipe', 'pipe', 'pipe'];
       const child = spawnInCurrentNamespaces({}, argv, { stdio, ownSession: true });
-      // The timeout starts when all processes run.
+      // Start the timeout only after all processes are running.
       const [pid] = await once(child.stdio[3], 'data');
       const survivor = readProcess(Number(pid));
       const result = await collectCommandResult(child, argv, { timeoutMs: 20 });

@@ -1,9 +1,11 @@
-/** Netlink messages as iproute2 6.1 sent them and Linux 6.18 answered (strace -e write=all -e read=all). */
+/** Requests from iproute2 6.1 and replies from Linux 6.18, captured with `strace -e write=all -e read=all`. */
 
 const message = (...hex: readonly string[]): Buffer => Buffer.from(hex.join(''), 'hex');
 
-/** ip link add name eth1 index 1000 address aa:c1:ab:00:00:01 mtu 9500 gso_max_segs 1 up type veth peer name w1a
-  index 1001 address 06:ca:05:00:03:e9 mtu 9500 gso_max_segs 1 */
+/**
+ * `ip link add name eth1 index 1000 address aa:c1:ab:00:00:01 mtu 9500 gso_max_segs 1 up type veth peer name w1a index
+ * 1001 address 06:ca:05:00:03:e9 mtu 9500 gso_max_segs 1`
+ */
 export const createVeth: Buffer = message(
   '9000000010000506a7a0016b0000000000000000e803000001000000010000000a000100aac1ab0000010000',
   '080004001c25000008002800010000000900030065746831000000004800120008000100766574683c000200',
@@ -11,7 +13,7 @@ export const createVeth: Buffer = message(
   '010000000800030077316100',
 );
 
-/** tc qdisc add dev w1a root handle 1: tbf rate 100mbit burst 12500b limit 5000 */
+/** `tc qdisc add dev w1a root handle 1: tbf rate 100mbit burst 12500b limit 5000` */
 export const tokenBucket: Buffer = message(
   '6404000024000506a8a0016b0000000000000000e903000000000100ffffffff000000000800010074626600',
   '380402002800010003010000ffff000020bcbe0000000000000000000000000088130000093d000000000000',
@@ -41,29 +43,29 @@ export const tokenBucket: Buffer = message(
   'c4090000d3090000d3090000e3090000f2090000f2090000',
 );
 
-/** tc qdisc add dev w1a parent 1:1 handle 20: pfifo limit 1000 */
+/** `tc qdisc add dev w1a parent 1:1 handle 20: pfifo limit 1000` */
 export const packetFifo: Buffer = message(
   '3800000024000506a8a0016b0000000000000000e90300000000200001000100000000000a00010070666966',
   '6f00000008000200e8030000',
 );
 
-/** tc qdisc add dev w1a root handle ca05: prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 */
+/** `tc qdisc add dev w1a root handle ca05: prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0` */
 export const priorityBands: Buffer = message(
   '4c00000024000506a8a0016b0000000000000000e9030000000005caffffffff00000000090001007072696f',
   '000000001c000200100000000000000000000000000000000000000004000200',
 );
 
-/** ip link set w1a down */
+/** `ip link set w1a down` */
 export const linkDown: Buffer = message(
   '2000000010000500a7a0016b0000000000000000e90300000000000001000000',
 );
 
-/** ip netns set A 7 (fd 6) */
+/** `ip netns set A 7`, with descriptor 6. */
 export const assignNsid: Buffer = message(
   '2400000058000500a7a0016b000000000000000008000300060000000800010007000000',
 );
 
-/** ip -d link show: eth1, port of br0 (index 2), its other end down */
+/** The reply to `ip -d link show` for eth1, a port of br0 (index 2) whose peer is down. */
 export const portLink: Buffer = message(
   '3c07000010000200a7a0016bad19000000000100e80300000310000000000000090003006574683100000000',
   '08000d00e8030000050010000300000005001100000000000500430000000000080004001c25000008003200',
@@ -110,7 +112,7 @@ export const portLink: Buffer = message(
   '04004180',
 );
 
-/** eth1 after `ip link set eth1 nomaster` */
+/** The state of eth1 after `ip link set eth1 nomaster`. */
 export const freeLink: Buffer = message(
   'd805000010000000000000000000000000000100e80300004310010000000000090003006574683100000000',
   '08000d00e8030000050010000600000005001100000000000500430000000000080004001c25000008003200',
@@ -148,7 +150,7 @@ export const freeLink: Buffer = message(
   '24000e00000000000000000000000000000000000000000000000000000000000000000004003e8004004180',
 );
 
-/** bridge monitor: eth1 becomes a port */
+/** The `bridge monitor` event when eth1 becomes a port. */
 export const bridgePortAdded: Buffer = message(
   'a801000010000000000000000000000007000100e80300004310010000000000090003006574683100000000',
   '08000a0002000000080004001c25000005001000060000000a000100aac1ab000001000008000500e9030000',
@@ -162,13 +164,13 @@ export const bridgePortAdded: Buffer = message(
   '000200000800260000000000080029000000000008002a0000000000',
 );
 
-/** bridge monitor: eth1 is no port any more */
+/** The `bridge monitor` event when eth1 leaves the bridge. */
 export const bridgePortRemoved: Buffer = message(
   '5800000011000000000000000000000007000100e80300004310010000000000090003006574683100000000',
   '08000a0002000000080004001c25000005001000060000000a000100aac1ab000001000008000500e9030000',
 );
 
-/** tc -s qdisc show: the token bucket above */
+/** The reply to `tc -s qdisc show` for the token bucket above. */
 export const qdiscTbf: Buffer = message(
   'bc00000024000200a8a0016b9319000000000000e903000000000100ffffffff030000000800010074626600',
   '2c00020028000100000100000000000020bcbe0000000000000000000000000088130000093d000000000000',
@@ -177,13 +179,13 @@ export const qdiscTbf: Buffer = message(
   '000000000000000000000000',
 );
 
-/** ip addr: 10.0.0.1/24 on index 2 */
+/** The reply to `ip addr` for 10.0.0.1/24 on index 2. */
 export const address4: Buffer = message(
   '4c00000014002200a8a0016ba11900000218800002000000080001000a000001080002000a00000108000300',
   '62723000080008008000000014000600ffffffffffffffffbd500800bd500800',
 );
 
-/** ip addr: fe80::5/64 on index 2 */
+/** The reply to `ip addr` for fe80::5/64 on index 2. */
 export const address6: Buffer = message(
   '4800000014002200a8a0016ba11900000a4082fd0200000014000100fe800000000000000000000000000005',
   '14000600ffffffffffffffffbe500800be5008000800080082000000',

@@ -28,12 +28,12 @@ function decodeSingle(bytes: Buffer): NetlinkMessage {
   return first;
 }
 
-/** Our request as the kernel would see it. */
+/** Returns a request as the kernel would see it. */
 function roundTrip(request: NetlinkRequest): NetlinkMessage {
   return decodeSingle(encodeMessage(request, 1));
 }
 
-/** Attributes as hex by type: their order has no meaning. */
+/** Returns the attributes as hex strings by type, because their order does not matter. */
 function attributesAsHex(body: Buffer, start: number, without: readonly number[] = []): unknown {
   const found = [...decodeAttributes(body, start)].filter(([type]) => !without.includes(type));
   return Object.fromEntries(found.map(([type, payload]) => [type, payload.toString('hex')]));
@@ -52,7 +52,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
     );
     const theirs = decodeSingle(captured.createVeth);
     assert.equal(ours.type, theirs.type);
-    // they ask for an acknowledgement in the same place
+    // The captured request also sets NLM_F_ACK.
     assert.equal(ours.flags | 4, theirs.flags);
     assert.deepEqual(ours.body.subarray(0, 16), theirs.body.subarray(0, 16));
     const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
@@ -98,7 +98,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
     const theirs = decodeSingle(captured.priorityBands);
     assert.deepEqual(bands.body.subarray(0, 20), theirs.body.subarray(0, 20));
     const [our, their] = [bands, theirs].map(({ body }) => decodeAttributes(body, 20).get(2));
-    // iproute2 appends an empty attribute
+    // Ignore the empty attribute that iproute2 appends.
     assert.deepEqual(our, their?.subarray(0, 20));
   });
 
@@ -111,7 +111,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
     assert.deepEqual(ours?.get(6), theirs?.get(6), 'burst');
     const [parameters, theirParameters] = [ours?.get(1), theirs?.get(1)];
     assert.equal(parameters?.length, theirParameters?.length);
-    // linklayer; the rate; the limit. Cell size and buffer time are for kernels without TCA_TBF_BURST
+    // Compare the link layer, rate and limit. Cell size and buffer time matter only to kernels without TCA_TBF_BURST.
     assert.equal(parameters?.readUInt8(1), theirParameters?.readUInt8(1));
     assert.equal(parameters?.readUInt32LE(8), theirParameters?.readUInt32LE(8));
     assert.equal(parameters?.readUInt32LE(24), theirParameters?.readUInt32LE(24));
@@ -179,7 +179,7 @@ describe('rtnetlink messages from the kernel', () => {
   });
 });
 
-/** RFC 5952, section 4 */
+/** Cases for RFC 5952, section 4. */
 const IPV6 = [
   ['20010db8000000000001000000000001', '2001:db8::1:0:0:1'],
   ['20010db8000000010001000100010001', '2001:db8:0:1:1:1:1:1'],

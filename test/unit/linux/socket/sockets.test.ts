@@ -15,7 +15,7 @@ const AF_INET = 2;
 const UDP = 2 | 0o2004000;
 const EAGAIN = 11;
 
-/** A pair of UDP sockets on the loopback interface, the second with time stamps. */
+/** Opens two UDP sockets on the loopback interface. The receiver has timestamps enabled. */
 function openSocketPair(): { send: number; receive: number } {
   const address = Buffer.alloc(16);
   address.writeUInt16LE(AF_INET, 0);
@@ -38,7 +38,7 @@ describe('DatagramReceiver', () => {
     const before = monotonicNs();
     for (let k = 0; k < 6; k++) libc.send(send, Buffer.from(`packet ${String(k)}`), 8, 0);
     assert.equal(receiver.receive(receive), 4);
-    // a busy kernel takes a packet in (and stamps it) when the call that sent it has returned
+    // A busy kernel may receive and timestamp a packet after the send call has returned.
     const after = monotonicNs();
     for (let k = 0; k < 4; k++) {
       const at = receiver.dataOffset(k);
@@ -48,7 +48,7 @@ describe('DatagramReceiver', () => {
       );
       assert.equal(receiver.names.readUInt16LE(receiver.nameOffset(k)), AF_INET);
       const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
-      // the clocks are some 100 ns apart at most where they were compared
+      // Allow for the small error in synchronizing the two clocks.
       assert.ok(tNs > before - 1e5 && tNs < after + 1e5, `${String(before)} ${String(tNs)}`);
     }
     assert.equal(receiver.receive(receive), 2);
@@ -80,7 +80,7 @@ describe('Epoll', () => {
     epoll.add(timer.fd, EPOLL.IN + EPOLL.EDGE);
     const woken = (): number[] => {
       const fds: number[] = [];
-      // a signal, of a child of another test that ends, ends a wait too
+      // A SIGCHLD from another test's child can also end the wait.
       while (fds.length === 0) epoll.wait((fd) => fds.push(fd));
       return fds;
     };

@@ -8,7 +8,7 @@ const AF_INET = 2;
 const UDP = 2 | 0o2004000;
 const EMSGSIZE = 90;
 
-/** undefined where the kernel has none, forbids it, or is older than 6.5 */
+/** Returns undefined if the kernel lacks or forbids io_uring, or is older than 6.5. */
 function tryOpenRing(): IoUring | undefined {
   try {
     return new IoUring(64);
@@ -25,7 +25,7 @@ function inet(port: number): Buffer {
   return out;
 }
 
-/** struct timespec, one after the other */
+/** Encodes an array of struct timespec. */
 function timespecs(times: readonly number[]): Buffer {
   const out = Buffer.alloc(16 * times.length);
   for (const [k, ns] of times.entries()) {
@@ -106,7 +106,7 @@ describe('IoUring', () => {
     const send = libc.socket(AF_INET, UDP, 0);
     libc.connect(send, address, 16);
     const waits = timespecs([1, 2, 3].map((k) => monotonicNs() + k * 5e6));
-    // no datagram is so long
+    // This exceeds the maximum datagram size.
     const data = Buffer.alloc(70_000);
     for (const [k, length] of [1, data.length, 1].entries()) {
       ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);

@@ -67,7 +67,7 @@ describe('AddressReducer', () => {
         reducer.notices.get('apart') ?? '',
         /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
       );
-      // one network lacks it now, the other one has it: neither 1 nor 0 is true of both
+      // Only one of the two networks has the address now, so neither 1 nor 0 describes both.
       setAddress(reducer, 3, 'fw-a:eth2', false);
       assert.equal(board.get('vip.holders'), null);
       setAddress(reducer, 4, 'fw-b:eth2', false);

@@ -4,7 +4,7 @@ import { bgp } from '../../../../src/observe/bgp/bgp.ts';
 import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
 
-/** FRR 8.4.4 and 10.3, shortened: both answer with these keys */
+/** Parses a shortened response. FRR 8.4.4 and 10.3 both use these keys. */
 function createSessions(
   neighbors: Readonly<Record<string, readonly [state: string, ...ends: unknown[]]>>,
 ) {

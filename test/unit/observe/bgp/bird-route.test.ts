@@ -14,7 +14,7 @@ const defaultTable = (...routes) => table('master4', ...routes);
 const second = route('  unicast [b 12:00:00.000] (100) [AS7i]', 'BGP', '4 5 6 7');
 const ospf = route('  unicast [core 12:00:00.000] * I (150/10) [10.0.0.9]', 'OSPF');
 
-/** BIRD 3.1.8 */
+/** Output from BIRD 3.1.8. */
 const BIRD_3 = `Table master4:
 ${PREFIX}         unicast [dynbgp1 22:13:22.279] * (100) [AS65001i]
 \tvia 10.0.3.1 on eth1

@@ -3,7 +3,7 @@ import { FrrRouteReader } from '../../../../src/observe/bgp/frr-route.ts';
 
 const PREFIX = '10.7.0.0/24';
 
-/** FRR 8.4.4 and 10.3, shortened */
+/** Shortened output from FRR 8.4.4 and 10.3. */
 const LEARNED = {
   aspath: { string: '65001', length: 1 },
   valid: true,

@@ -36,10 +36,10 @@ describe('cluster membership', () => {
   it('distinguishes clusters of the same daemon by their configured members', () => {
     const apart = createLab(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
     assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
-    // one that joins later names more of them, and others say it elsewhere
+    // A member that joins later lists more members, and another is not configured through its environment.
     const one = createLab(etcd('a1', 'a1', 'a2'), etcd('a3', 'a1', 'a2', 'a3'), node('a4', 'etcd'));
     assert.equal(quorum.refuse?.(params, one), undefined);
-    // the one that has both in its list comes last
+    // The node that lists both others comes last.
     const late = createLab(etcd('a1', 'a1'), etcd('a2', 'a2'), etcd('a3', 'a1', 'a2', 'a3'));
     assert.equal(quorum.refuse?.(params, late), undefined);
   });
@@ -71,7 +71,7 @@ describe('cluster membership', () => {
       describeClusterMismatch([one, { node: 'r2', marks: ['10.0.0.3'], self: '2' }]) ?? '',
       /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
     );
-    // two etcds that were never told of others have the same ids
+    // Two standalone etcd servers have the same IDs.
     assert.match(
       describeClusterMismatch([one, { ...one, node: 'r2' }]) ?? '',
       /^r1 and r2 both have the member ID /,

@@ -5,7 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FrrVty } from '../../../../src/observe/clients/frr-vty-runtime.ts';
 
-/** Speaks the framing of FRR's lib/vty.c (vtysh mode): commands end with NUL, answers with NUL NUL NUL code. */
+/**
+ * A server with the framing of FRR's lib/vty.c in vtysh mode. Commands end with NUL, and responses with three NULs and
+ * a return code.
+ */
 class VtyServer {
   readonly commands: string[] = [];
   readonly path: string;

@@ -6,7 +6,7 @@ import { bgpd } from '../../../../src/observe/bgp/frr-bgp.ts';
 import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
 import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
 
-/** Times are milliseconds; an answer takes one. */
+/** Creates a `NeighborHistory` with test helpers. Times are in milliseconds, and each response takes 1 ms. */
 function createHistory(dialect, first) {
   const history = [];
   const calls = { detected: [], gaps: 0, unexplained: 0 };

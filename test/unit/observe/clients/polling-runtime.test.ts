@@ -4,13 +4,13 @@ import { startPolling } from '../../../../src/observe/clients/polling-runtime.ts
 interface PollSimulation {
   readonly silentFrom: number;
   readonly polls: number;
-  /** then it answers after all */
+  /** The poll at which the late response arrives. */
   readonly lateAt?: number;
   readonly isRound?: boolean;
   readonly several?: string;
 }
 
-/** Daemons that answer at once, or owe their answer from a poll on until they are given up. */
+/** Polls two daemons. Both respond immediately, except that b hangs from the poll `silentFrom` on. */
 async function simulatePolling({
   silentFrom,
   polls,

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/observe/decode/decode.ts';
 import type { ControlFrame } from '../../../../src/observe/decode/frame.ts';
 
-// Captured (tcpdump -xx) from a Linux 6.18 bridge with forward_delay 4 s, keepalived 2.2.7, FRR 8.4.4 ospfd.
+// Captured with tcpdump -xx from a Linux 6.18 bridge with forward_delay 4 s, keepalived 2.2.7 and FRR 8.4.4 ospfd.
 const CONFIG =
   '0180c20000006e7a391af6f8002642420300000000008000aac1ab0000b0000000008000aac1ab0000b080040000140002000400';
 const CONFIG_TC_ACK =
@@ -17,7 +17,7 @@ const VRRP2 =
   '01005e000012aac1ab000001080045c0002800010000ff70c4910a000c01e000001221349601000132630a000c660000000000000000';
 const VRRP3 =
   '01005e000012aac1ab000001080045c0002000010000ff70c4990a000c01e00000123135960100322ba00a000c67';
-// keepalived 2.2.7: over IPv6; v3_checksum_as_v2; auth_type AH; to one router; with a password in the checksum
+// Captured from keepalived 2.2.7: IPv6, v3_checksum_as_v2, auth_type AH, unicast, and password authentication.
 const VRRP6 =
   '3333000000127ab045e8666286dd6c0fb5ed002870fffe8000000000000078b045fffee86662ff020000000000000000000000000012313c96020032e9c3fe80000000000000000000000000006020010db8000700000000000000000001';
 const VRRP3_AS_2 =
@@ -28,7 +28,7 @@ const VRRP_UNICAST =
   '0200000000037ab045e86662080045c00020000b0000ff70a69e0a0000020a000003313f9601003219cd0a00003f';
 const VRRP_PASSWORD =
   '01005e0000127ab045e86662080045c0002800010000ff70d0900a000002e000001221409601010101310a0000407365637265740000';
-// FRR 8.4.4 ospf6d
+// Captured from FRR 8.4.4 ospf6d.
 const HELLO6 =
   '333300000005ba700418ea4586dd6c00bc6400245901fe80000000000000b87004fffe18ea45ff0200000000000000000000000000050301002401010101000000' +
   '0755e20000000000030100001300010004' +
@@ -66,7 +66,7 @@ function summarize(hex: string): string {
   return summarizeFrame(frame);
 }
 
-/** The same frame with an 802.1Q tag after the addresses. */
+/** Inserts VLAN tags of these types after the frame's addresses. */
 function addVlanTags(hex: string, ...types: readonly string[]): string {
   return hex.slice(0, 24) + types.map((type) => `${type}000a`).join('') + hex.slice(24);
 }
@@ -117,7 +117,7 @@ describe('decodeFrame', () => {
   });
 
   it('decodes an RST BPDU (802.1D-2004 9.3.3)', () => {
-    // version and type 2, one more byte (version 1 length), LLC length 0x27
+    // Derived from a captured BPDU: version and type 2, one more byte (version 1 length), and LLC length 0x27.
     const rapid = `${CONFIG.slice(0, 24)}0027${CONFIG.slice(28, 38)}0202${CONFIG.slice(42)}00`;
     const body = decode(rapid)?.body;
     assert.ok(body?.protocol === 'bpdu');
@@ -162,7 +162,7 @@ describe('decodeFrame', () => {
   });
 
   it('accepts every checksum variant of keepalived, and excludes the trailer from the checksum', () => {
-    // auth_hmac: the length of the IP packet grows by 28, and its header checksum shrinks by that
+    // With auth_hmac, the IP packet length grows by 28, so its header checksum decreases by 28.
     const trailer = Buffer.from(VRRP3, 'hex');
     trailer.writeUInt16BE(trailer.readUInt16BE(16) + 28, 16);
     trailer.writeUInt16BE(trailer.readUInt16BE(24) - 28, 24);
@@ -255,13 +255,13 @@ describe('decodeFrame', () => {
   it('rejects a corrupted IP, VRRP or OSPF packet, as its receiver would', () => {
     for (const hex of [VRRP2, VRRP3, VRRP6, HELLO, DATABASE_DESCRIPTION, UPDATE, LINK_STATE_ACK]) {
       const end = hex.startsWith('0100') && hex === VRRP2 ? 46 : hex.length / 2;
-      // IPv6 has no checksum of its header: from the addresses on
+      // IPv6 has no header checksum, so start at the addresses.
       for (let at = hex === VRRP6 ? 22 : 14; at < end; at += 1) {
         const bytes = Buffer.from(hex, 'hex');
         bytes[at] = (bytes[at] ?? 0) ^ 0x10;
         const inAuthentication =
           ![VRRP2, VRRP3, VRRP6].includes(hex) && at >= 14 + 20 + 16 && at < 14 + 20 + 24;
-        if (inAuthentication) continue; // RFC 2328 D.4: not in the checksum
+        if (inAuthentication) continue; // The checksum does not cover these bytes (RFC 2328 D.4).
         assert.equal(decodeFrame(toCapturedFrame(bytes)), undefined, `byte ${at} of ${hex}`);
       }
     }
@@ -275,7 +275,7 @@ describe('decodeFrame', () => {
   });
 
   it('returns undefined for other traffic', () => {
-    // the VRRP packet with protocol UDP (and its header checksum put right: 112 - 17 = 95 more)
+    // Change the VRRP packet's protocol to UDP, and add 112 - 17 = 95 to its header checksum.
     const bytes = Buffer.from(VRRP2, 'hex');
     bytes[23] = 17;
     bytes.writeUInt16BE(bytes.readUInt16BE(24) + 95, 24);

@@ -4,7 +4,7 @@ import {
   parseOspfNeighbors,
 } from '../../../../src/observe/ospf/ospf-neighbors.ts';
 
-// FRR 8.4.4, shortened to one of two neighbours
+// Output from FRR 8.4.4, shortened to one of two neighbors.
 const FRR_8 = `{
   "neighbors":{
     "2.2.2.2":[
@@ -28,7 +28,8 @@ const FRR_8 = `{
 }
 `;
 
-// FRR 10 leaves the old names out (FRRouting/frr#10837); two interfaces to one router, one of them numbered oddly
+// FRR 10 omits the old field names (FRRouting/frr#10837). Two interfaces lead to one router, and one of them has a dot
+// in its name.
 const FRR_10 = `{"neighbors":{"3.3.3.3":[
   {"nbrState":"2-Way\\/DROther","nbrPriority":1,"converged":"2-Way","role":"DROther","upTimeInMsec":156006170,
    "routerDeadIntervalTimerDueMsec":"inactive","ifaceAddress":"10.0.13.3","ifaceName":"bond15.4093:10.0.13.1"},
@@ -96,7 +97,7 @@ describe('parseOspfNeighbors', () => {
 });
 
 describe('parseOspf6Neighbors', () => {
-  // FRR 8.4.4
+  // Output from FRR 8.4.4.
   const response = (state: string): string => `{
     "neighbors":[{"neighborId":"2.2.2.2","priority":1,"deadTime":"00:00:03","state":"${state}",
       "ifState":"DR","duration":"00:00:05","interfaceName":"eth1","interfaceState":"BDR"}]}`;

@@ -26,7 +26,7 @@ function start(): { board: SignalRecorder; core: OspfReducer } {
 
 type State = OspfNeighbor['state'];
 
-/** r1's view of r2 on one of the two networks between them */
+/** Returns r1's table row for r2 on one of the two networks between them. */
 function r1Sees(state: State, net = 12): OspfNeighbor {
   const [address, localAddress] = [`10.0.${net}.2`, `10.0.${net}.1`];
   return {
@@ -64,7 +64,7 @@ function hello(routerId: string): FrameBody {
 describe('OspfReducer', () => {
   it('treats a router with two addresses in one network as one neighbor', () => {
     const { board, core } = start();
-    // the shared address of a gateway pair, on an interface above eth2: nobody answers there
+    // The shared address of a gateway pair is on an interface on top of eth2, where no adjacency forms.
     const duplicate = { ...r1Sees('init'), localAddress: '10.0.12.100' };
     core.onAnswer('r1', [r1Sees('full'), duplicate], 1 * S);
     core.onAnswer('r2', [r2Sees('full')], 1 * S);
@@ -262,7 +262,7 @@ describe('OspfReducer in two networks with the same addresses and router IDs', (
 });
 
 describe('OspfReducer on VLANs', () => {
-  /** @param tags the VLANs of r1 and of r2 on the link between them */
+  /** @param tags pairs of VLAN IDs that r1 and r2 use on the link between them */
   function onVlans(...tags: readonly (readonly [number, number])[]) {
     const board = new SignalRecorder(ospf.signals('core', params, lab));
     const core = new OspfReducer('core', params, lab, board.set);

@@ -4,7 +4,7 @@ import {
   QuorumtoolReader,
 } from '../../../../src/observe/quorum/corosync-runtime.ts';
 
-/** A block of corosync-quorumtool 3.1.7. */
+/** A block of output from corosync-quorumtool 3.1.7. */
 const block = (
   ring: string,
   quorate: string,

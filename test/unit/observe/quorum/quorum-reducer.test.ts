@@ -10,7 +10,7 @@ import { SignalRecorder, lab, S } from '../two-site-lab.ts';
 const params = { nodes: ['db-1', 'db-2', 'db-3'], poll: S };
 const name = (id: string | null): string | null => id && `db-${id}`;
 
-/** Rounds of answers as 'id>leader@term', 'id>@term' without a leader, 'down', or '?' for silence. */
+/** Runs rounds of responses. Each is 'id>leader@term', 'id>@term' without a leader, 'down', or '?' for no response. */
 function runRounds(...rounds: readonly (readonly string[])[]): SignalRecorder {
   const board = new SignalRecorder(quorum.signals('db', params, lab));
   const reducer = new QuorumReducer('db', params.nodes, board.set);
@@ -109,7 +109,7 @@ describe('QuorumReducer', () => {
     assert.equal(runRounds(['?', '2>@3', '3>@3']).get('db.leader'), 'none');
   });
 
-  /** Members that all believe to be in a majority: 'id: members of the view@number of the view'. */
+  /** Counts the majorities among members that all report quorum. Each is 'id: view members@view number'. */
   const countMajorities = (...members: readonly string[]): unknown => {
     const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
@@ -125,7 +125,7 @@ describe('QuorumReducer', () => {
 
   it('counts a member that a later membership excludes as a separate group', () => {
     assert.equal(countMajorities('1: 123@4', '2: 123@4', '3: 123@4'), 1);
-    // both memberships are called after member 1
+    // Both memberships are named after member 1.
     assert.equal(countMajorities('1: 12@8', '2: 12@8', '3: 123@4'), 2);
   });
 

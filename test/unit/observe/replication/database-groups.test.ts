@@ -5,7 +5,7 @@ import {
   toRedisServerStatus,
 } from '../../../../src/observe/replication/redis-info.ts';
 
-/** Section 'replication' of INFO: 'master aa 900', 'master bb 900 aa', 'slave aa 900' */
+/** Records the 'replication' section of INFO, abbreviated as 'master aa 900', 'master bb 900 aa' or 'slave aa 900'. */
 function recordInfo(databases: DatabaseGroups, server: string, text: string): void {
   const [role = '', history = '', offset = '', before = ''] = text.split(' ');
   const left = before === '' ? -1 : Number(offset) - 100;
@@ -44,7 +44,7 @@ describe('DatabaseGroups with Redis', () => {
     const promoted = ['a-2', 'master bb 950 aa'] as const;
     assert.deepEqual(createGroups(old, promoted).all, [['a-1', 'a-2']]);
     assert.deepEqual(createGroups(promoted, old).all, [['a-2', 'a-1']]);
-    // promoted twice before anybody looked, and one that was there between
+    // Two promotions happened before the first poll, and another server has the history between them.
     const twice = createGroups(['a-3', 'master cc 990 bb'], old, promoted);
     assert.deepEqual(twice.all, [['a-3', 'a-1', 'a-2']]);
   });

@@ -35,15 +35,15 @@ describe('Redis INFO parsing', () => {
     };
     const first = poll(3, 2);
     assert.equal(poll(3, 2), first);
-    // one that found nothing to do; then a save
+    // A command that changed nothing, and then a save.
     assert.equal(poll(4, 2), first);
     assert.equal(poll(4, 0, 1), first);
     const second = poll(5, 1, 1);
     assert.notEqual(second, first);
-    // as many changes as before, after another save
+    // The same number of changes as before, but after another save.
     const third = poll(6, 1, 2);
     assert.notEqual(third, second);
-    // started again, and as far as before
+    // The same counters as before, but after a restart.
     assert.notEqual(poll(6, 1, 2, 'b'), third);
   });
 });

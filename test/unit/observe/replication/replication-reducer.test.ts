@@ -21,7 +21,7 @@ function replica(timeline: number, position: number): ReplicationStatus {
   return { role: 'replica', history: String(timeline), timeline, position, branches: new Map() };
 }
 
-/** A round a second. */
+/** Runs one round per second. */
 function runRounds(
   ...rounds: readonly (readonly [
     DaemonResponse<ReplicationStatus>,
@@ -202,7 +202,7 @@ describe('ReplicationReducer', () => {
       reducer.onAnswer('pg-a', createStatus('aa'), S);
       reducer.onAnswer('pg-b', createStatus('bb'), S);
       reducer.onRound(S);
-      // one that is down keeps its database
+      // A server that is down keeps its database.
       reducer.onAnswer('pg-b', 'down', 2 * S);
       reducer.onRound(2 * S);
       return board;

@@ -8,7 +8,7 @@ import {
 
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-/** Every way by itself, from the start. */
+/** Walks every path separately from the start, as a reference implementation. */
 function walk(all, node, passed = []) {
   if (passed.includes(node)) return ['loop'];
   const { next, meets } = all.get(node) ?? NO_ROUTE_FORWARDING;

@@ -28,7 +28,7 @@ const vlan = (id, overrides) => ({
 });
 const access = (id) => [vlan(id, { isPvid: true, isUntagged: true })];
 
-/** r2 reaches r1 over a bond of the links `core` and `spare`. */
+/** Creates a lab in which r2 reaches r1 over a bond of the links `core` and `spare`. */
 function createBondedLab(sharing, spare) {
   const lab = createRoutedLab();
   for (const node of ['r1', 'r2']) {

@@ -58,7 +58,7 @@ function createDevice(name, overrides) {
   };
 }
 
-/** The index of ethN is N. */
+/** Creates a node's network state. The ifindex of ethN is N. */
 function createNodeNetwork(node) {
   const isSwitch = node.startsWith('sw-');
   const ports = lab.links
@@ -94,7 +94,10 @@ function localRoutes({ devices }, route) {
   return hosts.map((host) => [ROUTE_TABLE.LOCAL, toNetworkPrefix(host), route]);
 }
 
-/** client-a sends over both switches to fw-b, r2 and r1, which has the address. */
+/**
+ * Creates a lab in which client-a sends across both switches to fw-b, then r2, then r1, which has the destination
+ * address.
+ */
 export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['client-a', 'r2'] }) {
   const board = new SignalRecorder(routes.signals('fib', params, lab));
   const reducer = new RoutesReducer('fib', params, lab, board.set);

@@ -34,7 +34,7 @@ function bpdu({ root, bridge, cost = 0, ageMs = 0, change = false }: BpduFields)
   };
 }
 
-/** A BPDU of sw-a on the inter-site link, sent and (by default) delivered. */
+/** Returns a BPDU on the inter-site link, as sent and, by default, as delivered. */
 function overDci(tS: number, fields: BpduFields, delivered = true): readonly ControlFrame[] {
   const direction = fields.bridge === A ? 'a>b' : 'b>a';
   const sent = frame(tS, ['dci', direction, 'in'], bpdu(fields));
@@ -147,7 +147,7 @@ describe('StpReducer', () => {
     tree.onLink(linkObservation(2, 'sw-b:eth1', { portState: 1 }));
     receive([toHost(2.5, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.deepEqual(board.history('tree.sw-b.root-port').slice(1), [['eth1', 2]]);
-    // it becomes designated there: what it hears is worse than what it says
+    // The port becomes designated, because the BPDU that it receives is inferior to the one that it sends.
     receive(overDci(3, { root: B, bridge: B }));
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['none', 3]);
   });
@@ -173,7 +173,8 @@ describe('StpReducer', () => {
     for (const f of overDci(1, { root: A, bridge: A })) tree.onFrame(f);
     for (let t = 1.1; t < 22; t += 2) tree.onFrame(overRing(t));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
-    // the kernel's max_age is over, ours not yet: eth9 takes over, and hears, while eth1 does not
+    // The kernel's max_age has expired, but the reducer's has not. eth9 takes over and receives BPDUs, while eth1 does
+    // not.
     tree.onLink(linkObservation(21.3, 'sw-b:eth9', { portState: 1 }));
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['eth9', 21.3]);
   });
@@ -196,7 +197,7 @@ describe('StpReducer', () => {
 });
 
 describe('StpReducer with several trees', () => {
-  /** sw-a and sw-b with nothing between them */
+  /** A lab without a link between sw-a and sw-b. */
   const apart = { ...lab, links: lab.links.filter(({ id }) => id !== 'dci') };
   const fromSwitchA = ['fw-a~sw-a', 'b>a', 'in'] as const;
   const fromSwitchB = ['fw-b~sw-b', 'b>a', 'in'] as const;

@@ -138,7 +138,7 @@ describe('VrrpReducer with several groups that share a VRID', () => {
   const fromAOutside = ['fw-a~r1', 'a>b', 'in'] as const;
   const fromBOutside = ['fw-b~r2', 'a>b', 'in'] as const;
 
-  /** fw-a is master inside, fw-b outside: each is alone in its group */
+  /** Starts with one master in each group: fw-a inside and fw-b outside. */
   function startHealthy(params: VrrpParams): { board: SignalRecorder; gw: VrrpReducer } {
     const { board, gw } = start(params);
     gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));

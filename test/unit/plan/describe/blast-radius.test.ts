@@ -7,12 +7,12 @@ import { allKinds } from '../../../../src/plan/kinds.ts';
 import type { PlannedStep } from '../../../../src/plan/plan.ts';
 import { createFaultTopology } from '../../fault/fault-lab.ts';
 
-/** a - sw1 - sw2 - b, and c on sw2 */
+/** The chain a - sw1 - sw2 - b, with c attached to sw2. */
 const line = createFaultTopology(
   ['a', 'sw1', 'sw2', 'b', 'c'],
   ['a sw1', 'sw1 sw2', 'sw2 b', 'sw2 c'],
 );
-/** three switches in a ring, a host each */
+/** Three switches in a ring, each with one host. */
 const ring = createFaultTopology(
   ['h1', 'h2', 'h3', 'sw1', 'sw2', 'sw3'],
   ['sw1 sw2', 'sw2 sw3', 'sw3 sw1', 'h1 sw1', 'h2 sw2', 'h3 sw3'],
@@ -47,7 +47,7 @@ function step(id: string, fromS: number, toS: number, ...faults: readonly Planne
   return { id, position, startNs, endNs, active, faults, describe: '' };
 } // prettier-ignore
 
-/** 'a b | c d' for those cut off from each other, 'a > b' one way */
+/** Formats a two-way cut as 'a b | c d', and a one-way cut as 'a > b'. */
 function describeWorstCase(
   topology: Topology,
   ...steps: readonly PlannedStep[]
@@ -90,7 +90,7 @@ describe('the blast radius of a plan', () => {
       'first beside',
       'h1 sw1 | h2 h3 sw2 sw3',
     ]);
-    // a step that only the run can time may come at any moment
+    // A step that is timed at run time may start at any time.
     const triggered: PlannedStep = {
       ...step('triggered', 0, 1, second),
       starts: { type: 'edge', of: 'ready', edge: 'start', offsetNs: 0 },

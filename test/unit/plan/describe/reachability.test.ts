@@ -37,7 +37,7 @@ const cases: fc.Arbitrary<Case> = fc.integer({ min: 1, max: 9 }).chain((size) =>
     }),
 );
 
-/** Whom what a node sends gets to, by asking the links again and again. */
+/** A naive reference implementation, which scans all links until no new node is reached. */
 function findReachable(from: number, { links, blocked }: Case): ReadonlySet<number> {
   const ownMacs = new Set(
     links.flatMap(([a, b], i) => [

@@ -4,12 +4,12 @@ import { makePlan } from '../../../../src/plan/make-plan.ts';
 import { readScenario } from '../../../../src/scenario/read-scenario.ts';
 import { topology } from '../fixture.ts';
 
-/** Steps, one a line from line 5 on; each delays frames of the classes named. */
+/** Plans a timeline with one step per line, starting at line 5, and returns its problems. */
 function getProblems(...steps: readonly string[]): readonly Problem[] {
   const lines = ['name: s', 'lab: lab.clab.yml', 'recovery: 1s', 'timeline:'];
   const text = [...lines, ...steps.map((step) => `  - { ${step} }`), ''].join('\n');
   try {
-    // the faults that there are, not those of a test
+    // Use the real fault kinds instead of the test fixtures.
     makePlan(readScenario(text, 's.yml'), topology, { seed: 1 });
     return [];
   } catch (error) {

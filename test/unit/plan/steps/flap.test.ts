@@ -6,7 +6,10 @@ interface Lengths {
   readonly off: readonly number[];
 }
 
-/** Lengths in s of the spans of a flap over a day, without the last, which the end of the step cuts. */
+/**
+ * Returns the period lengths in seconds of a flap that lasts a day. The last period is dropped, because the end of the
+ * step cuts it.
+ */
 function lengths(on: string, off: string, seed = 1): Lengths {
   const text = replaceInBase('flap: { on: 2s, off: 4s }', `flap: { on: '${on}', off: '${off}' }`);
   const step = plan(text.replace('for: 1m', 'for: 1440m'), { seed }).steps.find(
@@ -24,7 +27,7 @@ function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** The largest distance between what is seen and a distribution function (Kolmogorov and Smirnov), times sqrt(n). */
+/** Returns the Kolmogorov-Smirnov statistic, multiplied by sqrt(n). */
 function ksStatistic(values: readonly number[], cdf: (x: number) => number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const n = sorted.length;
@@ -32,7 +35,7 @@ function ksStatistic(values: readonly number[], cdf: (x: number) => number): num
   return Math.max(...each) * Math.sqrt(n);
 }
 
-/** of 1000 that are right, one is beyond it */
+/** The critical value for a significance level of 0.001. */
 const KS_CRITICAL_VALUE = 1.95;
 
 describe('random flaps', () => {

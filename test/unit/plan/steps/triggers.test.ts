@@ -74,7 +74,7 @@ describe('steps that are timed at run time', () => {
 
   it('bound the length of the run, including the windows of their checks', () => {
     const { longestNs, watchUntilNs } = plan(triggered);
-    // deaf ends 30 s + 45 s after flapping at the latest; recovery 90 s
+    // `deaf` ends at most 30 s + 45 s after `flapping`, and recovery takes at most 90 s.
     assert.equal(longestNs, (420 + 30 + 45 + 90) * S);
     assert.equal(watchUntilNs, 0);
     const late = triggered.replace('bursts + 10s, budget', 'bursts + 10m, budget');

@@ -11,7 +11,7 @@ function faultWith(text: string, seed = 1): PlannedFault {
   return fault;
 }
 
-/** every window's pick */
+/** Returns the picked names of each window. */
 function picks(text: string, seed: number): string[] {
   const repeated = base.replace('for: 45s', 'for: 1s, times: 20, every: 2s').replace(target, text);
   return plan(repeated, { seed })

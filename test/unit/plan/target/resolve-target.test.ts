@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { replaceInBase, getPlanError, plan } from '../fixture.ts';
 
-/** What a black hole (or another kind) with this target acts on: `link a>b` or endpoints. */
+/** Resolves the target of a black hole, or of another kind, to `link a>b` strings or endpoints. */
 function target(written: string, kind = 'black-hole'): readonly string[] {
   const text = replaceInBase('black-hole: { link: dci, toward: west }', `${kind}: { ${written} }`);
   const fault = plan(text).steps[2]?.faults[0];

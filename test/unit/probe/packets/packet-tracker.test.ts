@@ -72,7 +72,7 @@ describe('PacketTracker', () => {
   it('publishes the result of each packet at its send time, in order', () => {
     const { account: tracker, seen: recorder } = createTracker();
     tracker.add(batch(0, [0, 100, 200, 300], [[0, 10], [1, 110], [3, 310]], 400)); // prettier-ignore
-    // packet 2 may still come: neither it nor 3 is judged
+    // Packet 2 may still arrive, so neither it nor packet 3 is evaluated yet.
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
     tracker.add(batch(4, [], [], 1201));
     assert.deepEqual(recorder.answeredSteps.slice(1), [
@@ -203,9 +203,9 @@ describe('PacketTracker with a loss window', () => {
 
   it('sets ok to false from the loss that reaches the limit until the window recovers', () => {
     const { account: tracker, seen: recorder } = createTracker(window);
-    // ten packets a window: 10 % is below 20 %, 20 % is not
+    // A window has ten packets. One loss is below 20 %, but two are not.
     tracker.add(lose([15, 18]));
-    // packet 15 leaves the window (from - 1 s, now] when packet 25 is sent
+    // Packet 15 leaves the window (now - 1 s, now] when packet 25 is sent.
     assert.deepEqual(steps(recorder.okSteps), [[true, 1000], [false, 1800], [true, 2500]]); // prettier-ignore
     assert.equal(recorder.okSteps[1]?.knownMs, 10_000);
   });
@@ -271,7 +271,7 @@ describe('PacketTracker with random traffic', () => {
     { minLength: 1, maxLength: 60 },
   ); // prettier-ignore
 
-  /** Reports as a room would give them: cut at these moments, each event in the first report that is complete to it. */
+  /** Splits the events into reports at the given times, as the link namespace would. */
   function reports(
     sentMs: readonly number[],
     arrivals: readonly (readonly [number, number])[],

@@ -3,7 +3,7 @@ import { waitUntilDecided } from '../../../../src/probe/packets/tracker-runtime.
 
 describe('waitUntilDecided', () => {
   const S = 1e9;
-  /** every look takes a second */
+  /** Every read of the clock advances it by one second. */
   const clock = () => {
     let now = 10 * S;
     return {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PathTracker } from '../../../../src/probe/path/path-tracker.ts';
 
-/** a -first- s =upper,lower= t -last- b; interfaces are called as their links */
+/** The topology is a -first- s =upper,lower= t -last- b. Interfaces are named after their links. */
 const links = [
   ['first', 'a', 's'],
   ['upper', 's', 't'],
@@ -9,7 +9,7 @@ const links = [
   ['last', 't', 'b'],
 ].map(([id, a, b]) => ({ id, a: { node: a, interface: id }, b: { node: b, interface: id } }));
 
-/** Sightings of a packet on these links. A link with '<' in front is passed from b to a. */
+/** Returns the sightings of a packet on these links. A link with the prefix '<' is crossed from b to a. */
 function sightingsOn(crossed: string[], tNs: number, stages = ['in', 'out']) {
   return crossed.flatMap((name) => {
     const [link, direction] = name.startsWith('<') ? [name.slice(1), 'b>a'] : [name, 'a>b'];
@@ -17,7 +17,10 @@ function sightingsOn(crossed: string[], tNs: number, stages = ['in', 'out']) {
   });
 }
 
-/** The signals after one packet that passed these links and arrived. `next` overrides parts of the following report. */
+/**
+ * Returns the signals after one packet has crossed these links and arrived. `next` overrides parts of the following
+ * report.
+ */
 function signalsAfter(
   crossed: string[],
   { blindToNs = -Infinity, blocked = '', later = [], next = {}, isLost = false } = {},

@@ -4,7 +4,7 @@ import { holdUntilNextRequest } from '../../../../src/probe/requests/request-tra
 
 const S = 1e9;
 
-/** The seconds of which something is told, of those with so many requests. */
+/** Returns the seconds that are published, given the number of requests in each second. */
 function publishedSeconds(perSecond: number, requests: readonly number[]): readonly number[] {
   const seconds: number[] = [];
   const ignore = (): void => undefined;

@@ -5,7 +5,7 @@ import type { LabEvent, StartedNode } from '../../../../src/lab/lab.ts';
 import type { WatchContext } from '../../../../src/observe/watch.ts';
 import { ProbeSession } from '../../../../src/probe/requests/session-runtime.ts';
 
-/** An open session from the node `client`, which is powered on whenever a request is made. */
+/** Returns an open session from the node `client`, which is powered on during every request. */
 function openSession() {
   const values = new Map<string, unknown>();
   const listeners: ((event: LabEvent) => void)[] = [];

@@ -8,7 +8,7 @@ describe('udp probe', () => {
       (_, i) => listSourcePorts(`u${String(i + 1)}`)[0] ?? 0,
     );
     assert.ok(ports.every((port) => port >= 32768 && port < 61000));
-    // the lowest three bits, which choose among up to eight ways
+    // The lowest three bits select among up to eight paths.
     for (const bit of [1, 2, 4]) {
       const set = ports.filter((port) => (port & bit) !== 0).length;
       assert.ok(set >= 20 && set <= 44, `${String(bit)}: ${String(set)}`);

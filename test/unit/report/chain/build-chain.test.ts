@@ -13,12 +13,12 @@ const step = {
   faults: [{ kind: 'black-hole', params: {}, target }],
 };
 
-/** A signal from its values by the second. */
+/** Converts values that are keyed by second to a signal's value list. */
 function toSignalValues(bySecond) {
   return Object.entries(bySecond).map(([at, value]) => [Number(at), value]);
 }
 
-/** The chain of a run in which `cut` is in force from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
+/** Builds the chain for a run in which `cut` is active from 10 s to 30 s, and `x.n` is 2 from 14 s to 31 s. */
 function chainFor({
   kind = 'vrrp',
   params = { group: 51 },

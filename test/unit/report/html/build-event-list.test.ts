@@ -12,7 +12,7 @@ function eventLines(spec: RunSpec, kind: PageLine['kind']): readonly string[] {
     .map(({ t, text }) => `${String(t / 1000)} ${text}`);
 }
 
-/** A probe that has no answer in each of these intervals (seconds). */
+/** Returns a run whose probe gets no answer in each of these intervals, in seconds. */
 function outages(...intervals: (readonly [number, number])[]): RunSpec {
   const changes = intervals.flatMap(([from, to]) => [[from, false] as const, [to, true] as const]);
   return {

@@ -14,7 +14,7 @@ describe('limitViolations', () => {
   });
 
   it('counts the violations beyond the limit, and merges those that are too close to draw', () => {
-    // 10 ms of each 20 ms, but for a rest of a second after 20 s
+    // The check is violated for 10 ms of every 20 ms, with a pause of 1 s after 20 s.
     const violations = Array.from({ length: 5000 }, (_, i) => {
       const fromMs = 20 * i + (i >= 1000 ? 1000 : 0);
       return { fromMs, toMs: fromMs + 10 };

@@ -8,7 +8,7 @@ const second = (s: number, more = {}) => ({
   ...{ delayMinNs: 0, delayMeanNs: 0, delayMaxNs: 0 },
   ...more,
 });
-/** packets are sent every 100 ms from `since` on */
+/** Builds a history of `answered`. Packets are sent every 100 ms from `since`. */
 const answered = (...steps: readonly (readonly [s: number, value: boolean])[]) => ({
   ...{ name: 'ping.answered', declared: null },
   fromNs: steps.map(([s]) => s * S),
@@ -49,7 +49,7 @@ describe('a probe second in which a fault starts or ends', () => {
       [2.5, 100 * MS],
       [3, 100 * MS],
     ]);
-    // a fault that does nothing to this probe leaves no hole
+    // A fault that does not affect this probe leaves no gap.
     assert.equal(delayIntervals([second(1), second(2), second(3)], fault).length, 3);
   });
 });

@@ -48,7 +48,7 @@ describe('the container images of a lab', () => {
   });
 
   it('suggests the build command if they are missing', () => {
-    // nobody has a lab of these
+    // No lab uses this combination, so it has not been built.
     assert.throws(() => requireContainerImages({}, ['qnetd', 'haproxy', 'bird']), {
       code: 'cannot-run-here',
       hint: `sudo ${build} bird haproxy qnetd`,

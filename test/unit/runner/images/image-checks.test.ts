@@ -38,7 +38,7 @@ describe('imageChecks', () => {
   it('builds with the Node.js of this process if only root can build images', () => {
     const [{ fix }] = imageChecks([plan([node('bird', 'bird')])], [], 'root');
     assert.deepEqual(fix.slice(-5), ['images', 'build', 'base', 'engine', 'bird']);
-    // sudo replaces PATH.
+    // Use an empty environment, because sudo replaces PATH.
     const argv = [...fix.slice(1, 3), '-p', 'process.execPath'];
     const found = execFileSync('/usr/bin/env', argv, { env: {}, encoding: 'utf8' });
     assert.equal(found.trim(), process.execPath);

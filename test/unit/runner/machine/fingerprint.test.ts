@@ -52,7 +52,7 @@ describe('the leftovers of a run', () => {
 
   it('finds a process that left its parent and its session', async () => {
     const others = namespacesInUse();
-    // a shell that starts a session of its own in the background and ends: what daemons do
+    // The shell starts a background process in a new session and exits, like a daemon.
     const shell = spawn('sh', ['-c', 'setsid sleep 30 & read line'], {
       stdio: ['pipe', 'ignore', 'ignore'],
     });

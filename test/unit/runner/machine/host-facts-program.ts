@@ -4,7 +4,7 @@ import {
   readHostSettings,
 } from '../../../../src/runner/machine/host-settings.ts';
 
-/** Does things to the network namespace that it is started in, and prints what was seen of each. */
+/** Changes the network namespace that it runs in, and prints the differences that were detected for each command. */
 const commands = [
   'ip link set e0 up',
   'ip link set e0 mtu 1400',
@@ -16,7 +16,7 @@ const commands = [
   'sysctl -qw net.ipv4.ip_forward=1',
 ];
 
-// not every kernel has them
+// Not every kernel supports these.
 const optionalCommands = [
   'tc qdisc add dev e0 clsact',
   'tc filter add dev e0 ingress matchall action drop',
@@ -29,7 +29,7 @@ for (const command of [...commands, ...optionalCommands, 'ip link delete e0']) {
   const { status } = spawnSync(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   if (status !== 0 && optionalCommands.includes(command)) continue;
   const after = await readHostSettings();
-  // what could not be done is not seen either
+  // A required command that fails causes no difference, which fails the test.
   changes[command] = diffHostSettings(before, after);
   before = after;
 }

@@ -16,7 +16,7 @@ const before: HostSettings = {
   sysctl: ['net/ipv4/ip_forward = 0'],
 };
 
-/** What every user may read. */
+/** The categories that every user can read. */
 const CATEGORIES = ['address', 'filter', 'link', 'mount', 'qdisc', 'route', 'rule', 'sysctl'];
 
 describe('the host settings', () => {

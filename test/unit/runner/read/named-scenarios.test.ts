@@ -37,7 +37,7 @@ describe('a scenario argument', () => {
     it(`never selects the bundled scenario next to an invalid ${local}`, () => {
       write(local);
       assert.equal(find(local), local);
-      // A directory is returned as it is: `chaos run` searches it.
+      // A directory is returned unchanged, and `chaos run` searches it.
       assert.equal(find('flaky-wan'), local.startsWith('flaky-wan/') ? 'flaky-wan' : local);
       for (const other of FORMS.filter((form) => form !== local)) {
         assert.throws(() => find(other), { code: 'not-found', hint: `did you mean ${local}?` });

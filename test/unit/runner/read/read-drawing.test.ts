@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { readLab } from '../../../../src/runner/read/read-lab.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
-/** As containerlab's extension for VS Code writes it, shortened: other things have a place too, and some nodes are gone. */
+/**
+ * Shortened output of the containerlab extension for VS Code. It includes other kinds of annotation, and nodes that no
+ * longer exist.
+ */
 const ANNOTATIONS = {
   freeTextAnnotations: [{ id: 'text-title', text: 'West', position: { x: 1, y: 1 }, fontSize: 20 }],
   groupStyleAnnotations: [],

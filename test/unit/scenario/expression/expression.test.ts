@@ -259,7 +259,7 @@ function withoutPositions(expression: Expression): unknown {
   );
 }
 
-/** Any expression that the grammar can say. */
+/** Generates any expression that the grammar allows. */
 function arbitraryExpression(): fc.Arbitrary<Expression> {
   const position = { offset: fc.constant(0), length: fc.constant(0) };
   const word = fc.constantFrom('gw.masters', 'users-a.ok', 'x["a","b"].up', 'cut[1].end', 'up');

@@ -6,7 +6,7 @@ import type { WireSet } from '../../../../src/wire/links/wire-set.ts';
 const S = 1e9;
 
 describe('CarrierWait', () => {
-  /** Ends that have none; the kernel's part. */
+  /** The ends for which the simulated kernel reports no carrier. */
   let withoutCarrier: string[] = [];
   let results: (string | undefined)[] = [];
   let wait: CarrierWait;

@@ -37,7 +37,7 @@ interface SentFrame {
   readonly key?: string;
 }
 
-/** What the wire really does: netem that keeps the order, then the token bucket of the link. */
+/** The wire's real behavior: an order-preserving netem, followed by the link's token bucket. */
 interface SimulatedWire {
   readonly delayNs?: number;
   readonly jitters?: Parameters<typeof jitterTable>[0];
@@ -47,7 +47,7 @@ interface SimulatedWire {
 
 const LINK: LinkRate = { rateBitPerSec: 100e6, burstBytes: 12_500 };
 
-/** Frames through a wire, watched by a window; the doses that come of it. */
+/** Sends frames through a simulated wire and returns the verification reports of one window. */
 function simulate(
   effects: readonly DesiredEffect[],
   wire: SimulatedWire,
@@ -97,7 +97,7 @@ function evaluateWindow(
 const every = (ns: number, n: number, more: Omit<SentFrame, 'tNs'> = {}): readonly SentFrame[] =>
   Array.from({ length: n }, (_, k) => ({ ...more, tNs: k * ns }));
 
-/** at random times, so many a second */
+/** Generates frames at random times, with this mean rate. */
 function poisson(perSecond: number, n: number): readonly SentFrame[] {
   const random = xoroshiro128plus(3);
   let tNs = 0;
@@ -130,7 +130,7 @@ describe('delay and jitter measurement', () => {
     const [only, ...others] = simulate([impair('f', { delayNs: 20e6 })], { delayNs: 20e6 }, every(1e6, 500));
     assert.deepEqual(others, []);
     assert.deepEqual([only?.quantity, only?.asked, only?.seen], ['delay', 20e6, 500]);
-    // the rate that keeps the order takes 8 ns for a frame of 100 bytes; the bucket may have been empty at first
+    // Allow for the order-preserving rate (80 ns per 100-byte frame), and for a bucket that may start empty.
     assert.ok(Math.abs((only?.measured ?? 0) - 20e6) < 100 && (only?.hit ?? 0) > 490);
   }); // prettier-ignore
 
@@ -148,7 +148,7 @@ describe('delay and jitter measurement', () => {
       const [delay, jitter] = [findReport(reports, 'delay'), findReport(reports, 'jitter')];
       assert.ok(delay.hit > 100, String(delay.hit));
       assert.deepEqual([delay.asked, jitter.asked], [20e6, 5e6]);
-      // what the cut of a long tail takes from the mean is the distribution's, and is expected
+      // Clamping a long tail lowers the mean, and the expected value accounts for that.
       assertInInterval(delay);
       assertInInterval(jitter);
     });
@@ -213,7 +213,7 @@ describe('delay and jitter measurement', () => {
 
   it("ignores frames that waited for the rate limit", () => {
     const effects = [impair('f', { delayNs: 20e6 })];
-    // 12 Mbit/s into a link of 10: after the bucket is empty every frame waits
+    // With 12 Mbit/s on a 10 Mbit/s link, every frame waits once the bucket is empty.
     const link = { delayNs: 20e6, rateBitPerSec: 10e6 };
     const slow = [...effects, impair('r', { rateBitPerSec: 10e6 })];
     const reports = simulate(slow, link, every(1e6, 2000, { bytes: 1500 }));

@@ -16,7 +16,7 @@ function boundary(
   return { id, atNs, wants: effects, ...(key !== undefined && { key }) };
 }
 
-/** All that is due, as 'id: wanted faults' */
+/** Takes all due boundaries, formatted as 'id: faults'. */
 function takeAllDue(queue: BoundaryQueue, nowNs: number): string[] {
   const found: string[] = [];
   for (;;) {
@@ -49,7 +49,7 @@ describe('BoundaryQueue', () => {
     queue.add(boundary('1', 1, [cut('old')], 'x'));
     queue.add(boundary('2', 5, [], 'y'));
     takeAllDue(queue, 6);
-    // a step begins at 4: when the room hears of it, 5 is over and has ended 'old'
+    // A step starts at 4. When the queue learns of it, the boundary at 5 has already ended 'old'.
     queue.replace(
       [
         boundary('3', 4, [cut('old'), cut('new')], 'begins'),

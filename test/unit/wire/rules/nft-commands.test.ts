@@ -32,11 +32,11 @@ function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredS
   );
 }
 
-/** The rules of each hook, of all directions. */
+/** Returns the rules of each hook, for all directions. */
 function rulesByHook(effects: readonly DesiredEffect[]): ReadonlyMap<string, readonly string[]> {
   const hooks = [...states(effects).values()].flatMap((state) => hookRules(state, lookUpDevices));
   return new Map(
-    // those behind two VLAN tags say the same again
+    // Omit the rules for double-tagged frames, which repeat the others.
     hooks.map(({ hook, rules }) => [
       hook,
       rules
@@ -185,7 +185,7 @@ describe('the base ruleset', () => {
     );
     assert.equal(marks.rules[0], 'meta mark set 0', "clears the node's marks first");
     assert.ok(marks.rules.includes('fwd to 2147483647'));
-    // with the Ethernet header
+    // The length includes the Ethernet header.
     assert.ok(marks.rules.some((rule) => rule.includes('meta length > 1014 ')));
     assert.match(marks.rules.at(-1) ?? '', /^meta priority set meta mark & 15 map @bands$/);
     assert.match(copies.rules.at(-1) ?? '', / meta mark set 0xca05ca05 dup to 7$/);

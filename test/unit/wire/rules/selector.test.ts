@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/double-tag.ts';
 import { selectFrames } from '../../../../src/wire/rules/selector.ts';
 
-/** Those that find frames with one VLAN tag at most. */
+/** Returns the matches for frames with at most one VLAN tag. */
 const singleTagMatches = (match) =>
   selectFrames(match)
     .filter((text) => !text.includes(TWO_TAGS))

@@ -7,7 +7,10 @@ const SYN = 0x02;
 const ACK = 0x10;
 const RST = 0x04;
 
-/** a 10.0.0.1:40000 to b 10.0.0.2:80, sequence number 1000, acknowledged 5000, `dataBytes` of data */
+/**
+ * Builds a TCP segment from port 40000 to port 80, with sequence number 1000, acknowledgement number 5000 and
+ * `dataBytes` of data.
+ */
 function segment(flags: number, dataBytes = 0): Buffer {
   const tcp = Buffer.alloc(20 + dataBytes);
   tcp.writeUInt16BE(40000, 0);
@@ -31,7 +34,7 @@ function ipv4(
   return Buffer.concat([Buffer.from(`${B}${A}0800`, 'hex'), header, payload]);
 }
 
-/** The sum of 16-bit words with their checksum is -0 (RFC 1071). */
+/** The ones' complement sum of all 16-bit words, including the checksum, must be 0xffff (RFC 1071). */
 function hasValidChecksum(...parts: readonly Buffer[]): boolean {
   const bytes = Buffer.concat(parts);
   let sum = 0;
@@ -101,7 +104,7 @@ describe('buildRejectReply', () => {
     assert.deepEqual([udp[20], udp[54], udp[55]], [58, 1, 1]);
     const bytes = udp.length - 54;
     assert.ok(hasValidChecksum(udp.subarray(22, 54), Buffer.of(0, 0, 0, bytes, 0, 0, 0, 58), udp.subarray(54)));
-    // who is asked for an address is to answer, whatever is refused
+    // A neighbor solicitation never gets a reject reply.
     assert.equal(buildRejectReply(frame(58, Buffer.of(135, ...Buffer.alloc(23))), 'reset'), null);
   }); // prettier-ignore
 

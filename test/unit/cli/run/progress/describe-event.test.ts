@@ -7,7 +7,7 @@ const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
   [{ type: 'signal', signal: 'gw.masters', value: null }, 'gw.masters = unknown'],
   [{ type: 'ready' }, 'ready'],
   [{ type: 'phase', phase: 'recovery' }, 'recovery'],
-  // each has a line of its own that says more
+  // These phases have separate events with more detail.
   [{ type: 'phase', phase: 'ready' }, undefined],
   [{ type: 'phase', phase: 'settled' }, undefined],
   [{ type: 'edge', step: 'cut', edge: 'start', scheduled: 0, from: 0, to: 0 }, 'step cut starts'],

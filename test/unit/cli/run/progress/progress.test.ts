@@ -119,7 +119,7 @@ describe('the progress of a run', () => {
     using progress = await startProgress({ ...run, plan }, io, defaultOptions);
     progress.message({ type: 'progress', text: evil });
     await new Promise((resolve) => setTimeout(resolve, 300));
-    // what stays passes `io.err`, which takes them out; here it is the drawn lines that count
+    // Permanent lines go through `io.err`, which removes escape sequences. This test checks the redrawn lines.
     const drawn = output().slice(output().indexOf('\u001b[?2026h'));
     assert.match(drawn, /x.\[2Jy/u);
     assert.doesNotMatch(drawn, /\u001b\[2J/);

@@ -21,7 +21,7 @@ function decodeBody({ hex, bytes }: CraftedFrame): unknown {
   return decodeFrame({ ...at, bytes: frame })?.body;
 }
 
-/** Bytes as they stand in the standards, field by field; `_` and blanks are there for the eye. */
+/** Removes the spaces and underscores that separate the fields of the expected bytes. */
 const hex = (text: string): string => text.replaceAll(/[\s_]/g, '');
 
 describe('crafted frames', () => {
@@ -73,7 +73,7 @@ describe('crafted frames', () => {
         88 00 ${sum} 20000000 ${address} 02 01 02ca06000001`),
     );
     assert.equal(bytes, 86);
-    // over everything, the sum itself included, it comes to nothing
+    // The checksum over the whole message, including the checksum field, is zero.
     const whole = Buffer.from(frame, 'hex').subarray(14);
     assert.equal(
       internetChecksum(whole.subarray(8, 40), Buffer.of(0, 32, 0, 58), whole.subarray(40)),

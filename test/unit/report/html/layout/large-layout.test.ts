@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Graph } from '../../../../../src/report/html/layout/graph.ts';
 import { layoutLargeGraph } from '../../../../../src/report/html/layout/large-layout.ts';
 
-/** Any links between up to 150 nodes: parts without a link between them, several links between two, hubs. */
+/** Arbitrary graphs of up to 150 nodes, including unconnected components, parallel links and hubs. */
 const graphs: fc.Arbitrary<Graph> = fc
   .integer({ min: 1, max: 150 })
   .chain((size) =>

@@ -55,7 +55,7 @@ function assertNoOverlap({ width, height, places, boxes }: LabLayout): void {
   }
 }
 
-/** Names of the nodes, row by row from the top, each from left to right. */
+/** Returns the node names row by row from the top, each row from left to right. */
 function nodeRows(topology: Topology, { places }: LabLayout): readonly string[] {
   const rows = new Map<number, { name: string; x: number }[]>();
   for (const [i, { name }] of topology.nodes.entries()) {
@@ -135,7 +135,7 @@ describe('layoutLab', () => {
     const layout = layoutLab({ ...lab, drawing: { places } });
     assertNoOverlap(layout);
     assert.deepEqual(nodeRows(lab, layout), ['sw1 sw2', 'sw4 sw3']);
-    // labels say the same, where no editor's file does
+    // Labels give the same result as an editor's file.
     const nodes = lab.nodes.map((each) => {
       const { x, y } = places[each.name as keyof typeof places];
       return { ...each, labels: { 'graph-posX': String(x), 'graph-posY': String(y) } };
@@ -151,7 +151,7 @@ describe('layoutLab', () => {
     assert.deepEqual(nodeRows(lab, layout), ['a', 'b', 'new']);
     const { a } = places;
     assert.deepEqual(layoutLab({ ...lab, drawing: { places: { a } } }), layoutLab(lab));
-    // an editor that has saved every node at one place
+    // An editor saved all nodes at the same position.
     assert.deepEqual(
       layoutLab({ ...lab, drawing: { places: { a, b: a, new: a } } }),
       layoutLab(lab),

@@ -24,7 +24,7 @@ function buildNetwork(spec: RunSpec, lanes = []): PageNetwork {
   return buildPageNetwork({ plan: run.plan, events, histories, times, span, lanes });
 }
 
-/** What is said at a moment, as 'fw-a: master'. */
+/** Returns the labels at a time, such as 'fw-a: master'. */
 function labelsAt({ shown, states }: PageNetwork, seconds: number): readonly string[] {
   return shown.flatMap(({ at, as, steps = [] }) => {
     let value: unknown;
@@ -48,7 +48,7 @@ describe('buildPageNetwork', () => {
     assert.deepEqual(labelsAt(found, 5), ['fw-a: master']);
     assert.deepEqual(labelsAt(found, 25), ['dci a>b: cut', 'fw-a: master', 'fw-b: master']);
     assert.deepEqual(labelsAt(found, 50), ['fw-b: master']);
-    // both would be wrong, and the page can tell
+    // The page uses `sole` to detect that two masters are a conflict.
     assert.deepEqual([...new Set(found.shown.map(({ sole }) => sole))], [undefined, 'gw']);
   });
 
