@@ -1,7 +1,7 @@
 // Bundles the script (main.tsx) and the style (page.css) of a single-file page into two strings. The build and the page
 // tests use it.
 import { join } from 'node:path';
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
 
 /**
  * @param {string} directory with main.tsx and page.css
@@ -12,7 +12,8 @@ export async function bundlePage(directory) {
     entryPoints: [join(directory, 'main.tsx'), join(directory, 'page.css')],
     outdir: directory,
     bundle: true,
-    minify: true,
+    minifyWhitespace: true,
+    minifySyntax: true,
     format: 'iife',
     target: 'es2022',
     jsx: 'automatic',
@@ -22,5 +23,7 @@ export async function bundlePage(directory) {
   });
   const outputText = (suffix) =>
     result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? '';
-  return { script: outputText('main.js'), style: outputText('page.css') };
+  // Names are shortened in a second pass, because in the first one their choice would depend on the comments.
+  const { code } = await transform(outputText('main.js'), { minify: true, target: 'es2022' });
+  return { script: code, style: outputText('page.css') };
 }
