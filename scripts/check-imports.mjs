@@ -20,7 +20,7 @@ const CORE = 'scenario desired-state topology event-types';
 const LAYERS = [
   { name: 'index', files: /^index\.ts$/, may: '*' },
   // Errors, collections and addresses, which every layer may import.
-  { name: 'base', files: /^(collections|errors|net)\// },
+  { name: 'base', files: /^((collections|errors|net)\/|linux\/process\/environment\.ts$)/ },
 
   // Values and types that two layers share.
   { name: 'desired-state', files: /^desired-state\// },

@@ -15,11 +15,10 @@ import { formatImageName } from '../image/store.ts';
 import type { LabImages } from '../image/manifest.ts';
 import { listCachedKernels, type KernelInfo } from '../kernel/find-kernel.ts';
 import type { RunFile } from '../events/run-file.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { layerOrder } from '../runner/images/lab-images.ts';
 import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
 import { addFileToHash } from '../runner/run-sources.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 const EXPORT_REPLAY_HINT =
   'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run';

@@ -1,4 +1,5 @@
 import { ChaosError, replaceControlCharacters } from '../errors/chaos-error.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { wrapLines } from './wrap-lines.ts';
 
 /** The output streams and environment of a command. Only entry points take them from the process. */
@@ -13,7 +14,7 @@ export interface Io {
   readonly errIsTty: boolean;
   /** The terminal behind `err`, for output that is redrawn. Defaults to the standard error of this process. */
   readonly terminal?: NodeJS.WriteStream;
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Environment;
   readonly cwd: string;
 }
 

@@ -1,4 +1,5 @@
 import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
+import type { Environment } from '../linux/process/environment.ts';
 
 /** The variables that programs need to reach archives and registries. */
 const DOWNLOAD_VARIABLES =
@@ -8,9 +9,7 @@ const DOWNLOAD_VARIABLES =
  * Returns the environment of an image build. System directories come first in PATH, so that the user's `tar` or
  * `dpkg-deb` cannot change an image. The user's directories follow, because npm may be installed only there.
  */
-export function buildEnvironment(
-  environment: Readonly<Record<string, string | undefined>>,
-): Record<string, string> {
+export function buildEnvironment(environment: Environment): Record<string, string> {
   const inherited = Object.entries(environment).flatMap(([name, value]) =>
     DOWNLOAD_VARIABLES.test(name) && value !== undefined ? [[name, value] as const] : [],
   );

@@ -1,11 +1,10 @@
+import type { Environment } from '../linux/process/environment.ts';
 import { getPackageLock } from './package-lock.ts';
 import type { BuiltInImageName } from './recipes.ts';
 import { canonicalReference } from '../service/image-reference.ts';
 import { mainPackage, upstreamVersion } from './resolve.ts';
 import { listUsableImages } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns a function that checks whether a foreign image is among `manifests`, in any spelling of its reference. */
 export function createPulledImageCheck(

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { createImportCommand } from './import-source.ts';
 import { updateStore, exportFromStore, type StoreOptions } from './update-store.ts';
 import { lockUnusedLayers } from './layer-locks.ts';
@@ -23,8 +24,6 @@ export interface StoredImage {
   readonly manifest: ImageManifest;
   readonly store: string;
 }
-
-type Environment = StoreOptions['environment'];
 
 /** Lists all local images, starting with this user's. An image that is in two stores appears once. */
 export function listStoredImages(environment: Environment): readonly StoredImage[] {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 import type { DebianRelease } from '../service/release.ts';
@@ -12,7 +13,7 @@ import { imageStorePaths } from './store.ts';
  */
 export function readPackageNames(
   release: DebianRelease,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): ReadonlySet<string> | undefined {
   const file = imageStorePaths(environment)
     .map((store) => join(store, namesFileName(release)))

@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { buildEnvironment } from './build-environment.ts';
 import {
   CHAOS_ERROR_EXIT_CODE,
@@ -14,7 +15,7 @@ import { explainImageFailure } from './explain-failure.ts';
 
 /** The options of every operation on images. */
 export interface StoreOptions {
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
   /** Receives one line for each step that takes seconds. */
   readonly progress: (line: string) => void;
   /** The kernel on which the images will run. Default: any. */

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectory, SHARED_CACHE } from '../linux/paths/cache-directory.ts';
 import { snapshotServer } from '../linux/debian/debian-mirror.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { matchesLock } from './matches-lock.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { parseBuiltInName } from './recipes.ts';
@@ -11,8 +12,6 @@ const SHARED_STORE = join(SHARED_CACHE, 'trees');
 
 /** The first member of an exported archive. It lists the manifests of the images. */
 export const ARCHIVE_INDEX_FILE = 'chaos-images.json';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Returns the store in which images are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/trees, or /var/cache/chaos/trees for

@@ -4,9 +4,22 @@ import type { Span } from '../check/value-intervals.ts';
 import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
-import { formatBoundaryLabel } from './step-edge-text.ts';
 import { formatFrameOutcome, formatFrame, type FrameTransit } from './frame-transits.ts';
 import { formatHistoryValue } from './signal-summary.ts';
+import type { StepBoundaryEvent } from '../events/step-events.ts';
+
+const BOUNDARY_LABELS: Readonly<Record<StepBoundaryEvent['edge'], string>> = {
+  start: 'starts',
+  on: 'is active',
+  off: 'is cleared',
+  end: 'ends',
+  row: 'row',
+};
+
+/** Returns, for example, 'is active' or 'row 3'. */
+function formatBoundaryLabel({ edge, row }: StepBoundaryEvent): string {
+  return row === undefined ? BOUNDARY_LABELS[edge] : `${BOUNDARY_LABELS[edge]} ${String(row)}`;
+}
 
 const CONTEXT_NS = 2e9;
 /** Keeps the excerpt readable. The HTML report and events.ndjson have the other lines. */

@@ -1,11 +1,12 @@
 import type { LabLock } from '../image/lab-lock.ts';
 import type { EngineMessage } from '../events/engine-message.ts';
 import type { RunFile } from '../events/run-file.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { Interrupts } from './interrupts.ts';
 
 /** The context that a caller supplies when it starts a run or a lab. */
 export interface Caller {
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly environment: Environment;
   readonly interrupts: Interrupts;
   /** Prints a progress line about slow work before the run, such as an image build. */
   readonly log: (line: string) => void;

@@ -1,6 +1,7 @@
 import { chooseKernel, type KernelChoice } from '../kernel/choose-kernel.ts';
 import { chooseDocker, type DockerChoice } from '../lab/containerlab/choose-docker.ts';
 import { listContainerImages } from '../lab/containerlab/image-sets.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { Plan } from '../plan/plan.ts';
 import { checkDockerAvailability } from './docker/docker-availability.ts';
 import { resolveDriver, type PlacementRequest } from './driver.ts';
@@ -18,7 +19,7 @@ export async function choosePlacement(
   plan: Plan,
   request: PlacementRequest,
   noFaults: boolean,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): Promise<RunPlacement> {
   const driver = resolveDriver(plan.topology, request);
   const needs = findKernelNeeds(plan, { driver, noFaults });

@@ -10,12 +10,11 @@ import { distDirectory, packageRoot } from '../kernel/package-paths.ts';
 import { guestDigest, rootDigest } from '../kernel/root-digest.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../events/run-file.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import type { ClientContext } from './caller.ts';
 import { containerImagesDigest, containerPackageVersions } from './docker/container-images.ts';
 import { findEngineNodeDirectory, layerDirectories } from './images/lab-images.ts';
 import { chooseKernelConfig } from './kernel-needs.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Identifies the build that made a run, with the versions needed to reproduce it later. */
 export type Provenance = Pick<RunFile, 'build' | 'buildId' | 'versions' | 'git'>;

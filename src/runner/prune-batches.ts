@@ -5,6 +5,7 @@ import { groupBy } from '../collections/group-by.ts';
 import { selectLatestResults } from '../history/latest-results.ts';
 import { groupIntoBatches } from '../history/batches.ts';
 import type { RunEntry } from '../history/run-entry.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';
 import { toLiveHistory } from './live-history.ts';
 import { findHistory } from './read-history.ts';
@@ -32,7 +33,7 @@ export interface PruneResult {
 export function pruneBatches(
   root: string,
   keepCount: number,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
   getTableFiles: (scenario: string) => readonly string[],
 ): PruneResult {
   const data = toLiveHistory(findHistory(root));

@@ -23,11 +23,10 @@ import { makeDirectory } from '../linux/fs/make-directory.ts';
 import { describeFileOwner } from '../linux/fs/ownership.ts';
 import { removeTree } from '../linux/fs/remove-tree.ts';
 import { readTextFile } from '../linux/fs/text-file.ts';
+import type { Environment } from '../linux/process/environment.ts';
 import { formatShellCommand } from '../report/format-values.ts';
 import { ActiveRunRegistry } from '../undo/active-runs.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A plan contains its resolved lab and traces, which are many times larger than their files. */
 const MAX_RUN_BYTES = 512 * 2 ** 20;

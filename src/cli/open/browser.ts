@@ -3,9 +3,7 @@ import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { findProgram } from '../../kernel/find-program.ts';
-import type { Io } from '../io.ts';
-
-type Environment = Io['env'];
+import type { Environment } from '../../linux/process/environment.ts';
 
 /** A browser may run until its window is closed. If it has not failed after this time, it counts as started. */
 const STARTUP_MS = 3000;

@@ -11,7 +11,7 @@ import { labFields } from './lab-fields.ts';
 import { TextLines } from './mapped-text.ts';
 import { resolveMergeKeys } from './merge-keys.ts';
 import { substitute } from './substitute.ts';
-import type { Environment } from './substitute.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { renderTemplate } from './template.ts';
 import type { TemplateValue } from './template-functions.ts';
 

@@ -7,13 +7,11 @@ import {
 } from '../../service/added-daemons.ts';
 import { foreignImage, findBuiltInImage, images } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
-import type { IgnoredSetting, TopologyNode } from '../topology.ts';
-import { resolveHostPath, readNodeBinds } from './binds.ts';
-import type { BindContext } from './binds.ts';
+import type { IgnoredSetting, TopologyNode, ForeignImageSettings } from '../topology.ts';
+import { resolveHostPath, readNodeBinds, type BindContext } from './binds.ts';
 import type { LocatedString } from './node-definition.ts';
 import { parseEnvFile } from './env-file.ts';
 import { readExec } from './exec.ts';
-import { readForeignImage } from './foreign-image.ts';
 import { InheritedNode } from './inherited-node.ts';
 import { findIgnoredKeys } from './ignored-keys.ts';
 import { nodeKinds, vendorKinds } from './node-kinds.ts';
@@ -22,6 +20,17 @@ import type { LabFile } from './lab-file.ts';
 import { checkNodeName } from './node-name.ts';
 import { checkPackageNames, readPackages, type PackageNames } from './packages.ts';
 import { EXPECTED_IMAGES, unknownImageProblem, findUnknownRelease } from './unknown-image.ts';
+
+const FOREIGN_IMAGE_KEYS = ['image-pull-policy', 'entrypoint', 'cmd', 'user'] as const;
+
+/** Returns the keys that are passed on to containerlab for a node whose image is not replaced by a built-in image. */
+function readForeignImage(node: InheritedNode): ForeignImageSettings {
+  const entries = FOREIGN_IMAGE_KEYS.flatMap((key) => {
+    const text = node.text(key)?.text;
+    return text === undefined ? [] : [[key, text] as const];
+  });
+  return Object.fromEntries(entries);
+}
 
 export interface ReadNodeContext extends Omit<BindContext, 'expand'> {
   readonly lab: string;

@@ -16,7 +16,7 @@ import type { PackageNames } from './packages.ts';
 import { readManagement } from './management.ts';
 import { createLanSwitch } from './lan-switch.ts';
 import { checkLabShape, checkLinkShape } from './strict-check.ts';
-import type { Environment } from './substitute.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import type { TemplateValue } from './template-functions.ts';
 
 export interface ReadTopologyOptions {

@@ -1,11 +1,11 @@
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { SourcePosition } from '../../errors/chaos-error.ts';
-import { TextLines, MappedTextBuilder } from './mapped-text.ts';
-import type { MappedText } from './mapped-text.ts';
-import { lexVariables } from './substitute-lexer.ts';
-import type { SubstitutionToken, SubstitutionOperator } from './substitute-lexer.ts';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
+import { ChaosError, type SourcePosition } from '../../errors/chaos-error.ts';
+import type { Environment } from '../../linux/process/environment.ts';
+import { TextLines, MappedTextBuilder, type MappedText } from './mapped-text.ts';
+import {
+  lexVariables,
+  type SubstitutionToken,
+  type SubstitutionOperator,
+} from './substitute-lexer.ts';
 
 export interface SubstitutedText extends MappedText {
   /** Shell operators that containerlab does not know and silently drops, such as `%.*` in `${x%.*}`. */

@@ -13,9 +13,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { userCacheDirectory } from '../../linux/paths/cache-directory.ts';
-
-/** Provides XDG_CACHE_HOME and the variables that Go needs (PATH, HOME, GOPROXY and so on). */
-export type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../../linux/process/environment.ts';
 
 const PACKAGE = 'github.com/srl-labs/containerlab';
 const MODULE_FILES = ['go.mod', 'go.sum'];

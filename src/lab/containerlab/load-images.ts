@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { Environment } from './binary.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { waitForDockerOperation } from './docker-progress.ts';
 import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';

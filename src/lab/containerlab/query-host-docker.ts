@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { createDockerClient, parseDockerSocketPath } from '../../undo/docker.ts';
-import type { Environment } from './binary.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 
 const DEFAULT_SOCKET = '/var/run/docker.sock';
 const QUERY_TIMEOUT_MS = 5000;

@@ -1,6 +1,5 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../process/environment.ts';
 
 const MIRROR = 'CHAOS_DEBIAN_MIRROR';
 const SECURITY_MIRROR = 'CHAOS_DEBIAN_SECURITY_MIRROR';

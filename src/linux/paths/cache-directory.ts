@@ -2,9 +2,8 @@ import { chmodSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { readOrDefault } from '../fs/read-or-default.ts';
+import type { Environment } from '../process/environment.ts';
 import { archiveCache } from './archive-cache.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The last component of every cache root, as in /var/cache/chaos and ~/.cache/chaos. */
 const DIRECTORY_NAME = 'chaos';

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { readOrDefault } from '../fs/read-or-default.ts';
 import { isTrustedDirectory } from '../fs/ownership.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../process/environment.ts';
 
 /**
  * Returns $XDG_RUNTIME_DIR if it belongs to this user. `su` and `sudo -E` keep another user's value. That user could

@@ -1,7 +1,7 @@
+import type { Environment } from '../process/environment.ts';
+
 /** Root's PATH on Debian. An ordinary user, and root after `su` without `-`, has no sbin directories in PATH. */
 export const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Returns the environment for running a system program (`tc`, `nft`, `mkfs.ext4`) by name. The user's directories are

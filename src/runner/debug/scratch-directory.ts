@@ -4,10 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { distDirectory } from '../../kernel/package-paths.ts';
-import type { Caller } from '../caller.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { openUndoRegistry } from '../run-directory.ts';
-
-type Environment = Caller['environment'];
 
 /**
  * Creates a temporary run directory that is removed on disposal. If this process is killed, a shell that waits for a

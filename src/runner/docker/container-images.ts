@@ -15,6 +15,7 @@ import { getPackageLock } from '../../image/package-lock.ts';
 import { parseBuiltInName, RECIPES } from '../../image/recipes.ts';
 import { resolveContainerImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages } from '../../image/store.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { canonicalReference, parseImageReference } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import {
@@ -32,8 +33,6 @@ import {
 } from '../../lab/containerlab/image-sets.ts';
 import { builtInDockerTag } from '../../lab/containerlab/deploy-document.ts';
 import type { Topology } from '../../lab/topology.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Increase this when the way in which the images are built changes. */
 const FORMAT_VERSION = '3';

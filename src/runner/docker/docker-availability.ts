@@ -11,9 +11,8 @@ import type {
 } from '../../lab/containerlab/choose-docker.ts';
 import { imageSetBuildCommand } from '../../lab/containerlab/image-sets.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { findContainerImages, findMissingImages } from './container-images.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 interface DockerProblem {
   readonly what: string;

@@ -11,10 +11,9 @@ import {
 import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
 import { dockerSocket } from '../../lab/containerlab/query-host-docker.ts';
 import type { Topology } from '../../lab/topology.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import { requireContainerImages } from './container-images.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The sandbox requirements of a run's containers. */
 export interface DockerSetup {

@@ -3,6 +3,7 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { FRAMES_FILE } from '../../linux/packet/frame-file.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
 import { resolveDockerSetup } from '../docker/docker-setup.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
@@ -31,7 +32,7 @@ export interface EngineProgram {
 export async function startEngine(
   prepared: PreparedRun,
   program: EngineProgram,
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): Promise<RunningEngine> {
   const { directory: runDirectory, run } = prepared;
   const { kernel, clock, plan, images, build } = run;

@@ -7,9 +7,8 @@ import { makePrivateDirectory, listOwnedEntries } from '../../linux/fs/ownership
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { userRuntimePath } from '../../linux/paths/runtime-directory.ts';
 import type { RunFile } from '../../events/run-file.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A lab that `chaos lab up` keeps running. Its directory contains run.json, control.sock, holder.json and logs/. */
 export interface HeldLab {

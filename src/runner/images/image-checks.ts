@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { SYSTEM_PATH, withSystemPath } from '../../linux/paths/system-path.ts';
 import { findStoreSandboxProblem } from '../../image/store-sandbox.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import {
@@ -122,7 +123,7 @@ export async function archiveCheck(): Promise<DoctorCheck> {
 
 /** Tests the sandbox and the programs of an image build. */
 export async function imageBuildCheck(
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): Promise<{ readonly check: DoctorCheck; readonly builder: ImageBuilder }> {
   const isRoot = process.getuid?.() === 0;
   const check = { name: 'tools for chaos images build', optional: true, ok: false };

@@ -7,6 +7,7 @@ import { holdLayers } from '../../image/layer-locks.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import { lockFromManifests, readLabLock, type LabLock } from '../../image/lab-lock.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../../image/recipes.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { canonicalReference } from '../../service/image-reference.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import {
@@ -21,8 +22,6 @@ import type { Topology } from '../../lab/topology.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, ClientContext } from '../caller.ts';
 import { withAddedPackages, type NodeWithImage } from './added-packages.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * The Debian release of the engine's root filesystem in the embedded kernel. It does not depend on the nodes' images.

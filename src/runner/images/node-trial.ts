@@ -5,11 +5,10 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import { formatImageName, listUsableImages } from '../../image/store.ts';
 import type { NodeTrial, NodeTrialOptions } from '../../kernel/doctor.ts';
 import { startSandbox } from '../../kernel/start-sandbox.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { ENGINE_IMAGES, requiredImages } from './image-checks.ts';
 import { holdImages } from './lab-images.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 const TIMEOUT_MS = 120_000;
 

@@ -13,6 +13,7 @@ import { listUsableImages } from '../../image/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import type { Topology } from '../../lab/topology.ts';
+import type { Environment } from '../../linux/process/environment.ts';
 import { boundFileNotices } from '../bound/bound-files.ts';
 import { replacementNotices } from '../bound/replacement-notices.ts';
 import { serviceNotices } from '../bound/service-notices.ts';
@@ -58,9 +59,7 @@ function findSimilarFile(path: string): string | undefined {
  * Returns the values for `${NAME}` in a lab file. As in containerlab, they come from the environment. The scenario's
  * variables override them.
  */
-export function labVariables(
-  scenarioVariables: Readonly<Record<string, string>>,
-): Readonly<Record<string, string | undefined>> {
+export function labVariables(scenarioVariables: Readonly<Record<string, string>>): Environment {
   return { ...process.env, HOME: homedir(), ...scenarioVariables };
 }
 
