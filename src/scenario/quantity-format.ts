@@ -252,7 +252,7 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
   if (value < 0) return `-${formatQuantity({ dimension, value: -value })}`;
   switch (dimension) {
     case 'duration':
-      return formatDuration(Math.round(value));
+      return formatWholeNs(Math.round(value));
     case 'ratio':
       return `${formatScaled(value, 0.01)}%`;
     case 'bit-rate':
@@ -268,7 +268,12 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
   }
 }
 
-function formatDuration(ns: number): string {
+/** Formats a duration as it is written in a scenario, such as `1m30s`. */
+export function formatDuration(ns: number): string {
+  return formatQuantity({ dimension: 'duration', value: ns });
+}
+
+function formatWholeNs(ns: number): string {
   if (ns === 0) return '0s';
   if (ns < 1e3) return `${String(ns)}ns`;
   if (ns < 1e6) return `${formatScaled(ns, 1e3)}us`;
@@ -283,7 +288,7 @@ function formatDuration(ns: number): string {
   }
   if (rest === 0) return text;
   // Print a small remainder as 1h1ns, because 1h0.000000001s is hard to read.
-  return rest < 1e6 ? text + formatDuration(rest) : `${text}${formatScaled(rest, 1e9)}s`;
+  return rest < 1e6 ? text + formatWholeNs(rest) : `${text}${formatScaled(rest, 1e9)}s`;
 }
 
 function formatSize(bytes: number): string {

@@ -1,10 +1,15 @@
 import { z } from 'zod';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Dimension, Quantity } from './quantity.ts';
-import { dimensionExamples, formatQuantity, parseQuantity } from './quantity-format.ts';
+import {
+  dimensionExamples,
+  formatDuration,
+  formatQuantity,
+  parseQuantity,
+} from './quantity-format.ts';
 import { addExpected } from './schema-fields.ts';
 
-export { formatQuantity, parseQuantity };
+export { formatDuration, formatQuantity, parseQuantity };
 
 /** Durations are in ns. */
 export const NS_PER_S = 1_000_000_000;
