@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import type { Command, CommandEntry, CommandLeaf } from './command.ts';
 import { commands } from './commands.ts';
 import { containerlabHint } from './containerlab-hints.ts';
@@ -65,14 +65,9 @@ function findEntry<E extends CommandEntry>(
   const entry = entries.find((e) => e.name === name);
   if (entry !== undefined) return entry;
   const names = entries.map((e) => e.name);
-  const suggestion = suggestName(name, names);
   const message = name.startsWith('-') ? `unknown option ${name}` : `unknown ${noun}: ${name}`;
   throw new ChaosError('usage', message, {
-    hint:
-      hint ??
-      (suggestion === undefined
-        ? `available commands: ${names.join(', ')}`
-        : `did you mean ${suggestion}?`),
+    hint: hint ?? didYouMean(name, names) ?? `available commands: ${names.join(', ')}`,
   });
 }
 

@@ -1,6 +1,6 @@
 import yargs from 'yargs';
 import { ChaosError } from '../errors/chaos-error.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import {
   flagOf,
   type CommandSyntax,
@@ -108,10 +108,8 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
   for (const name of Object.keys(options)) {
     if (name === '_' || name === '$0' || names.includes(name)) continue;
     const flag = flagOf(name);
-    const suggestion = suggestName(name, names);
-    const typo = suggestion === undefined ? undefined : `did you mean ${flagOf(suggestion)}?`;
     throw new ChaosError('usage', `unknown option ${flag}`, {
-      hint: topologyOptionHint(flag, command) ?? typo,
+      hint: topologyOptionHint(flag, command) ?? didYouMean(name, names, flagOf),
     });
   }
   return options;
@@ -171,12 +169,9 @@ function invalidChoiceError(
   value: string,
   choices: readonly string[],
 ): ChaosError {
-  const suggestion = suggestName(value, choices);
   return new ChaosError(
     'usage',
     `${subject}: ${JSON.stringify(value)} is not one of ${choices.join(', ')}`,
-    {
-      hint: suggestion === undefined ? undefined : `did you mean ${suggestion}?`,
-    },
+    { hint: didYouMean(value, choices) },
   );
 }

@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import { canonicalReference, parseImageReference } from '../service/image-reference.ts';
 
 /** Maps the images in a lab file to replacements, by name with or without a tag. */
@@ -30,10 +30,8 @@ export class ImageMap {
   requireUsed(file: string): void {
     const unused = [...this.#entries.keys()].find((from) => !this.#used.has(from));
     if (unused === undefined) return;
-    const near = suggestName(unused, this.#seen);
     throw new ChaosError('usage', `no node in ${file} uses the image '${unused}'`, {
-      hint:
-        near === undefined ? `the lab uses ${[...this.#seen].join(', ')}` : `did you mean ${near}?`,
+      hint: didYouMean(unused, this.#seen) ?? `the lab uses ${[...this.#seen].join(', ')}`,
     });
   }
 }

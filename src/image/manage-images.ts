@@ -7,7 +7,7 @@ import { updateStore, exportFromStore, type StoreOptions } from './update-store.
 import { lockUnusedLayers } from './layer-locks.ts';
 import type { ImageToPull } from './pull.ts';
 import { parseBuiltInName } from './recipes.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import {
   canonicalReference,
   isLoopbackRegistry,
@@ -55,9 +55,8 @@ export function findStoredImages(
     );
     if (found !== undefined) return found;
     const knownNames = stored.flatMap(({ manifest }) => [formatImageName(manifest), manifest.name]);
-    const near = suggestName(name, knownNames);
     throw new ChaosError('not-found', `the image ${name} was not found on this machine`, {
-      hint: near === undefined ? 'chaos images list' : `did you mean ${near}?`,
+      hint: didYouMean(name, knownNames) ?? 'chaos images list',
     });
   });
 }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import type { DebianRelease } from '../service/release.ts';
 import { imageStorePaths } from './store.ts';
 
@@ -46,11 +46,7 @@ export function requirePackages(
 ): void {
   const unknown = packages.find((name) => !names.has(name));
   if (unknown === undefined) return;
-  const near = suggestName(unknown, names);
   throw new ChaosError('invalid', `Debian ${release} has no package '${unknown}'`, {
-    hint:
-      near === undefined
-        ? 'search for the package at packages.debian.org'
-        : `did you mean ${near}?`,
+    hint: didYouMean(unknown, names) ?? 'search for the package at packages.debian.org',
   });
 }

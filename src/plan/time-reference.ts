@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import { parseQuantity } from '../scenario/units.ts';
 
 /** A time on the command line. */
@@ -30,8 +30,7 @@ export function parseTimeReference(
 /** Returns the hint for a text that `parseTimeReference` rejects, or undefined if nothing similar is valid. */
 export function getTimeReferenceHint(text: string, steps: readonly string[]): string | undefined {
   if (/^\d+(?:\.\d+)?$/u.test(text)) return `a time needs a unit, such as ${text}s`;
-  const near = suggestName(text, steps);
-  return near === undefined ? undefined : `did you mean ${near}?`;
+  return didYouMean(text, steps);
 }
 
 const READY = { step: undefined, edge: 'start' } as const;

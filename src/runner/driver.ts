@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { DockerRequest } from '../lab/containerlab/choose-docker.ts';
 import type { Topology } from '../lab/topology.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 
 /** The requested driver, kernel, clock and Docker daemon of a lab. */
 export interface PlacementRequest extends DockerRequest {
@@ -19,11 +19,10 @@ export async function checkDriver({ driver, docker = 'auto' }: DriverRequest): P
   const { drivers } = await import('../lab/registry.ts');
   if (!Object.hasOwn(drivers, driver)) {
     const names = Object.keys(drivers);
-    const suggestion = suggestName(driver, names);
     throw new ChaosError(
       'usage',
       `--driver: ${JSON.stringify(driver)} is not one of ${names.join(', ')}`,
-      { hint: suggestion === undefined ? undefined : `did you mean ${suggestion}?` },
+      { hint: didYouMean(driver, names) },
     );
   }
   if (docker !== 'auto' && driver !== 'containerlab') {

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { ChaosError, withFullMessage, errorMessage } from '../errors/chaos-error.ts';
 import { formatKernelChoice } from '../kernel/format-choice.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import { resolveParams } from '../scenario/params.ts';
 import { readScenario, type Scenario } from '../scenario/read-scenario.ts';
 import { silentProgress, type Caller } from './caller.ts';
@@ -113,12 +113,8 @@ function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
   }
   const [key = ''] = issue.keys;
   const names = Object.keys(optionsSchema.shape);
-  const suggestion = suggestName(key, names);
   throw new ChaosError('usage', `run() has no option '${key}'`, {
-    hint:
-      suggestion === undefined
-        ? `available options: ${names.join(', ')}`
-        : `did you mean ${suggestion}?`,
+    hint: didYouMean(key, names) ?? `available options: ${names.join(', ')}`,
   });
 }
 

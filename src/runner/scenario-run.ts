@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../report/report.ts';
 import { renderFailureSummary } from '../report/terminal-details.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 import { findReportPath, shortenPath } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 
@@ -64,13 +64,12 @@ function unknownNameError(
   items: readonly { readonly name: string }[],
 ): ChaosError {
   const names = items.map((item) => item.name);
-  const suggestion = suggestName(name, names);
+  const quote = (text: string): string => `'${text}'`;
   const hint =
-    suggestion !== undefined
-      ? `did you mean '${suggestion}'?`
-      : names.length === 0
-        ? `it has no ${noun}s`
-        : `available ${noun}s: ${names.map((item) => `'${item}'`).join(', ')}`;
+    didYouMean(name, names, quote) ??
+    (names.length === 0
+      ? `it has no ${noun}s`
+      : `available ${noun}s: ${names.map(quote).join(', ')}`);
   return new ChaosError('not-found', `the scenario has no ${noun} '${name}'; ${hint}`, { hint });
 }
 

@@ -3,7 +3,7 @@ import { foldParams } from './expression/type-check.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
-import { suggestName } from './suggest-name.ts';
+import { didYouMean, suggestName } from './suggest-name.ts';
 import { ProblemCollector } from './problem-collector.ts';
 import {
   dimensionExamples,
@@ -232,12 +232,10 @@ function validateParam(data: ParamData, value: ParamValue): string | undefined {
 }
 
 function unknownParamError(name: string, known: readonly string[]): ChaosError {
-  const near = suggestName(name, known);
   const hint =
-    near !== undefined
-      ? `did you mean ${near}?`
-      : known.length > 0
-        ? `available parameters: ${known.join(', ')}`
-        : 'this scenario declares no parameters';
+    didYouMean(name, known) ??
+    (known.length > 0
+      ? `available parameters: ${known.join(', ')}`
+      : 'this scenario declares no parameters');
   return new ChaosError('usage', `the scenario has no parameter '${name}'`, { hint });
 }

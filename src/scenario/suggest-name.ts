@@ -19,6 +19,16 @@ export function suggestName(word: string, candidates: Iterable<string>): string 
   return best;
 }
 
+/** Returns the hint `did you mean X?` for the closest candidate, or undefined if none is close enough. */
+export function didYouMean(
+  word: string,
+  candidates: Iterable<string>,
+  format: (name: string) => string = String,
+): string | undefined {
+  const name = suggestName(word, candidates);
+  return name === undefined ? undefined : `did you mean ${format(name)}?`;
+}
+
 /** Returns the optimal string alignment distance: single-letter edits and swaps of adjacent letters. */
 function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];

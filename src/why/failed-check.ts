@@ -1,7 +1,7 @@
 import type { CheckResult, RunResult } from '../check/result.ts';
 import { formatCount, formatList } from '../check/format.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
-import { suggestName } from '../scenario/suggest-name.ts';
+import { didYouMean } from '../scenario/suggest-name.ts';
 
 /**
  * Returns the failed check to explain.
@@ -35,12 +35,9 @@ export function findFailedCheck({ checks }: RunResult, name: string | undefined)
   }
   const check = checks.find((candidate) => candidate.name === name);
   if (check === undefined) {
-    const near = suggestName(
-      name,
-      [...failed, ...checks].map((candidate) => candidate.name),
-    );
+    const names = [...failed, ...checks].map((candidate) => candidate.name);
     throw new ChaosError('usage', `this run has no check named ${JSON.stringify(name)}`, {
-      hint: near === undefined ? hint : `did you mean ${JSON.stringify(near)}?`,
+      hint: didYouMean(name, names, JSON.stringify) ?? hint,
     });
   }
   if (failed.includes(check)) return check;

@@ -7,7 +7,7 @@ import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
 import { replayForFrames } from '../../runner/replay-for-frames.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import { writePcapng, type PcapRequest } from '../../runner/write-pcapng.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { didYouMean } from '../../scenario/suggest-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
@@ -69,12 +69,8 @@ function toPcapRequest({ run, link, from, to, around }: PcapArgs, { plan }: RunF
   const linkIds = plan.topology.links.map(({ id }) => id);
   for (const id of link) {
     if (linkIds.includes(id)) continue;
-    const suggestion = suggestName(id, linkIds);
     throw new ChaosError('usage', `--link: there is no link '${id}' in ${plan.topology.name}`, {
-      hint:
-        suggestion === undefined
-          ? `available links: ${linkIds.join(', ')}`
-          : `did you mean ${suggestion}?`,
+      hint: didYouMean(id, linkIds) ?? `available links: ${linkIds.join(', ')}`,
     });
   }
   if (around === undefined) {
@@ -116,15 +112,9 @@ function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fro
   const spans = [...steps, ...checks];
   const matches = spans.filter((span) => span.name === name);
   if (matches.length === 0) {
-    const suggestion = suggestName(
-      name,
-      spans.map((span) => span.name),
-    );
+    const names = spans.map((span) => span.name);
     throw new ChaosError('usage', `--around: there is no step or failed check named '${name}'`, {
-      hint:
-        suggestion === undefined
-          ? `available: ${spans.map((span) => span.name).join(', ')}`
-          : `did you mean ${suggestion}?`,
+      hint: didYouMean(name, names) ?? `available: ${names.join(', ')}`,
     });
   }
   return {

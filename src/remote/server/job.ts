@@ -16,7 +16,7 @@ import { isLocked } from '../../linux/fs/file-lock.ts';
 import { isDiskFull, writeFileWithPathInError } from '../../linux/fs/full-disk.ts';
 import { listDirectory } from '../../linux/fs/list-directory.ts';
 import { isAlive, readProcess, type ProcessInfo } from '../../linux/process/processes.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { didYouMean } from '../../scenario/suggest-name.ts';
 import type { JobSpec, JobRunSpec, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import { splitStreamLines } from '../lines.ts';
 import {
@@ -183,12 +183,11 @@ export function findJob(id: string | null): JobDirectory {
     throw new ChaosError('usage', `there are several detached jobs: ${list}`, {
       hint: 'chaos attach ID',
     });
-  const near = suggestName(
-    id,
-    jobs.map(({ job }) => job.id),
-  );
   throw new ChaosError('not-found', `there is no detached job ${id}; available jobs: ${list}`, {
-    hint: near === undefined ? undefined : `did you mean ${near}?`,
+    hint: didYouMean(
+      id,
+      jobs.map(({ job }) => job.id),
+    ),
   });
 }
 

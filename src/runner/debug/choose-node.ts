@@ -1,6 +1,6 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { didYouMean } from '../../scenario/suggest-name.ts';
 
 /** Images without daemons or routes, which have little to inspect. */
 const PLAIN_IMAGES = ['', 'bridge', 'linux'];
@@ -9,9 +9,9 @@ const PLAIN_IMAGES = ['', 'bridge', 'linux'];
 export function checkNodeExists({ topology }: Plan, name: string): void {
   const names = topology.nodes.map((node) => node.name);
   if (names.includes(name)) return;
-  const suggestion = suggestName(name, names);
+  const suggestion = didYouMean(name, names);
   throw new ChaosError('usage', `the lab has no node "${name}"`, {
-    hint: `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}nodes: ${names.join(', ')}`,
+    hint: `${suggestion === undefined ? '' : `${suggestion} `}nodes: ${names.join(', ')}`,
   });
 }
 

@@ -8,7 +8,7 @@ import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { userRuntimePath } from '../../linux/paths/runtime-directory.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { didYouMean } from '../../scenario/suggest-name.ts';
 
 /** A lab that `chaos lab up` keeps running. Its directory contains run.json, control.sock, holder.json and logs/. */
 export interface HeldLab {
@@ -114,8 +114,7 @@ export function findHeldLab(environment: Environment, name: string | undefined):
   }
   const found = labs.find((lab) => lab.name === name);
   if (found !== undefined) return found;
-  const suggestion = suggestName(name, names);
   throw new ChaosError('not-found', `no lab named ${name} is running`, {
-    hint: suggestion === undefined ? 'chaos lab list' : `did you mean ${suggestion}?`,
+    hint: didYouMean(name, names) ?? 'chaos lab list',
   });
 }

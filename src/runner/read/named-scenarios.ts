@@ -4,7 +4,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readTextFile } from '../../linux/fs/text-file.ts';
 import { packageRoot } from '../../kernel/package-paths.ts';
-import { suggestName } from '../../scenario/suggest-name.ts';
+import { didYouMean, suggestName } from '../../scenario/suggest-name.ts';
 import { readScenario } from '../../scenario/read-scenario.ts';
 import { findScenariosUnder } from './scenarios-under.ts';
 
@@ -159,9 +159,12 @@ function suggestScenario(
   const stem = suggestName(name, files.map(stripYamlExtension));
   const file = files.find((candidate) => stripYamlExtension(candidate) === stem);
   if (file !== undefined) return `did you mean ${join(folder, file)}?`;
-  const suggestion = suggestName(name, [...localNames, ...bundledScenarios().keys()]);
-  if (suggestion === undefined) return 'chaos list scenarios';
-  return `did you mean ${join(folder, suggestion + basename(argument).slice(name.length))}?`;
+  const toPath = (match: string): string =>
+    join(folder, match + basename(argument).slice(name.length));
+  return (
+    didYouMean(name, [...localNames, ...bundledScenarios().keys()], toPath) ??
+    'chaos list scenarios'
+  );
 }
 
 function notFoundError(argument: string, hint: string): ChaosError {

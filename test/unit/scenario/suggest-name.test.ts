@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { suggestName } from '../../../src/scenario/suggest-name.ts';
+import { didYouMean, suggestName } from '../../../src/scenario/suggest-name.ts';
 
 describe('suggestName', () => {
   const names = ['impair', 'black-hole', 'carrier-loss', 'admin-down', 'dci', 'users-a.ok'];
@@ -17,4 +17,12 @@ describe('suggestName', () => {
     it(`${word} → ${expected ?? 'nothing'}`, () =>
       assert.equal(suggestName(word, names), expected));
   }
+});
+
+describe('didYouMean', () => {
+  it('returns a hint only if a candidate is close enough', () => {
+    assert.equal(didYouMean('sed', ['seed']), 'did you mean seed?');
+    assert.equal(didYouMean('sed', ['seed'], JSON.stringify), 'did you mean "seed"?');
+    assert.equal(didYouMean('zebra', ['seed']), undefined);
+  });
 });
