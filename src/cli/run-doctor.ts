@@ -15,6 +15,7 @@ import {
   listContainerImages,
   namesToBuild,
 } from '../lab/containerlab/image-sets.ts';
+import { alignColumns } from '../report/columns.ts';
 import { findContainerImages } from '../runner/docker/container-images.ts';
 import { checkCache, checkPrograms, checkChaosOnPath } from '../kernel/doctor-checks.ts';
 import { findProgram } from '../kernel/find-program.ts';
@@ -31,7 +32,6 @@ import {
 import { tryNode } from '../runner/images/node-trial.ts';
 import { checkDockerAvailability } from '../runner/docker/docker-availability.ts';
 import { estimateLabSize, maxLabSize } from '../runner/lab-size.ts';
-import { formatTableRows } from './table.ts';
 
 const FOR_CONTAINERS = '--driver containerlab';
 
@@ -170,7 +170,7 @@ function printDoctorReport(
     name,
     detail,
   ]);
-  io.out(`${formatTableRows(rows).join('\n')}\n`);
+  io.out(`${alignColumns(rows).join('\n')}\n`);
   if (commands.length === 0) return;
   io.out(
     `\nTo install the missing requirements${hostOption === '' ? '' : ' on the lab host'}, run chaos doctor --fix${hostOption}, or:\n`,

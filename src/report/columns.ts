@@ -4,7 +4,7 @@
  */
 export function alignColumns(
   rows: readonly (readonly string[])[],
-  align: readonly ('left' | 'right')[],
+  align: readonly ('left' | 'right')[] = ['left'],
 ): string[] {
   const widths: number[] = [];
   for (const row of rows) {

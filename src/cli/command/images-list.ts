@@ -1,6 +1,6 @@
+import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
 import { formatImageName } from '../../image/store.ts';
-import { formatTableRows } from '../table.ts';
 
 export const command = defineCommand({
   name: 'list',
@@ -27,9 +27,7 @@ export const command = defineCommand({
           versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
         return [formatImageName(tree), tree.layers.at(-1) ?? '', store, summary];
       });
-      io.out(
-        `${formatTableRows([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`,
-      );
+      io.out(`${alignColumns([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`);
     }
     return 0;
   },

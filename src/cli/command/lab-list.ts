@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { toSafeJson } from '../../errors/chaos-error.ts';
+import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
 import type { LabNodeState } from '../../events/lab-control.ts';
 import type { Io } from '../io.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
 import { listHeldLabs, type HeldLab } from '../../runner/held-lab/lab-directory.ts';
-import { formatTableRows } from '../table.ts';
 
 export const command = defineCommand({
   name: 'list',
@@ -50,5 +50,5 @@ function formatLabState(lab: HeldLab): string {
 function printLab(io: Io, lab: HeldLab, nodes: readonly LabNodeState[]): void {
   io.out(`${lab.name}  ${formatLabState(lab)}\n`);
   const rows = nodes.map((node) => [`  ${node.name}`, node.image, node.addresses.join(', ')]);
-  if (rows.length > 0) io.out(`${formatTableRows(rows).join('\n')}\n`);
+  if (rows.length > 0) io.out(`${alignColumns(rows).join('\n')}\n`);
 }

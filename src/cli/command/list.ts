@@ -1,8 +1,8 @@
 import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
+import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import type { ListItem } from '../list/list-item.ts';
-import { formatTableRows } from '../table.ts';
 
 const CATEGORIES = [
   ...(['faults', 'observers', 'probes', 'services', 'drivers', 'profiles'] as const),
@@ -80,7 +80,7 @@ function printItems(category: ListCategory, items: readonly ListItem[], io: Io):
     category === 'signals' && rows.length > 0
       ? [['signal', 'type', 'unit', 'resolution', 'meaning']]
       : [];
-  for (const line of formatTableRows([...header, ...rows])) io.out(`${line}\n`);
+  for (const line of alignColumns([...header, ...rows])) io.out(`${line}\n`);
   const examples = items.filter((item) => typeof item['example'] === 'string');
   if (examples.length > 0) io.out('\nexamples\n');
   for (const item of examples) io.out(`  ${String(item['example']).replaceAll('\n', '\n  ')}\n`);

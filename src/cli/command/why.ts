@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { toSafeJson } from '../../errors/chaos-error.ts';
+import { alignColumns } from '../../report/columns.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/failure.ts';
@@ -16,7 +17,6 @@ import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { wholeNumber } from '../run/run-settings.ts';
-import { formatTableRows } from '../table.ts';
 
 const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
   needed: EXIT.pass,
@@ -105,7 +105,7 @@ function formatExplanation(
     // A crash comes with the daemon's last output, which is too long for a table.
     observed.replace(/\. Last output: .*$/su, ''),
   ];
-  const rows = formatTableRows([
+  const rows = alignColumns([
     [
       'unchanged',
       `${TRIAL_OUTCOME_LABELS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,

@@ -1,6 +1,6 @@
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import { toSafeJson } from '../../errors/chaos-error.ts';
-import { formatTableRows } from '../table.ts';
+import { alignColumns } from '../../report/columns.ts';
 
 export const GRAPH_FORMATS = ['text', 'mermaid', 'dot', 'json'] as const;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
@@ -31,14 +31,9 @@ function textGraph(topology: Topology): string {
     `${megabits(link.rateBitPerSec)} Mbit/s`,
     `MTU ${link.mtu.toString()}`,
   ]);
-  return [
-    topology.name,
-    'nodes',
-    ...formatTableRows(nodes),
-    'links',
-    ...formatTableRows(links),
-    '',
-  ].join('\n');
+  return [topology.name, 'nodes', ...alignColumns(nodes), 'links', ...alignColumns(links), ''].join(
+    '\n',
+  );
 }
 
 const megabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
