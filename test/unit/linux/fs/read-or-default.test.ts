@@ -40,17 +40,17 @@ describe('missing files and processes', () => {
     // The limit covers only the three standard descriptors, so files that other threads close do not free a slot.
     const program = `
       import { execFileSync } from 'node:child_process';
-      const { readProcess, argvOf } = await import('${source('host/processes.ts')}');
-      const { namesIn } = await import('${source('host/names-in.ts')}');
-      const said = (read) => { try { return read(); } catch ({ code }) { return code; } };
+      const { readProcess, readArgv } = await import('${source('linux/process/processes.ts')}');
+      const { listDirectory } = await import('${source('linux/fs/list-directory.ts')}');
+      const errorCode = (read) => { try { return read(); } catch ({ code }) { return code; } };
       process.stdout.write('');
       execFileSync('prlimit', ['--nofile=3', '--pid', process.pid.toString()]);
-      const all = [() => readProcess(process.pid), () => argvOf(process.pid), () => namesIn('/')];
-      process.stdout.write(all.map(said).join());`;
+      const all = [() => readProcess(process.pid), () => readArgv(process.pid), () => listDirectory('/')];
+      process.stdout.write(all.map(errorCode).join());`;
     const argv = ['--import', 'tsx', '--input-type=module', '-e', program];
     const output = execFileSync(process.execPath, argv, {
       encoding: 'utf8',
-      cwd: join(import.meta.dirname, '../../..'),
+      cwd: join(import.meta.dirname, '../../../..'),
     });
     assert.equal(output, 'EMFILE,EMFILE,EMFILE');
   });

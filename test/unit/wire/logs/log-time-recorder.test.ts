@@ -41,17 +41,17 @@ describe('LogTimeRecorder', () => {
     const { root, timesPath } = paths();
     mkdirSync(join(root, 'a'), { recursive: true });
     const program = `
-      import { RoomLogTimes } from './src/wire/logs/log-time-recorder.ts';
-      const times = new RoomLogTimes(() => 1);
+      import { LogTimeRecorder } from './src/wire/logs/log-time-recorder.ts';
+      const times = new LogTimeRecorder(() => 1);
       times.start(${JSON.stringify({ root, timesPath, startedNs: 0 })});
-      times.heard(2);
-      times.look();
+      times.onReadable(2);
+      times.poll();
       times.close();
-      console.log('went on', times.fd);`;
+      console.log('finished', times.fd);`;
     const shell = `echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"`;
     const node = [process.execPath, '--import=tsx', '--input-type=module', '--eval', program];
     const { stdout, stderr } = spawnSync('unshare', ['--user', '--map-root-user', 'sh', '-c', shell, 'sh', ...node], { encoding: 'utf8' }); // prettier-ignore
-    assert.equal(stdout, 'went on undefined\n', stderr);
+    assert.equal(stdout, 'finished undefined\n', stderr);
     assert.equal(existsSync(timesPath), false);
   });
 });
