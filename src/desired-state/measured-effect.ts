@@ -41,7 +41,6 @@ export function computeMeasuredEffect(
 function expectedValue(expected: ExpectedEffect): number | null {
   switch (expected.quantity) {
     case 'cut':
-      return 1;
     case 'joined':
     case 'refused':
       return 1;

@@ -68,7 +68,7 @@ const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
 export interface FileErrorContext {
   readonly operation: 'read' | 'write';
   /** A description of the file, such as 'the lab file'. */
-  readonly what?: string;
+  readonly what?: string | undefined;
   /** Used if the error has no path, as with reads and writes of an open file. */
   readonly path?: string | undefined;
 }

@@ -28,9 +28,7 @@ export function readTextFile(path: string, options: TextFileOptions = {}): strin
   try {
     return decodeText(readBytes(path, name, maxBytes), path);
   } catch (cause) {
-    throw (
-      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
-    );
+    throw toFileError(cause, { operation: 'read', path, what }) ?? cause;
   }
 }
 
@@ -46,9 +44,7 @@ function fileExists(path: string, what: string | undefined): boolean {
   try {
     return exists(path);
   } catch (cause) {
-    throw (
-      toFileError(cause, { operation: 'read', path, ...(what !== undefined && { what }) }) ?? cause
-    );
+    throw toFileError(cause, { operation: 'read', path, what }) ?? cause;
   }
 }
 

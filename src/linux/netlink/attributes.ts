@@ -1,6 +1,5 @@
-import { align4, decodeAttributes, decodeCString } from './message.ts';
+import { align4, ATTRIBUTE_TYPE_MASK, decodeAttributes, decodeCString } from './message.ts';
 
-const TYPE_MASK = 0x3fff;
 const NONE = Buffer.alloc(0);
 
 /** Typed access to netlink attributes in host byte order. A missing attribute reads as 0, '' or an empty set. */
@@ -44,7 +43,7 @@ export function repeatedAttribute(
   for (let at = start; at + 4 <= body.length;) {
     const size = body.readUInt16LE(at);
     if (size < 4) break;
-    const isWanted = (body.readUInt16LE(at + 2) & TYPE_MASK) === type;
+    const isWanted = (body.readUInt16LE(at + 2) & ATTRIBUTE_TYPE_MASK) === type;
     if (isWanted) found.push(new NetlinkAttributes(body.subarray(at + 4, at + size)));
     at += align4(size);
   }

@@ -22,7 +22,7 @@ export const NLM_F = {
 export const NLMSG = { ERROR: 2, DONE: 3 } as const;
 
 /** Masks out the nested and byte-order flags. */
-const ATTRIBUTE_TYPE_MASK = 0x3fff;
+export const ATTRIBUTE_TYPE_MASK = 0x3fff;
 const HEADER_BYTES = 16;
 
 /** A request to the kernel. `about` describes it in error messages, for example 'create w1a'. */

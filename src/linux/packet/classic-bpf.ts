@@ -43,6 +43,15 @@ export type BpfStep =
   | { readonly label: string }
   | { readonly code: number; readonly k: number; readonly yes?: string; readonly no?: string };
 
+export function instruction(code: number, k: number): BpfStep {
+  return { code, k };
+}
+
+/** Jumps to `yes` if A equals k, and to `no` otherwise. */
+export function jumpIf(k: number, yes: string, no = ''): BpfStep {
+  return { code: BPF.JUMP_EQUAL, k, yes, no };
+}
+
 /**
  * Encodes each instruction as a struct sock_filter.
  * @throws if a jump's label is unknown, behind it, or more than 255 instructions ahead

@@ -1,4 +1,11 @@
-import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
+import {
+  assembleBpf,
+  attachFilter,
+  BPF,
+  BPF_ANCILLARY,
+  jumpIf,
+  type BpfStep,
+} from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc, SystemCallError } from '../syscall/libc.ts';
@@ -110,10 +117,10 @@ function tryEnableMarks(fd: number): boolean {
 
 function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[] {
   const matchAny = (indexes: readonly number[]): readonly BpfStep[] =>
-    indexes.map((k) => ({ code: BPF.JUMP_EQUAL, k, yes: 'take', no: '' }));
+    indexes.map((k) => jumpIf(k, 'take'));
   return [
     { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.PACKET_TYPE },
-    { code: BPF.JUMP_EQUAL, k: PACKET_OUTGOING, yes: 'leaving', no: '' },
+    jumpIf(PACKET_OUTGOING, 'leaving'),
     { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
     ...matchAny(entering),
     { code: BPF.RETURN, k: 0 },

@@ -1,4 +1,12 @@
-import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, type BpfStep } from './classic-bpf.ts';
+import {
+  assembleBpf,
+  attachFilter,
+  BPF,
+  BPF_ANCILLARY,
+  instruction,
+  jumpIf,
+  type BpfStep,
+} from './classic-bpf.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
 import { decodeAttributes } from '../netlink/message.ts';
@@ -20,32 +28,29 @@ const SNAP_BYTES = 74;
 const BATCH = 128;
 const BUFFER_BYTES = 2 ** 21;
 
-const load = (code: number, k: number): BpfStep => ({ code, k });
-const jumpIf = (k: number, yes: string, no = ''): BpfStep => ({ code: BPF.JUMP_EQUAL, k, yes, no });
-
 /** Outgoing TCP, and outgoing packets that may hide it. Offsets are from the IP header, and X is its usual length. */
 const FILTER: readonly BpfStep[] = [
-  load(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
+  instruction(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
   jumpIf(PACKET_OUTGOING, '', 'leave'),
-  load(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
+  instruction(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
   jumpIf(ETHERTYPE.MPLS, 'take'),
   jumpIf(ETHERTYPE.IPV6, 'ipv6'),
   jumpIf(ETHERTYPE.IPV4, '', 'leave'),
-  load(BPF.SET_INDEX, 20),
-  load(BPF.LOAD_BYTE, 9),
+  instruction(BPF.SET_INDEX, 20),
+  instruction(BPF.LOAD_BYTE, 9),
   jumpIf(0, 'protocol', 'protocol'),
   { label: 'ipv6' },
-  load(BPF.SET_INDEX, 40),
-  load(BPF.LOAD_BYTE, 6),
+  instruction(BPF.SET_INDEX, 40),
+  instruction(BPF.LOAD_BYTE, 6),
   { label: 'protocol' },
   ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'take')),
   jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
-  load(BPF.LOAD_HALF_INDEXED, 0),
+  instruction(BPF.LOAD_HALF_INDEXED, 0),
   jumpIf(IPSEC_NAT_PORT, 'take'),
   { label: 'leave' },
-  load(BPF.RETURN, 0),
+  instruction(BPF.RETURN, 0),
   { label: 'take' },
-  load(BPF.RETURN, SNAP_BYTES),
+  instruction(BPF.RETURN, SNAP_BYTES),
 ];
 
 /** Watches outgoing TCP packets after all filter rules and NAT, in the network namespace where it was created. */

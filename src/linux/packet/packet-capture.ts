@@ -1,4 +1,11 @@
-import { BPF, assembleBpf, attachFilter, type BpfStep } from './classic-bpf.ts';
+import {
+  BPF,
+  assembleBpf,
+  attachFilter,
+  instruction,
+  jumpIf,
+  type BpfStep,
+} from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
 import { libc } from '../syscall/libc.ts';
@@ -36,13 +43,6 @@ const PLAIN_IPV4 = 0x45;
 /** Non-zero in all fragments except the first. Those fragments have no ports. */
 const FRAGMENT_OFFSET = 0x1fff;
 
-const load = (code: number, k: number): BpfStep => ({ code, k });
-const jumpIf = (k: number, enabled: string, no = ''): BpfStep => ({
-  code: BPF.JUMP_EQUAL,
-  k,
-  yes: enabled,
-  no,
-});
 const jump = (label: string): BpfStep => jumpIf(0, label, label);
 
 /**
@@ -50,69 +50,69 @@ const jump = (label: string): BpfStep => jumpIf(0, label, label);
  * addition to the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
  */
 export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
-  load(BPF.LOAD_HALF, 12),
+  instruction(BPF.LOAD_HALF, 12),
   jumpIf(ETHERTYPE.IPV4, '', 'maybe tagged'),
   // A fast path for user traffic. The filter sees every frame on every wire, and nearly all of them are user traffic.
-  load(BPF.LOAD_BYTE, 23),
+  instruction(BPF.LOAD_BYTE, 23),
   jumpIf(IP_PROTOCOL.ICMP, 'leave'),
   jumpIf(IP_PROTOCOL.TCP, 'leave'),
   jumpIf(IP_PROTOCOL.UDP, '', 'untagged'),
-  load(BPF.LOAD_BYTE, 14),
+  instruction(BPF.LOAD_BYTE, 14),
   jumpIf(PLAIN_IPV4, '', 'untagged'),
-  load(BPF.LOAD_HALF, 20),
+  instruction(BPF.LOAD_HALF, 20),
   { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'leave' },
-  load(BPF.LOAD_HALF, 36),
+  instruction(BPF.LOAD_HALF, 36),
   jumpIf(BFD_PORT, 'take', 'leave'),
   { label: 'maybe tagged' },
   jumpIf(ETHERTYPE.VLAN, 'tagged'),
   jumpIf(ETHERTYPE.QINQ, 'tagged'),
   { label: 'untagged' },
-  load(BPF.SET_INDEX, 0),
+  instruction(BPF.SET_INDEX, 0),
   jump('type'),
   { label: 'tagged' },
-  load(BPF.LOAD_HALF, 16),
+  instruction(BPF.LOAD_HALF, 16),
   jumpIf(ETHERTYPE.VLAN, 'tagged twice'),
   jumpIf(ETHERTYPE.QINQ, 'tagged twice'),
-  load(BPF.SET_INDEX, 4),
+  instruction(BPF.SET_INDEX, 4),
   jump('type'),
   { label: 'tagged twice' },
-  load(BPF.SET_INDEX, 8),
+  instruction(BPF.SET_INDEX, 8),
   { label: 'type' },
-  load(BPF.LOAD_HALF_INDEXED, 12),
+  instruction(BPF.LOAD_HALF_INDEXED, 12),
   jumpIf(ETHERTYPE.IPV4, 'ipv4'),
   jumpIf(ETHERTYPE.ARP, 'take'),
   jumpIf(ETHERTYPE.IPV6, 'ipv6'),
-  load(BPF.LOAD_WORD, 0),
+  instruction(BPF.LOAD_WORD, 0),
   jumpIf(0x0180c200, '', 'leave'),
-  load(BPF.LOAD_HALF, 4),
+  instruction(BPF.LOAD_HALF, 4),
   jumpIf(0, 'take', 'leave'),
   { label: 'ipv4' },
-  load(BPF.LOAD_BYTE_INDEXED, 23),
+  instruction(BPF.LOAD_BYTE_INDEXED, 23),
   jumpIf(IP_PROTOCOL.VRRP, 'take'),
   jumpIf(IP_PROTOCOL.OSPF, 'take'),
   jumpIf(IP_PROTOCOL.AH, 'take'),
   jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
-  load(BPF.LOAD_HALF_INDEXED, 20),
+  instruction(BPF.LOAD_HALF_INDEXED, 20),
   { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'leave' },
   // Add the IPv4 header length to X.
-  load(BPF.LOAD_BYTE_INDEXED, 14),
-  load(BPF.AND, 0x0f),
-  load(BPF.SHIFT_LEFT, 2),
-  load(BPF.ADD_INDEX, 0),
-  load(BPF.MOVE_TO_INDEX, 0),
-  load(BPF.LOAD_HALF_INDEXED, 16),
+  instruction(BPF.LOAD_BYTE_INDEXED, 14),
+  instruction(BPF.AND, 0x0f),
+  instruction(BPF.SHIFT_LEFT, 2),
+  instruction(BPF.ADD_INDEX, 0),
+  instruction(BPF.MOVE_TO_INDEX, 0),
+  instruction(BPF.LOAD_HALF_INDEXED, 16),
   jumpIf(BFD_PORT, 'take', 'leave'),
   { label: 'ipv6' },
-  load(BPF.LOAD_BYTE_INDEXED, 20),
+  instruction(BPF.LOAD_BYTE_INDEXED, 20),
   jumpIf(IP_PROTOCOL.VRRP, 'take'),
   jumpIf(IP_PROTOCOL.OSPF, 'take'),
   jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
-  load(BPF.LOAD_HALF_INDEXED, 56),
+  instruction(BPF.LOAD_HALF_INDEXED, 56),
   jumpIf(BFD_PORT, 'take', 'leave'),
   { label: 'leave' },
-  load(BPF.RETURN, 0),
+  instruction(BPF.RETURN, 0),
   { label: 'take' },
-  load(BPF.RETURN, SNAP_BYTES),
+  instruction(BPF.RETURN, SNAP_BYTES),
 ];
 
 /** A frame on one interface. */

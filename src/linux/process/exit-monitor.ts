@@ -1,6 +1,6 @@
-import { closeSync, readFileSync } from 'node:fs';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { closeSync } from 'node:fs';
 import { libcUnchecked, libcPidfd } from '../syscall/libc.ts';
+import { readProcFile, splitStatFields } from './process-details.ts';
 import { isAlive, readProcess, type ProcessInfo } from './processes.ts';
 import { decodeWaitStatus, type ProcessExitStatus } from './vfork.ts';
 
@@ -73,8 +73,7 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
 function readZombieStatus({ pid, startTicks }: ProcessInfo): ProcessExitStatus | undefined {
   const now = readProcess(pid);
   if (now?.startTicks !== startTicks || now.state !== 'Z') return undefined;
-  const stat = readOrDefault('', () => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  const status = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[STAT_EXIT_CODE];
+  const status = splitStatFields(readProcFile(pid, 'stat'))[STAT_EXIT_CODE];
   return status === undefined ? undefined : decodeWaitStatus(Number(status));
 }
 

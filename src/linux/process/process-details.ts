@@ -26,11 +26,17 @@ export function isShell(pid: number): boolean {
 }
 
 /**
+ * Splits the content of /proc/<pid>/stat into the fields after the command name, so index 0 is field 3 of proc(5). The
+ * name is in parentheses and may contain any character.
+ */
+export function splitStatFields(stat: string): readonly string[] {
+  return stat === '' ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/**
  * Returns a field of /proc/<pid>/stat by its number in proc(5), which must be 3 or higher. Returns '0' if the process
  * is gone.
  */
 export function readStatField(pid: number, number: number): string {
-  const stat = readProcFile(pid, 'stat');
-  if (stat === '') return '0';
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[number - 3] ?? '0';
+  return splitStatFields(readProcFile(pid, 'stat'))[number - 3] ?? '0';
 }

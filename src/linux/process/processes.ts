@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '../../collections/group-by.ts';
 import { readOrDefault } from '../fs/read-or-default.ts';
+import { readProcFile, splitStatFields } from './process-details.ts';
 
 /** A process from /proc. `startTicks` distinguishes it from a later process with the same pid. */
 export interface ProcessInfo {
@@ -48,14 +49,12 @@ export function listAncestors({ parent }: Pick<ProcessInfo, 'parent'>): readonly
 
 /** Returns undefined if the process does not exist. */
 export function readProcess(pid: number): ProcessInfo | undefined {
-  const stat = readOrDefault(null, () => readFileSync(`/proc/${pid.toString()}/stat`, 'utf8'));
-  if (stat === null) return undefined;
-  // The name is in parentheses and may contain any character. See proc(5).
-  const close = stat.lastIndexOf(')');
-  const fields = stat.slice(close + 2).split(' ');
+  const stat = readProcFile(pid, 'stat');
+  if (stat === '') return undefined;
+  const fields = splitStatFields(stat);
   return {
     pid,
-    command: stat.slice(stat.indexOf('(') + 1, close),
+    command: stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
     state: fields[0] ?? '?',
     parent: Number(fields[1]),
     session: Number(fields[3]),
@@ -65,8 +64,7 @@ export function readProcess(pid: number): ProcessInfo | undefined {
 
 /** Reads /proc/<pid>/cmdline. The result is empty for an exited process or a kernel thread. */
 export function readArgv(pid: number): readonly string[] {
-  const read = (): string => readFileSync(`/proc/${pid.toString()}/cmdline`, 'utf8');
-  const args = readOrDefault('', read).split('\0');
+  const args = readProcFile(pid, 'cmdline').split('\0');
   // Each argument ends with a NUL. The last NUL may be missing if the process has set its own title.
   return args.at(-1) === '' ? args.slice(0, -1) : args;
 }
@@ -82,12 +80,10 @@ const TICK_MS = 10;
 
 /** Returns the CPU time of a process and its descendants, including children that have exited. */
 export function processTreeCpuMs(root: number): number {
-  const ticks = descendants(root, listProcesses()).map(({ pid }) => {
-    const stat = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/stat`, 'utf8'));
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields.slice(11, 15).reduce((sum, field) => sum + Number(field), 0);
-  });
-  return TICK_MS * ticks.reduce((sum, each) => sum + each, 0);
+  const ticks = descendants(root, listProcesses()).flatMap(({ pid }) =>
+    splitStatFields(readProcFile(pid, 'stat')).slice(11, 15),
+  );
+  return TICK_MS * ticks.reduce((sum, field) => sum + Number(field), 0);
 }
 
 /** Returns true if the process or a descendant is running or waiting for a CPU. */
@@ -102,18 +98,15 @@ const SIGKILL_BIT = 1n << 8n;
 
 /** Returns true if the process is exiting or has a pending SIGKILL. */
 export function isExiting({ pid }: Pick<ProcessInfo, 'pid'>): boolean {
-  const read = (name: string): string =>
-    readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/${name}`, 'utf8'));
-  const stat = read('stat');
-  const flags = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[6] ?? PF_EXITING);
+  const flags = Number(splitStatFields(readProcFile(pid, 'stat'))[6] ?? PF_EXITING);
   if ((flags & PF_EXITING) !== 0) return true;
-  const pending = [...read('status').matchAll(/^(?:Sig|Shd)Pnd:\s+([0-9a-f]+)$/gm)];
+  const pending = [...readProcFile(pid, 'status').matchAll(/^(?:Sig|Shd)Pnd:\s+([0-9a-f]+)$/gm)];
   return pending.some(([, signals = '0']) => (BigInt(`0x${signals}`) & SIGKILL_BIT) !== 0n);
 }
 
 /** Returns true if the process has a handler for this signal. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
-  const status = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/status`, 'utf8'));
+  const status = readProcFile(pid, 'status');
   const caught = BigInt(`0x${/^SigCgt:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
   return ((caught >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
@@ -121,8 +114,7 @@ export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
 /** Returns true if the process is stopped by a signal or frozen by cgroup v2 (cgroups(7)). */
 export function isSuspended(pid: number): boolean {
   if (['T', 't'].includes(readProcess(pid)?.state ?? '')) return true;
-  const groups = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/cgroup`, 'utf8'));
-  const group = /^0::(.*)$/mu.exec(groups)?.[1];
+  const group = /^0::(.*)$/mu.exec(readProcFile(pid, 'cgroup'))?.[1];
   if (group === undefined) return false;
   const path = join('/sys/fs/cgroup', group, 'cgroup.events');
   return /^frozen 1$/mu.test(readOrDefault('', () => readFileSync(path, 'utf8')));

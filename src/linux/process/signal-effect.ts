@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { readOrDefault } from '../fs/read-or-default.ts';
+import { readProcFile } from './process-details.ts';
 
 /** How a process reacts to a signal. `takes` means that it uses a handler or a signalfd, so the outcome is unknown. */
 export type SignalEffect = 'ends' | 'ignores' | 'takes';
@@ -12,7 +11,7 @@ export type SignalEffect = 'ends' | 'ignores' | 'takes';
  */
 export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEffect {
   if (name === 'SIGKILL') return 'ends';
-  const status = readOrDefault('', () => readFileSync(`/proc/${pid.toString()}/status`, 'utf8'));
+  const status = readProcFile(pid, 'status');
   const bit = 1n << BigInt(constants.signals[name] - 1);
   const has = (mask: string): boolean => {
     const digits = new RegExp(`^${mask}:\\s*([0-9a-f]+)$`, 'mu').exec(status)?.[1] ?? '0';

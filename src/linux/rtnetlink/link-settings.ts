@@ -9,7 +9,7 @@ import {
   type NetlinkRequest,
 } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { dumpLinks, RTM_LINK } from './link.ts';
+import { dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
 
 /* The settings of a link that survive a move to another network namespace: linux/if_link.h, linux/if_addr.h. */
 
@@ -93,13 +93,4 @@ export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
     });
   const about = 'delete an autojoin address';
   socket.request(joined.map((body) => ({ about, type: RTM.DELADDR, flags: 0, body })));
-}
-
-/** Encodes a struct ifinfomsg. */
-function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
-  const bytes = Buffer.alloc(16);
-  bytes.writeInt32LE(index, 4);
-  bytes.writeUInt32LE(flags, 8);
-  bytes.writeUInt32LE(change, 12);
-  return bytes;
 }

@@ -44,7 +44,7 @@ const IFF_UP = 0x1;
 const IFF_LOWER_UP = 0x10000;
 
 /** Encodes a struct ifinfomsg. */
-function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
+export function interfaceHeader(index: number, flags = 0, change = 0): Buffer {
   const header = Buffer.alloc(16);
   header.writeInt32LE(index, 4);
   header.writeUInt32LE(flags, 8);

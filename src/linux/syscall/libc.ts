@@ -52,8 +52,7 @@ const library = koffi.load('libc.so.6');
 type NativeCall<A extends readonly unknown[]> = (...args: A) => number;
 
 function declareUnchecked<A extends readonly unknown[]>(prototype: string): NativeCall<A> {
-  const raw = library.func(prototype) as NativeCall<A>;
-  return raw;
+  return library.func(prototype) as NativeCall<A>;
 }
 
 function declareChecked<A extends readonly unknown[]>(prototype: string): NativeCall<A> {

@@ -56,18 +56,3 @@ function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle 
     },
   };
 }
-
-/** Groups items by namespace, in order of first appearance. */
-export function groupByNetns<T>(
-  list: Iterable<T>,
-  getNetns: (item: T) => NetnsHandle,
-): ReadonlyMap<NetnsHandle, readonly T[]> {
-  const groups = new Map<NetnsHandle, T[]>();
-  for (const item of list) {
-    const netns = getNetns(item);
-    const group = groups.get(netns) ?? [];
-    group.push(item);
-    groups.set(netns, group);
-  }
-  return groups;
-}

@@ -1,9 +1,10 @@
+import { groupBy } from '../../collections/group-by.ts';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { createVeth, configureWireEnd, type VethEnd } from '../../linux/rtnetlink/link.ts';
 import { nodeRuleset } from '../rules/node-ruleset.ts';
 import { baseRuleset } from '../rules/nft-commands.ts';
-import { groupByNetns, type NetnsHandle } from './netns-handle.ts';
+import type { NetnsHandle } from './netns-handle.ts';
 import { requireInterface, adoptVethPairs } from './adopt-veth-pairs.ts';
 import { FRAME_OVERHEAD_BYTES, maxFrameBytes, installQdiscTree } from '../queue/qdisc-tree.ts';
 import { isDirect, type WireEnd, type WireEndpoint } from './wire.ts';
@@ -54,7 +55,7 @@ export class WireBuilder {
    * attach to.
    */
   #prepareDirect(endpoints: readonly WireEndpoint[]): void {
-    for (const [netns, group] of groupByNetns(endpoints, ({ end }) => end.netns)) {
+    for (const [netns, group] of groupBy(endpoints, ({ end }) => end.netns)) {
       for (const { end } of group) {
         const { index, queueLength } = requireInterface(
           netns.socket,

@@ -69,17 +69,11 @@ export class MeterStats {
     return [...this.#stats.values()]
       .filter(({ fault, at }) => isSelected(fault, at))
       .flatMap((stats) => {
-        const {
-          delay,
-          rate,
-          hasDelay: asksDelay,
-          hasJitter: asksJitter,
-          hasRate: asksRate,
-        } = stats;
+        const { delay, rate, hasDelay, hasJitter, hasRate } = stats;
         return [
-          ...(asksDelay ? [toReport(stats, 'delay', delay.delay())] : []),
-          ...(asksJitter ? [toReport(stats, 'jitter', delay.jitter())] : []),
-          ...(asksRate ? [toReport(stats, 'rate', rate.rate())] : []),
+          ...(hasDelay ? [toReport(stats, 'delay', delay.delay())] : []),
+          ...(hasJitter ? [toReport(stats, 'jitter', delay.jitter())] : []),
+          ...(hasRate ? [toReport(stats, 'rate', rate.rate())] : []),
         ];
       });
   }

@@ -1,6 +1,7 @@
+import { groupBy } from '../../collections/group-by.ts';
 import { readNftCounters } from '../../linux/nftables/counters.ts';
 import { decodeQdisc, dumpQdiscs, getQdisc, type QdiscState } from '../../linux/rtnetlink/qdisc.ts';
-import { groupByNetns, type NetnsHandle } from '../links/netns-handle.ts';
+import type { NetnsHandle } from '../links/netns-handle.ts';
 import { queueLocation } from '../queue/qdisc-tree.ts';
 import { bothEnds, entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
@@ -103,7 +104,7 @@ export class TrafficCounter {
   /** Returns the counts of all entering frames, by device. */
   #frameCounts(): ReadonlyMap<string, number> {
     const ends = [...this.#segments()].map(({ end }) => end);
-    const found = [...groupByNetns(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
+    const found = [...groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
       const names = group.map(({ device }) => `seen_${device}`);
       return [...readNftCounters(netns.filter, netns.rules.table, names)];
     });
@@ -164,7 +165,7 @@ export class TrafficCounter {
       const { netns, deviceIndex } = queueEnd(wires.get(at.link), at.direction);
       return { end, station: netns, place: queueLocation(deviceIndex, qdiscSupport) };
     });
-    for (const [netns, group] of groupByNetns(all, (each) => each.station)) {
+    for (const [netns, group] of groupBy(all, (each) => each.station)) {
       const states =
         netns.node === null
           ? netns.socket.get(

@@ -1,3 +1,4 @@
+import { groupBy } from '../../collections/group-by.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
 import { queuedPackets } from '../../linux/rtnetlink/qdisc.ts';
 import { composeStates } from '../../desired-state/compose.ts';
@@ -16,7 +17,6 @@ import type { FrameInjector } from '../send/frame-injector.ts';
 import type { TimingMeter } from '../meter/meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import { groupByNetns } from '../links/netns-handle.ts';
 import { entryEnd, isDirect, exitEnd, type Wire } from '../links/wire.ts';
 import { assignClassBits, type SteeredState } from '../../desired-state/steering.ts';
 import type {
@@ -264,7 +264,7 @@ function toQueueRequests(
 
 /** Sends each request in the namespace of its qdisc tree. */
 function sendRequests(all: readonly QueueRequest[]): void {
-  for (const [netns, group] of groupByNetns(all, ({ queue }) => queue.netns))
+  for (const [netns, group] of groupBy(all, ({ queue }) => queue.netns))
     netns.socket.request(group.map((each) => each.request));
 }
 

@@ -4,6 +4,7 @@ import {
   type FrameClass,
   type ProtocolClass,
 } from '../../desired-state/desired-effect.ts';
+import { addressBytes } from '../../net/ip-address.ts';
 
 /**
  * Matches frames with two VLAN tags (802.1ad, or 802.1Q twice) by raw offsets. The kernel strips one tag, and the named
@@ -238,26 +239,6 @@ function addressMatch(offsetBytes: number, bytes: number, text: string): string 
   const [address = '', length = String(8 * bytes)] = text.split('/');
   const bits = 8n * BigInt(bytes);
   const mask = ((1n << BigInt(length)) - 1n) << (bits - BigInt(length));
-  const value = addressToBigInt(address) & mask;
+  const value = BigInt(`0x${addressBytes(address).toString('hex')}`) & mask;
   return `${field(offsetBytes, bytes)} & 0x${mask.toString(16)} == 0x${value.toString(16)}`;
-}
-
-function addressToBigInt(address: string): bigint {
-  if (!address.includes(':')) {
-    return address.split('.').reduce((sum, part) => (sum << 8n) | BigInt(part), 0n);
-  }
-  // The last four bytes may be written in IPv4 notation.
-  const text = address.replace(/[\d.]+\.[\d.]+$/u, (ipv4) => {
-    const value = addressToBigInt(ipv4);
-    return `${(value >> 16n).toString(16)}:${(value & 0xffffn).toString(16)}`;
-  });
-  const splitGroups = (part = ''): readonly string[] =>
-    part.split(':').filter((group) => group !== '');
-  const [head, tail] = text.split('::');
-  const [before, after] = [splitGroups(head), splitGroups(tail)];
-  const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
-  return [...before, ...zeros, ...after].reduce(
-    (sum, group) => (sum << 16n) | BigInt(`0x${group}`),
-    0n,
-  );
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../collections/group-by.ts';
 import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
 import { neutralState } from '../../desired-state/direction-state.ts';
 import type { SteeredState } from '../../desired-state/steering.ts';
@@ -10,7 +11,7 @@ import {
   type WireDevicesLookup,
   type HookRules,
 } from './nft-commands.ts';
-import { groupByNetns, type NetnsHandle } from '../links/netns-handle.ts';
+import type { NetnsHandle } from '../links/netns-handle.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 type SteeredStates = ReadonlyMap<string, SteeredState>;
@@ -56,7 +57,7 @@ export class FaultRules {
   }
 
   #createChains(desired: readonly DesiredRules[]): void {
-    for (const [netns, group] of groupByNetns(desired, ({ state }) => this.#getNetns(state))) {
+    for (const [netns, group] of groupBy(desired, ({ state }) => this.#getNetns(state))) {
       // No rule jumps to these chains yet, so they need not be created atomically.
       const parts = group.map((each) => this.#missingChainCommands(each, netns.rules.table));
       netns.nft.runInParts(parts.filter((part) => part !== ''));
@@ -70,7 +71,7 @@ export class FaultRules {
       hooks: hookRules(state, this.#lookUpDevices),
     }));
     this.#createChains(changed);
-    for (const [netns, group] of groupByNetns(changed, ({ state }) => this.#getNetns(state))) {
+    for (const [netns, group] of groupBy(changed, ({ state }) => this.#getNetns(state))) {
       const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switch(each)));
       if (switches.length > 0) netns.switchChains(switches);
     }
