@@ -96,7 +96,7 @@ export class WatchManager {
 
   /** Waits until all signals are known up to `toNs`, so that an outage that began just before is not missed. */
   async waitUntilKnown(toNs: number): Promise<void> {
-    await Promise.all(this.#watches.flatMap((watch) => watch.known?.(toNs) ?? []));
+    await Promise.all(this.#watches.flatMap((watch) => watch.waitUntilKnown?.(toNs) ?? []));
   }
 
   /** Waits in the same way, but only for the probes that provide these signals. */

@@ -76,7 +76,7 @@ export class LanLocator {
    * Returns the interfaces of a node that belong to this VRF, bridge or bond. For `null`, returns those without a
    * master.
    */
-  withMaster(node: string, master: string | null): readonly string[] {
+  listByMaster(node: string, master: string | null): readonly string[] {
     const interfaces = [...(this.#interfaces.get(node) ?? [])];
     return interfaces.filter(([, each]) => each.master === master).map(([name]) => name);
   }

@@ -11,10 +11,10 @@ import type { AddressObservation, LinkObservation } from './observations.ts';
  */
 export function getSessionPairs(
   nodes: readonly string[],
-  areNamed: boolean,
+  areListed: boolean,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  if (!areNamed) return findConnectedPairs(nodes, topology);
+  if (!areListed) return findConnectedPairs(nodes, topology);
   return nodes.flatMap((from) =>
     nodes.filter((to) => to !== from).map((to) => [from, to] as const),
   );
@@ -112,7 +112,7 @@ export class PeerResolver {
     if (name !== '') return [name];
     return vrf === undefined
       ? []
-      : this.#locator.withMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
+      : this.#locator.listByMaster(from, vrf === DEFAULT_VRF_NAME ? null : vrf);
   }
 
   #getLocations(node: string, interfaces: Iterable<string>): readonly LanLocation[] {
@@ -132,7 +132,7 @@ export class PeerResolver {
   }
 
   #isRoutedPort({ node, interface: name }: TopologyEndpoint): boolean {
-    return this.#routers.has(node) && this.#locator.withMaster(node, null).includes(name);
+    return this.#routers.has(node) && this.#locator.listByMaster(node, null).includes(name);
   }
 }
 

@@ -50,7 +50,7 @@ export interface SessionProtocol<Row extends RoutingSession> {
    */
   findPeers(node: string, row: Row): readonly string[];
   /** Returns an ID that is the same at both ends, and differs for other sessions between the two routers. */
-  sharedId(node: string, row: Row, peer: string | undefined): string;
+  getSharedId(node: string, row: Row, peer: string | undefined): string;
   /** Additional signals for each pair, by name. `last` is null if the last drop is unknown. */
   readonly details?: Readonly<
     Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
@@ -138,7 +138,7 @@ export class SessionReducer<Row extends RoutingSession> {
   }
 
   /** @param sinceNs the time since which the table has had this content, or has been unknown */
-  onAnswer(
+  onResponse(
     node: string,
     response: DaemonResponse<readonly Row[]>,
     tNs: number,
@@ -170,7 +170,7 @@ export class SessionReducer<Row extends RoutingSession> {
   }
 
   /** A router that is not observed takes part in the protocol, so the totals are incomplete. */
-  onUnwatched(node: string, tNs: number): void {
+  onUnobserved(node: string, tNs: number): void {
     this.#tally.set(node, null);
     this.#tally.publish(tNs, tNs);
   }
@@ -314,7 +314,7 @@ export class SessionReducer<Row extends RoutingSession> {
   #upIds(node: string, peer: string | undefined, rows: readonly Row[] = []): readonly string[] {
     const rowsById = groupBy(
       rows.filter((row) => this.#isUp(row)),
-      (row) => this.#protocol.sharedId(node, row, peer),
+      (row) => this.#protocol.getSharedId(node, row, peer),
     );
     return [...rowsById].flatMap(([id, each]) => each.map((_, index) => `${id} ${index}`));
   }

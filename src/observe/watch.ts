@@ -43,7 +43,7 @@ export interface Watch {
   /** Returns readable sentences that explain why a signal does not have its healthy value, as far as that is known. */
   explain?(path: string): readonly string[];
   /** Resolves when the watch has all its data for the time before `toNs`. Responses may still be in flight. */
-  known?(toNs: number): Promise<void>;
+  waitUntilKnown?(toNs: number): Promise<void>;
   stop(): Promise<void>;
 }
 

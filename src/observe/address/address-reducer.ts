@@ -92,13 +92,13 @@ export class AddressReducer {
   #publish(changed: NodeAddressState, tNs: number): void {
     changed.hasReported = true;
     const holders = new Set<string>();
-    for (const [node, { withAddress: having, down, hasReported: isSeen }] of this.#nodes) {
-      const names = [...having].filter((name) => !down.has(name));
+    for (const [node, { withAddress, down, hasReported }] of this.#nodes) {
+      const names = [...withAddress].filter((name) => !down.has(name));
       if (names.length > 0) holders.add(node);
       for (const name of names) this.#recordLocation(node, name);
-      if (isSeen) this.#set(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
+      if (hasReported) this.#set(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
     }
-    if (![...this.#nodes.values()].every(({ hasReported: isSeen }) => isSeen)) return;
+    if (![...this.#nodes.values()].every(({ hasReported }) => hasReported)) return;
     const { count, holder } = this.#summarizeHolders([...holders]);
     this.#set(`${this.#id}.holders`, count, tNs);
     this.#set(`${this.#id}.holder`, holder, tNs);

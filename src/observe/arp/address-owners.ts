@@ -6,7 +6,7 @@ export class AddressOwners {
   /** The link states, by endpoint. */
   readonly #links = new Map<string, LinkObservation>();
   /** The endpoints that have the address, keyed by endpoint and prefix. */
-  readonly #nodesWithMac = new Map<string, string>();
+  readonly #endsWithAddress = new Map<string, string>();
   /**
    * The node of every interface that has ever had a MAC address, by address and then by endpoint. Cache entries outlive
    * interfaces.
@@ -28,13 +28,13 @@ export class AddressOwners {
   onAddress({ node, interface: name, address, present }: AddressObservation): void {
     if (!address.startsWith(`${this.#address}/`)) return;
     const end = `${node}:${name}`;
-    if (present) this.#nodesWithMac.set(`${end} ${address}`, end);
-    else this.#nodesWithMac.delete(`${end} ${address}`);
+    if (present) this.#endsWithAddress.set(`${end} ${address}`, end);
+    else this.#endsWithAddress.delete(`${end} ${address}`);
   }
 
   /** Returns the nodes that have the address on an interface that is up and has carrier. */
   holders(): ReadonlySet<string> {
-    const links = [...this.#nodesWithMac.values()].flatMap((end) => this.#links.get(end) ?? []);
+    const links = [...this.#endsWithAddress.values()].flatMap((end) => this.#links.get(end) ?? []);
     return new Set(links.filter(isLinkUp).map(({ node }) => node));
   }
 

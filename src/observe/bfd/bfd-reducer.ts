@@ -56,7 +56,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         isConfigured: false,
         findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
         // Not every daemon reports discriminators, and the interface may be named at only one end.
-        sharedId: (_node, { neighbor }) => getIpFamily(neighbor),
+        getSharedId: (_node, { neighbor }) => getIpFamily(neighbor),
         details: {
           diagnostic: (_up, last) => (last === null ? null : getDiagnostic(last)),
           'detection-time': (up) =>

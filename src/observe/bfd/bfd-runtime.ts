@@ -17,7 +17,7 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
       {
         nodes,
         dialect: bfdd,
-        areNamed: params.nodes !== undefined,
+        areListed: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
         reportUnknown: unknowns.report,

@@ -66,12 +66,12 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
     command: SHOW_SESSIONS,
     up: 'up',
     parse: parseSessions,
-    keyOf: ({ instance, neighbor }) => `${instance} ${neighbor}`,
-    nameOf: ({ neighbor }) => `session with ${neighbor}`,
+    getKey: ({ instance, neighbor }) => `${instance} ${neighbor}`,
+    formatName: ({ neighbor }) => `session with ${neighbor}`,
     createLogParser: () => parseLogLine,
   },
   // BFD runs in a separate thread, and BIRD echoes only the messages of the main thread.
-  unlogged: { why: 'BIRD does not report BFD state changes as they happen', hasFlapped },
+  unlogged: { reason: 'BIRD does not report BFD state changes as they happen', hasFlapped },
   steps: [],
   timers: {
     [SHOW_SESSIONS]: [

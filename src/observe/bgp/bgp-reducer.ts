@@ -77,7 +77,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
         isConfigured: true,
         findPeers: (node, { neighbor }) => peers.findCandidates(node, neighbor),
         // BIRD reports the addresses of a connection, but not its ports.
-        sharedId: (_node, { connection }, peer = '') =>
+        getSharedId: (_node, { connection }, peer = '') =>
           birdNodes.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
         details: {
           reason: (_up, last) => (last === null ? null : getDownReason(last)),

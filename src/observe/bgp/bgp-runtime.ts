@@ -23,9 +23,9 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const reducer = new BgpReducer(context.id, params, topology, context.set, unknowns.report);
   context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getRouterNodes(params.nodes, topology);
-  const areNamed = params.nodes !== undefined;
+  const areListed = params.nodes !== undefined;
   const sessions = subscribeToRouters(
-    { nodes, areNamed, dialect: bgpd, pollNs, reducer, reportUnknown: unknowns.report },
+    { nodes, areListed, dialect: bgpd, pollNs, reducer, reportUnknown: unknowns.report },
     context,
   );
   const routes =
@@ -36,7 +36,7 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
             nodes,
             pollNs,
             open: (node) => openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
-            reducer: { onAnswer: reducer.onRoute.bind(reducer) },
+            reducer: { onResponse: reducer.onRoute.bind(reducer) },
           },
           context,
         );

@@ -125,8 +125,8 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     command: SHOW_PROTOCOLS,
     up: 'established',
     parse: parseSessions,
-    keyOf: ({ name }) => name,
-    nameOf: ({ name, neighbor }) => `session with ${neighbor.address ?? name}`,
+    getKey: ({ name }) => name,
+    formatName: ({ name, neighbor }) => `session with ${neighbor.address ?? name}`,
     createLogParser,
     hasStayedUp: (row, before) => isSameSinceTime(row.since, before.since),
     usesWallClock: true,
@@ -137,12 +137,12 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     {
       stage: 'flooded',
       line: /^(\S+): Got UPDATE/,
-      what: ([, name = '']) => `UPDATE received on ${name}`,
+      describe: ([, name = '']) => `UPDATE received on ${name}`,
     },
     {
       stage: 'computed',
       line: /^\S+ > \w+ \[(best|replaced|sole)\] (\S+)/,
-      what: ([, outcome, prefix = '']) =>
+      describe: ([, outcome, prefix = '']) =>
         `${outcome === 'sole' ? 'no' : 'a new best'} path to ${prefix}`,
     },
   ],

@@ -184,9 +184,9 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
     command: SHOW_NEIGHBORS,
     up: 'established',
     parse: parseBgpSessions,
-    keyOf: ({ host }) => host,
-    idOf: ({ name }) => name,
-    nameOf: ({ host }) => `session with ${host}`,
+    getKey: ({ host }) => host,
+    getId: ({ name }) => name,
+    formatName: ({ host }) => `session with ${host}`,
     createLogParser,
     applyChange,
     mergeLogDetails,
@@ -197,18 +197,18 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
     {
       stage: 'flooded',
       line: /^([^\s(]+)\S* rcvd UPDATE /,
-      what: ([, peer = '']) => `UPDATE received from ${peer}`,
+      describe: ([, peer = '']) => `UPDATE received from ${peer}`,
     },
     {
       stage: 'computed',
       line: /^Tx route (add|delete) .*? (\S+\/\d+)/,
-      what: ([, action, prefix = '']) =>
+      describe: ([, action, prefix = '']) =>
         `${action === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
     },
     {
       stage: 'computed',
       line: /^Tx (?:ADD|DEL) (?:MACIP|Remote VTEP)/,
-      what: () => 'an EVPN path changed',
+      describe: () => 'an EVPN path changed',
     },
   ],
   timers: {

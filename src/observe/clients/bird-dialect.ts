@@ -25,7 +25,7 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   readonly table: TableDialect<Row>;
   /** Set if the protocol does not log every state change. */
   readonly unlogged?: {
-    readonly why: string;
+    readonly reason: string;
     /** Returns whether a neighbor went down and came back between two responses. */
     hasFlapped(before: string, after: string): boolean;
   };
@@ -35,7 +35,7 @@ export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
    * Looks in the last table response of another protocol for neighbors of this protocol that chaos cannot observe.
    * Returns the reason if it finds any.
    */
-  hiddenIn?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
+  findUnobserved?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
   readonly tick?: BirdTickRule;
   /** Returns the additional debug flags that are needed to log steps. */
   stepDebugs?(instances: readonly BirdInstance[]): readonly string[];

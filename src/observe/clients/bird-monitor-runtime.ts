@@ -45,7 +45,7 @@ export class BirdMonitor {
   readonly #protocols: readonly BirdProtocolMonitor[];
   #connection: BirdConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
+  #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
   #isDue = false;
   #alarm: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
@@ -61,7 +61,7 @@ export class BirdMonitor {
     const pending = this.#pendingQuery;
     if (pending !== undefined && ++pending.polls === TIMEOUT_POLLS) {
       for (const { table, tick } of this.#protocols) {
-        table.onSilence(pending.askedNs);
+        table.onSilence(pending.queriedNs);
         tick?.search(this.#context.now());
       }
     }
@@ -89,7 +89,7 @@ export class BirdMonitor {
     clearTimeout(this.#alarm?.timer);
     const pending = this.#pendingQuery;
     for (const { table } of this.#protocols) {
-      if (pending !== undefined && pending.polls > 0) table.onSilence(pending.askedNs);
+      if (pending !== undefined && pending.polls > 0) table.onSilence(pending.queriedNs);
       else table.flush();
     }
   }
@@ -183,7 +183,7 @@ export class BirdMonitor {
     }
     for (const protocol of this.#protocols) {
       const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
-      const hidden = protocol.dialect.hiddenIn?.(
+      const hidden = protocol.dialect.findUnobserved?.(
         (name) =>
           this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
       );
@@ -204,7 +204,7 @@ export class BirdMonitor {
     let hasNew = false;
     for (const protocol of this.#protocols) {
       const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
-      const flags = protocol.flagsFor(protocolInstances);
+      const flags = protocol.formatDebugFlags(protocolInstances);
       for (const { name } of protocolInstances) {
         if (connection.flags.get(name) === flags) continue;
         hasNew = true;
@@ -234,7 +234,7 @@ export class BirdMonitor {
   }
 
   async #send(connection: BirdConnection, command: string): Promise<BirdReply> {
-    this.#pendingQuery = { askedNs: this.#context.now(), polls: 0 };
+    this.#pendingQuery = { queriedNs: this.#context.now(), polls: 0 };
     const reply = await connection.control.query(command);
     this.#pendingQuery = undefined;
     if (reply === null || this.#connection !== connection) throw new DaemonDisconnectedError();

@@ -25,7 +25,7 @@ export class BirdProtocolMonitor {
   readonly #timers: RoutingTimerReader;
   #wantsSteps = false;
   #areTimersDue = false;
-  #last = { answer: '', askedNs: 0 };
+  #last = { response: '', queriedNs: 0 };
 
   constructor(node: string, dialect: BirdDialect, context: DaemonMonitorContext) {
     this.dialect = dialect;
@@ -47,7 +47,7 @@ export class BirdProtocolMonitor {
   }
 
   /** Returns the argument for the `debug` command, such as '{ states, events }'. */
-  flagsFor(instances: readonly BirdInstance[]): string {
+  formatDebugFlags(instances: readonly BirdInstance[]): string {
     const stepFlags = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
     return `{ ${[...this.dialect.table.debugs, ...(stepFlags ?? [])].join(', ')} }`;
   }
@@ -61,7 +61,7 @@ export class BirdProtocolMonitor {
   onConnected(noLogReason: string | undefined): void {
     this.table.isLogged = noLogReason === undefined && this.dialect.unlogged === undefined;
     if (noLogReason !== undefined) this.#context.onUnlogged(this.dialect.protocol, noLogReason);
-    this.#last = { answer: '', askedNs: 0 };
+    this.#last = { response: '', queriedNs: 0 };
     this.onConfigured();
   }
 
@@ -83,25 +83,27 @@ export class BirdProtocolMonitor {
    * @param incompleteReason why the table is incomplete, or undefined if it is complete
    */
   async update(
-    askedNs: number,
+    queriedNs: number,
     query: QueryInstances,
     incompleteReason: string | undefined,
   ): Promise<void> {
     const { protocol, table, unlogged, countdown } = this.dialect;
-    const answer = await query(table.command);
+    const response = await query(table.command);
     const nowNs = this.#context.now();
     this.deadlineNs =
-      nowNs + (countdown && answer ? getMinRemainingNs(answer, countdown) : Infinity);
-    if (answer === null) return this.table.onSilence(askedNs);
-    this.lastResponse = answer;
-    if (incompleteReason !== undefined) return this.table.onUnsupported(incompleteReason, askedNs);
-    if (unlogged !== undefined && answer !== '') {
-      this.#context.onUnlogged(protocol, unlogged.why);
-      if (unlogged.hasFlapped(this.#last.answer, answer)) this.table.onSilence(this.#last.askedNs);
-      this.#last = { answer, askedNs };
+      nowNs + (countdown && response ? getMinRemainingNs(response, countdown) : Infinity);
+    if (response === null) return this.table.onSilence(queriedNs);
+    this.lastResponse = response;
+    if (incompleteReason !== undefined)
+      return this.table.onUnsupported(incompleteReason, queriedNs);
+    if (unlogged !== undefined && response !== '') {
+      this.#context.onUnlogged(protocol, unlogged.reason);
+      if (unlogged.hasFlapped(this.#last.response, response))
+        this.table.onSilence(this.#last.queriedNs);
+      this.#last = { response, queriedNs };
     }
     if (table.usesWallClock === true) this.table.isSkewed ||= this.#context.isSkewed();
-    this.table.onResponse(answer, nowNs);
+    this.table.onResponse(response, nowNs);
     if (this.#wantsSteps && this.#areTimersDue) await this.#emitTimers(query);
   }
 
@@ -118,7 +120,7 @@ export class BirdProtocolMonitor {
 }
 
 /** Returns the time until the first timer has expired. It adds a margin because BIRD rounds down to milliseconds. */
-function getMinRemainingNs(answer: string, countdown: RegExp): number {
-  const seconds = [...answer.matchAll(countdown)].map(([, remaining]) => Number(remaining));
+function getMinRemainingNs(response: string, countdown: RegExp): number {
+  const seconds = [...response.matchAll(countdown)].map(([, remaining]) => Number(remaining));
   return Math.min(...seconds) * NS_PER_SECOND + 2 * NS_PER_MILLISECOND;
 }

@@ -1,9 +1,9 @@
 /** The log patterns of a protocol that does its work in a tick once per second. */
 export interface BirdTickRule {
   /** Matches a message that schedules work for one of the next ticks. */
-  readonly awaited: RegExp;
+  readonly scheduleLine: RegExp;
   /** Matches a message that is logged during a tick. */
-  readonly ticked: RegExp;
+  readonly tickLine: RegExp;
 }
 
 const TICK_NS = 1e9;
@@ -36,8 +36,8 @@ export class BirdTickFinder {
   }
 
   onMessage(message: string, tNs: number): void {
-    const isTick = this.#rule.ticked.test(message);
-    if (!isTick && !this.#rule.awaited.test(message)) return;
+    const isTick = this.#rule.tickLine.test(message);
+    if (!isTick && !this.#rule.scheduleLine.test(message)) return;
     if (tNs > this.#untilNs) this.search(tNs);
     if (isTick && tNs - this.#searchedFromNs > BATCH_NS) this.#caughtNs ??= tNs;
     this.#untilNs = tNs + (this.#caughtNs === undefined ? SEARCH_NS : FOLLOW_NS);

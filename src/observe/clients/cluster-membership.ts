@@ -9,7 +9,7 @@ export interface ClusterMembership {
    * Identifiers that are unique to the cluster, such as member names or a cluster ID. Nodes that share one are in the
    * same cluster. Empty if the cluster is unknown.
    */
-  readonly marks: readonly string[];
+  readonly clusterKeys: readonly string[];
   /** The node's member ID, which is unique within its cluster. */
   readonly self?: string | undefined;
 }
@@ -21,13 +21,15 @@ export interface ClusterMembership {
  */
 export function validateSingleCluster(
   nodes: readonly TopologyNode[],
-  getMembership: (node: TopologyNode) => Omit<ClusterMembership, 'node'> = () => ({ marks: [] }),
+  getMembership: (node: TopologyNode) => Omit<ClusterMembership, 'node'> = () => ({
+    clusterKeys: [],
+  }),
 ): ParamRejection | undefined {
   const daemons = [...new Set(nodes.map(({ mappedImage }) => mappedImage))];
   const clusters = daemons.flatMap((daemon) => {
     const daemonNodes = nodes.filter(({ mappedImage }) => mappedImage === daemon);
     const members = daemonNodes.map((node) => ({ node: node.name, ...getMembership(node) }));
-    const unassigned = members.filter(({ marks }) => marks.length === 0);
+    const unassigned = members.filter(({ clusterKeys }) => clusterKeys.length === 0);
     const [first = [], ...others] = groupByCluster(members);
     return [[...first, ...unassigned], ...others].map((each) => ({ daemon, members: each }));
   });
@@ -69,7 +71,7 @@ function describeDuplicateMember(members: readonly ClusterMembership[]): string 
 function groupByCluster(
   members: readonly ClusterMembership[],
 ): readonly (readonly ClusterMembership[])[] {
-  return groupBySharedKeys(members, ({ marks }) => marks);
+  return groupBySharedKeys(members, ({ clusterKeys }) => clusterKeys);
 }
 
 function formatNames(members: readonly ClusterMembership[]): string {

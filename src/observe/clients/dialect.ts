@@ -22,11 +22,11 @@ export interface TableDialect<Row extends NeighborRow> {
    */
   parse(text: string): readonly Row[] | undefined;
   /** Returns the key by which the log identifies the row. */
-  keyOf(row: Row): string;
+  getKey(row: Row): string;
   /** Distinguishes rows that have the same key in the log, such as one address in two VRFs. Defaults to the key. */
-  idOf?(row: Row): string;
+  getId?(row: Row): string;
   /** Returns a readable name, such as 'neighbor 10.0.0.2 on eth1'. */
-  nameOf(row: Row): string;
+  formatName(row: Row): string;
   /** Creates a parser for the lines of one log. It must get the lines in order. */
   createLogParser(): (line: string, tNs: number) => NeighborStateChange<Row> | undefined;
   /** Completes `row`, which already has the new state, for daemons whose log lines contain more than the state. */
@@ -57,7 +57,7 @@ export interface NeighborStateChange<Row extends NeighborRow> {
 export interface RoutingStepRule {
   readonly stage: RoutingStage;
   readonly line: RegExp;
-  what(match: RegExpExecArray): string;
+  describe(match: RegExpExecArray): string;
   /** Returns the step's duration, for a line that is logged when the step ends. */
   tookNs?(match: RegExpExecArray): number;
 }

@@ -40,7 +40,7 @@ export class FlapDetector<Row extends NeighborRow> {
 
   /** Returns the rows that are up, by key. Rows that share a key are ambiguous and are skipped. */
   #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
-    const byKey = groupBy(rows, (row) => this.#dialect.keyOf(row));
+    const byKey = groupBy(rows, (row) => this.#dialect.getKey(row));
     return new Map(
       [...byKey].flatMap(([key, [row, duplicate]]) =>
         row?.state === this.#dialect.up && !duplicate ? [[key, row] as const] : [],

@@ -12,13 +12,13 @@ export interface FrrLogLine {
 }
 
 /** Offsets in struct zlog_live_hdr (FRR's lib/zlog_live.h). The header starts with the timestamp. */
-const HEADER = { length: 12, lost: 32, prefixLength: 48, leastBytes: 72 } as const;
+const HEADER = { length: 12, lost: 32, prefixLength: 48, minBytes: 72 } as const;
 const MAX_PAUSE_MS = 256;
 /** The commands that open the log get a response of at most one line. */
 const MAX_CHUNKS = 64;
 
 export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLogLine | undefined {
-  if (packet.length < HEADER.leastBytes) return undefined;
+  if (packet.length < HEADER.minBytes) return undefined;
   const start = packet.readUInt32LE(HEADER.length) + packet.readUInt32LE(HEADER.prefixLength);
   return {
     tNs: stamps.toLabNs(packet, 0),

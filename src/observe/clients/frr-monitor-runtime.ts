@@ -46,7 +46,7 @@ export class FrrMonitor {
   readonly #timers: RoutingTimerReader;
   #connection: FrrConnection | undefined;
   #queryLoop: Promise<void> | undefined;
-  #pendingQuery: { readonly askedNs: number; polls: number } | undefined;
+  #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
   /**
    * Whether the daemon has ever responded. If so, a missing socket means that it is down, not that it listens
    * elsewhere.
@@ -85,7 +85,7 @@ export class FrrMonitor {
    */
   poll(sockets: NodeSockets): void {
     if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
-      this.#table?.onSilence(this.#pendingQuery.askedNs);
+      this.#table?.onSilence(this.#pendingQuery.queriedNs);
     }
     const isAbsent =
       this.#connection === undefined && !sockets.vtyFiles().includes(`${this.#dialect.daemon}.vty`);
@@ -130,7 +130,7 @@ export class FrrMonitor {
   stop(): void {
     this.#disconnect();
     const pending = this.#pendingQuery;
-    if (pending !== undefined && pending.polls > 0) this.#table?.onSilence(pending.askedNs);
+    if (pending !== undefined && pending.polls > 0) this.#table?.onSilence(pending.queriedNs);
     else this.#table?.flush();
   }
 
@@ -262,7 +262,7 @@ export class FrrMonitor {
   }
 
   async #trackPending<T>(response: Promise<T>): Promise<T> {
-    this.#pendingQuery = { askedNs: this.#context.now(), polls: 0 };
+    this.#pendingQuery = { queriedNs: this.#context.now(), polls: 0 };
     const value = await response;
     this.#pendingQuery = undefined;
     return value;

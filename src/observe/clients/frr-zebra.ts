@@ -9,7 +9,7 @@ export const zebraDialect: FrrDialect = {
     {
       stage: 'in-zebra',
       line: /^zebra message\[ZEBRA_(ROUTE|REMOTE_MACIP|REMOTE_VTEP)_(ADD|DEL)/,
-      what: ([, objectType, action]) =>
+      describe: ([, objectType, action]) =>
         `${objectType === 'ROUTE' ? 'a route' : 'an EVPN route'} was ${action === 'ADD' ? 'sent to' : 'withdrawn from'} zebra`,
     },
   ],

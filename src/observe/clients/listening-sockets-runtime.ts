@@ -51,8 +51,8 @@ export function findRedisAddress(
   mode: 'server' | 'sentinel',
 ): SocketEndpoints | null {
   for (const { pid } of processesInNetns(node.netnsFd)) {
-    const path = parseRedisAddress(readArgv(pid).join(' '), mode);
-    if (path !== null) return path;
+    const address = parseRedisAddress(readArgv(pid).join(' '), mode);
+    if (address !== null) return address;
   }
   return null;
 }

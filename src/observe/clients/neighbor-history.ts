@@ -209,7 +209,7 @@ export class NeighborHistory<Row extends NeighborRow> {
   #replay(changes: readonly TimedNeighborChange<Row>[], response: readonly Row[]): void {
     if (!this.#isKnown) return;
     for (const change of changes) {
-      const matchesKey = (row: Row): boolean => this.#dialect.keyOf(row) === change.key;
+      const matchesKey = (row: Row): boolean => this.#dialect.getKey(row) === change.key;
       const [before, ...duplicatesBefore] = this.#rows.filter(matchesKey);
       const [after, ...duplicatesAfter] = response.filter(matchesKey);
       const details = after ?? before;
@@ -218,7 +218,7 @@ export class NeighborHistory<Row extends NeighborRow> {
         continue;
       }
       if (this.#skipsAChange(change, before)) return this.#onUnexplained();
-      if (this.#involvesUpState(change)) this.#flapDetector.onChange(this.#dialect.keyOf(details));
+      if (this.#involvesUpState(change)) this.#flapDetector.onChange(this.#dialect.getKey(details));
       const rows = this.#rows.filter((row) => row !== before);
       if (change.to !== 'none') {
         const row = { ...details, state: change.to, reason: change.reason };
@@ -231,9 +231,9 @@ export class NeighborHistory<Row extends NeighborRow> {
 
   #mergeLogDetails(response: readonly Row[]): readonly Row[] {
     if (!this.#isKnown || !this.isLogged) return response;
-    const known = groupBy(this.#rows, (row) => this.#dialect.keyOf(row));
+    const known = groupBy(this.#rows, (row) => this.#dialect.getKey(row));
     return response.map((row) => {
-      const [before, duplicate] = known.get(this.#dialect.keyOf(row)) ?? [];
+      const [before, duplicate] = known.get(this.#dialect.getKey(row)) ?? [];
       return before && !duplicate ? (this.#dialect.mergeLogDetails?.(row, before) ?? row) : row;
     });
   }
@@ -241,7 +241,7 @@ export class NeighborHistory<Row extends NeighborRow> {
   #detect(rows: readonly Row[], { tNs, reason }: TimedNeighborChange<Row>): void {
     const [before, after] = [this.#upRows(this.#rows), this.#upRows(rows)];
     const notify = (row: Row, description: string): void => {
-      this.#listener.onDetected(`${this.#dialect.nameOf(row)} ${description}`, tNs);
+      this.#listener.onDetected(`${this.#dialect.formatName(row)} ${description}`, tNs);
     };
     const downMessage = reason === undefined ? 'went down' : `went down: ${reason}`;
     for (const [key, row] of before) if (!after.has(key)) notify(row, downMessage);
@@ -254,7 +254,7 @@ export class NeighborHistory<Row extends NeighborRow> {
 
   #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
     const up = rows.filter(({ state }) => state === this.#dialect.up);
-    return new Map(up.map((row) => [this.#dialect.idOf?.(row) ?? this.#dialect.keyOf(row), row]));
+    return new Map(up.map((row) => [this.#dialect.getId?.(row) ?? this.#dialect.getKey(row), row]));
   }
 
   #hasSameUp(response: readonly Row[]): boolean {

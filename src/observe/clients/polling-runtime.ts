@@ -6,16 +6,16 @@ import type { Watch, WatchContext } from '../watch.ts';
 /** Turns daemon responses into signals. */
 export interface ResponseReducer<T> {
   /** For a daemon that did not respond, `sinceNs` is the time of the query. Its last response was before that time. */
-  onAnswer(node: string, response: DaemonResponse<T>, tNs: number, sinceNs: number): void;
+  onResponse(node: string, response: DaemonResponse<T>, tNs: number, sinceNs: number): void;
   /**
    * Called when all daemons have responded, because responses from different polls are not consistent with each other.
    * `sinceNs` is the time of the queries. Without this method, each daemon is polled independently of the others.
    */
   onRound?(tNs: number, sinceNs: number): void;
   /** Set if the polled daemons do not belong together. It explains why the totals are unknown. */
-  readonly several?: string | undefined;
+  readonly groupingProblem?: string | undefined;
   /** False while the group of some daemons is still unknown. */
-  readonly arePlaced?: boolean;
+  readonly isGroupingKnown?: boolean;
 }
 
 export interface PollingOptions<T> {
@@ -43,13 +43,14 @@ export function startPolling<T>(
   let queriedNs = linkNamespace.now();
   const endRound = (tNs: number): void => {
     reducer.onRound?.(tNs, queriedNs);
-    if (reducer.several === undefined || reducer.arePlaced === false || hasWarned) return;
+    if (reducer.groupingProblem === undefined || reducer.isGroupingKnown === false || hasWarned)
+      return;
     hasWarned = true;
-    context.emit(tNs, { type: 'notice', message: `${id}: ${reducer.several}` });
+    context.emit(tNs, { type: 'notice', message: `${id}: ${reducer.groupingProblem}` });
   };
   const deliver = (daemon: PolledDaemon<T>, response: DaemonResponse<T>): void => {
     const nowNs = linkNamespace.now();
-    reducer.onAnswer(daemon.node, response, nowNs, response === null ? daemon.queriedNs : nowNs);
+    reducer.onResponse(daemon.node, response, nowNs, response === null ? daemon.queriedNs : nowNs);
     if (pending.delete(daemon) && pending.size === 0) endRound(nowNs);
   };
   const pollDaemon = async (daemon: PolledDaemon<T>): Promise<void> => {
@@ -63,7 +64,7 @@ export function startPolling<T>(
     for (const daemon of daemons) if (daemon.checkTimeout()) deliver(daemon, null);
     if (pending.size > 0) return;
     queriedNs = linkNamespace.now();
-    const idle = daemons.filter(({ isPending: isAsked }) => !isAsked);
+    const idle = daemons.filter(({ isPending }) => !isPending);
     // A round does not wait for a daemon that failed to respond last time.
     const isRound = reducer.onRound !== undefined;
     for (const daemon of idle) if (isRound && daemon.isKnown) pending.add(daemon);
@@ -73,7 +74,7 @@ export function startPolling<T>(
   });
   return {
     explain() {
-      if (reducer.several !== undefined) return [reducer.several];
+      if (reducer.groupingProblem !== undefined) return [reducer.groupingProblem];
       const silent = daemons.filter(
         ({ isKnown, unsupported }) => !isKnown && unsupported === undefined,
       );
@@ -83,7 +84,7 @@ export function startPolling<T>(
       isStopped = true;
       const nowNs = linkNamespace.now();
       const late = daemons.filter(({ isLate }) => isLate);
-      for (const daemon of late) reducer.onAnswer(daemon.node, null, nowNs, daemon.queriedNs);
+      for (const daemon of late) reducer.onResponse(daemon.node, null, nowNs, daemon.queriedNs);
       if (late.length > 0) endRound(nowNs);
       for (const daemon of daemons) daemon.close();
       return Promise.resolve();

@@ -16,7 +16,7 @@ const LOCALHOST = toSocketAddress('127.0.0.1');
 /** Queries a Redis server or sentinel over one connection. */
 export class RedisSession<T extends object> extends ReconnectingSession<T> {
   readonly #mode: RedisMode;
-  #path: SocketEndpoints;
+  #address: SocketEndpoints;
   readonly #runQuery: (client: Redis) => Promise<T | null>;
   #client: Redis | null = null;
   #socket: Socket | null = null;
@@ -25,7 +25,7 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
   constructor(node: StartedNode, mode: RedisMode, query: (client: Redis) => Promise<T | null>) {
     super(node);
     this.#mode = mode;
-    this.#path = { target: LOCALHOST, port: PORTS[mode] };
+    this.#address = { target: LOCALHOST, port: PORTS[mode] };
     this.#runQuery = query;
   }
 
@@ -46,9 +46,9 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
 
   /** Looks up the daemon's listen address and uses it from now on. Returns true if it has changed. */
   #updateAddress(): boolean {
-    const path = findRedisAddress(this.node, this.#mode) ?? this.#path;
-    const hasChanged = !isDeepStrictEqual(path, this.#path);
-    this.#path = path;
+    const address = findRedisAddress(this.node, this.#mode) ?? this.#address;
+    const hasChanged = !isDeepStrictEqual(address, this.#address);
+    this.#address = address;
     return hasChanged;
   }
 
@@ -61,7 +61,7 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
   #open(): Redis {
     this.#socketError = undefined;
     const connect = (): Socket => {
-      const socket = connectTcpFrom(this.node, this.#path);
+      const socket = connectTcpFrom(this.node, this.#address);
       socket.once('error', (error) => {
         this.#socketError = error;
       });

@@ -29,13 +29,13 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Called when changes may be missed until the node's next table. */
   onGap?(node: string): void;
   /** Called for a node that runs the protocol but is not observed. */
-  onUnwatched(node: string, tNs: number): void;
+  onUnobserved(node: string, tNs: number): void;
 }
 
 export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
   /** False if `nodes` is meant to include every router in the lab. */
-  readonly areNamed: boolean;
+  readonly areListed: boolean;
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
   /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
@@ -63,7 +63,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
 ): Watch {
   const { nodes, dialect } = subscription;
   const listener = { ...subscription, protocol: dialect.protocol, context, isWarned: false };
-  if (!subscription.areNamed)
+  if (!subscription.areListed)
     context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
   for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
@@ -85,7 +85,7 @@ function reportUnobservedRouters<Row extends NeighborRow>(
       ? undefined
       : findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
     if (speaker === undefined) continue;
-    reducer.onUnwatched(name, linkNamespace.now());
+    reducer.onUnobserved(name, linkNamespace.now());
     reportUnknown(
       `unwatched ${name}`,
       `${name} runs ${speaker} but is not observed. Bind its configuration, or list the other routers in \`nodes\``,
@@ -292,7 +292,7 @@ class RouterClient {
       for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
         if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
         if (isGap) listener.reducer.onGap?.(source.node);
-        listener.reducer.onAnswer(source.node, table, nowNs, sinceNs);
+        listener.reducer.onResponse(source.node, table, nowNs, sinceNs);
       }
     }
   }

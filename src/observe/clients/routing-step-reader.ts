@@ -26,7 +26,7 @@ export class RoutingStepReader {
       this.#bursts.set(rule.stage, { firstNs: tNs, lastNs: tNs });
       return {
         stage: rule.stage,
-        what: rule.what(match),
+        what: rule.describe(match),
         since: tNs - (rule.tookNs?.(match) ?? 0),
       };
     }

@@ -75,10 +75,10 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
       tables.onReport(report);
       if (report.type === 'address') reducer.onAddress(report);
     },
-    known(toNs) {
+    waitUntilKnown(toNs) {
       publishInvalidCounts();
       readTaps();
-      return tables.known(toNs);
+      return tables.waitUntilKnown(toNs);
     },
     explain: () => unknowns.all,
     stop() {

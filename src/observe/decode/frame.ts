@@ -65,7 +65,7 @@ export type FrameBody =
       readonly source: string;
       readonly neighbors: readonly string[];
       /** The parameters that a neighbor must match, from a hello or the first database description. */
-      readonly demands?: OspfAdjacencyParams;
+      readonly adjacencyParams?: OspfAdjacencyParams;
     }
   | {
       readonly protocol: 'arp';

@@ -55,22 +55,24 @@ interface OspfPacketLayout {
 function readAdjacencyParams(
   bytes: Uint8Array,
   { version, packetType, headerBytes: offset, end }: OspfPacketLayout,
-): Pick<OspfBody, 'demands'> {
+): Pick<OspfBody, 'adjacencyParams'> {
   if (packetType === 'database-description' && end >= offset + 8) {
-    return { demands: { MTU: String(readUint16Be(bytes, version === 2 ? offset : offset + 4)) } };
+    return {
+      adjacencyParams: { MTU: String(readUint16Be(bytes, version === 2 ? offset : offset + 4)) },
+    };
   }
   if (packetType !== 'hello') return {};
   const interval = (seconds: number): string => `${String(seconds)} s`;
   if (version === 3) {
     return {
-      demands: {
+      adjacencyParams: {
         'hello interval': interval(readUint16Be(bytes, offset + 8)),
         'dead interval': interval(readUint16Be(bytes, offset + 10)),
       },
     };
   }
   return {
-    demands: {
+    adjacencyParams: {
       'network mask': readIpv4Address(bytes, offset),
       'hello interval': interval(readUint16Be(bytes, offset + 4)),
       'dead interval': interval(

@@ -102,8 +102,8 @@ export const isisd: FrrDialect<IsisAdjacency> = {
     command: 'show isis vrf all neighbor detail',
     up: 'up',
     parse: parseIsisAdjacencies,
-    keyOf: ({ name }) => name,
-    nameOf: (row) =>
+    getKey: ({ name }) => name,
+    formatName: (row) =>
       `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
     createLogParser: () => parseLogLine,
     hasStayedUp: hasMinUptime,
@@ -115,12 +115,12 @@ export const isisd: FrrDialect<IsisAdjacency> = {
     {
       stage: 'flooded',
       line: /^ISIS-SPF \(.*\) L(\d) SPF schedule called.* Caller: lsp_/,
-      what: ([, level = '']) => `a level-${level} LSP changed`,
+      describe: ([, level = '']) => `a level-${level} LSP changed`,
     },
     {
       stage: 'computed',
       line: /^ISIS-SPF \(.*\) L(\d) SPF needed/,
-      what: ([, level = '']) => `level-${level} SPF ran`,
+      describe: ([, level = '']) => `level-${level} SPF ran`,
     },
   ],
   timers: {

@@ -49,7 +49,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
           // On a tunnel, only the host name identifies the neighbor.
           return found.length === 0 && lan === undefined ? [system] : found;
         },
-        sharedId(node, row) {
+        getSharedId(node, row) {
           const [location = ''] = locator.locateInterface(node, row.interface);
           return `${stripVlanTags(location)} ${row.lan?.level ?? ''}`;
         },

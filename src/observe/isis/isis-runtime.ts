@@ -17,7 +17,7 @@ export const startIsis: StartWatch<IsisParams> = (params, context) => {
       {
         nodes,
         dialect: isisd,
-        areNamed: params.nodes !== undefined,
+        areListed: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
         reportUnknown: unknowns.report,

@@ -89,23 +89,28 @@ export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor>
       command: 'show ospf neighbors',
       up: 'full',
       parse: (response) => parseNeighbors(response, version),
-      keyOf: (row) => `${row.instance} ${row.routerId} ${row.interface}`,
-      nameOf: (row) => `neighbor ${row.routerId} on ${row.interface}`,
+      getKey: (row) => `${row.instance} ${row.routerId} ${row.interface}`,
+      formatName: (row) => `neighbor ${row.routerId} on ${row.interface}`,
       createLogParser,
     },
-    hiddenIn: (getResponse) => (version === 3 ? findIpv4OverV3(getResponse('ospf')) : undefined),
+    findUnobserved: (getResponse) =>
+      version === 3 ? findIpv4OverV3(getResponse('ospf')) : undefined,
     countdown: /(?<!Down)\/\w+\s+([\d.]+)\t/g,
     tick: {
-      awaited: /: Scheduling routing table| changed state from /,
-      ticked: /: (?:Updating \w+ state|Starting routing table calculation)/,
+      scheduleLine: /: Scheduling routing table| changed state from /,
+      tickLine: /: (?:Updating \w+ state|Starting routing table calculation)/,
     },
     steps: [
       {
         stage: 'flooded',
         line: /: (?:Installing|Originating|Flushing) LSA: .* Rt: ([\d.]+)/,
-        what: ([, router = '']) => `an LSA of ${router} changed`,
+        describe: ([, router = '']) => `an LSA of ${router} changed`,
       },
-      { stage: 'computed', line: /: Starting routing table calculation$/, what: () => 'SPF ran' },
+      {
+        stage: 'computed',
+        line: /: Starting routing table calculation$/,
+        describe: () => 'SPF ran',
+      },
     ],
     timers: {
       'show ospf interface': [

@@ -62,8 +62,8 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     command: 'show ip ospf vrf all neighbor json',
     up: 'full',
     parse: parseOspfNeighbors,
-    keyOf: (row) => `${row.interface}:${row.localAddress}:${row.routerId}`,
-    nameOf: formatNeighbor,
+    getKey: (row) => `${row.interface}:${row.localAddress}:${row.routerId}`,
+    formatName: formatNeighbor,
     createLogParser: () => (line) => toChange(NEIGHBOR_LINE.exec(line)),
     hasStayedUp: hasMinUptime,
   },
@@ -73,12 +73,12 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     {
       stage: 'flooded',
       line: /^LSA\[Type\d+,\S*ar\((\S+)\)\]: Install (\S+-LSA)/,
-      what: ([, router = '', type = '']) => `${type} of ${router} installed`,
+      describe: ([, router = '', type = '']) => `${type} of ${router} installed`,
     },
     {
       stage: 'computed',
       line: /^Zebra: Route (add|delete) ([\d./]+)/,
-      what: ([, action, prefix = '']) =>
+      describe: ([, action, prefix = '']) =>
         `SPF found ${action === 'add' ? 'a new' : 'no'} path to ${prefix}`,
     },
   ],
@@ -107,8 +107,8 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
     command: 'show ipv6 ospf6 vrf all neighbor json',
     up: 'full',
     parse: parseOspf6Neighbors,
-    keyOf: (row) => `${row.routerId}%${row.interface}`,
-    nameOf: formatNeighbor,
+    getKey: (row) => `${row.routerId}%${row.interface}`,
+    formatName: formatNeighbor,
     createLogParser: () => (line) =>
       INTERFACE6_DOWN_LINE.test(line)
         ? { from: 'full', to: 'none', reason: 'interface down' }
@@ -118,11 +118,15 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
   },
   stepDebugs: ['debug ospf6 spf time'],
   steps: [
-    { stage: 'flooded', line: /^SPF: calculation timer scheduled/, what: () => 'an LSA changed' },
+    {
+      stage: 'flooded',
+      line: /^SPF: calculation timer scheduled/,
+      describe: () => 'an LSA changed',
+    },
     {
       stage: 'computed',
       line: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
-      what: () => 'SPF ran',
+      describe: () => 'SPF ran',
       tookNs: ([, seconds, microseconds]) =>
         Number(seconds) * NS_PER_SECOND + Number(microseconds) * 1e3,
     },

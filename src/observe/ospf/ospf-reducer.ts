@@ -72,7 +72,7 @@ export class OspfReducer {
   /** Each node's endpoints that have sent hellos on a segment where another router did too. */
   readonly #helloSenders = new Map<string, HelloSender[]>();
   /** Each node's adjacencies that have ever been Full. */
-  readonly #everComplete = new Map<string, Set<string>>();
+  readonly #everFull = new Map<string, Set<string>>();
   readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
   readonly #tally: SessionTally;
   /** The routers whose contribution to the totals must be recomputed. */
@@ -131,7 +131,7 @@ export class OspfReducer {
   }
 
   /** A router that is not observed takes part in the protocol, so the totals are incomplete. */
-  onUnwatched(node: string, tNs: number): void {
+  onUnobserved(node: string, tNs: number): void {
     this.#tally.set(node, null);
     this.#tally.publish(tNs, tNs);
   }
@@ -140,7 +140,7 @@ export class OspfReducer {
    * Handles a daemon's neighbor table. A daemon that is not running has no neighbors.
    * @param sinceNs if there is no response, the time since which it has been missing
    */
-  onAnswer(
+  onResponse(
     node: string,
     response: DaemonResponse<readonly OspfNeighbor[]>,
     tNs: number,
@@ -221,11 +221,11 @@ export class OspfReducer {
     return '';
   }
 
-  #recordParams(end: TopologyEndpoint, { area, demands = {} }: OspfFrameBody): void {
+  #recordParams(end: TopologyEndpoint, { area, adjacencyParams = {} }: OspfFrameBody): void {
     const key = endpointName(end);
     this.#announcedParams.set(key, {
       ...this.#announcedParams.get(key),
-      ...demands,
+      ...adjacencyParams,
       area: formatArea(area),
     });
   }
@@ -400,8 +400,8 @@ export class OspfReducer {
     const table = this.#tables.get(node);
     if (table == null) return null;
     const up = [...this.#adjacencies(node, (state) => state === 'full')];
-    const everFull = new Set([...(this.#everComplete.get(node) ?? []), ...up]);
-    this.#everComplete.set(node, everFull);
+    const everFull = new Set([...(this.#everFull.get(node) ?? []), ...up]);
+    this.#everFull.set(node, everFull);
     const settled = this.#adjacencies(node, isSettled);
     const fullWires = table.flatMap((row) =>
       row.state === 'full' ? this.#locator.getUnderlyingPorts(node, row.interface) : [],

@@ -17,7 +17,7 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
       {
         nodes,
         dialect,
-        areNamed: params.nodes !== undefined,
+        areListed: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
         reportUnknown: unknowns.report,

@@ -56,7 +56,7 @@ export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatu
       // The monitor prints only changes, so a frozen daemon would keep its last status indefinitely.
       if (isSuspended(pid)) return Promise.resolve(null);
       if (monitor === undefined) start();
-      return Promise.resolve(reader.status && { ...reader.status, marks: clusterKeys });
+      return Promise.resolve(reader.status && { ...reader.status, clusterKeys });
     },
     drop: stop,
     close: stop,

@@ -50,7 +50,7 @@ export function parseEtcdStatus(body: unknown): QuorumMemberStatus | null {
     id: header.member_id,
     leader: leader === '0' ? null : leader,
     term: Number(raftTerm),
-    ...(header.cluster_id !== undefined && { marks: [header.cluster_id] }),
+    ...(header.cluster_id !== undefined && { clusterKeys: [header.cluster_id] }),
   };
 }
 

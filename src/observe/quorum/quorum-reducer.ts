@@ -27,12 +27,12 @@ export interface QuorumMemberStatus {
   /** The membership that the member reports. If absent, the leader and the term identify the membership. */
   readonly view?: MemberView;
   /** Identifiers that distinguish its cluster from others. See `ClusterMembership`. */
-  readonly marks?: readonly string[];
+  readonly clusterKeys?: readonly string[];
 }
 
 export interface QuorumContext {
   /** Returns the node that has an address, for leaders that are not members. */
-  readonly nodeAt?: (address: string) => string | undefined;
+  readonly findNodeByAddress?: (address: string) => string | undefined;
   /** False if the cluster has a quorum but no leader. */
   readonly hasLeader?: boolean;
   /** Returns the cluster identifiers that are known before the member responds. */
@@ -66,7 +66,7 @@ export class QuorumReducer {
   }
 
   /** @param sinceNs if there is no response, the time since which it has been missing */
-  onAnswer(
+  onResponse(
     node: string,
     response: DaemonResponse<QuorumMemberStatus>,
     tNs: number,
@@ -78,26 +78,29 @@ export class QuorumReducer {
     this.#set(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
   }
 
-  #recordMember(node: string, { id, leader, leaderAddress, marks = [] }: QuorumMemberStatus): void {
-    const { nodeAt, getClusterKeys } = this.#context;
+  #recordMember(
+    node: string,
+    { id, leader, leaderAddress, clusterKeys = [] }: QuorumMemberStatus,
+  ): void {
+    const { findNodeByAddress, getClusterKeys } = this.#context;
     this.#memberships.set(node, {
       node,
-      marks: [...(getClusterKeys?.(node) ?? []), ...marks],
+      clusterKeys: [...(getClusterKeys?.(node) ?? []), ...clusterKeys],
       self: id,
     });
     this.#names.set(id, node);
-    const found = leaderAddress === undefined ? undefined : nodeAt?.(leaderAddress);
+    const found = leaderAddress === undefined ? undefined : findNodeByAddress?.(leaderAddress);
     if (leader !== null && found !== undefined) this.#names.set(leader, found);
   }
 
   /** Another node runs the same daemon and is not observed. */
-  onUnwatched(reason: string, tNs: number): void {
+  onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);
   }
 
   /** Set if the observed members belong to several clusters. It explains why the totals are unknown. */
-  get several(): string | undefined {
+  get groupingProblem(): string | undefined {
     return this.#groupingProblem;
   }
 

@@ -40,16 +40,16 @@ const RUNS_MEMBER: Readonly<Record<QuorumImage, (node: StartedNode) => boolean>>
 export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
   const members = getMemberNodes(params, context.lab.topology);
   const nodes = new Map<string, string>();
-  const nodeAt = (address: string): string | undefined => nodes.get(address);
+  const findNodeByAddress = (address: string): string | undefined => nodes.get(address);
   const reducer = new QuorumReducer(context.id, members, context.set, {
-    nodeAt,
+    findNodeByAddress,
     hasLeader: hasLeader(members, context.lab.topology),
-    getClusterKeys: (name) => getConfiguredMembership(context.lab.node(name).topology).marks,
+    getClusterKeys: (name) => getConfiguredMembership(context.lab.node(name).topology).clusterKeys,
   });
   if (params.nodes === undefined) {
     const images = members.map((name) => getQuorumImage(context.lab.node(name).topology)!);
     const daemons = new Map(images.map((image) => [image, RUNS_MEMBER[image]]));
-    reportUnobservedDaemons(members, daemons, reducer.onUnwatched.bind(reducer), context);
+    reportUnobservedDaemons(members, daemons, reducer.onUnobserved.bind(reducer), context);
   }
   const watch = startPolling(
     {

@@ -118,11 +118,11 @@ export function getConfiguredMembership({
 }: TopologyNode): Omit<ClusterMembership, 'node'> {
   const { ETCD_INITIAL_CLUSTER: urls = '', GALERA_MEMBERS: addresses = '' } = env;
   const monitoredMaster = env['SENTINEL_WATCHES'] ?? '';
-  const marks = [urls, addresses, monitoredMaster.replace(/:\d+$/, '')]
+  const clusterKeys = [urls, addresses, monitoredMaster.replace(/:\d+$/, '')]
     .flatMap((list) => list.split(','))
     .map((entry) => entry.trim())
     .filter((entry) => entry !== '');
-  return { marks, self: urls === '' ? env['GALERA_ADDRESS'] : (env['ETCD_NAME'] ?? name) };
+  return { clusterKeys, self: urls === '' ? env['GALERA_ADDRESS'] : (env['ETCD_NAME'] ?? name) };
 }
 
 function leaderSignals(

@@ -15,11 +15,11 @@ export class DatabaseGroups {
   readonly #byHistory = new Map<string, string>();
   /** The databases for which a primary has been seen. The others may still turn out to belong to one of these. */
   readonly #withPrimary = new Set<string>();
-  readonly #areNamed: boolean;
+  readonly #areListed: boolean;
 
-  /** @param areNamed true if the scenario lists the servers of one database, in which case the histories are ignored */
-  constructor(areNamed: boolean) {
-    this.#areNamed = areNamed;
+  /** @param areListed true if the scenario lists the servers of one database, in which case the histories are ignored */
+  constructor(areListed: boolean) {
+    this.#areListed = areListed;
   }
 
   record(server: string, status: ReplicationStatus): void {
@@ -29,7 +29,7 @@ export class DatabaseGroups {
       this.#withPrimary.add(database);
       return;
     }
-    if (this.#areNamed || (role === 'replica' && position <= NOTHING_COPIED)) return;
+    if (this.#areListed || (role === 'replica' && position <= NOTHING_COPIED)) return;
     const histories = [history, ...status.branches.keys()];
     const known = new Set(histories.flatMap((each) => this.#byHistory.get(each) ?? []));
     const [ownDatabase = this.#byServer.get(server) ?? history, ...aliases] = known;

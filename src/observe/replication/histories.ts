@@ -41,10 +41,10 @@ function findSplitPosition(
 ): number | null {
   const common = [...one].flatMap(([history, at]) => {
     const branchPosition = other.get(history);
-    return branchPosition === undefined ? [] : [{ at, left: branchPosition }];
+    return branchPosition === undefined ? [] : [{ at, branchPosition }];
   });
-  const different = common.filter(({ at, left: branchPosition }) => at !== branchPosition);
+  const different = common.filter(({ at, branchPosition }) => at !== branchPosition);
   if (different.length > 0)
-    return Math.min(...different.flatMap(({ at, left: branchPosition }) => [at, branchPosition]));
+    return Math.min(...different.flatMap(({ at, branchPosition }) => [at, branchPosition]));
   return common.length === 0 ? null : Math.max(...common.map(({ at }) => at));
 }

@@ -38,10 +38,10 @@ export class ReplicationReducer {
   /** The start time of the round that is being published. */
   #roundStartNs = 0;
 
-  /** @param areNamed true if the scenario lists the servers of one database */
-  constructor(id: string, servers: readonly string[], set: SetSignal, areNamed = false) {
+  /** @param areListed true if the scenario lists the servers of one database */
+  constructor(id: string, servers: readonly string[], set: SetSignal, areListed = false) {
     this.#id = id;
-    this.#databases = new DatabaseGroups(areNamed);
+    this.#databases = new DatabaseGroups(areListed);
     this.#set = withMonotonicTime(set);
     this.#responses = new Map(servers.map((node) => [node, null]));
     this.#positions = new Map(servers.map((node) => [node, []]));
@@ -49,7 +49,7 @@ export class ReplicationReducer {
   }
 
   /** @param sinceNs if there is no response, the time since which it has been missing */
-  onAnswer(
+  onResponse(
     node: string,
     rawResponse: DaemonResponse<ReplicationStatus>,
     tNs: number,
@@ -125,13 +125,13 @@ export class ReplicationReducer {
   }
 
   /** Another node runs the same daemon and is not observed. */
-  onUnwatched(reason: string, tNs: number): void {
+  onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);
   }
 
   /** Set if the observed servers have several databases. It explains why the totals are unknown. */
-  get several(): string | undefined {
+  get groupingProblem(): string | undefined {
     return this.#groupingProblem;
   }
 
@@ -139,7 +139,7 @@ export class ReplicationReducer {
    * Whether the database of every responding server is known. It is not known for a new replica that has copied nothing
    * yet.
    */
-  get arePlaced(): boolean {
+  get isGroupingKnown(): boolean {
     return [...this.#responses].every(
       ([node, response]) => !hasResponseData(response) || this.#databases.has(node),
     );

@@ -26,12 +26,12 @@ const RUNS_SERVER: Readonly<Record<ReplicatingImage, (node: StartedNode) => bool
 
 export const startReplication: StartWatch<ReplicationParams> = (params, context) => {
   const nodes = getServerNodes(params, context.lab.topology);
-  const areNamed = params.nodes !== undefined;
-  const reducer = new ReplicationReducer(context.id, nodes, context.set, areNamed);
-  if (!areNamed) {
+  const areListed = params.nodes !== undefined;
+  const reducer = new ReplicationReducer(context.id, nodes, context.set, areListed);
+  if (!areListed) {
     const images = nodes.map((name) => getReplicatingImage(context.lab.node(name).topology)!);
     const daemons = new Map(images.map((image) => [image, RUNS_SERVER[image]]));
-    reportUnobservedDaemons(nodes, daemons, reducer.onUnwatched.bind(reducer), context);
+    reportUnobservedDaemons(nodes, daemons, reducer.onUnobserved.bind(reducer), context);
   }
   return Promise.resolve(
     startPolling(

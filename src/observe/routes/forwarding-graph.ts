@@ -8,14 +8,18 @@ export interface Forwarding {
   /** The vertices that receive the packets. A vertex is a node, or one VRF of a node. */
   readonly next: readonly string[];
   /** The `PATH_PROBLEM` flags that apply at the node itself. */
-  readonly meets: number;
+  readonly problems: number;
   /** The value of the `via` signal. */
   readonly via: string | null;
   /** Names the construct that causes `PATH_PROBLEM.UNKNOWN`. */
   readonly unsupported?: string;
 }
 
-export const NO_ROUTE_FORWARDING: Forwarding = { next: [], meets: PATH_PROBLEM.DROP, via: 'none' };
+export const NO_ROUTE_FORWARDING: Forwarding = {
+  next: [],
+  problems: PATH_PROBLEM.DROP,
+  via: 'none',
+};
 
 interface ForwardingVertex {
   readonly node: string;
@@ -50,11 +54,11 @@ export class ForwardingGraph {
   }
 
   getOutcome(node: string): RoutingOutcome | null {
-    const { forwarding, problems: meets } = this.#vertex(node);
+    const { forwarding, problems } = this.#vertex(node);
     if (forwarding === NO_ROUTE_FORWARDING) return 'no-route';
-    if (meets & PATH_PROBLEM.UNKNOWN) return null;
-    if (meets & PATH_PROBLEM.LOOP) return 'loop';
-    return meets & PATH_PROBLEM.DROP ? 'black-hole' : 'delivered';
+    if (problems & PATH_PROBLEM.UNKNOWN) return null;
+    if (problems & PATH_PROBLEM.LOOP) return 'loop';
+    return problems & PATH_PROBLEM.DROP ? 'black-hole' : 'delivered';
   }
 
   /** Returns the constructs that make the outcome for these nodes unknown. */
@@ -84,7 +88,7 @@ export class ForwardingGraph {
       }
     }
     for (const vertex of upstream) {
-      vertex.problems = vertex.forwarding.meets | (sorted.has(vertex) ? 0 : PATH_PROBLEM.LOOP);
+      vertex.problems = vertex.forwarding.problems | (sorted.has(vertex) ? 0 : PATH_PROBLEM.LOOP);
     }
     const waiting = new Set([...sorted, ...upstream]);
     for (const vertex of waiting) {
@@ -106,7 +110,7 @@ export class ForwardingGraph {
         node,
         forwarding: NO_ROUTE_FORWARDING,
         previous: [],
-        problems: NO_ROUTE_FORWARDING.meets,
+        problems: NO_ROUTE_FORWARDING.problems,
       };
       this.#vertices.set(node, vertex);
     }

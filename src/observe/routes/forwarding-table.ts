@@ -7,8 +7,8 @@ import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';
 import { toTraceDestination, type TraceDestination, type RouteMatch } from './route-tables.ts';
 
-const LOCAL: Forwarding = { next: [], meets: 0, via: 'local' };
-const DISCARDED: Forwarding = { next: [], meets: PATH_PROBLEM.DROP, via: 'none' };
+const LOCAL: Forwarding = { next: [], problems: 0, via: 'local' };
+const DISCARDED: Forwarding = { next: [], problems: PATH_PROBLEM.DROP, via: 'none' };
 
 /** How a packet entered a node. Each ingress is a vertex of the forwarding graph. */
 interface PacketIngress {
@@ -177,7 +177,7 @@ export class ForwardingTable {
     const node = this.#node;
     const device = node.device(ifindex);
     if (device === undefined) return { forwarding: DISCARDED, visited: new Set([node.name]) };
-    const { ends, loses, unsupported, holders, visited } = findNextNodes(
+    const { ends, hasLoss, unsupported, holders, visited } = findNextNodes(
       this.#lab,
       { node, device },
       neighbor,
@@ -186,7 +186,10 @@ export class ForwardingTable {
     const nodes = ends.length > 0 ? [...new Set(ends.map((end) => end.node.name))] : holders;
     if (unsupported !== undefined) {
       const via = ends.length > 0 ? summarizeVia(nodes) : null;
-      return { forwarding: { next: [], meets: PATH_PROBLEM.UNKNOWN, via, unsupported }, visited };
+      return {
+        forwarding: { next: [], problems: PATH_PROBLEM.UNKNOWN, via, unsupported },
+        visited,
+      };
     }
     const next = ends.map((end) =>
       toVertexKey(end.node.name, {
@@ -197,7 +200,7 @@ export class ForwardingTable {
     return {
       forwarding: {
         next: [...new Set(next)],
-        meets: loses ? PATH_PROBLEM.DROP : 0,
+        problems: hasLoss ? PATH_PROBLEM.DROP : 0,
         via: summarizeVia(nodes),
       },
       visited,
@@ -207,7 +210,7 @@ export class ForwardingTable {
   #unknown(construct: string): Forwarding {
     return {
       next: [],
-      meets: PATH_PROBLEM.UNKNOWN,
+      problems: PATH_PROBLEM.UNKNOWN,
       via: null,
       unsupported: `${construct} (${this.#node.name})`,
     };
@@ -218,8 +221,8 @@ function forwards({ node, device }: DevicePort, family: IpFamily): boolean {
   return device.ip.forwards[family] || node.network?.settings.all.forwards[family] === true;
 }
 
-function dropsPackets({ meets }: Forwarding): boolean {
-  return (meets & PATH_PROBLEM.DROP) !== 0;
+function dropsPackets({ problems }: Forwarding): boolean {
+  return (problems & PATH_PROBLEM.DROP) !== 0;
 }
 
 /** Each of several equal-cost paths gets some of the packets. */
@@ -229,7 +232,7 @@ function mergeEcmpPaths(paths: readonly Forwarding[]): Forwarding {
   const vias = [...new Set(paths.map(({ via }) => via))];
   return {
     next: [...new Set(paths.flatMap(({ next }) => next))],
-    meets: paths.reduce((all, { meets }) => all | meets, 0),
+    problems: paths.reduce((all, { problems }) => all | problems, 0),
     via: vias.includes(null) ? null : summarizeVia(vias),
     ...(unsupported !== undefined && { unsupported }),
   };

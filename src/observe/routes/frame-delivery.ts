@@ -5,16 +5,16 @@ export interface FrameDelivery {
   /** The target interfaces that at least some of the frames reach. */
   readonly ends: readonly DevicePort[];
   /** Whether at least some of the frames reach no target. */
-  readonly loses: boolean;
+  readonly hasLoss: boolean;
   /** Names an unsupported construct on the path. The other fields are then uncertain. */
   readonly unsupported?: string;
 }
 
-export const NOT_DELIVERED: FrameDelivery = { ends: [], loses: true };
+export const NOT_DELIVERED: FrameDelivery = { ends: [], hasLoss: true };
 
 /** Returns the outcome for frames that enter a construct, such as a tunnel, that may take them anywhere. */
 export function untraceable(unsupported: string): FrameDelivery {
-  return { ends: [], loses: false, unsupported };
+  return { ends: [], hasLoss: false, unsupported };
 }
 
 /** Marks frames that pass a construct that may drop them. This has no effect if they are lost anyway. */
@@ -24,8 +24,8 @@ export function mayDrop(delivery: FrameDelivery, unsupported: string | undefined
     : { unsupported, ...delivery };
 }
 
-export function isCertain({ ends, loses, unsupported }: FrameDelivery): boolean {
-  return ends.length > 0 && !loses && unsupported === undefined;
+export function isCertain({ ends, hasLoss, unsupported }: FrameDelivery): boolean {
+  return ends.length > 0 && !hasLoss && unsupported === undefined;
 }
 
 /** Merges paths that each get a copy of every frame. One copy that arrives is enough. */
@@ -44,7 +44,7 @@ export function mergeBalancedPaths(paths: readonly FrameDelivery[]): FrameDelive
   const ends = new Map(paths.flatMap((path) => path.ends).map((end) => [end.device, end]));
   return {
     ends: [...ends.values()],
-    loses: paths.length === 0 || paths.some(({ loses }) => loses),
+    hasLoss: paths.length === 0 || paths.some(({ hasLoss }) => hasLoss),
     ...(unsupported !== undefined && { unsupported }),
   };
 }

@@ -118,7 +118,7 @@ class FrameTrace {
       .map((member) => this.send({ node, device: member }, frame));
     if (sharing === 'copy' || ignoresState) return mergeFloodedPaths(paths);
     const all = mergeBalancedPaths(paths);
-    if (sharing === 'spread' || !all.loses) return all;
+    if (sharing === 'spread' || !all.hasLoss) return all;
     return mayDrop(
       all,
       `a bond that hashes by MAC address and has a failed member (${formatDevicePort(port)})`,

@@ -131,7 +131,7 @@ class NeighborSearch {
       const request = this.#trace(from, 'request', undefined, only(end));
       const reply = this.#trace(end, 'reply', from.device.mac, only(from));
       // If some packets are already lost on the forward path, a broken exchange only loses more.
-      if (!delivery.loses && ![request, reply].every(isCertain)) {
+      if (!delivery.hasLoss && ![request, reply].every(isCertain)) {
         const exchange = `${getResolutionProtocol(this.#neighbor.family)} between ${formatDevicePort(from)} and ${formatDevicePort(end)}`;
         return mayDrop(
           delivery,
@@ -192,7 +192,7 @@ class NeighborSearch {
 }
 
 function reach(port: DevicePort): FrameDelivery {
-  return { ends: [port], loses: false };
+  return { ends: [port], hasLoss: false };
 }
 
 function getArpIgnore({ node, device }: DevicePort): number {

@@ -35,7 +35,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   readonly #lab: LabNetwork;
   readonly #vrf: string | undefined;
   readonly #senders: ReadonlySet<string>;
-  readonly #areNamed: boolean;
+  readonly #areListed: boolean;
   readonly #tables: ReadonlyMap<string, ForwardingTable>;
   /** The nodes whose first table has not arrived yet. */
   readonly #pendingNodes: Set<string>;
@@ -60,7 +60,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     this.#vrf = params.vrf;
     this.#isVrfFound = params.vrf === undefined;
     this.#senders = new Set(getSourceNodes(params, topology));
-    this.#areNamed = params.prefixes !== undefined;
+    this.#areListed = params.prefixes !== undefined;
     const nodes = [...this.#lab.nodes.values()];
     this.#tables = new Map(nodes.map((node) => [node.name, new ForwardingTable(node, this.#lab)]));
     this.#pendingNodes = new Set(this.#lab.nodes.keys());
@@ -131,7 +131,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
     for (const tracked of this.#prefixesByProblem.unknown) this.#notice(tracked, tNs);
-    if (this.#areNamed || this.#vrf !== undefined) return;
+    if (this.#areListed || this.#vrf !== undefined) return;
     const devices = [...this.#senders].flatMap((node) => this.#node(node).devices);
     const vrfs = new Set(devices.filter(({ type }) => type.kind === 'vrf').map(({ name }) => name));
     for (const vrf of vrfs) {
@@ -155,7 +155,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
         const sources = others.length === 0 ? first : `${first} and ${others.length} more`;
         const cause =
           problem === 'unknown' ? ` because of ${this.#unsupported(tracked).join(', ')}` : '';
-        return `packets from ${sources} to ${tracked.own.prefix} ${PROBLEM_DESCRIPTIONS[problem]}${cause}`;
+        return `packets from ${sources} to ${tracked.base.prefix} ${PROBLEM_DESCRIPTIONS[problem]}${cause}`;
       }),
     );
   }
@@ -199,7 +199,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     );
     const matched = this.#prefixes.matchedBy(prefix);
     for (const traced of matched) touched.add(traced);
-    if (this.#areNamed && matched.length === 0) return [];
+    if (this.#areListed && matched.length === 0) return [];
     const [oldRoute, newRoute] = [
       isLoggedRoute(table, before) ? before : null,
       isLoggedRoute(table, route) ? route : null,
@@ -231,10 +231,10 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const upstream = traced.graph.set(
         changed.flatMap((node) => this.#tables.get(node)!.vertices(traced)),
       );
-      for (const parent of traced.wholes) {
-        const own = moved.get(parent) ?? new Set();
-        for (const vertex of upstream) own.add(getVertexNode(vertex));
-        moved.set(parent, own);
+      for (const parent of traced.parents) {
+        const affected = moved.get(parent) ?? new Set();
+        for (const vertex of upstream) affected.add(getVertexNode(vertex));
+        moved.set(parent, affected);
       }
     }
     for (const [tracked, upstream] of moved) this.#evaluate(tracked, upstream, tNs);
@@ -242,12 +242,12 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   #evaluate(tracked: TrackedPrefix, nodes: Iterable<string>, tNs: number): void {
-    const { own, written } = tracked;
+    const { base, listedAs } = tracked;
     const tally = this.#tallies.get(tracked) ?? { nodes: createSetsByProblem<string>(), pairs: 0 };
     this.#tallies.set(tracked, tally);
     const nodesByProblem = tally.nodes;
     const graphs = getGraphs(tracked);
-    const nodesWithFamily = this.#nodesByFamily[own.family];
+    const nodesWithFamily = this.#nodesByFamily[base.family];
     for (const node of nodes) {
       if (!this.#senders.has(node)) continue;
       const start = this.#getStartVertex(node);
@@ -260,16 +260,16 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       const encountered = isIsolated ? 'isolated' : (outcome ?? 'unknown');
       for (const problem of PROBLEMS)
         toggle(nodesByProblem[problem], node, counts && encountered === problem);
-      if (written === undefined) continue;
+      if (listedAs === undefined) continue;
       this.#set(
-        instancePath(`${this.#id}.via`, node, written),
-        this.#isVrfFound ? own.graph.via(start) : null,
+        instancePath(`${this.#id}.via`, node, listedAs),
+        this.#isVrfFound ? base.graph.via(start) : null,
         tNs,
       );
-      this.#set(instancePath(`${this.#id}.fate`, node, written), outcome, tNs);
+      this.#set(instancePath(`${this.#id}.fate`, node, listedAs), outcome, tNs);
     }
     // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
-    const isWithdrawn = written === undefined && own.routers.size === 0;
+    const isWithdrawn = listedAs === undefined && base.routers.size === 0;
     const lost = isWithdrawn
       ? 0
       : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
@@ -299,7 +299,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     for (const construct of this.#unsupported(tracked)) {
       if (this.#noticed.has(construct)) continue;
       this.#noticed.add(construct);
-      const { prefix } = tracked.own;
+      const { prefix } = tracked.base;
       this.#notify(
         `${this.#id} cannot trace packets to ${prefix} because of ${construct}. It is unknown whether they arrive; use a probe to test this path.`,
         tNs,
@@ -319,8 +319,8 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
 }
 
 /** Returns the graphs of a prefix and of its more specific parts that are still routed. */
-function getGraphs({ own, parts }: TrackedPrefix): readonly ForwardingGraph[] {
-  return [own, ...parts.filter(({ routers }) => routers.size > 0)].map(({ graph }) => graph);
+function getGraphs({ base, parts }: TrackedPrefix): readonly ForwardingGraph[] {
+  return [base, ...parts.filter(({ routers }) => routers.size > 0)].map(({ graph }) => graph);
 }
 
 function createSetsByProblem<T>(): SetsByProblem<T> {

@@ -35,7 +35,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
     // Read the state again. Startup scripts change some sysctls and legacy iptables rules, for which the kernel sends
     // no events.
     await linkNamespace.watchRoutes();
-    await neighbors.known(linkNamespace.now());
+    await neighbors.waitUntilKnown(linkNamespace.now());
     reducer.startNotices(linkNamespace.now(), (message, tNs) => {
       context.emit(tNs, { type: 'notice', message });
     });
@@ -51,7 +51,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
       }
     },
     explain: () => reducer.explain(),
-    known: neighbors.known,
+    waitUntilKnown: neighbors.waitUntilKnown,
     async stop() {
       await neighbors.stop();
       await routers.stop();

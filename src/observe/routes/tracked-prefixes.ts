@@ -9,17 +9,17 @@ export interface TracedPrefix extends TraceDestination {
   /** The tables, as 'node table', that route exactly this prefix to a gateway or discard it. */
   readonly routers: Set<string>;
   /** The tracked prefixes whose outcome depends on this prefix. */
-  readonly wholes: TrackedPrefix[];
+  readonly parents: TrackedPrefix[];
 }
 
 /**
  * A prefix that is reported in signals. Its outcome is the worst outcome of the prefix itself and of its routed parts.
  */
 export interface TrackedPrefix {
-  readonly own: TracedPrefix;
+  readonly base: TracedPrefix;
   readonly parts: TracedPrefix[];
   /** The prefix as written in the scenario. Undefined if it was discovered in a routing table. */
-  readonly written: string | undefined;
+  readonly listedAs: string | undefined;
 }
 
 /** Keeps the set of tracked prefixes, and finds those that a route affects. */
@@ -27,16 +27,16 @@ export class TrackedPrefixes {
   readonly tracked: Map<string, TrackedPrefix> = new Map();
   /** The tracked prefixes and their parts. */
   readonly traced: Set<TracedPrefix> = new Set();
-  readonly #areNamed: boolean;
+  readonly #areListed: boolean;
   readonly #known = new Map<string, TracedPrefix>();
   /** The prefixes that a route can match, by the route's prefix. */
   readonly #covered = new Map<string, TracedPrefix[]>();
   readonly #untraced: TracedPrefix[] = [];
 
   constructor(listed: readonly string[] | undefined) {
-    this.#areNamed = listed !== undefined;
-    for (const written of listed ?? [])
-      this.#track(this.#getOrCreate(toNetworkPrefix(written)), written);
+    this.#areListed = listed !== undefined;
+    for (const listedAs of listed ?? [])
+      this.#track(this.#getOrCreate(toNetworkPrefix(listedAs)), listedAs);
   }
 
   /** @param isSendersTable whether the traced packets start in this table, so that its prefixes are discovered */
@@ -48,7 +48,7 @@ export class TrackedPrefixes {
     const hadRouters = known.routers.size > 0;
     if (hasExplicitRoute) known.routers.add(table);
     else known.routers.delete(table);
-    const isDiscovered = isRouted && isSendersTable && !this.#areNamed;
+    const isDiscovered = isRouted && isSendersTable && !this.#areListed;
     if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) {
       this.#track(known, undefined);
     }
@@ -69,7 +69,7 @@ export class TrackedPrefixes {
     if (known !== undefined) return known;
     const created: TracedPrefix = {
       ...toTraceDestination(prefix),
-      ...{ graph: new ForwardingGraph(), routers: new Set(), wholes: [] },
+      ...{ graph: new ForwardingGraph(), routers: new Set(), parents: [] },
     };
     this.#known.set(prefix, created);
     for (const cover of created.covering) {
@@ -82,15 +82,15 @@ export class TrackedPrefixes {
     return created;
   }
 
-  #track(own: TracedPrefix, written: string | undefined): void {
-    const tracked: TrackedPrefix = { own, parts: [], written };
-    this.tracked.set(own.prefix, tracked);
-    for (const part of this.#covered.get(own.prefix) ?? []) this.#join(part, tracked);
+  #track(base: TracedPrefix, listedAs: string | undefined): void {
+    const tracked: TrackedPrefix = { base, parts: [], listedAs };
+    this.tracked.set(base.prefix, tracked);
+    for (const part of this.#covered.get(base.prefix) ?? []) this.#join(part, tracked);
   }
 
   #join(part: TracedPrefix, tracked: TrackedPrefix): void {
-    if (part !== tracked.own) tracked.parts.push(part);
-    part.wholes.push(tracked);
+    if (part !== tracked.base) tracked.parts.push(part);
+    part.parents.push(tracked);
     this.traced.add(part);
     this.#untraced.push(part);
   }

@@ -54,13 +54,13 @@ export function inferRootPort(
   if (advertised !== null && advertised.rootId === advertised.bridgeId) return 'none';
   const candidates = [...ports].flatMap(([port, { state, received }]) =>
     received !== null && isActive(state) && leadsToRoot(received, advertised)
-      ? [{ port, heard: received }]
+      ? [{ port, received }]
       : [],
   );
-  const newestNs = Math.max(...candidates.map(({ heard: received }) => received.seenNs));
+  const newestNs = Math.max(...candidates.map(({ received }) => received.seenNs));
   const [best] = candidates
-    .filter(({ heard: received }) => newestNs - received.seenNs < SILENT_HELLOS * received.helloNs)
-    .sort((a, b) => compareVectors(a.heard, b.heard));
+    .filter(({ received }) => newestNs - received.seenNs < SILENT_HELLOS * received.helloNs)
+    .sort((a, b) => compareVectors(a.received, b.received));
   if (best !== undefined) return best.port;
   // The real port is a bond or a VLAN on top of this interface.
   const isHidden = [...ports.values()].some(

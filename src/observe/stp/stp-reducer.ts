@@ -27,7 +27,7 @@ type Bpdu = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 interface StpTreeMember {
   readonly ports: ReadonlyMap<string, StpPortInfo>;
   /** Whether the bridge has sent or received a BPDU in this tree. */
-  known: boolean;
+  hasBpdu: boolean;
   /** The vector in the bridge's own BPDUs. */
   advertised: RootVector | null;
   /** Whether the bridge is a root and sets the topology change flag. */
@@ -212,7 +212,7 @@ export class StpReducer {
     const known = tree.get(node);
     if (known !== undefined) return known;
     const ports = new Map([...states].map(([port, state]) => [port, { state, received: null }]));
-    const bridge: StpTreeMember = { ports, known: false, advertised: null, flagsChange: false };
+    const bridge: StpTreeMember = { ports, hasBpdu: false, advertised: null, flagsChange: false };
     tree.set(node, bridge);
     return bridge;
   }
@@ -233,7 +233,7 @@ export class StpReducer {
       return;
     }
     this.#nodeByMac.set(getBridgeMac(bpdu.bridgeId), end.node);
-    bridge.known = true;
+    bridge.hasBpdu = true;
     bridge.advertised = toRootVector(bpdu, tNs);
     const isRapid = bpdu.bpduType === 'rst';
     if (isRapid && bpdu.topologyChange) this.#flagRapidChange(bridge.advertised);
@@ -260,22 +260,22 @@ export class StpReducer {
    * In RSTP, any bridge can flag a change, and a root port just stops sending afterward. The flag therefore lasts one
    * hello time.
    */
-  #flagRapidChange({ seenNs: heardNs, helloNs }: RootVector): void {
+  #flagRapidChange({ seenNs, helloNs }: RootVector): void {
     if (this.#rapidChangeUntilNs === null) this.#changes += 1;
-    this.#rapidChangeUntilNs = heardNs + helloNs + HELLO_JITTER_NS;
+    this.#rapidChangeUntilNs = seenNs + helloNs + HELLO_JITTER_NS;
   }
 
   #onBpduReceived(end: TopologyEndpoint, location: LanLocation, bpdu: Bpdu, tNs: number): void {
     const bridge = this.#getTreeMember(location, end.node);
     const port = bridge?.ports.get(end.interface);
     if (bridge === undefined || port === undefined || bpdu.bpduType === 'tcn') return;
-    bridge.known = true;
+    bridge.hasBpdu = true;
     port.received = toRootVector(bpdu, tNs);
     this.#setRootPort(end.node, tNs);
   }
 
   #expire(cutoffNs: number, atNs: number): void {
-    const expired: { readonly untilNs: number; readonly forget: () => void }[] = [];
+    const expired: { readonly untilNs: number; readonly expire: () => void }[] = [];
     for (const [node, bridge] of [...this.#trees.values()].flatMap((tree) => [...tree])) {
       const { advertised } = bridge;
       if (advertised !== null && advertised.untilNs <= cutoffNs) {
@@ -285,7 +285,7 @@ export class StpReducer {
           this.#setRoots(atNs, advertised.untilNs);
           this.#setRootPort(node, atNs, advertised.untilNs);
         };
-        expired.push({ untilNs: advertised.untilNs, forget: expire });
+        expired.push({ untilNs: advertised.untilNs, expire });
       }
       for (const port of bridge.ports.values()) {
         const { received } = port;
@@ -294,7 +294,7 @@ export class StpReducer {
           port.received = null;
           this.#setRootPort(node, atNs, received.untilNs);
         };
-        expired.push({ untilNs: received.untilNs, forget: expire });
+        expired.push({ untilNs: received.untilNs, expire });
       }
     }
     const untilNs = this.#rapidChangeUntilNs;
@@ -303,10 +303,10 @@ export class StpReducer {
         this.#rapidChangeUntilNs = null;
         this.#setRoots(atNs, untilNs);
       };
-      expired.push({ untilNs, forget: expire });
+      expired.push({ untilNs, expire });
     }
     expired.sort((a, b) => a.untilNs - b.untilNs);
-    for (const { forget: expire } of expired) expire();
+    for (const { expire } of expired) expire();
   }
 
   #setCounts(atNs: number, sinceNs: number = atNs): void {
@@ -363,7 +363,7 @@ export class StpReducer {
     if (this.#switches.has(node)) return;
     const paths = [...this.#trees.values()].flatMap((tree) => {
       const bridge = tree.get(node);
-      return bridge?.known === true ? [inferRootPort(bridge.advertised, bridge.ports)] : [];
+      return bridge?.hasBpdu === true ? [inferRootPort(bridge.advertised, bridge.ports)] : [];
     });
     const reason = `the root port of ${node} is a bond or a VLAN, not the end of a link`;
     this.#reportUnknown(`root port of ${node}`, paths.includes(null) ? reason : undefined);

@@ -26,7 +26,7 @@ export function watchTables<E extends TableEntry>(
   nodes: readonly string[],
   reducer: TableReducer<E>,
   context: WatchContext,
-): Required<Pick<Watch, 'onReport' | 'known' | 'stop'>> {
+): Required<Pick<Watch, 'onReport' | 'waitUntilKnown' | 'stop'>> {
   const bySubscription = new Map<string, NodeTable<E>>();
   const tables = nodes.map(
     (node) => new NodeTable(node, { table, reducer, context, bySubscription }),
@@ -46,7 +46,7 @@ export function watchTables<E extends TableEntry>(
       hasStarted = true;
       if (report.type === 'netlink') bySubscription.get(report.id)?.onEvents(report);
     },
-    known: refresh,
+    waitUntilKnown: refresh,
     stop() {
       for (const each of tables.splice(0)) each.stop();
       return Promise.resolve();

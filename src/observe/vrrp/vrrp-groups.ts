@@ -15,7 +15,7 @@ export interface VrrpMasterClaim {
 /** One virtual router: a VRID in one location and one address family (RFC 9568 5.2.3). */
 export interface VrrpGroup {
   readonly family: IpFamily;
-  readonly places: Set<LanLocation>;
+  readonly locations: Set<LanLocation>;
   /** The link on which the group was first advertised. Empty before the first advertisement. */
   link: string;
   readonly addresses: Set<string>;
@@ -30,7 +30,7 @@ export interface VrrpGroup {
 function createGroup(family: IpFamily, addresses: readonly string[]): VrrpGroup {
   return {
     family,
-    places: new Set(),
+    locations: new Set(),
     link: '',
     addresses: new Set(addresses),
     claims: new Map(),
@@ -79,7 +79,7 @@ export class VrrpGroups {
       group.sinceNs = frame.tNs;
     }
     if (group.link === '') group.link = frame.link;
-    group.places.add(location);
+    group.locations.add(location);
     if (group !== this.#named) for (const each of advert.addresses) group.addresses.add(each);
     return { group, isNew: group.addresses.size !== before || known !== group };
   }
@@ -93,14 +93,14 @@ export class VrrpGroups {
     if (existing !== undefined && hasSender(existing)) return false;
     const from = this.#all.find(hasSender);
     if (from === undefined) return false;
-    from.places.add(location);
+    from.locations.add(location);
     if (existing === undefined) return false;
     this.#merge(from, existing);
     return true;
   }
 
   #findGroup(location: LanLocation, family: IpFamily): VrrpGroup | undefined {
-    return this.#all.find((group) => group.family === family && group.places.has(location));
+    return this.#all.find((group) => group.family === family && group.locations.has(location));
   }
 
   /**
@@ -114,16 +114,16 @@ export class VrrpGroups {
     if (!isListed) return this.#isNamedAdvertised ? undefined : named;
     if (!this.#isNamedAdvertised) {
       this.#isNamedAdvertised = true;
-      named.places.clear();
+      named.locations.clear();
       named.claims.clear();
       named.link = '';
     }
-    return known ?? (named.places.size === 0 ? named : undefined);
+    return known ?? (named.locations.size === 0 ? named : undefined);
   }
 
   #merge(into: VrrpGroup, from: VrrpGroup): void {
     const [kept, merged] = from === this.#named ? [from, into] : [into, from];
-    for (const location of merged.places) kept.places.add(location);
+    for (const location of merged.locations) kept.locations.add(location);
     if (kept !== this.#named) for (const each of merged.addresses) kept.addresses.add(each);
     for (const [router, claim] of merged.claims) kept.claims.set(router, claim);
     kept.transitions = Math.max(kept.transitions, merged.transitions);

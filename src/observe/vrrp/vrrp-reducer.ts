@@ -142,7 +142,7 @@ export class VrrpReducer {
    */
   tick(nowNs: number): string | undefined {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
-    const groups = this.#selected().filter(({ places }) => places.size > 0);
+    const groups = this.#selected().filter(({ locations }) => locations.size > 0);
     const isSettled = groups.every(({ sinceNs }) => nowNs - sinceNs >= SETTLED_NS);
     if (this.#hasWarned || groups.length < 2 || !isSettled) return undefined;
     this.#hasWarned = true;
@@ -157,11 +157,11 @@ export class VrrpReducer {
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
     const group = {
       family: advert.family,
-      places: new Set([location]),
+      locations: new Set([location]),
       addresses: new Set(advert.addresses),
     };
     const joinsSelected = this.#selected().some(
-      ({ family, places }) => family === advert.family && places.has(location),
+      ({ family, locations }) => family === advert.family && locations.has(location),
     );
     if (!joinsSelected && !this.#isSelected(group)) return;
     this.#isIncomplete = true;
@@ -182,10 +182,10 @@ export class VrrpReducer {
     return this.#groups.all.filter((group) => this.#isSelected(group));
   }
 
-  #isSelected(group: Pick<VrrpGroup, 'family' | 'places' | 'addresses'>): boolean {
+  #isSelected(group: Pick<VrrpGroup, 'family' | 'locations' | 'addresses'>): boolean {
     const { family, vlan } = this.#params;
     const isIn = (matches: (lan: string, vlans: string) => boolean): boolean =>
-      [...group.places].some((location) => {
+      [...group.locations].some((location) => {
         const [lan = '', vlans = '0'] = location.split('/');
         return matches(lan, vlans);
       });
@@ -202,7 +202,7 @@ export class VrrpReducer {
   #expire(cutoffNs: number, atNs: number): void {
     const expired = this.#groups.all
       .flatMap(({ claims }) => [...claims].map(([node, claim]) => ({ claims, node, ...claim })))
-      .filter(({ dueNs, graceNs: patienceNs }) => dueNs + patienceNs <= cutoffNs)
+      .filter(({ dueNs, graceNs }) => dueNs + graceNs <= cutoffNs)
       .sort((a, b) => a.dueNs - b.dueNs);
     for (const { claims, node, dueNs } of expired) {
       claims.delete(node);
@@ -271,8 +271,8 @@ export class VrrpReducer {
   #belongsToGroup(group: VrrpGroup, address: string, node: string, name: string): boolean {
     const others = this.#groups.all.filter((each) => each.addresses.has(address));
     if (others.length < 2) return true;
-    const places = this.#locator.locateInterface(node, name);
-    return places.length === 0 || places.some((location) => group.places.has(location));
+    const locations = this.#locator.locateInterface(node, name);
+    return locations.length === 0 || locations.some((location) => group.locations.has(location));
   }
 }
 
@@ -296,8 +296,8 @@ function findLan(on: string | undefined, topology: Topology): string | undefined
 }
 
 function formatAmbiguousGroups(id: string, vrid: number, groups: readonly VrrpGroup[]): string {
-  const each = groups.map(({ family, places, link, addresses }) => {
-    const vlans = [...places]
+  const each = groups.map(({ family, locations, link, addresses }) => {
+    const vlans = [...locations]
       .map((location) => location.split('/')[1])
       .find((vlan) => vlan !== undefined);
     const where = vlans === undefined ? link : `${link}, VLAN ${vlans}`;

@@ -52,7 +52,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
     );
   }
   return {
-    known: (toNs) => recorder.known(toNs),
+    waitUntilKnown: (toNs) => recorder.known(toNs),
     async stop() {
       await stopClients();
       recorder.close();

@@ -51,9 +51,9 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       flow.watch.onReport?.(report);
       flow.completeToNs = report.completeToNs;
     },
-    async known(toNs) {
+    async waitUntilKnown(toNs) {
       const decidedToNs = toNs + intervalNs;
-      for (const { watch } of allFlows) await watch.known?.(decidedToNs);
+      for (const { watch } of allFlows) await watch.waitUntilKnown?.(decidedToNs);
       tracker.advance(decidedToNs, linkNamespace.now());
     },
     explain: () =>

@@ -96,7 +96,7 @@ export function startPackets(
       }
       if (report.isLast) lastReport.abort();
     },
-    async known(toNs) {
+    async waitUntilKnown(toNs) {
       if (sending.begun) await waitUntilDecided(tracker, toNs, context);
     },
     explain: () => (sending.begun ? [] : [`${stream.from.name} has no route to ${stream.to}`]),

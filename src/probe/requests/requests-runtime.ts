@@ -69,7 +69,7 @@ export function startRequests(
     if (!isStopped) void send();
   });
   return {
-    known: (toNs) => tracker.known(toNs),
+    waitUntilKnown: (toNs) => tracker.known(toNs),
     explain: () =>
       results.last === null
         ? []

@@ -46,7 +46,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it("reports the same flaps as the daemon's log file", () => {
-      for (const [what, line, resolutionMs] of REFERENCE_LOG_LINES) {
+      for (const [signal, line, resolutionMs] of REFERENCE_LOG_LINES) {
         const lines = run.serviceLogs['b1/bird.log'].matchAll(
           new RegExp(`^(\\S+) <TRACE> ${line}$`, 'gm'),
         );
@@ -56,11 +56,15 @@ for (const seed of crossCheckSeeds) {
             value: UP.includes(state.toLowerCase()),
             ms: stamp * 1000 - getEpochMs(events),
           }));
-        const observed = getSignalSteps(events, what).map(({ value, ms }) => ({
+        const observed = getSignalSteps(events, signal).map(({ value, ms }) => ({
           value: value && UP.includes(value),
           ms,
         }));
-        assertMatchesReference(observed, reference, { what, untilMs: 33_000, resolutionMs });
+        assertMatchesReference(observed, reference, {
+          label: signal,
+          untilMs: 33_000,
+          resolutionMs,
+        });
       }
     });
 
@@ -114,7 +118,7 @@ for (const seed of crossCheckSeeds) {
         )
         .map(({ since }, i) => ({ value: reference[i]?.value, ms: since / 1e6 }));
       assertMatchesReference(observed, reference, {
-        what: 'SPF',
+        label: 'SPF',
         untilMs: 33_000,
         resolutionMs: 20,
       });

@@ -90,7 +90,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
           ['r1', 'r2'],
           ['r2', 'r1'],
         ]) {
-          const what = `${protocol} of ${node}`;
+          const label = `${protocol} of ${node}`;
           const reference = (
             protocol === 'bfd'
               ? readSentBfdTransitions(frames, node)
@@ -102,19 +102,19 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
           const history = run.history(`${protocol}.state["${node}","${peer}"]`).filter(isInRun);
           assert.ok(
             history.every(({ value }) => value !== null),
-            `${what} was unknown`,
+            `${label} was unknown`,
           );
           const observed = getTransitions(
             history.map(({ at, value }) => ({ at, isUp: value === up })),
             true,
           );
-          assert.ok(reference.length >= 2, what);
+          assert.ok(reference.length >= 2, label);
           for (const reported of [
             observed,
             run.steps(node, protocol, 'detected').filter(isInRun),
           ]) {
-            assert.equal(reported.length, reference.length, what);
-            reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION, what));
+            assert.equal(reported.length, reference.length, label);
+            reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION, label));
           }
           if (protocol !== 'bfd') {
             assertMatchesFrames(observed, frames, { protocol, end: `${node}:eth1`, isInRun });
@@ -122,7 +122,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
           if (protocol === 'bgp') assertCounted(observed, run, node);
           if (protocol.startsWith('ospf')) continue;
           const flaps = run.valueAt(`${protocol}.flaps["${node}","${peer}"]`, endAt);
-          assert.equal(flaps, reference.length / 2, what);
+          assert.equal(flaps, reference.length / 2, label);
         }
       }
     });

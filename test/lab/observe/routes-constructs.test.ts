@@ -87,10 +87,10 @@ describe('routes observer with the constructs of a real kernel', () => {
   });
 
   for (const [i, [change, , to, expected]] of CHANGES.entries()) {
-    const fate = typeof expected === 'string' ? expected : null;
-    it(`reports ${fate ?? 'unknown'} after ${change}`, () => {
-      assert.deepEqual([outcomeAt(to, i + 1.49), outcomeAt(to, i + 1.99)], [fate, 'delivered']);
-      if (fate !== null) return;
+    const outcome = typeof expected === 'string' ? expected : null;
+    it(`reports ${outcome ?? 'unknown'} after ${change}`, () => {
+      assert.deepEqual([outcomeAt(to, i + 1.49), outcomeAt(to, i + 1.99)], [outcome, 'delivered']);
+      if (outcome !== null) return;
       const notices = run.events.filter(({ type, t }) => type === 'notice' && t < (i + 1.5) * 1e9);
       assert.match(notices.at(-1).message, expected);
     });

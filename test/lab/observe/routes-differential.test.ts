@@ -99,13 +99,13 @@ function getSamples(run, lab) {
         const { value = null } = steps.findLast(({ t }) => t <= earliestNs) ?? {};
         const untilNs = latestNs + (value === 'delivered' ? IN_FLIGHT_NS : QUEUED_NS);
         const isStable = !steps.some(({ t }) => t > earliestNs && t <= untilNs);
-        return { lab, signal, atS: earliestNs / 1e9, arrived, fate: isStable ? value : null };
+        return { lab, signal, atS: earliestNs / 1e9, arrived, outcome: isStable ? value : null };
       });
     });
   });
 }
 
-function describeSample({ lab, signal, atS, arrived, fate }) {
+function describeSample({ lab, signal, atS, arrived, outcome }) {
   const segments = lab.segments.map(
     ({ kind, ends, links }) =>
       `${ends.map(({ node }) => node).join(' ')}: ${kind} (${links.map(({ name }) => name).join(' ')})`,
@@ -114,7 +114,7 @@ function describeSample({ lab, signal, atS, arrived, fate }) {
     .filter((fault) => fault.atS < atS)
     .map((fault) => `${fault.atS} s to ${fault.atS + fault.forS} s: ${fault.text}`);
   const lines = [
-    `${signal} was ${fate} at ${atS.toFixed(1)} s, and ${arrived} of ${FLOWS} flows arrived`,
+    `${signal} was ${outcome} at ${atS.toFixed(1)} s, and ${arrived} of ${FLOWS} flows arrived`,
     ...segments,
     `VRFs: ${[...lab.vrfs].join(' ')}`,
     ...faults,
@@ -132,7 +132,8 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
   const count = Math.min(LABS_PER_RUN, FIRST_SEED + SEEDS - first);
   describe(`routes compared with real packets in random labs, seeds ${first} to ${first + count - 1}`, () => {
     let samples;
-    const withOutcome = (...outcomes) => samples.filter(({ fate }) => outcomes.includes(fate));
+    const withOutcome = (...outcomes) =>
+      samples.filter(({ outcome }) => outcomes.includes(outcome));
 
     before(function () {
       this.timeout(600_000);
@@ -162,7 +163,7 @@ for (let first = FIRST_SEED; first < FIRST_SEED + SEEDS; first += LABS_PER_RUN) 
       const plain = samples.filter(({ lab }) => !hasTunnel(lab));
       for (const isLost of [false, true]) {
         const selected = plain.filter(({ arrived }) => arrived < FLOWS === isLost);
-        const known = selected.filter(({ fate }) => fate !== null);
+        const known = selected.filter(({ outcome }) => outcome !== null);
         assert.ok(
           known.length > selected.length / 2,
           `${known.length} of ${selected.length} are known`,

@@ -25,8 +25,8 @@ const scenario = {
     { id: 'silent', at: '6s', for: '34s', flap: { on: 'uniform(3s, 5s)', off: 'uniform(3s, 6s)' }, 'black-hole': { link: 'two' } },
     sh('down', 42, 'ip link set eth1 down'),
     sh('unnumbered', 45, 'ip address del 10.0.2.1/24 dev eth2'),
-    ...SAMPLE_TIMES_S.map((atS) => sh(`look-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
-    sh('mended', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
+    ...SAMPLE_TIMES_S.map((atS) => sh(`sample-${atS}`, atS + 0.37, 'ip -o route; ip -o -6 route')),
+    sh('repair', 47, 'ip link set eth1 up; ip address add 10.0.2.1/24 dev eth2'),
     { id: 'off', at: '50s', for: '3s', 'node-stop': { node: 'r2' } },
     sh('rule', 75, 'ip rule add from 10.5.0.0/16 table 7'),
     sh('no-rule', 77, 'ip rule del from 10.5.0.0/16 table 7'),
@@ -116,7 +116,7 @@ for (const seed of crossCheckSeeds) {
     });
 
     it('has the same table as the node', () => {
-      const samples = SAMPLE_TIMES_S.map((atS) => act(`look-${atS}`)).filter(
+      const samples = SAMPLE_TIMES_S.map((atS) => act(`sample-${atS}`)).filter(
         ({ from, to }) => !changes.some(({ t }) => t >= from && t <= to),
       );
       assert.ok(samples.length >= 5);

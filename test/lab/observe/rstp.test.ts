@@ -55,7 +55,7 @@ describe('Open vSwitch RSTP', function () {
             }),
           );
           assertMatchesReference(observed, reference, {
-            what: port,
+            label: port,
             untilMs: 33_000,
             resolutionMs: 40,
           });

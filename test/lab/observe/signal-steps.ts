@@ -36,25 +36,27 @@ export function getEpochMs(events: any[]): number {
 export function assertMatchesReference(
   observed: SignalStep[],
   reference: SignalStep[],
-  { what, untilMs, resolutionMs },
+  { label, untilMs, resolutionMs },
 ): void {
-  const [ours, theirs] = [observed, reference].map((steps) =>
+  const [observedChanges, referenceChanges] = [observed, reference].map((steps) =>
     steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= 0 && ms < untilMs),
   );
-  const both = JSON.stringify({ ours, theirs });
-  assert.ok(theirs.length >= 2, `${what} did not flap: ${both}`);
-  for (const { value, ms } of ours) {
-    const isInReference = theirs.some(
+  const details = JSON.stringify({ observedChanges, referenceChanges });
+  assert.ok(referenceChanges.length >= 2, `${label} did not flap: ${details}`);
+  for (const { value, ms } of observedChanges) {
+    const isInReference = referenceChanges.some(
       (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
     );
-    assert.ok(isInReference, `${what}: ${value} at ${ms} ms is not in the reference: ${both}`);
+    assert.ok(isInReference, `${label}: ${value} at ${ms} ms is not in the reference: ${details}`);
   }
-  for (const [i, { value, ms }] of theirs.entries()) {
-    if ((theirs[i + 1]?.ms ?? Infinity) - ms < resolutionMs) continue;
-    const seen = observed.findLast((step) => step.ms <= ms + resolutionMs);
-    const wasSeen =
-      seen?.value === value ||
-      ours.some((step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs);
-    assert.ok(wasSeen, `${what}: ${value} at ${ms} ms was not observed: ${both}`);
+  for (const [i, { value, ms }] of referenceChanges.entries()) {
+    if ((referenceChanges[i + 1]?.ms ?? Infinity) - ms < resolutionMs) continue;
+    const latest = observed.findLast((step) => step.ms <= ms + resolutionMs);
+    const wasObserved =
+      latest?.value === value ||
+      observedChanges.some(
+        (step) => step.value === value && Math.abs(step.ms - ms) <= resolutionMs,
+      );
+    assert.ok(wasObserved, `${label}: ${value} at ${ms} ms was not observed: ${details}`);
   }
 }

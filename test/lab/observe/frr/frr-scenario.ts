@@ -113,9 +113,9 @@ export class FrrScenarioRun {
   }
 }
 
-export function assertNear(actual, expected, tolerance, what = 'time') {
+export function assertNear(actual, expected, tolerance, label = 'time') {
   assert.ok(
     Math.abs(actual - expected) <= tolerance,
-    `${what}: ${actual}, not ${expected} ± ${tolerance}`,
+    `${label}: ${actual}, not ${expected} ± ${tolerance}`,
   );
 }

@@ -66,7 +66,7 @@ const FAULTS = {
       lab,
       (to) => `${lab.pick(['blackhole', 'unreachable', 'prohibit', 'throw'])} ${to}`,
     ),
-  'route to a random neighbour': (lab) => createHostRoute(lab, (to, via) => `${to} ${via}`),
+  'route to a random neighbor': (lab) => createHostRoute(lab, (to, via) => `${to} ${via}`),
   'expiring route': (lab) => createHostRoute(lab, (to, via) => `${to} ${via} expires 3`, 1),
   'source-specific route': (lab) =>
     createHostRoute(lab, (to) => `blackhole ${to} from fd00::/16`, 1),
@@ -108,7 +108,7 @@ const FAULTS = {
     };
   },
 };
-const MAY_LOOP = ['route to a random neighbour', 'expiring route'];
+const MAY_LOOP = ['route to a random neighbor', 'expiring route'];
 const COMMON = ['carrier-loss', 'black-hole', 'partition'];
 
 function pickLink(lab) {

@@ -17,29 +17,29 @@ describe('BfdReducer', () => {
     reducer = new BfdReducer('fast', params, lab, board.set);
     reducer.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
     reducer.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
-    reducer.onAnswer('r1', [session('10.0.12.2'), session('10.0.9.9')], S);
-    reducer.onAnswer('r2', [session('10.0.12.1')], S);
+    reducer.onResponse('r1', [session('10.0.12.2'), session('10.0.9.9')], S);
+    reducer.onResponse('r2', [session('10.0.12.1')], S);
   });
 
   it('counts a session while both ends have it, and resets flaps when the lab is ready', () => {
     assert.deepEqual(readTotals(), [2, true]);
-    reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 2 * S);
+    reducer.onResponse('r2', [session('10.0.12.1', { state: 'down' })], 2 * S);
     assert.deepEqual(readTotals(), [1, false]);
-    reducer.forgetFlaps(3 * S);
+    reducer.resetFlaps(3 * S);
     assert.deepEqual(board.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
   });
 
   it('retracts true values while a router was unresponsive, and keeps false values', () => {
-    reducer.onAnswer('r2', [session('10.0.12.1', { state: 'down' })], 4 * S);
-    reducer.onAnswer('r1', null, 5 * S, 2 * S);
+    reducer.onResponse('r2', [session('10.0.12.1', { state: 'down' })], 4 * S);
+    reducer.onResponse('r1', null, 5 * S, 2 * S);
     assert.deepEqual(board.history('fast.up').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
     assert.deepEqual(board.history('fast.sessions').at(-1), [null, 2]);
   });
 
   it('keeps the flap count after an unresponsive period, but not after a gap', () => {
     const flapsAfter = (seconds) => {
-      reducer.onAnswer('r2', null, seconds * S);
-      reducer.onAnswer('r2', [session('10.0.12.1')], (seconds + 1) * S);
+      reducer.onResponse('r2', null, seconds * S);
+      reducer.onResponse('r2', [session('10.0.12.1')], (seconds + 1) * S);
       return board.get('fast.flaps["r2","r1"]');
     };
     assert.equal(flapsAfter(2), 0);
@@ -53,16 +53,16 @@ describe('BfdReducer', () => {
     [[], null],
   ]) {
     it(`reports the diagnostic ${expected} when the daemon gives none`, () => {
-      reducer.onAnswer('r2', response, 2 * S);
+      reducer.onResponse('r2', response, 2 * S);
       assert.equal(board.get('fast.diagnostic["r2","r1"]'), expected);
     });
   }
 
   it('counts a removed session as missing until another replaces it', () => {
-    reducer.onAnswer('r1', [session('10.0.12.2')], 2 * S);
+    reducer.onResponse('r1', [session('10.0.12.2')], 2 * S);
     assert.deepEqual(readTotals(), [1, false]);
     const successor = session('10.0.9.9', { name: 'on eth3', target: '10.0.9.9' });
-    reducer.onAnswer('r1', [session('10.0.12.2'), successor], 3 * S);
+    reducer.onResponse('r1', [session('10.0.12.2'), successor], 3 * S);
     assert.deepEqual(readTotals(), [2, true]);
   });
 });
@@ -73,8 +73,8 @@ describe('BfdReducer with parallel links to one address', () => {
     const board = new SignalRecorder(bfd.signals('fast', params, lab));
     const reducer = new BfdReducer('fast', params, lab, board.set);
     const on = (name) => session('10.0.9.9', { name, target: '10.0.9.9', interface: name });
-    reducer.onAnswer('r1', [on('eth2'), on('eth3')], S);
-    reducer.onAnswer('r1', [on('eth2')], 2 * S);
+    reducer.onResponse('r1', [on('eth2'), on('eth3')], S);
+    reducer.onResponse('r1', [on('eth2')], 2 * S);
     assert.deepEqual(board.history('fast.up'), [[true, 1], [false, 2]]); // prettier-ignore
   });
 });

@@ -44,21 +44,21 @@ describe('parseBgpSessions', () => {
 describe('BgpReducer', () => {
   it('counts a session once, when both ends have it Established', () => {
     const { board, core } = start();
-    core.onAnswer('r1', R1, 1 * S);
+    core.onResponse('r1', R1, 1 * S);
     assert.equal(board.get('core.sessions'), null);
-    core.onAnswer('r2', createSessions({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
+    core.onResponse('r2', createSessions({ '10.0.12.1': ['OpenConfirm'] }), 1 * S);
     assert.equal(board.get('core.sessions'), 0);
     assert.equal(board.get('core.state["r2","r1"]'), 'openconfirm');
-    core.onAnswer('r2', R2, 2 * S);
+    core.onResponse('r2', R2, 2 * S);
     assert.equal(board.get('core.sessions'), 1);
     assert.equal(board.get('core.established'), true);
   });
 
   it('does not match a lost connection with the next connection between the same routers', () => {
     const { board, core } = start();
-    core.onAnswer('r1', R1, 1 * S);
+    core.onResponse('r1', R1, 1 * S);
     const next = ['Established', '10.0.12.2', 40000, '10.0.12.1', 179] as const;
-    core.onAnswer('r2', createSessions({ '10.0.12.1': next }), 1 * S);
+    core.onResponse('r2', createSessions({ '10.0.12.1': next }), 1 * S);
     assert.equal(board.get('core.sessions'), 0);
     assert.equal(board.get('core.established'), false);
   });
@@ -68,15 +68,15 @@ describe('BgpReducer', () => {
     const outside = createSessions({
       '10.0.9.9': ['Established', '10.0.9.1', 179, '10.0.9.9', 41000],
     });
-    core.onAnswer('r1', R1, 1 * S);
-    core.onAnswer('r2', [...R2, ...outside], 1 * S);
+    core.onResponse('r1', R1, 1 * S);
+    core.onResponse('r2', [...R2, ...outside], 1 * S);
     assert.equal(board.get('core.sessions'), 2);
-    core.onAnswer('r1', outside, 2 * S);
-    core.onAnswer('r2', outside, 2 * S);
+    core.onResponse('r1', outside, 2 * S);
+    core.onResponse('r2', outside, 2 * S);
     assert.equal(board.get('core.established'), true);
     for (const bare of ['down', []] as const) {
-      core.onAnswer('r2', null, 3 * S);
-      core.onAnswer('r2', bare, 3 * S);
+      core.onResponse('r2', null, 3 * S);
+      core.onResponse('r2', bare, 3 * S);
       assert.equal(board.get('core.sessions'), 1);
       assert.equal(board.get('core.established'), false);
     }
@@ -84,9 +84,9 @@ describe('BgpReducer', () => {
 
   it('reports unknown for an unresponsive daemon from the time of the query', () => {
     const { board, core } = start();
-    core.onAnswer('r1', R1, 1 * S);
-    core.onAnswer('r2', R2, 1 * S);
-    core.onAnswer('r2', null, 5 * S, 2 * S);
+    core.onResponse('r1', R1, 1 * S);
+    core.onResponse('r2', R2, 1 * S);
+    core.onResponse('r2', null, 5 * S, 2 * S);
     assert.deepEqual(board.history('core.state["r2","r1"]'), [['established', 1], [null, 2]]); // prettier-ignore
     assert.deepEqual(board.history('core.established'), [[null, 1], [true, 1], [null, 2]]); // prettier-ignore
     assert.equal(board.get('core.state["r1","r2"]'), 'established');
@@ -94,9 +94,9 @@ describe('BgpReducer', () => {
 
   it("counts the flaps during a gap from the daemon's counter", () => {
     const { board, core } = start();
-    core.onAnswer('r1', R1, 1 * S);
+    core.onResponse('r1', R1, 1 * S);
     core.onGap('r1');
-    core.onAnswer(
+    core.onResponse(
       'r1',
       R1.map((row) => ({ ...row, drops: 2 })),
       2 * S,
@@ -106,11 +106,11 @@ describe('BgpReducer', () => {
 
   it('resolves an interface to its remote node, and a duplicate address to the adjacent node', () => {
     const { board, core } = start();
-    core.onAnswer('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
+    core.onResponse('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'idle');
     for (const end of ['client-a:eth1', 'r2:eth3'])
       core.onAddress(addressObservation(1, end, '10.0.9.2/30'));
-    core.onAnswer('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
+    core.onResponse('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'active');
   });
 });
@@ -135,15 +135,15 @@ describe('BgpReducer with dynamic neighbors', () => {
       table('10.0.9.2'),
       table('10.0.9.2', '10.0.9.1'),
     ];
-    for (const [index, each] of tables.entries()) core.onAnswer('r1', each, index * S);
+    for (const [index, each] of tables.entries()) core.onResponse('r1', each, index * S);
     assert.deepEqual(board.history('core.established'), [[true, 0], [false, 1], [true, 4]]); // prettier-ignore
   });
 
   it('reports unknown flaps after a gap, because the counter is deleted with the neighbor', () => {
     const { board, core } = start();
-    core.onAnswer('r1', table('10.0.12.2'), S);
+    core.onResponse('r1', table('10.0.12.2'), S);
     core.onGap('r1');
-    core.onAnswer('r1', table('10.0.12.2'), 2 * S);
+    core.onResponse('r1', table('10.0.12.2'), 2 * S);
     assert.equal(board.get('core.flaps["r1","r2"]'), null);
   });
 });
@@ -155,7 +155,7 @@ describe('BgpReducer with the same address on two nodes', () => {
     const started = start(['r1', 'r2']);
     for (const end of ['fw-a:eth2', 'r2:eth3'])
       started.core.onAddress(addressObservation(0, end, '10.0.9.2/30'));
-    started.core.onAnswer('r2', [], 0);
+    started.core.onResponse('r2', [], 0);
     return started;
   }
 
@@ -163,14 +163,14 @@ describe('BgpReducer with the same address on two nodes', () => {
     const { board, core } = startWithDuplicateAddress();
     core.onLink(linkObservation(0, 'r1:eth1', { bridge: 'red' }));
     core.onLink(linkObservation(0, 'r1:eth3', { bridge: 'blue' }));
-    core.onAnswer('r1', inVrf('red'), S);
-    core.onAnswer('r1', inVrf('blue'), 2 * S);
+    core.onResponse('r1', inVrf('red'), S);
+    core.onResponse('r1', inVrf('blue'), 2 * S);
     assert.deepEqual(board.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore
   });
 
   it('is unknown if nothing distinguishes the two nodes, and names both', () => {
     const { board, core, reasons } = startWithDuplicateAddress();
-    core.onAnswer('r1', inVrf('default'), S);
+    core.onResponse('r1', inVrf('default'), S);
     const values = ['state["r1","r2"]', 'sessions', 'established'].map((name) =>
       board.get(`core.${name}`),
     );
@@ -182,10 +182,10 @@ describe('BgpReducer with the same address on two nodes', () => {
 describe('bgp observer', () => {
   it('reports unknown totals once an unobserved router is found', () => {
     const { board, core } = start();
-    core.onAnswer('r1', R1, S);
-    core.onAnswer('r2', R2, S);
-    core.onUnwatched('client-a', 2 * S);
-    core.onAnswer('r2', R2, 3 * S);
+    core.onResponse('r1', R1, S);
+    core.onResponse('r2', R2, S);
+    core.onUnobserved('client-a', 2 * S);
+    core.onResponse('r2', R2, 3 * S);
     assert.deepEqual([board.get('core.sessions'), board.get('core.established')], [null, null]);
   });
 

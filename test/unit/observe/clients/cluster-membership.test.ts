@@ -61,14 +61,17 @@ describe('cluster membership', () => {
   });
 
   it('detects different clusters from the memberships that daemons report', () => {
-    const one = { node: 'r1', marks: ['10.0.0.1', '10.0.0.2'], self: '1' };
+    const one = { node: 'r1', clusterKeys: ['10.0.0.1', '10.0.0.2'], self: '1' };
     assert.equal(
-      describeClusterMismatch([one, { node: 'r2', marks: ['10.0.0.2'], self: '2' }]),
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.2'], self: '2' }]),
       undefined,
     );
-    assert.equal(describeClusterMismatch([one, { node: 'r2', marks: [], self: '1' }]), undefined);
+    assert.equal(
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: [], self: '1' }]),
+      undefined,
+    );
     assert.match(
-      describeClusterMismatch([one, { node: 'r2', marks: ['10.0.0.3'], self: '2' }]) ?? '',
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.3'], self: '2' }]) ?? '',
       /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
     );
     // Two standalone etcd servers have the same IDs.

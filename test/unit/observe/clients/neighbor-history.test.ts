@@ -21,16 +21,16 @@ function createHistory(dialect, first) {
       if (history.at(-1)?.[0] !== value) history.push([value, sinceNs / 1e6]);
     },
   });
-  const answer = (ms, text) => {
+  const respond = (ms, text) => {
     table.onQuerySent(ms * 1e6);
     table.onResponse(text, (ms + 1) * 1e6);
   };
-  answer(0, first);
+  respond(0, first);
   return {
     table,
-    heard: calls,
+    calls,
     unsupported,
-    answer,
+    respond,
     line: (ms, text) => table.onLine(text, ms * 1e6),
     changes: () =>
       history
@@ -87,40 +87,40 @@ describe('NeighborHistory', () => {
     [bfdd, bfdPeer(0), bfdPeer(60)],
   ]) {
     it(`detects an unlogged ${dialect.daemon} flap from the uptime, and tolerates rounding`, () => {
-      const { table, answer, changes, heard: calls } = createHistory(dialect, first);
-      answer(60_900, later);
+      const { table, respond, changes, calls } = createHistory(dialect, first);
+      respond(60_900, later);
       assert.ok(!table.needsQuery);
-      for (const ms of [62_000, 62_001, 62_100]) answer(ms, first);
+      for (const ms of [62_000, 62_001, 62_100]) respond(ms, first);
       assert.equal(changes(), `null@60900 ${dialect.table.up}@62002`);
       assert.deepEqual([calls.gaps, calls.unexplained], [1, 1]);
     });
   }
 
   it('detects an unlogged bgpd flap from the changed connection', () => {
-    const { answer, changes } = createHistory(bgpd, established(40_000));
-    for (const ms of [1000, 1001]) answer(ms, established(40_001));
+    const { respond, changes } = createHistory(bgpd, established(40_000));
+    for (const ms of [1000, 1001]) respond(ms, established(40_001));
     assert.equal(changes(), 'null@1 established@1002');
   });
 
   it('does not treat a jump of a skewed clock as a flap', () => {
-    const { table, answer, changes } = createHistory(isisd, adjacency('9s'));
+    const { table, respond, changes } = createHistory(isisd, adjacency('9s'));
     table.isSkewed = true;
-    for (const ms of [9000, 9001]) answer(ms, adjacency('1s'));
+    for (const ms of [9000, 9001]) respond(ms, adjacency('1s'));
     assert.equal(changes(), '');
   });
 
   it('reports unknown when a session that is already up comes up', () => {
-    const { line, answer, changes } = createHistory(bfdd, bfdPeer(0));
+    const { line, respond, changes } = createHistory(bfdd, bfdPeer(0));
     line(300, 'state-change: [mhop:no peer:10.0.0.2 vrf:default] init -> up');
-    answer(301, bfdPeer(0));
+    respond(301, bfdPeer(0));
     assert.equal(changes(), 'null@1 up@302');
   });
 
   it('continues with the log after a frozen daemon resumes', () => {
-    const { table, line, answer, changes, heard: calls } = createHistory(ospfd, full());
+    const { table, line, respond, changes, calls } = createHistory(ospfd, full());
     table.onSilence(1000e6);
     line(9000, nsm('Full', 'Deleted'));
-    answer(9001, '{}');
+    respond(9001, '{}');
     assert.equal(changes(), 'null@1000 empty@9000');
     assert.deepEqual([calls.detected.length, calls.gaps], [1, 0]);
   });
@@ -134,13 +134,13 @@ describe('NeighborHistory', () => {
   });
 
   it("attributes session losses to bgpd's shutdown only for the process that shut down", () => {
-    const { table, line, answer, heard: calls } = createHistory(bgpd, established(179));
+    const { table, line, respond, calls } = createHistory(bgpd, established(179));
     line(100, 'Terminating on signal');
     for (const ms of [101, 201]) {
       line(ms, 'eth1 went from Established to Clearing');
       table.onDown((ms + 1) * 1e6);
       line(ms + 2, 'eth1 went from OpenConfirm to Established');
-      answer(ms + 3, established(179));
+      respond(ms + 3, established(179));
     }
     assert.deepEqual(
       calls.detected.filter((description) => description.includes('down')),
@@ -151,42 +151,42 @@ describe('NeighborHistory', () => {
   it('parses an IS-IS neighbor with a long name', () => {
     const name = 'frankfurt-core-router-02';
     const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
-    assert.deepEqual(rows.map(isisd.table.nameOf), [
+    assert.deepEqual(rows.map(isisd.table.formatName), [
       `neighbor ${name} on eth1`,
       'neighbor r2 on eth1',
     ]);
   });
 
   it('reports a logged flap that no response shows', () => {
-    const { line, answer, changes } = createHistory(ospfd, full());
+    const { line, respond, changes } = createHistory(ospfd, full());
     line(100, nsm('Full', 'ExStart'));
     line(102, nsm('Exchange', 'Full'));
-    answer(200, full());
+    respond(200, full());
     assert.equal(changes(), 'exstart@100 full@102');
   });
 
   it('waits for a log line that arrives just after the response', () => {
-    const { table, line, answer, changes } = createHistory(ospfd, full());
-    answer(100, '{}');
+    const { table, line, respond, changes } = createHistory(ospfd, full());
+    respond(100, '{}');
     assert.ok(table.needsQuery);
     line(99, nsm('Full', 'Deleted'));
-    answer(102, '{}');
+    respond(102, '{}');
     assert.equal(changes(), 'empty@99');
   });
 
   it('reports unknown since the last response when no known log line explains a change', () => {
-    const { line, answer, changes } = createHistory(ospfd, full());
-    answer(1000, full());
+    const { line, respond, changes } = createHistory(ospfd, full());
+    respond(1000, full());
     line(1500, 'neighbor 2.2.2.2 is gone, in the words of a later release');
-    answer(2000, '{}');
-    answer(2001, '{}');
+    respond(2000, '{}');
+    respond(2001, '{}');
     assert.equal(changes(), 'null@1000 empty@2002');
   });
 
   it('uses the poll time for a change when there is no log', () => {
-    const { table, answer, changes } = createHistory(ospfd, full());
+    const { table, respond, changes } = createHistory(ospfd, full());
     table.isLogged = false;
-    answer(1000, '{}');
+    respond(1000, '{}');
     assert.equal(changes(), 'empty@1000');
   });
 
@@ -195,9 +195,9 @@ describe('NeighborHistory', () => {
       [60_000, ''],
       [50, 'null@100 full@501'],
     ]) {
-      const { table, answer, changes } = createHistory(ospfd, full());
+      const { table, respond, changes } = createHistory(ospfd, full());
       table.onLoss(100e6);
-      answer(500, full(uptimeMs));
+      respond(500, full(uptimeMs));
       assert.equal(changes(), expected);
     }
   });
@@ -211,24 +211,24 @@ describe('NeighborHistory', () => {
 
   it('reports unknown for an unparsable response, and between log lines that name no neighbor', () => {
     const up = adjacency('1m5s');
-    const { line, answer, changes } = createHistory(isisd, up);
+    const { line, respond, changes } = createHistory(isisd, up);
     line(100, 'ISIS-Adj (a): Adjacency state change 2->3: holding time expired');
     line(300, 'ISIS-Adj (a): Adjacency state change 1->2: unspecified');
-    answer(400, up);
-    answer(1000, '% Unknown command');
+    respond(400, up);
+    respond(1000, '% Unknown command');
     assert.equal(changes(), 'null@100 up@401 null@1000');
   });
 
   it('tracks the more advanced of two BGP connections, although the table shows the other', () => {
     const peer = (bgpState) => JSON.stringify({ default: { eth1: { bgpState } } });
-    const { line, answer, changes } = createHistory(bgpd, peer('Active'));
+    const { line, respond, changes } = createHistory(bgpd, peer('Active'));
     line(100, 'eth1 fd 9 went from Idle to Active');
     line(101, 'eth1 fd 9 went from Active to OpenSent');
-    answer(110, peer('Active'));
+    respond(110, peer('Active'));
     line(200, 'eth1 fd 9 went from OpenSent to OpenConfirm');
     line(201, 'eth1 fd 9 went from OpenConfirm to Established');
     line(202, 'eth1 fd -1 went from Active to Deleted');
-    answer(210, peer('Established'));
+    respond(210, peer('Established'));
     assert.equal(changes(), 'opensent@101 openconfirm@200 established@201');
   });
 });
@@ -247,10 +247,10 @@ describe('NeighborHistory with unsupported responses', () => {
     );
 
   it('is unknown until the next valid response, and names the state or the command', () => {
-    const { answer, changes, unsupported } = createHistory(bgpd, bgp('Idle'));
-    answer(1000, bgp('Draining'));
-    answer(2000, '% Unknown command');
-    answer(3000, bgp('Idle'));
+    const { respond, changes, unsupported } = createHistory(bgpd, bgp('Idle'));
+    respond(1000, bgp('Draining'));
+    respond(2000, '% Unknown command');
+    respond(3000, bgp('Idle'));
     assert.equal(changes(), 'null@1000 idle@3001');
     assert.deepEqual(unsupported, [
       undefined,
@@ -261,16 +261,16 @@ describe('NeighborHistory with unsupported responses', () => {
   });
 
   it('detects the loss of one of two sessions with the same address', () => {
-    const { answer, line, heard: calls } = createHistory(bgpd, bgp('Established', 'Established'));
+    const { respond, line, calls } = createHistory(bgpd, bgp('Established', 'Established'));
     line(500, '10.0.0.2 went from Established to Clearing');
-    answer(501, bgp('Established', 'Idle'));
+    respond(501, bgp('Established', 'Idle'));
     assert.deepEqual(calls.detected, ['session with 10.0.0.2 went down']);
   });
 
   it('dates the change of an OSPF neighbor in a VRF by its log line', () => {
-    const { answer, line, changes } = createHistory(ospfd, full().replace('default', 'red'));
+    const { respond, line, changes } = createHistory(ospfd, full().replace('default', 'red'));
     line(500, nsm('Full', 'Deleted').replace('default', 'red'));
-    answer(501, '{}');
+    respond(501, '{}');
     assert.equal(changes(), 'empty@500');
   });
 });

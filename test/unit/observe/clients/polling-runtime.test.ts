@@ -7,7 +7,7 @@ interface PollSimulation {
   /** The poll at which the late response arrives. */
   readonly lateAt?: number;
   readonly isRound?: boolean;
-  readonly several?: string;
+  readonly groupingProblem?: string;
 }
 
 /** Polls two daemons. Both respond immediately, except that b hangs from the poll `silentFrom` on. */
@@ -16,7 +16,7 @@ async function simulatePolling({
   polls,
   lateAt,
   isRound = true,
-  several,
+  groupingProblem,
 }: PollSimulation) {
   const events: string[] = [];
   let now = 0;
@@ -36,9 +36,9 @@ async function simulatePolling({
       pollNs: 1,
       open: (node) => open(node as unknown as string),
       reducer: {
-        several,
-        onAnswer(node, response, tNs, sinceNs) {
-          if (response === null) events.push(`${node} silent since ${sinceNs}, told at ${tNs}`);
+        groupingProblem,
+        onResponse(node, response, tNs, sinceNs) {
+          if (response === null) events.push(`${node} silent since ${sinceNs}, reported at ${tNs}`);
           else if (!isRound) events.push(`${node} at ${tNs}`);
         },
         ...(isRound && {
@@ -63,46 +63,46 @@ async function simulatePolling({
   }
   const explanation = watch.explain?.('db.leader');
   await watch.stop();
-  return { told: events, because: explanation };
+  return { events, explanation };
 }
 
 describe('startPolling', () => {
   it('reports since when a member has not responded, and explains the unknown signal', async () => {
-    const { told: events, because: explanation } = await simulatePolling({
+    const { events, explanation } = await simulatePolling({
       silentFrom: 3,
       polls: 7,
     });
     assert.deepEqual(events.slice(0, 4), [
       'round of 1 at 1',
       'round of 2 at 2',
-      'b silent since 3, told at 6',
+      'b silent since 3, reported at 6',
       'round of 3 at 6',
     ]);
     assert.deepEqual(explanation, ['b does not respond']);
   });
 
   it('reports an overdue response at the end of a run', async () => {
-    const { told: events } = await simulatePolling({ silentFrom: 3, polls: 4 });
-    assert.deepEqual(events.slice(2), ['b silent since 3, told at 5', 'round of 3 at 5']);
+    const { events } = await simulatePolling({ silentFrom: 3, polls: 4 });
+    assert.deepEqual(events.slice(2), ['b silent since 3, reported at 5', 'round of 3 at 5']);
   });
 
   it('does not treat a pending response as missing', async () => {
-    assert.deepEqual((await simulatePolling({ silentFrom: 3, polls: 3 })).told.length, 2);
+    assert.deepEqual((await simulatePolling({ silentFrom: 3, polls: 3 })).events.length, 2);
   });
 
   it('warns once that the polled daemons do not belong together', async () => {
-    const several = 'a and b are different clusters';
-    const { told: events, because: explanation } = await simulatePolling({
+    const groupingProblem = 'a and b are different clusters';
+    const { events, explanation } = await simulatePolling({
       silentFrom: 9,
       polls: 2,
-      several,
+      groupingProblem,
     });
-    assert.deepEqual(events, ['round of 1 at 1', `1: db: ${several}`, 'round of 2 at 2']);
-    assert.deepEqual(explanation, [several]);
+    assert.deepEqual(events, ['round of 1 at 1', `1: db: ${groupingProblem}`, 'round of 2 at 2']);
+    assert.deepEqual(explanation, [groupingProblem]);
   });
 
   it('polls each daemon independently without rounds, and accepts a late response', async () => {
-    const { told: events } = await simulatePolling({
+    const { events } = await simulatePolling({
       silentFrom: 2,
       lateAt: 6,
       polls: 7,
@@ -110,7 +110,7 @@ describe('startPolling', () => {
     });
     assert.deepEqual(events, [
       ...['a at 1', 'b at 1', 'a at 2', 'a at 3', 'a at 4'],
-      ...['b silent since 2, told at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
+      ...['b silent since 2, reported at 5', 'a at 5', 'b at 6', 'a at 6', 'a at 7', 'b at 7'],
     ]);
   });
 });

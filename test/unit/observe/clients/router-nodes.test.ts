@@ -41,7 +41,7 @@ describe('unobserved routing daemons', () => {
   it('include a BIRD OSPFv3 instance that carries IPv4', () => {
     const table = (address) => () =>
       `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
-    assert.match(createBirdOspfDialect(3).hiddenIn(table('fe80::2')), /RFC 5838/);
-    assert.equal(createBirdOspfDialect(3).hiddenIn(table('10.0.0.2')), undefined);
+    assert.match(createBirdOspfDialect(3).findUnobserved(table('fe80::2')), /RFC 5838/);
+    assert.equal(createBirdOspfDialect(3).findUnobserved(table('10.0.0.2')), undefined);
   });
 });

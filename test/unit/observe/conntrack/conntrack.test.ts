@@ -31,7 +31,7 @@ describe('ConntrackReducer', () => {
   const reportEntry = (tS, node, overrides = {}) =>
     reducer.onEntry(node, { ...SESSION, ...overrides }, tS * S);
   const reportEgress = (tS, node, flows, isComplete = true) =>
-    reducer.onLeaving(node, { flows: new Set(flows), isComplete }, tS * S);
+    reducer.onEgress(node, { flows: new Set(flows), isComplete }, tS * S);
   const readSignals = (...names) => names.map((name) => board.get(`ct.${name}`));
 
   beforeEach(() => {
@@ -118,7 +118,7 @@ describe('ConntrackReducer', () => {
   });
 
   it('reports unknown survivors without packet counters', () => {
-    reducer.onUncounted();
+    reducer.onAccountingDisabled();
     reportEntry(1, 'fw-a');
     assert.deepEqual(readSignals('survived', 'missing'), [null, 1]);
   });

@@ -182,7 +182,7 @@ describe('decodeFrame', () => {
       routerId: '1.1.1.1',
       area: '0.0.0.7',
       source: 'fe80::b870:4ff:fe18:ea45',
-      demands: { 'hello interval': '1 s', 'dead interval': '4 s' },
+      adjacencyParams: { 'hello interval': '1 s', 'dead interval': '4 s' },
       neighbors: [],
     });
   });
@@ -205,7 +205,7 @@ describe('decodeFrame', () => {
       routerId: '1.1.1.1',
       area: '0.0.0.0',
       source: '10.0.12.1',
-      demands: {
+      adjacencyParams: {
         'network mask': '255.255.255.0',
         'hello interval': '1 s',
         'dead interval': '4 s',

@@ -16,7 +16,7 @@ function runRounds(...rounds: readonly (readonly string[])[]): SignalRecorder {
   const reducer = new QuorumReducer('db', params.nodes, board.set);
   rounds.forEach((responses, second) => {
     responses.forEach((text, index) => {
-      reducer.onAnswer(params.nodes[index] ?? '', parseResponse(text), second * S);
+      reducer.onResponse(params.nodes[index] ?? '', parseResponse(text), second * S);
     });
     reducer.onRound(second * S);
   });
@@ -34,12 +34,12 @@ describe('QuorumReducer', () => {
     const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
     for (const [i, node] of params.nodes.entries())
-      reducer.onAnswer(node, parseResponse(`${i}>1@5`), 0);
+      reducer.onResponse(node, parseResponse(`${i}>1@5`), 0);
     reducer.onRound(0);
-    reducer.onUnwatched('db-4 is not observed', S);
+    reducer.onUnobserved('db-4 is not observed', S);
     reducer.onRound(2 * S);
     assert.deepEqual(board.history('db.leaders'), [[1, 0], [null, 1]]); // prettier-ignore
-    assert.equal(reducer.several, 'db-4 is not observed');
+    assert.equal(reducer.groupingProblem, 'db-4 is not observed');
   });
 
   it('reports the leader that all members follow', () => {
@@ -117,7 +117,7 @@ describe('QuorumReducer', () => {
       const [, id = '', list = '', term = ''] = /^(\w): (\w+)@(\d+)$/.exec(text) ?? [];
       const view = { name: `${list}@${term}`, members: [...list] };
       const status = { id, leader: list[0] ?? '', term: Number(term), view };
-      reducer.onAnswer(params.nodes[index] ?? '', status, S);
+      reducer.onResponse(params.nodes[index] ?? '', status, S);
     });
     reducer.onRound(S);
     return board.get('db.majorities');
@@ -146,13 +146,13 @@ describe('QuorumReducer', () => {
     const board = new SignalRecorder(quorum.signals('db', params, lab));
     const reducer = new QuorumReducer('db', params.nodes, board.set);
     const createLeader = (id: string, cluster: string): QuorumMemberStatus => ({
-      ...{ id, leader: id, term: 2, marks: [cluster] },
+      ...{ id, leader: id, term: 2, clusterKeys: [cluster] },
     });
-    reducer.onAnswer('db-1', createLeader('1', 'x'), S);
-    reducer.onAnswer('db-2', createLeader('2', 'y'), S);
-    reducer.onAnswer('db-3', 'down', S);
+    reducer.onResponse('db-1', createLeader('1', 'x'), S);
+    reducer.onResponse('db-2', createLeader('2', 'y'), S);
+    reducer.onResponse('db-3', 'down', S);
     reducer.onRound(S);
-    assert.match(reducer.several ?? '', /^db-1 and db-2 are different clusters/);
+    assert.match(reducer.groupingProblem ?? '', /^db-1 and db-2 are different clusters/);
     for (const each of ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes']) {
       assert.equal(board.get(`db.${each}`), null, each);
     }

@@ -32,7 +32,7 @@ function runRounds(
   const reducer = new ReplicationReducer('db', params.nodes, board.set);
   rounds.forEach((responses, second) => {
     responses.forEach((response, i) => {
-      reducer.onAnswer(params.nodes[i] ?? '', response, second * S);
+      reducer.onResponse(params.nodes[i] ?? '', response, second * S);
     });
     reducer.onRound(second * S);
   });
@@ -43,10 +43,10 @@ describe('ReplicationReducer', () => {
   it('does not count primaries while a server is not observed', () => {
     const board = new SignalRecorder(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
-    reducer.onAnswer('pg-a', primary(1, 100), 0);
-    reducer.onAnswer('pg-b', replica(1, 100), 0);
+    reducer.onResponse('pg-a', primary(1, 100), 0);
+    reducer.onResponse('pg-b', replica(1, 100), 0);
     reducer.onRound(0);
-    reducer.onUnwatched('pg-c is not observed', S);
+    reducer.onUnobserved('pg-c is not observed', S);
     reducer.onRound(2 * S);
     assert.deepEqual(board.history('db.primaries'), [[1, 0], [null, 1]]); // prettier-ignore
   });
@@ -182,28 +182,28 @@ describe('ReplicationReducer', () => {
     });
     const board = new SignalRecorder(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, board.set);
-    reducer.onAnswer('pg-a', createStatus('71', primary(1, 100)), S);
-    reducer.onAnswer('pg-b', createStatus('72', primary(1, 900)), S);
+    reducer.onResponse('pg-a', createStatus('71', primary(1, 100)), S);
+    reducer.onResponse('pg-b', createStatus('72', primary(1, 900)), S);
     reducer.onRound(S);
-    assert.match(reducer.several ?? '', /^pg-a and pg-b have different databases/);
+    assert.match(reducer.groupingProblem ?? '', /^pg-a and pg-b have different databases/);
     for (const name of ['primaries', 'primary', 'diverged', 'behind["pg-a"]']) {
       assert.equal(board.get(`db.${name}`), null, name);
     }
-    reducer.onAnswer('pg-b', createStatus('71', replica(1, 100)), 2 * S);
+    reducer.onResponse('pg-b', createStatus('71', replica(1, 100)), 2 * S);
     reducer.onRound(2 * S);
     assert.equal(board.get('db.primary'), 'pg-a');
   });
 
   it('does not treat two masters without a shared history as a split brain', () => {
     const createStatus = (history: string): ReplicationStatus => ({ ...primary(1, 100), history });
-    const runRounds = (areNamed: boolean): SignalRecorder => {
+    const runRounds = (areListed: boolean): SignalRecorder => {
       const board = new SignalRecorder(replication.signals('db', params, lab));
-      const reducer = new ReplicationReducer('db', params.nodes, board.set, areNamed);
-      reducer.onAnswer('pg-a', createStatus('aa'), S);
-      reducer.onAnswer('pg-b', createStatus('bb'), S);
+      const reducer = new ReplicationReducer('db', params.nodes, board.set, areListed);
+      reducer.onResponse('pg-a', createStatus('aa'), S);
+      reducer.onResponse('pg-b', createStatus('bb'), S);
       reducer.onRound(S);
       // A server that is down keeps its database.
-      reducer.onAnswer('pg-b', 'down', 2 * S);
+      reducer.onResponse('pg-b', 'down', 2 * S);
       reducer.onRound(2 * S);
       return board;
     };

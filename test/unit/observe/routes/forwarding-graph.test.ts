@@ -11,12 +11,12 @@ const NODES = ['a', 'b', 'c', 'd', 'e', 'f'];
 /** Walks every path separately from the start, as a reference implementation. */
 function walk(all, node, passed = []) {
   if (passed.includes(node)) return ['loop'];
-  const { next, meets } = all.get(node) ?? NO_ROUTE_FORWARDING;
+  const { next, problems } = all.get(node) ?? NO_ROUTE_FORWARDING;
   const localOutcome = {
     0: 'delivered',
     [PATH_PROBLEM.DROP]: 'black-hole',
     [PATH_PROBLEM.UNKNOWN]: null,
-  }[meets];
+  }[problems];
   return [localOutcome, ...next.flatMap((each) => walk(all, each, [...passed, node]))];
 }
 
@@ -31,7 +31,7 @@ describe('ForwardingGraph', () => {
   it('matches a walk of every path after each change, and returns all nodes whose outcome changed', () => {
     const forwarding = fc.record({
       next: fc.subarray(NODES, { maxLength: 2 }),
-      meets: fc.constantFrom(0, 0, 0, 0, PATH_PROBLEM.DROP, PATH_PROBLEM.UNKNOWN),
+      problems: fc.constantFrom(0, 0, 0, 0, PATH_PROBLEM.DROP, PATH_PROBLEM.UNKNOWN),
     });
     const change = fc.tuple(
       fc.constantFrom(...NODES),

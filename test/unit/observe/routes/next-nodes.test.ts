@@ -52,7 +52,7 @@ function createBondedLab(sharing, spare) {
 }
 
 describe('the path to a next hop', () => {
-  for (const [what, direction, match, expected] of [
+  for (const [description, direction, match, expected] of [
     [
       "frames from the sender's MAC address",
       'a>b',
@@ -72,109 +72,109 @@ describe('the path to a next hop', () => {
     ['TCP', 'a>b', { protocol: 'tcp' }, null],
     ['large packets', 'a>b', { largerThanBytes: 1000 }, null],
     ['one flow', 'a>b', { flow: { destination: DESTINATION } }, null],
-    ['a protocol that is not known', 'a>b', { protocol: 'future' }, null],
+    ['a protocol that is unknown', 'a>b', { protocol: 'future' }, null],
     ['ARP requests', 'a>b', { protocol: 'arp-request' }, null],
     ['all frames in the other direction, including ARP replies', 'b>a', {}, null],
   ]) {
-    it(`is ${expected ?? 'unknown'} when a link between switches loses ${what}`, () => {
-      const { lose, at } = createRoutedLab();
-      lose(['dci', direction, match]);
-      assert.deepEqual(at('client-a'), ['fw-b', expected]);
+    it(`is ${expected ?? 'unknown'} when a link between switches loses ${description}`, () => {
+      const { setLosses, viaAndOutcome } = createRoutedLab();
+      setLosses(['dci', direction, match]);
+      assert.deepEqual(viaAndOutcome('client-a'), ['fw-b', expected]);
     });
   }
 
   it('is not affected by a fault on another port of the switch', () => {
-    const { lose, fate } = createRoutedLab();
-    lose(['fw-a~sw-a', 'b>a', { protocol: 'tcp' }]);
-    assert.equal(fate(), 'delivered');
+    const { setLosses, outcome } = createRoutedLab();
+    setLosses(['fw-a~sw-a', 'b>a', { protocol: 'tcp' }]);
+    assert.equal(outcome(), 'delivered');
   });
 
-  for (const [what, sharing, spare, link, expected] of [
+  for (const [description, sharing, spare, link, expected] of [
     ['the active member of an active-backup bond', 'by-mac', false, 'core', 'black-hole'],
     ['the backup member of an active-backup bond', 'by-mac', false, 'spare', 'delivered'],
     ['one member of a bond that spreads flows', 'spread', true, 'spare', 'black-hole'],
     ['one member of a bond that hashes by MAC address', 'by-mac', true, 'spare', null],
     ['one member of a broadcast bond', 'copy', true, 'spare', 'delivered'],
   ]) {
-    it(`is ${expected ?? 'unknown'} when ${what} is cut`, () => {
-      const { lose, fate } = createBondedLab(sharing, spare);
-      lose([link, 'a>b'], [link, 'b>a']);
-      assert.equal(fate(), expected);
+    it(`is ${expected ?? 'unknown'} when ${description} is cut`, () => {
+      const { setLosses, outcome } = createBondedLab(sharing, spare);
+      setLosses([link, 'a>b'], [link, 'b>a']);
+      assert.equal(outcome(), expected);
     });
   }
 
   it('ends at a port that spanning tree blocks, and between isolated ports', () => {
-    const { device, fate } = createRoutedLab();
+    const { device, outcome } = createRoutedLab();
     device('sw-b:eth1', { bridgePort: { ...PORT, forwards: false } });
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
     device('sw-b:eth1', { bridgePort: { ...PORT, isIsolated: true } });
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
     device('sw-b:eth2', { bridgePort: { ...PORT, isIsolated: true } });
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
   });
 
   it('stays in its VLAN', () => {
-    const { device, fate } = createRoutedLab();
+    const { device, outcome } = createRoutedLab();
     device('sw-a:br0', { type: { kind: 'bridge', filtersVlans: true } });
     device('sw-a:eth3', { vlans: access(10) });
     device('sw-a:eth1', { vlans: access(20) });
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
     device('sw-a:eth1', { vlans: [vlan(10)] });
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
     device('fw-b:eth1.10', {
       index: 50,
       mac: getEndpointMac('fw-b:eth1'),
       type: { kind: 'vlan', lower: 1, tag: 10 },
     });
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
   });
 
   it('is unknown while the neighbor cache has a MAC address that the gateway no longer has', () => {
-    const { reducer, notices, fate } = createRoutedLab();
+    const { reducer, notices, outcome } = createRoutedLab();
     const key = neighborKey(1, '10.0.0.2');
     reducer.onEntry('client-a', entry(key, getEndpointMac('fw-a:eth1'), 1), 0);
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
     assert.match(notices[0], /an outdated neighbor entry for 10\.0\.0\.2 \(client-a:eth1\)/u);
     reducer.onEntry('client-a', entry(key, getEndpointMac('fw-b:eth1'), 1), 0);
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
     reducer.onLost('client-a', 0);
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
   });
 
   it('follows a permanent neighbor entry', () => {
-    const { reducer, at } = createRoutedLab();
+    const { reducer, viaAndOutcome } = createRoutedLab();
     reducer.onEntry(
       'client-a',
       entry(neighborKey(1, '10.0.0.2'), getEndpointMac('fw-a:eth1'), 1, { isPermanent: true }),
       0,
     );
-    assert.deepEqual(at('client-a'), ['fw-a', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('client-a'), ['fw-a', 'black-hole']);
   });
 
   it("is unknown while a switch has the gateway's MAC address on the wrong port", () => {
-    const { reducer, fate } = createRoutedLab();
+    const { reducer, outcome } = createRoutedLab();
     const mac = getEndpointMac('fw-b:eth1');
     reducer.onEntry('client-a', entry(neighborKey(1, '10.0.0.2'), mac, 1), 0);
     reducer.onEntry('sw-a', entry(macKey(BRIDGE, 0, mac), mac, 2), 0);
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
     reducer.onEntry('sw-a', entry(macKey(BRIDGE, 0, mac), mac, 1), 0);
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
   });
 
   it('is unknown in a layer 2 loop', () => {
-    const { reducer, notices, fate } = createRoutedLab();
+    const { reducer, notices, outcome } = createRoutedLab();
     const copiedTo = [{ link: 'client-a~sw-a', direction: 'a>b' }];
     reducer.onObstacles(
       [{ link: 'fw-b~sw-b', direction: 'b>a', lost: [], mayBeLost: [], copiedTo }],
       0,
     );
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
     assert.match(notices[0], /a layer 2 loop through sw-a:br0/u);
   });
 
   it('is unknown if only a proxy could answer for the gateway', () => {
-    const { device, fate } = createRoutedLab();
+    const { device, outcome } = createRoutedLab();
     device('fw-b:eth1', { addresses: [], ip: { ...IP, proxies: { ipv4: true, ipv6: false } } });
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
   });
 });

@@ -66,7 +66,7 @@ function createNodeNetwork(node) {
     .filter((end) => end.node === node)
     .map(({ interface: name, mac }) =>
       createDevice(name, {
-        index: Number(name.at(-1)),
+        index: Number(name.viaAndOutcome(-1)),
         mac,
         type: { kind: 'veth' },
         ...(isSwitch && { master: BRIDGE, bridgePort: PORT }),
@@ -142,7 +142,7 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
   }
   const notices = [];
   reducer.startNotices(0, (message) => notices.push(message));
-  const lose = (...losses) =>
+  const setLosses = (...losses) =>
     reducer.onObstacles(
       losses.map(([link, direction, match = {}]) => ({
         link,
@@ -153,10 +153,10 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
       })),
       0,
     );
-  const whole = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
-  const at = (node) =>
+  const totals = () => ['complete', 'black-holes', 'loops'].map((name) => board.get(`fib.${name}`));
+  const viaAndOutcome = (node) =>
     ['via', 'fate'].map((name) => board.get(`fib.${name}["${node}","${DESTINATION}"]`));
-  const fate = () => at('client-a')[1];
+  const outcome = () => viaAndOutcome('client-a')[1];
   return {
     board,
     reducer,
@@ -166,9 +166,9 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
     configure,
     device,
     addRule,
-    lose,
-    whole,
-    at,
-    fate,
+    setLosses,
+    totals,
+    viaAndOutcome,
+    outcome,
   };
 }

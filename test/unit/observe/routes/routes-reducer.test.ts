@@ -8,40 +8,40 @@ const RED = { index: 30, type: { kind: 'vrf', table: 1001 } };
 
 describe('RoutesReducer', () => {
   it('follows the longest match from node to node', () => {
-    const { table, whole, at } = createRoutedLab();
+    const { table, totals, viaAndOutcome } = createRoutedLab();
     table('r2', { '10.0.0.0/8': routeVia([1, '10.0.1.1']) });
-    assert.deepEqual([at('client-a'), whole()], [['fw-b', 'delivered'], [true, 0, 0]]);
+    assert.deepEqual([viaAndOutcome('client-a'), totals()], [['fw-b', 'delivered'], [true, 0, 0]]);
     table('r2', { [`${DESTINATION}/32`]: null });
-    assert.deepEqual([at('client-a'), whole()], [['fw-b', 'loop'], [false, 0, 1]]);
+    assert.deepEqual([viaAndOutcome('client-a'), totals()], [['fw-b', 'loop'], [false, 0, 1]]);
     table('r2', { '10.0.0.0/8': null });
-    assert.deepEqual([at('r2'), at('client-a')], [['none', 'no-route'], ['fw-b', 'black-hole']]);
+    assert.deepEqual([viaAndOutcome('r2'), viaAndOutcome('client-a')], [['none', 'no-route'], ['fw-b', 'black-hole']]);
   }); // prettier-ignore
 
   it('finds a black hole at a cut link between switches', () => {
-    const { reducer, lose, whole } = createRoutedLab();
-    lose(['dci', 'a>b']);
-    assert.deepEqual(whole(), [false, 1, 0]);
+    const { reducer, setLosses, totals } = createRoutedLab();
+    setLosses(['dci', 'a>b']);
+    assert.deepEqual(totals(), [false, 1, 0]);
     assert.deepEqual(reducer.explain(), [
       `packets from client-a to ${DESTINATION}/32 are dropped along the path`,
     ]);
-    lose();
-    assert.deepEqual(whole(), [true, 0, 0]);
+    setLosses();
+    assert.deepEqual(totals(), [true, 0, 0]);
   });
 
   it('reports the worst of equal-cost paths, and resolves a link-local gateway on its link', () => {
-    const { device, table, at } = createRoutedLab();
+    const { device, table, viaAndOutcome } = createRoutedLab();
     table('r2', { [`${DESTINATION}/32`]: routeVia([2, '10.0.2.1'], [3, 'fe80::1']) });
-    assert.deepEqual(at('r2'), ['r1', 'delivered']);
+    assert.deepEqual(viaAndOutcome('r2'), ['r1', 'delivered']);
     device('r2:eth3', { isUp: false });
-    assert.deepEqual(at('r2'), ['r1', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('r2'), ['r1', 'black-hole']);
   });
 
   it('follows a gateway address that is removed and then moves', () => {
-    const { device, at } = createRoutedLab();
+    const { device, viaAndOutcome } = createRoutedLab();
     device('fw-b:eth1', { addresses: [] });
-    assert.deepEqual(at('client-a'), ['none', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('client-a'), ['none', 'black-hole']);
     device('fw-a:eth1', { addresses: ['10.0.0.2/24'] });
-    assert.deepEqual(at('client-a'), ['fw-a', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('client-a'), ['fw-a', 'black-hole']);
   });
 
   for (const [construct, change] of Object.entries({
@@ -61,8 +61,8 @@ describe('RoutesReducer', () => {
     it(`reports unknown and one notice for ${construct}`, () => {
       const routedLab = createRoutedLab();
       change(routedLab);
-      assert.deepEqual(routedLab.whole(), [null, null, null]);
-      assert.deepEqual(routedLab.at('r2'), ['r1', 'delivered']);
+      assert.deepEqual(routedLab.totals(), [null, null, null]);
+      assert.deepEqual(routedLab.viaAndOutcome('r2'), ['r1', 'delivered']);
       routedLab.table('r2', { '10.0.0.0/8': routeVia([1, '10.0.1.1']) });
       assert.equal(routedLab.notices.length, 1);
       assert.ok(routedLab.notices[0].includes(construct), routedLab.notices[0]);
@@ -71,100 +71,103 @@ describe('RoutesReducer', () => {
   }
 
   it('ignores a filter for the other family, and a rule for other destinations', () => {
-    const { configure, addRule, fate } = createRoutedLab();
+    const { configure, addRule, outcome } = createRoutedLab();
     configure('fw-b', { settings: { ...SETTINGS, filters: { ipv6: 'a firewall' } } });
     addRule('fw-b', rule(7, { prefix: '10.8.0.0/16', unsupported: 'a rule with "from"' }));
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
   });
 
   it('finds a black hole when the gateway is on another link', () => {
-    const { table, at } = createRoutedLab();
+    const { table, viaAndOutcome } = createRoutedLab();
     table('fw-b', { [`${DESTINATION}/32`]: routeVia([2, '10.0.2.1']) });
-    assert.deepEqual(at('client-a'), ['fw-b', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('client-a'), ['fw-b', 'black-hole']);
   });
 
   it('drops transit packets, but not local packets, at a node that does not forward', () => {
-    const { device, at, fate } = createRoutedLab();
+    const { device, viaAndOutcome, outcome } = createRoutedLab();
     device('r2:eth1', { ip: { ...IP, forwards: { ipv4: false, ipv6: false } } });
-    assert.deepEqual([fate(), at('r2')[1]], ['black-hole', 'delivered']);
+    assert.deepEqual([outcome(), viaAndOutcome('r2')[1]], ['black-hole', 'delivered']);
   });
 
   it('delivers to an address inside a local route', () => {
-    const { device, table, fate } = createRoutedLab();
+    const { device, table, outcome } = createRoutedLab();
     device('r1:lo', { addresses: [] });
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
     table('r1', { '10.9.0.0/24': LOCAL }, ROUTE_TABLE.LOCAL);
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
     table('r1', { '10.9.0.0/25': { action: 'discard', hops: [] } });
-    assert.equal(fate(), null);
+    assert.equal(outcome(), null);
   });
 
   it('uses the table of the VRF that a packet arrives in, and the main table after it', () => {
-    const { device, addRule, table, fate } = createRoutedLab();
+    const { device, addRule, table, outcome } = createRoutedLab();
     device('fw-b:red', RED);
     device('fw-b:eth1', { master: RED.index });
     addRule('fw-b', rule('vrf'));
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
     const event = table('fw-b', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(event.routes, [{ via: 'discard', prefixes: ['0.0.0.0/0'], table: 1001 }]);
-    assert.equal(fate(), 'black-hole');
+    assert.equal(outcome(), 'black-hole');
     table('fw-b', { '10.9.0.0/16': routeVia([2, '10.0.1.2']) }, 1001);
-    assert.equal(fate(), 'delivered');
+    assert.equal(outcome(), 'delivered');
   });
 
   it('follows a route into a VRF interface', () => {
-    const { device, addRule, table, at } = createRoutedLab();
+    const { device, addRule, table, viaAndOutcome } = createRoutedLab();
     device('r2:red', RED);
     addRule('r2', rule('vrf'));
     table('r2', { [`${DESTINATION}/32`]: routeVia([RED.index, null]) });
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
-    assert.deepEqual(at('r2'), ['none', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('r2'), ['none', 'black-hole']);
     table('r2', { '10.9.0.0/16': routeVia([2, '10.0.2.1']) }, 1001);
-    assert.deepEqual(at('r2'), ['r1', 'delivered']);
+    assert.deepEqual(viaAndOutcome('r2'), ['r1', 'delivered']);
   });
 
   it('starts in the named VRF, and reports unknown while no node has it', () => {
-    const { device, addRule, table, at, notices } = createRoutedLab({
+    const { device, addRule, table, viaAndOutcome, notices } = createRoutedLab({
       prefixes: [DESTINATION],
       nodes: ['client-a', 'r2'],
       vrf: 'red',
     });
-    assert.deepEqual(at('client-a'), [null, null]);
+    assert.deepEqual(viaAndOutcome('client-a'), [null, null]);
     assert.match(notices[0], /the missing VRF red/u);
     device('r2:red', RED);
     addRule('r2', rule('vrf'));
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
-    assert.deepEqual([at('client-a')[1], at('r2')[1]], ['delivered', 'black-hole']);
+    assert.deepEqual(
+      [viaAndOutcome('client-a')[1], viaAndOutcome('r2')[1]],
+      ['delivered', 'black-hole'],
+    );
   });
 
   it('discovers prefixes, and stays incomplete when all routers withdraw one', () => {
-    const { table, whole } = createRoutedLab({});
-    assert.deepEqual(whole(), [true, 0, 0]);
+    const { table, totals } = createRoutedLab({});
+    assert.deepEqual(totals(), [true, 0, 0]);
     table('r2', { [`${DESTINATION}/32`]: null });
-    assert.deepEqual(whole(), [false, 1, 0]);
+    assert.deepEqual(totals(), [false, 1, 0]);
     table('fw-b', { [`${DESTINATION}/32`]: null });
-    assert.deepEqual(whole(), [false, 0, 0]);
+    assert.deepEqual(totals(), [false, 0, 0]);
   });
 
   for (const prefixes of [['10.0.2.0/24'], undefined]) {
-    it(`detects a more specific route within a prefix that is ${prefixes ? 'named' : 'found'}`, () => {
-      const { table, whole } = createRoutedLab({ prefixes, nodes: ['client-a'] });
+    it(`detects a more specific route within a prefix that is ${prefixes ? 'listed' : 'discovered'}`, () => {
+      const { table, totals } = createRoutedLab({ prefixes, nodes: ['client-a'] });
       table('r2', { '10.0.2.0/25': { action: 'discard', hops: [] } });
       table('r1', { '10.0.2.0/24': routeVia([2, null]) });
       table('r2', { '10.0.2.0/24': routeVia([2, '10.0.2.1']) });
       table('fw-b', { '10.0.2.0/24': routeVia([2, '10.0.1.2']) });
-      assert.deepEqual(whole(), [false, 1, 0]);
+      assert.deepEqual(totals(), [false, 1, 0]);
       table('r2', { '10.0.2.0/25': null, '10.0.2.77/32': routeVia([1, '10.0.1.1']) });
-      assert.equal(whole()[2], prefixes ? 1 : 2);
+      assert.equal(totals()[2], prefixes ? 1 : 2);
       table('r2', { '10.0.2.77/32': null });
-      assert.deepEqual(whole().slice(1), [0, 0]);
+      assert.deepEqual(totals().slice(1), [0, 0]);
     });
   }
 
   it('applies a discard rule before the longest match', () => {
-    const { addRule, at } = createRoutedLab();
+    const { addRule, viaAndOutcome } = createRoutedLab();
     addRule('r2', rule('discard', { prefix: '10.0.0.0/8' }));
-    assert.deepEqual(at('r2'), ['none', 'black-hole']);
+    assert.deepEqual(viaAndOutcome('r2'), ['none', 'black-hole']);
   });
 
   it('counts nodes without a route as unreachable, unless they are unplugged', () => {
@@ -176,7 +179,7 @@ describe('RoutesReducer', () => {
   });
 
   it('is not complete for a prefix of an address family that no node has', () => {
-    assert.deepEqual(createRoutedLab({ prefixes: ['2001:DB8::/32'] }).whole(), [false, 0, 0]);
+    assert.deepEqual(createRoutedLab({ prefixes: ['2001:DB8::/32'] }).totals(), [false, 0, 0]);
   });
 
   it('rejects a prefix with host bits, and a duplicate prefix', () => {

@@ -52,14 +52,14 @@ const ringLink: TopologyLink = {
 function start(): {
   board: SignalRecorder;
   tree: StpReducer;
-  see: (frames: readonly ControlFrame[]) => void;
+  receive: (frames: readonly ControlFrame[]) => void;
 } {
   const board = new SignalRecorder(stp.signals('tree', {}, lab));
   const tree = new StpReducer('tree', {}, lab, board.set);
   return {
     board,
     tree,
-    see: (frames) => {
+    receive: (frames) => {
       for (const f of frames) tree.onFrame(f);
     },
   };
@@ -95,7 +95,7 @@ describe('StpReducer', () => {
   });
 
   it('reports one root when both bridges agree on it', () => {
-    const { board, see: receive } = start();
+    const { board, receive } = start();
     receive(overDci(1, { root: A, bridge: A }));
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.roots'), 1);
@@ -104,7 +104,7 @@ describe('StpReducer', () => {
   });
 
   it('reports two roots after a cut, from when the second one advertises itself', () => {
-    const { board, see: receive } = start();
+    const { board, receive } = start();
     receive(overDci(1, { root: A, bridge: A }));
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     for (const t of [3, 5, 7, 9, 11, 13, 15, 17, 19])
@@ -116,7 +116,7 @@ describe('StpReducer', () => {
   });
 
   it('expires a BPDU after max age minus message age plus one hello, and backdates the change', () => {
-    const { board, see: receive, tree } = start();
+    const { board, receive, tree } = start();
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     tree.tick(22.4 * S);
     assert.equal(board.get('tree.roots'), 1);
@@ -126,21 +126,21 @@ describe('StpReducer', () => {
   });
 
   it("reports an unobserved root bridge as 'other'", () => {
-    const { board, see: receive } = start();
+    const { board, receive } = start();
     receive([toHost(1, { root: ROGUE, bridge: A, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'other');
     assert.equal(board.get('tree.roots'), 1);
   });
 
   it('also identifies a bridge by the addresses of its interfaces', () => {
-    const { board, see: receive, tree } = start();
+    const { board, receive, tree } = start();
     tree.onLink(linkObservation(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'sw-a');
   });
 
   it('infers the root port as the non-blocking port that receives superior BPDUs', () => {
-    const { board, see: receive, tree } = start();
+    const { board, receive, tree } = start();
     tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 4 }));
     receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'none');
@@ -153,7 +153,7 @@ describe('StpReducer', () => {
   });
 
   it('loses the root port when it has received no BPDU for max age', () => {
-    const { board, see: receive, tree } = start();
+    const { board, receive, tree } = start();
     tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 3 }));
     receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
@@ -180,7 +180,7 @@ describe('StpReducer', () => {
   });
 
   it('counts the topology changes that a root flags, and the notifications', () => {
-    const { board, see: receive } = start();
+    const { board, receive } = start();
     const tcn: FrameBody = { ...bpdu({ root: '', bridge: '' }), bpduType: 'tcn' } as FrameBody;
     receive(overDci(1, { root: A, bridge: A }));
     receive([frame(2, ['dci', 'b>a', 'in'], tcn), frame(2, ['dci', 'b>a', 'out'], tcn)]);
