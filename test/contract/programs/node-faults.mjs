@@ -215,8 +215,8 @@ async function survivesFailure(fault, before) {
 }
 
 /** Returns all undo problems, including daemons that did not restart. */
-function listFailures({ failures, notBack, notReady }) {
-  return [...failures, ...notBack, ...notReady];
+function listFailures({ failures, notRecovered, notReady }) {
+  return [...failures, ...notRecovered, ...notReady];
 }
 
 function start(fault, undo, signal = new AbortController().signal) {

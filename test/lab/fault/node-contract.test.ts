@@ -20,7 +20,7 @@ const here = fileURLToPath(new URL('.', import.meta.url));
 const kinds = [
   ...Object.values(faultKinds).filter(({ acts }) => acts === 'node'),
   ...[...readDocExamples().keys()].flatMap((path) => {
-    const [, name] = /\/src\/fault\/(.+)\/\1-run\.ts$/.exec(path) ?? [];
+    const [, name] = /\/src\/fault\/(.+)\/\1-runtime\.ts$/.exec(path) ?? [];
     return name === undefined ? [] : [{ name }];
   }),
 ];

@@ -8,7 +8,7 @@ describe('PaceMonitor', () => {
   const advance = (ms, busyMs = 0) => {
     clock.ns += ms * 1e6;
     clock.busyMs += busyMs;
-    pace.look();
+    pace.sample();
   };
   const reportSends = (lateSends, maxLateMs) =>
     pace.report({ type: 'stream', lateSends, maxLateNs: maxLateMs * 1e6 });
@@ -44,7 +44,7 @@ describe('PaceMonitor', () => {
     reportSends(2, 30);
     reportSends(0, 4);
     reportSends(1, 12.3);
-    pace.tell();
+    pace.flush();
     assert.deepEqual(messages, [{ type: 'late', count: 3, maxMs: 30 }]);
   });
 

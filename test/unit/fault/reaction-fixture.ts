@@ -1,6 +1,6 @@
 import { ReactionMonitor } from '../../../src/engine/timeline/reaction-monitor.ts';
 import type { ReactionCounts } from '../../../src/fault/reaction.ts';
-import type { NeighborNews } from '../../../src/linux/rtnetlink/neighbor-listener.ts';
+import type { NeighborMessage } from '../../../src/linux/rtnetlink/neighbor.ts';
 import type { StartedLab } from '../../../src/lab/lab.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
 import type { PlannedStep } from '../../../src/plan/plan.ts';
@@ -26,10 +26,12 @@ export async function createReactionFixture(
 }
 
 /** Returns a fake lab whose nodes report each of these neighbor updates once. */
-export function createNeighborLab(updates: Readonly<Record<string, NeighborNews[]>>): StartedLab {
+export function createNeighborLab(
+  updates: Readonly<Record<string, NeighborMessage[]>>,
+): StartedLab {
   const node = (name: string): unknown => ({
     inNet: () => ({
-      read: () => ({ news: updates[name]?.splice(0) ?? [], isWhole: true }),
+      read: () => ({ updates: updates[name]?.splice(0) ?? [], isComplete: true }),
     }),
   });
   return { topology: lab, node } as unknown as StartedLab;

@@ -31,7 +31,7 @@ async function applyConfig(
   const context = {
     fault: { kind: 'config', params, target: { nodes: ['r1'] } },
     lab: { node: () => node },
-    undo: { step: async (step: { act: () => Promise<void> }) => step.act() },
+    undo: { step: async (step: { apply: () => Promise<void> }) => step.apply() },
   } as unknown as NodeFaultContext;
   try {
     await injectConfig(context);
