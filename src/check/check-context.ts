@@ -2,10 +2,15 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
-import { wasEverKnown, formatUnknownSignals, type SignalHistories } from './signal-history.ts';
+import {
+  valueAt,
+  wasEverKnown,
+  formatUnknownSignals,
+  type SignalHistories,
+} from './signal-history.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
-import { formatNs } from './format.ts';
+import { formatList, formatNs } from './format.ts';
 import { getResolutionNs, type Span } from './value-intervals.ts';
 
 /** The input of all checks and measures. */
@@ -66,6 +71,18 @@ export function explainMissingData(
   if (missingSignals.length === 0) return undefined;
   const names = formatUnknownSignals(missingSignals, context.histories, span.toNs);
   return `${names} had no value in this window`;
+}
+
+/** Explains why an expression has no value at a point in time. */
+export function explainMissingValue(
+  expression: PlannedCheck['expression'],
+  { histories }: CheckContext,
+  atNs: number,
+): string {
+  const missing = getSignalPaths(expression).filter(
+    (path) => valueAt(histories.get(path), atNs) === null,
+  );
+  return `${formatList(missing)} had no value at this time`;
 }
 
 const END_REASON_LABELS: Readonly<Record<RunTimes['reason'], string>> = {

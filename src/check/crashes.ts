@@ -7,6 +7,7 @@ import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { resolveWindow } from './windows.ts';
 import { formatNs } from './format.ts';
+import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /** The kernel truncates process names to this length. */
 const PROCESS_NAME_CHARS = 15;
@@ -45,7 +46,7 @@ export function evaluateCrashes(
   const others = unexpected.filter((exit) => !crashes.includes(exit));
   return [
     {
-      name: 'no crashes',
+      ...BUILT_IN_CHECKS.crashes,
       form: 'settled',
       outcome,
       expected: 'no program crashes or exits with an error, unless a fault kills it',

@@ -9,7 +9,7 @@ import { evaluateCrashes } from './crashes.ts';
 import { verifyFaults } from './verify-faults.ts';
 import { findInstantlyEndedStep } from './instantly-ended-step.ts';
 import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
-import { describeManualChange, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
+import { findManualChanges, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
 import { findPendingResultGaps } from './pending-results.ts';
 import { buildProbeLog } from './probe-log.ts';
@@ -42,7 +42,8 @@ export function evaluateRun(
     ...(settled === null ? [] : [settled]),
     ...(restartFailure === null ? [] : [restartFailure]),
   ];
-  const checks = withManualChanges(observed, run, host);
+  const manualChanges = findManualChanges(run, host);
+  const checks = withManualChanges(observed, manualChanges);
   const measures = run.plan.measures.map((planned) => {
     const better = inferMeasureDirection(planned, run.plan);
     return evaluateMeasure(
@@ -53,7 +54,7 @@ export function evaluateRun(
   });
   const unknown = findMissingRunEvidence({ run, events, host, state });
   const isUnknown = unknown.axes.has('host');
-  const manualChangeReason = describeManualChange(run, host);
+  const manualChangeReason = manualChanges.reason;
   const observedVerdict = evaluateVerdict(observed, events, times);
   const isInconclusive = observedVerdict.outcome === 'inconclusive';
   const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times);
@@ -81,7 +82,7 @@ export function evaluateRun(
     unknown: unknown.text === '' ? '' : `it is not known ${unknown.text}`,
     details: getDetailLines(times),
     checks,
-    measures: withoutMovedMeasures(measures, run, host),
+    measures: withoutMovedMeasures(measures, manualChanges),
     endNs: times.endNs,
     endReason: times.reason === 'truncated' ? 'cut' : times.reason,
   };

@@ -2,7 +2,7 @@
  * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
  */
 
-const NS_PER_SECOND = 1e9;
+export { formatCount } from '../scenario/format-count.ts';
 
 /** Formats a duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
 export function formatNs(ns: number): string {
@@ -10,7 +10,7 @@ export function formatNs(ns: number): string {
   if (size === 0) return '0 s';
   if (size < 1e6) return `${formatDecimal(ns / 1e3, 0)} µs`;
   if (size < 1e9) return `${formatDecimal(ns / 1e6, size < 1e7 ? 1 : 0)} ms`;
-  return `${formatDecimal(ns / NS_PER_SECOND, size < 1e11 ? 2 : 1)} s`;
+  return `${formatDecimal(ns / 1e9, size < 1e11 ? 2 : 1)} s`;
 }
 
 /** Formats a ratio as a percentage: 0.3 becomes '30 %'. */
@@ -18,11 +18,6 @@ export function formatPercent(ratio: number): string {
   const percent = ratio * 100;
   const size = Math.abs(percent);
   return `${formatDecimal(percent, size >= 10 || size === 0 ? 1 : 2)} %`;
-}
-
-/** Formats a count with its noun: '1 episode', '6 episodes'. */
-export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
-  return `${String(n)} ${n === 1 ? singular : plural}`;
 }
 
 /** Formats a number with at most `decimals` decimal places, without trailing zeros, and never as '-0'. */

@@ -11,19 +11,26 @@ import type { RunFile } from '../events/run-file.ts';
 import type { CheckResult, MeasureResult } from './result.ts';
 import { formatList } from './format.ts';
 
-/**
- * Explains why a run that was changed manually or paused cannot pass. Returns undefined if no check can have been
- * affected.
- */
-export function describeManualChange(run: RunFile, host: readonly HostEvent[]): string | undefined {
+/** The shells, commands and pauses with which a user intervened in a run. */
+export interface ManualChanges {
+  /** Why the run cannot pass. Undefined if no check can have been affected. */
+  readonly reason: string | undefined;
+  /** Whether a shell or command ran in the lab. */
+  readonly isTouched: boolean;
+  readonly earlyPause: EarlyPause | undefined;
+}
+
+export function findManualChanges(run: RunFile, host: readonly HostEvent[]): ManualChanges {
+  const isPaused = host.some(({ type }) => type === 'paused');
+  const earlyPause = isPaused ? findEarlyPause(run) : undefined;
   const touched = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
   if (touched.length > 0) {
     const nodes = [...new Set(touched)].filter((node) => node !== '');
-    return `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
+    const reason = `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
+    return { reason, isTouched: true, earlyPause };
   }
-  if (!host.some(({ type }) => type === 'paused')) return undefined;
-  const effect = describePauseEffect(run);
-  return effect === undefined ? undefined : `the run was paused, ${effect}`;
+  const effect = isPaused ? describePauseEffect(run, earlyPause) : undefined;
+  return { reason: effect && `the run was paused, ${effect}`, isTouched: false, earlyPause };
 }
 
 /**
@@ -33,22 +40,15 @@ export function describeManualChange(run: RunFile, host: readonly HostEvent[]): 
  */
 export function withManualChanges(
   checks: readonly CheckResult[],
-  run: RunFile,
-  host: readonly HostEvent[],
+  { reason, isTouched, earlyPause: pause }: ManualChanges,
 ): readonly CheckResult[] {
-  const change = describeManualChange(run, host);
-  if (change === undefined) return checks;
-  const pause = host.some(({ type }) => type === 'paused') ? findEarlyPause(run) : undefined;
-  const moved = new Set(
-    run.plan.checks
-      .filter((planned) => pause && !keepsMeaning(planned, pause))
-      .map(({ name }) => name),
-  );
-  const affectsAll = pause === undefined || host.some(({ type }) => type === 'touched');
+  if (reason === undefined) return checks;
+  const moved = new Set(pause && findMovedChecks(pause));
+  const affectsAll = pause === undefined || isTouched;
   return checks.map((check) => {
     const isMoved = moved.has(check.name) && check.outcome !== 'inconclusive';
     if (!isMoved && !(affectsAll && check.outcome === 'pass')) return check;
-    const note = isMoved ? "the pause changed this check's window" : change;
+    const note = isMoved ? "the pause changed this check's window" : reason;
     return { ...check, outcome: 'inconclusive', margin: null, notes: [note] };
   });
 }
@@ -56,15 +56,17 @@ export function withManualChanges(
 /** Removes the value of each measure whose window was changed by a pause before the first step. */
 export function withoutMovedMeasures(
   measures: readonly MeasureResult[],
-  run: RunFile,
-  host: readonly HostEvent[],
+  { earlyPause }: ManualChanges,
 ): readonly MeasureResult[] {
-  const pause = host.some(({ type }) => type === 'paused') ? findEarlyPause(run) : undefined;
-  const moved = new Set(pause === undefined ? [] : findMovedMeasures(pause));
+  const moved = new Set(earlyPause && findMovedMeasures(earlyPause));
   const notes = ["the pause changed this measure's window"];
   return measures.map((measure) =>
     moved.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
   );
+}
+
+function findMovedChecks(pause: EarlyPause): readonly string[] {
+  return pause.plan.checks.filter((check) => !keepsMeaning(check, pause)).map(({ name }) => name);
 }
 
 function findMovedMeasures(pause: EarlyPause): readonly string[] {
@@ -81,16 +83,17 @@ function findEarlyPause({ plan, pauseAt }: RunFile): EarlyPause | undefined {
   return { plan, pauseNs };
 }
 
-function describePauseEffect(run: RunFile): string | undefined {
-  const { plan } = run;
-  const pause = findEarlyPause(run);
+function describePauseEffect(
+  { plan, pauseAt }: RunFile,
+  pause: EarlyPause | undefined,
+): string | undefined {
   if (pause === undefined) {
-    return findPauseTimeNs(plan.steps, run.pauseAt ?? '') === undefined
+    return findPauseTimeNs(plan.steps, pauseAt ?? '') === undefined
       ? 'and the time of the pause is unknown'
       : 'which changed the timing after the first step had started';
   }
-  const check = plan.checks.find((planned) => !keepsMeaning(planned, pause));
-  if (check !== undefined) return `which changed the window of the check "${check.name}"`;
+  const [check] = findMovedChecks(pause);
+  if (check !== undefined) return `which changed the window of the check "${check}"`;
   const [measure] = findMovedMeasures(pause);
   if (measure !== undefined) return `which changed the window of the measure "${measure}"`;
   const exit = (plan.allowedExits ?? []).find(

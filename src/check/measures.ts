@@ -11,8 +11,6 @@ import {
 import { computeTableConvergence } from './convergence/table-convergence.ts';
 import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
 import { getMissingResultNotes } from './request-failures.ts';
-import { wasEverKnown, formatUnknownSignals, valueAt } from './signal-history.ts';
-import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
 import {
   expressionAt,
@@ -26,7 +24,8 @@ import {
 } from './value-intervals.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
 import { resolveBoundary, resolveWindow } from './windows.ts';
-import { formatNs, formatList } from './format.ts';
+import { formatNs } from './format.ts';
+import { explainMissingData, explainMissingValue } from './check-context.ts';
 
 type MeasuredValue = Pick<
   MeasureResult,
@@ -90,7 +89,7 @@ function computeValue(
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
   const latency = measureLatency(planned, span, context);
   const noDataReason =
-    latency === undefined ? explainUnknownSignals(planned, context, span) : undefined;
+    latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
   if (noDataReason !== undefined) return noValue(noDataReason, span);
   const intervals = getExpressionIntervals(planned.expression, context.histories, {
     ...span,
@@ -231,12 +230,8 @@ function measurePointValue(
   const window = { fromNs: atNs, toNs: atNs };
   if (atNs > context.times.endNs) return noValue('the run ended before this time', null);
   const value = expressionAt(planned.expression, context.histories, atNs);
-  if (value === null) {
-    const missing = getSignalPaths(planned.expression).filter(
-      (path) => valueAt(context.histories.get(path), atNs) === null,
-    );
-    return noValue(`${formatList(missing)} had no value at this time`, window);
-  }
+  if (value === null)
+    return noValue(explainMissingValue(planned.expression, context, atNs), window);
   const unit = getExpressionUnit(planned.expression, context.histories);
   return {
     value: toDisplayValue(value, unit),
@@ -302,18 +297,6 @@ function toDisplayValue(
 
 function warpNotes(unit: DisplayUnit, clock: ClockName): readonly string[] {
   return unit.isLatency && clock === 'warp' ? [WARP_NOTE] : [];
-}
-
-function explainUnknownSignals(
-  planned: PlannedMeasure,
-  context: CheckContext,
-  span: Span,
-): string | undefined {
-  const missingSignals = getSignalPaths(planned.expression).filter(
-    (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
-  );
-  if (missingSignals.length === 0) return undefined;
-  return `${formatUnknownSignals(missingSignals, context.histories, span.toNs)} had no value in this window`;
 }
 
 function noValue(reason: string, window: Span | null): MeasuredValue {

@@ -1,4 +1,5 @@
 import type { HostEvent, RunEvent } from '../events/events.ts';
+import { isMap } from '../scenario/is-map.ts';
 
 /** A validator for one field of a log record. */
 interface FieldShape {
@@ -60,10 +61,6 @@ function fields(shapes: Readonly<Record<string, FieldShape>>): FieldShape {
     is: (input) => isMap(input) && entries.every(([name, { is }]) => is(input[name])),
     expected: `a map with ${entries.map(([name, { expected }]) => `${name} (${expected})`).join(', ')}`,
   };
-}
-
-function isMap(input: unknown): input is Readonly<Record<string, unknown>> {
-  return typeof input === 'object' && input !== null && !Array.isArray(input);
 }
 
 const texts = listOf(text);

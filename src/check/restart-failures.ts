@@ -2,6 +2,7 @@ import type { RunFile } from '../events/run-file.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
+import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /** Returns whether the lab still exists after the run. */
 export function labOutlivesRun({ driver }: RunFile): boolean {
@@ -19,8 +20,7 @@ export function evaluateRestarts(events: readonly RunEvent[], times: RunTimes): 
   if (first === undefined) return null;
   const span = { fromNs: first.t, toNs: Math.max(first.t, times.endNs) };
   return {
-    name: 'stopped programs restart',
-    formerly: ['runs again'],
+    ...BUILT_IN_CHECKS.restarts,
     form: 'settled',
     outcome: 'fail',
     expected: 'at the end: everything that a fault stopped is running again',

@@ -7,6 +7,7 @@ import type { CheckResult } from './result.ts';
 import { explainNotReady } from './windows.ts';
 import { formatNs, formatList } from './format.ts';
 import { formatConditionState } from './format-condition-state.ts';
+import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /**
  * Evaluates the final conditions as a check named `settled`. An unmet condition fails the check. If the run ended
@@ -21,7 +22,7 @@ export function evaluateSettled(
   const { settled, recovery } = run.plan;
   if (settled.length === 0) return null;
   const base = {
-    name: 'settled',
+    ...BUILT_IN_CHECKS.settled,
     form: 'settled',
     expected: `at the end: ${formatList(settled.map((condition) => condition.text))}`,
     margin: null,

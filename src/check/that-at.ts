@@ -2,6 +2,7 @@ import type { PlannedCheck } from '../plan/plan.ts';
 import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import { formatSignalValue } from '../scenario/format-signal-value.ts';
 import {
+  explainMissingValue,
   inconclusiveFinding,
   getStalenessNs,
   type CheckContext,
@@ -10,7 +11,7 @@ import {
 import { valueAt } from './signal-history.ts';
 import { expressionAt, getResolutionNs, getExpressionIntervals } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
-import { formatNs, formatList } from './format.ts';
+import { formatNs } from './format.ts';
 
 type ThatCheck = Extract<PlannedCheck, { form: 'that' }>;
 
@@ -28,8 +29,7 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   const paths = getSignalPaths(check.expression);
   const window = { fromNs: atNs, toNs: atNs };
   if (value === null) {
-    const missing = paths.filter((path) => valueAt(histories.get(path), atNs) === null);
-    return inconclusiveFinding(`${formatList(missing)} had no value at this time`, window);
+    return inconclusiveFinding(explainMissingValue(check.expression, context, atNs), window);
   }
   const resolutionNs = getResolutionNs(check.expression, histories);
   const stalenessNs = getStalenessNs(check.expression, context);

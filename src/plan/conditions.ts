@@ -6,15 +6,14 @@ import type { PlannedCondition, PlannedReady, PlannedRecovery } from './plan.ts'
 import { parseDurationAt } from './plan-context.ts';
 import type { PlanContext, SignalPlanContext } from './plan-context.ts';
 
-const S = 1_000_000_000;
 /** The default time for daemons to start and converge. */
-const READY_WITHIN_NS = 120 * S;
-const READY_HOLD_NS = 5 * S;
-const RECOVERY_TIMEOUT_NS = 120 * S;
+const READY_WITHIN_NS = 120e9;
+const READY_HOLD_NS = 5e9;
+const RECOVERY_TIMEOUT_NS = 120e9;
 /**
  * The recovery time if there is no condition to wait for. It is long enough to show the aftereffects of the last fault.
  */
-const DEFAULT_RECOVERY_NS = 10 * S;
+const DEFAULT_RECOVERY_NS = 10e9;
 
 /** Parses the condition at `path`, and checks its names and units. Returns undefined after reporting a problem. */
 export function parseConditionAt(
@@ -26,6 +25,11 @@ export function parseConditionAt(
     text,
     expression: checkExpressionAs(parseExpression(text), { signals, params }, 'boolean'),
   }));
+}
+
+/** Joins the source texts of conditions with commas. */
+export function formatConditions(conditions: readonly PlannedCondition[]): string {
+  return conditions.map(({ text }) => text).join(', ');
 }
 
 /** Returns how long these conditions may still show their old value after a boundary. */

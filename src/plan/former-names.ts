@@ -1,6 +1,7 @@
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlanContext } from './plan-context.ts';
 import type { PlannedCheck } from './plan.ts';
+import { BUILT_IN_CHECKS } from './built-in-checks.ts';
 
 /** A planned check, with the `expect` entry and the step that it was made for. */
 export interface CheckWithOrigin {
@@ -10,13 +11,9 @@ export interface CheckWithOrigin {
   readonly step: string | null;
 }
 
-/** The checks that chaos adds to a run by itself, with their former names. */
-const BUILT_IN_CHECKS: readonly string[] = [
-  'settled',
-  'no crashes',
-  'stopped programs restart',
-  'runs again',
-];
+const BUILT_IN_NAMES: readonly string[] = Object.values(BUILT_IN_CHECKS).flatMap((check) =>
+  'formerly' in check ? [check.name, ...check.formerly] : [check.name],
+);
 
 /**
  * Adds the names from `formerly:` to the checks, in the form in which earlier runs stored them. A former name must identify
@@ -69,7 +66,7 @@ function findNameConflict(
   claimed: ReadonlySet<string>,
 ): string | undefined {
   const subject = `the former name '${name}'`;
-  if (BUILT_IN_CHECKS.includes(name)) return `${subject} is the name of a built-in check`;
+  if (BUILT_IN_NAMES.includes(name)) return `${subject} is the name of a built-in check`;
   const owner = current.get(name);
   if (owner !== undefined) {
     return `${subject} is the current name of ${owner === entry ? 'this' : 'another'} check`;

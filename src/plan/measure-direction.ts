@@ -1,12 +1,11 @@
 import { getSignalName, type SignalPreference } from '../observe/signal-preference.ts';
 import { observerKind } from '../observe/registry.ts';
 import { findProbeKind } from '../probe/registry.ts';
-import type { Expression } from '../scenario/expression/ast.ts';
+import type { BinaryExpression, Expression } from '../scenario/expression/ast.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
 import type { Plan, PlannedMeasure } from './plan.ts';
 
 type SignalSources = Pick<Plan, 'observers' | 'probes'>;
-type BinaryExpressionNode = Extract<Expression, { type: 'binary' }>;
 
 /** 1 if a higher value (or true) is better, -1 if a lower value (or false) is better, and 0 if unknown. */
 type BetterSign = number;
@@ -65,7 +64,7 @@ export function getSignalDirection(
   return kind?.better[getSignalName(path)] ?? 'depends';
 }
 
-function binarySign(expression: BinaryExpressionNode, sources: SignalSources): BetterSign {
+function binarySign(expression: BinaryExpression, sources: SignalSources): BetterSign {
   const { operator, left, right } = expression;
   const [a, b] = [getSign(left, sources), getSign(right, sources)];
   /** Returns the sign of a result that rises with the left side, and rises (1) or falls (-1) with the right side. */
@@ -104,7 +103,7 @@ function binarySign(expression: BinaryExpressionNode, sources: SignalSources): B
 
 /** For a signal that should be exactly 1, an inequality is good if the value 1 satisfies it. */
 function exactlyOneSign(
-  { operator, left, right }: BinaryExpressionNode,
+  { operator, left, right }: BinaryExpression,
   sources: SignalSources,
 ): BetterSign {
   const [a, b] = [left, right].map((side) => {

@@ -1,8 +1,9 @@
 import type { Expression } from '../scenario/expression/ast.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './plan.ts';
-import { formatQuantity } from '../scenario/quantity-format.ts';
+import { formatDuration } from '../scenario/quantity-format.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
+import { formatConditions } from './conditions.ts';
 
 /** A construct that is valid, but probably not intended. */
 export interface ScenarioPitfall {
@@ -48,7 +49,7 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     if (from === undefined || !isStart(from) || !isTrueAtReady(expression)) continue;
     pitfalls.push({
       position,
-      message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatOffset)}, ${reason(from.of, from.offsetNs)}`,
+      message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatDuration)}, ${reason(from.of, from.offsetNs)}`,
       hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
     });
   }
@@ -86,14 +87,6 @@ function followsStep(steps: Plan['steps'], id: string, offsetNs: number): boolea
       ? other !== thisStep && other.startNs < thisStep.startNs + offsetNs
       : otherIndex < index,
   );
-}
-
-function formatOffset(ns: number): string {
-  return formatQuantity({ dimension: 'duration', value: ns });
-}
-
-function formatConditions(conditions: readonly PlannedCondition[]): string {
-  return conditions.map(({ text }) => text).join(', ');
 }
 
 /** Splits an expression at `and`, and serializes each term without its source positions. */

@@ -1,9 +1,10 @@
-import { z } from 'zod';
+import type { z } from 'zod';
 import { scenarioSchema } from '../scenario/schema.ts';
 import { allKinds } from './kinds.ts';
 import type { PluginKinds } from './kinds.ts';
 import { targetInputSchema } from './target/resolve-target.ts';
 import { okSchema } from './signal-sources.ts';
+import { toJsonSchema } from '../scenario/schema-keys.ts';
 
 type JsonSchemaObject = Record<string, unknown>;
 
@@ -76,11 +77,6 @@ function oneOf(properties: JsonSchemaObject): JsonSchemaObject {
 
 function withProperties(schema: JsonSchemaObject, extra: JsonSchemaObject): JsonSchemaObject {
   return { ...schema, properties: { ...asJson(schema['properties']), ...extra } };
-}
-
-function toJsonSchema(schema: z.ZodType): JsonSchemaObject {
-  const { $schema: _, ...json } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
-  return json;
 }
 
 function asJson(value: unknown): JsonSchemaObject {

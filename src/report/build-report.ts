@@ -1,6 +1,6 @@
 import type { CheckContext } from '../check/check-context.ts';
 import { formatVerificationValue } from '../check/format-verification.ts';
-import { describeManualChange } from '../check/manual-changes.ts';
+import { findManualChanges } from '../check/manual-changes.ts';
 import type { BudgetUse, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { Span } from '../check/value-intervals.ts';
@@ -246,7 +246,7 @@ const EARLY_PAUSE_NOTE =
 
 function manualChangeNotes({ run, host, result }: ReportSource): string[] {
   const wasPaused = host.some(({ type }) => type === 'paused');
-  const text = describeManualChange(run, host) ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+  const text = findManualChanges(run, host).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
   return [toSentence(text)];
 }

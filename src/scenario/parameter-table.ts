@@ -1,8 +1,9 @@
-import { z } from 'zod';
+import type { z } from 'zod';
+import { toJsonSchema } from './schema-keys.ts';
 
 /** Formats all parameters of a kind's schema, including nested ones, as the lines of a Markdown table. */
 export function formatParameterTable(schema: z.ZodType): readonly string[] {
-  const rows = listParameters(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
+  const rows = listParameters(toJsonSchema(schema));
   if (rows.length === 0) return ['No parameters.'];
   return formatMarkdownRows(
     ['parameter', 'value', 'description'],

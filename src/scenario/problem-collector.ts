@@ -3,6 +3,7 @@ import type { Problem } from '../errors/chaos-error.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { toParamRejection, type ParamRejection, type ParamRejectionInput } from './rejection.ts';
 import type { YamlDocument, YamlPath } from './yaml.ts';
+import { formatCount } from './format-count.ts';
 
 /** The optional details of a problem message. */
 export type ProblemDetails = Pick<ParamRejection, 'expected' | 'near' | 'hint'>;
@@ -22,7 +23,7 @@ export class ProblemCollector {
 
   /** Reports a problem with the value at `path`. */
   add(path: YamlPath, message: string, details: ProblemDetails = {}): void {
-    this.#push(this.document.positionOf(path), message, details);
+    this.addAt(this.document.positionOf(path), message, details);
   }
 
   /** Reports that a kind rejected the parameters at `base`. */
@@ -33,13 +34,20 @@ export class ProblemCollector {
 
   /** Reports a problem at a known position. */
   addAt(position: Problem['position'], message: string, details: ProblemDetails = {}): void {
-    this.#push(position, message, details);
+    const { expected, near, hint } = details;
+    this.#problems.push({
+      position,
+      message,
+      ...(expected === undefined ? {} : { expected }),
+      ...(near === undefined ? {} : { near }),
+      ...(hint === undefined ? {} : { hint }),
+    });
   }
 
   /** Reports a problem with the key at `path`. */
   addKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
     const hint = details.hint ?? this.document.hintFor(path, 'key');
-    this.#push(this.document.positionOf(path, 'key'), message, { ...details, hint });
+    this.addAt(this.document.positionOf(path, 'key'), message, { ...details, hint });
   }
 
   /** Reports an error inside the expression at `path`. */
@@ -47,7 +55,7 @@ export class ProblemCollector {
     const position = this.document.positionInside(path, error.offset);
     const { expected, near } = error;
     const hint = error.hint ?? this.document.hintFor(path);
-    this.#push(position, error.message, { expected, near, hint });
+    this.addAt(position, error.message, { expected, near, hint });
   }
 
   /** Runs `body`. If it throws an expression or validation error, reports the error at `path` and returns undefined. */
@@ -76,20 +84,9 @@ export class ProblemCollector {
     const problems = [...unique.values()].sort(compareByPosition);
     const summary =
       code === 'invalid'
-        ? `${String(n)} ${n === 1 ? 'problem' : 'problems'} in ${this.document.file}`
+        ? `${formatCount(n, 'problem')} in ${this.document.file}`
         : `${this.document.file} uses features that this version does not support`;
     throw new ChaosError(code, summary, { problems });
-  }
-
-  #push(position: Problem['position'], message: string, details: ProblemDetails): void {
-    const { expected, near, hint } = details;
-    this.#problems.push({
-      position,
-      message,
-      ...(expected === undefined ? {} : { expected }),
-      ...(near === undefined ? {} : { near }),
-      ...(hint === undefined ? {} : { hint }),
-    });
   }
 }
 

@@ -256,9 +256,9 @@ export function formatQuantity(quantity: Pick<Quantity, 'dimension' | 'value'>):
     case 'ratio':
       return `${formatScaled(value, 0.01)}%`;
     case 'bit-rate':
-      return formatWithLargestUnit(value, ['tbit', 'gbit', 'mbit', 'kbit', 'bit'], 1);
+      return formatWithLargestUnit(value, ['tbit', 'gbit', 'mbit', 'kbit', 'bit']);
     case 'rate':
-      return formatWithLargestUnit(value, ['M/s', 'k/s', '/s'], 1);
+      return formatWithLargestUnit(value, ['M/s', 'k/s', '/s']);
     case 'size':
       return formatSize(value);
     case 'count':
@@ -299,10 +299,10 @@ function formatSize(bytes: number): string {
   return `${formatPlain(bytes)}B`;
 }
 
-function formatWithLargestUnit(value: number, names: readonly string[], smallest: number): string {
+function formatWithLargestUnit(value: number, names: readonly string[]): string {
   for (const name of names) {
-    const factor = units[name]?.factor ?? smallest;
-    if (value >= factor || factor === smallest) return `${formatScaled(value, factor)}${name}`;
+    const factor = units[name]?.factor ?? 1;
+    if (value >= factor || factor === 1) return `${formatScaled(value, factor)}${name}`;
   }
   return formatPlain(value);
 }

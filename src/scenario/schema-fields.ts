@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { formatQuantity } from './quantity-format.ts';
-import type { Quantity } from './quantity.ts';
 import { PLAIN_MESSAGES } from './issue-messages.ts';
 
 /**
@@ -96,13 +95,9 @@ export const paramValueField: z.ZodType<string> = z
   .meta({ type: ['string', 'number', 'boolean'] })
   .transform((input, context): string => {
     if (typeof input === 'string') return input;
-    if (typeof input === 'number' && Number.isFinite(input)) return formatPlainNumber(input);
+    if (typeof input === 'number' && Number.isFinite(input))
+      return formatQuantity({ dimension: 'count', value: input });
     if (typeof input === 'boolean') return String(input);
     addExpected(context, input, 'a single value such as 30%, 5 or fast');
     return z.NEVER;
   });
-
-function formatPlainNumber(value: number): string {
-  const quantity: Pick<Quantity, 'dimension' | 'value'> = { dimension: 'count', value };
-  return formatQuantity(quantity);
-}

@@ -10,6 +10,12 @@ interface JsonSchemaNode {
   readonly allOf?: readonly JsonSchemaNode[];
 }
 
+/** Returns the JSON Schema of a value's YAML form. It has no `$schema` key, so that it can be nested. */
+export function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
+  const { $schema: _, ...json } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
+  return json;
+}
+
 /** Returns the valid keys of the map at `path`, for suggestions. The list is empty if any key is allowed. */
 export function getKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
   return [
@@ -29,7 +35,7 @@ export function getDescriptionAt(
 }
 
 function getSchemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly JsonSchemaNode[] {
-  const root = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchemaNode;
+  const root = toJsonSchema(schema) as JsonSchemaNode;
   let candidates = flattenBranches(root);
   for (const segment of path)
     candidates = candidates.flatMap((candidate) => getChildSchemas(candidate, segment));

@@ -14,6 +14,7 @@ import {
   paramValueField,
 } from './schema-fields.ts';
 import { size } from './units.ts';
+import { toJsonSchema } from './schema-keys.ts';
 
 const MEGABYTE = 2 ** 20;
 const MAX_MEMORY_BYTES = 2 ** 40;
@@ -253,8 +254,3 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     .optional(),
   'wall-limit': durationField.optional().describe('stop the run after this much real time'),
 });
-
-function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
-  const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: 'input' });
-  return rest;
-}

@@ -14,6 +14,7 @@ import { ProblemCollector } from './problem-collector.ts';
 import { formatQuantity } from './quantity-format.ts';
 import type { Scenario } from './read-scenario.ts';
 import type { YamlPath } from './yaml.ts';
+import { isMap } from './is-map.ts';
 
 /** One run of a sweep: parameters in the form of `--set`, and a seed. */
 export interface SweepCell {
@@ -180,15 +181,16 @@ function readRange(
       range.to.type !== 'quantity' ||
       range.from.dimension !== 'count'
     ) {
-      problems.attempt(path, () => {
-        throw new ExpressionError(0, 'a range of values with units needs a step', { expected });
-      });
+      problems.addInside(
+        path,
+        new ExpressionError(0, 'a range of values with units needs a step', { expected }),
+      );
       return undefined;
     }
     return { from: String(range.from.value), to: String(range.to.value), step: '1' };
   }
-  if (typeof input === 'object' && input !== null && !Array.isArray(input)) {
-    const { from, to, step, ...rest } = input as Readonly<Record<string, unknown>>;
+  if (isMap(input)) {
+    const { from, to, step, ...rest } = input;
     const unknown = Object.keys(rest)[0];
     if (unknown !== undefined) {
       problems.addKey([...path, unknown], `unknown key '${unknown}'`, {

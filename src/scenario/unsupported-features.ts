@@ -1,6 +1,5 @@
 import { ProblemCollector } from './problem-collector.ts';
 import type { Scenario } from './read-scenario.ts';
-import type { StepData } from './schema-step.ts';
 import type { YamlPath } from './yaml.ts';
 
 /**
@@ -14,7 +13,7 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
     problems.addKey(path, `${feature} is not supported in this version`);
   };
   for (const [index, step] of (data.timeline ?? []).entries()) {
-    checkStep(report, ['timeline', index], step);
+    if (isVariant(step.only)) report(['timeline', index, 'only'], "'only' with a variant name");
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
     if (measure.of !== undefined && measure.convergence === undefined)
@@ -28,12 +27,6 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
   if (data.compare !== undefined) report(['compare'], "'compare'");
   if (data.needs?.images !== undefined) report(['needs', 'images'], "'needs.images'");
   problems.throwIfAny('not-yet');
-}
-
-type ReportUnsupported = (path: YamlPath, feature: string) => void;
-
-function checkStep(report: ReportUnsupported, path: YamlPath, step: StepData): void {
-  if (isVariant(step.only)) report([...path, 'only'], "'only' with a variant name");
 }
 
 /** A single word is a variant name. A condition contains a parameter. */

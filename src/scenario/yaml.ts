@@ -5,6 +5,7 @@ import { formatQuantity } from './quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
 
 /** The keys and indexes from the root, such as `['timeline', 0, 'impair']`. */
 export type YamlPath = readonly PropertyKey[];
@@ -106,14 +107,8 @@ class LineIndex {
   }
 
   at(offset: number): SourcePosition {
-    let low = 0;
-    let high = this.#starts.length - 1;
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if ((this.#starts[middle] ?? 0) <= offset) low = middle;
-      else high = middle - 1;
-    }
-    return { file: this.file, line: low + 1, column: offset - (this.#starts[low] ?? 0) + 1 };
+    const index = Math.max(0, partitionPoint(this.#starts, (start) => start > offset) - 1);
+    return { file: this.file, line: index + 1, column: offset - (this.#starts[index] ?? 0) + 1 };
   }
 }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { isMap } from '../../scenario/is-map.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { toJsonSchema } from '../../scenario/schema-keys.ts';
 
 /**
  * Accepts a value either as text (`loss: 30%`) or as a map (`loss: {burst: ...}`). A zod union would report only
@@ -26,11 +27,6 @@ export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodTyp
       }
       return z.NEVER;
     });
-}
-
-function toJsonSchema(schema: z.ZodType): Record<string, unknown> {
-  const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
-  return rest;
 }
 
 /** Distinguishes a YAML map from a quantity that the planner computed from an expression. */

@@ -7,6 +7,7 @@ import {
 } from './blast-radius.ts';
 import type { SeveredGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
+import { formatCount } from '../../scenario/format-count.ts';
 
 /** Longer lists do not help the reader. */
 const MAX_NAMES = 6;
@@ -109,7 +110,7 @@ function formatGroup(nodes: readonly string[]): string {
 }
 
 function formatMore(count: number, noun: string): string {
-  return `and ${String(count)} more ${noun}${count === 1 ? '' : 's'}`;
+  return `and ${formatCount(count, `more ${noun}`)}`;
 }
 
 function formatNames(names: readonly string[]): string {

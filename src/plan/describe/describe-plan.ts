@@ -1,13 +1,15 @@
 import { formatParamValue } from '../../scenario/params.ts';
-import { formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatDuration } from '../../scenario/quantity-format.ts';
 import { describeAttachedLab } from './describe-attached.ts';
 import { computeBlastRadius } from './blast-radius.ts';
 import { describeBlastRadius } from './describe-blast-radius.ts';
 import { formatWindowBoundary } from './format-window-boundary.ts';
 import { allKinds } from '../kinds.ts';
 import type { PluginKinds } from '../kinds.ts';
-import type { Plan, PlannedCheck, PlannedCondition, PlannedStep } from '../plan.ts';
+import type { Plan, PlannedCheck, PlannedStep } from '../plan.ts';
 import { describeRoundTrips } from './round-trip.ts';
+import { formatCount } from '../../scenario/format-count.ts';
+import { formatConditions } from '../conditions.ts';
 
 /** Each text is followed by the window or the point in time. */
 const MEASURE_LABELS: Readonly<Record<Plan['measures'][number]['form'], (text: string) => string>> =
@@ -31,7 +33,7 @@ export function describePlan(plan: Plan, kinds: PluginKinds = allKinds): string 
 /** Returns the lines of `describePlan`. */
 export function describePlanLines(plan: Plan, kinds: PluginKinds = allKinds): readonly string[] {
   const { topology } = plan;
-  const lab = `${topology.name}: ${pluralize(topology.nodes.length, 'node')}, ${pluralize(topology.links.length, 'link')} (${topology.file})`;
+  const lab = `${topology.name}: ${formatCount(topology.nodes.length, 'node')}, ${formatCount(topology.links.length, 'link')} (${topology.file})`;
   return [
     `${plan.name}, seed ${String(plan.seed)}${plan.about === '' ? '' : `: ${plan.about.trim()}`}`,
     ...formatSection('lab', [lab]),
@@ -109,37 +111,36 @@ function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): reado
 function formatStepTime({ starts, ends, startNs, endNs }: PlannedStep): string {
   const limitSuffix = ends === undefined ? '' : ' at most';
   if (starts === undefined) {
-    const to =
-      ends === undefined ? `+${formatLength(endNs)}` : `+${formatLength(endNs)}${limitSuffix}`;
-    return `+${formatLength(startNs)} .. ${to}`;
+    return `+${formatDuration(startNs)} .. +${formatDuration(endNs)}${limitSuffix}`;
   }
-  const offset = startNs === 0 ? '' : ` + ${formatLength(startNs)}`;
+  const offset = startNs === 0 ? '' : ` + ${formatDuration(startNs)}`;
   const from =
-    starts.type === 'when' ? 'triggered' : `${formatWindowBoundary(starts, formatLength)}${offset}`;
-  return `${from}, for ${formatLength(endNs - startNs)}${limitSuffix}`;
+    starts.type === 'when'
+      ? 'triggered'
+      : `${formatWindowBoundary(starts, formatDuration)}${offset}`;
+  return `${from}, for ${formatDuration(endNs - startNs)}${limitSuffix}`;
 }
 
 function describeTriggers({ starts, ends, guard }: PlannedStep): readonly string[] {
   const lines: string[] = [];
   if (starts?.type === 'when') {
     const { conditions, holdNs, armed, atMostNs } = starts;
-    const hold = holdNs > 0 ? ` for ${formatLength(holdNs)}` : '';
     lines.push(
-      `starts when this is true${hold}: ${formatConditions(conditions)}; checked from ${formatWindowBoundary(armed, formatLength)} for at most ${formatLength(atMostNs)}`,
+      `starts when this is true${formatHold(holdNs)}: ${formatConditions(conditions)}; checked from ${formatWindowBoundary(armed, formatDuration)} for at most ${formatDuration(atMostNs)}`,
     );
   }
   if (ends?.type === 'condition') {
-    const hold = ends.holdNs > 0 ? ` for ${formatLength(ends.holdNs)}` : '';
-    lines.push(`ends when this is true${hold}: ${formatConditions(ends.conditions)}`);
-  }
-  if (guard !== undefined) {
-    const hold = guard.holdNs > 0 ? ` for ${formatLength(guard.holdNs)}` : '';
-    const then = guard.then === 'heal' ? 'ends the step' : 'stops the timeline';
     lines.push(
-      `guard ${guard.name} ${then} when this is true${hold}: ${formatConditions(guard.conditions)}`,
+      `ends when this is true${formatHold(ends.holdNs)}: ${formatConditions(ends.conditions)}`,
     );
   }
-  if (ends?.type === 'edge') lines.push(`ends at ${formatWindowBoundary(ends, formatLength)}`);
+  if (guard !== undefined) {
+    const then = guard.then === 'heal' ? 'ends the step' : 'stops the timeline';
+    lines.push(
+      `guard ${guard.name} ${then} when this is true${formatHold(guard.holdNs)}: ${formatConditions(guard.conditions)}`,
+    );
+  }
+  if (ends?.type === 'edge') lines.push(`ends at ${formatWindowBoundary(ends, formatDuration)}`);
   return lines;
 }
 
@@ -151,12 +152,16 @@ function describeFlapping({ startNs, endNs, active }: PlannedStep): readonly str
   if (lengths.length > 0 && minNs !== maxNs) {
     const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
     return [
-      `flapping: ${pluralize(active.length, 'time')}, on for ${formatLength(roundToMs(minNs))} to ${formatLength(roundToMs(maxNs))}, ${formatLength(roundToMs(activeNs))} in total`,
+      `flapping: ${formatCount(active.length, 'time')}, on for ${formatDuration(roundToMs(minNs))} to ${formatDuration(roundToMs(maxNs))}, ${formatDuration(roundToMs(activeNs))} in total`,
     ];
   }
-  const on = formatLength(first.toNs - first.fromNs);
-  const off = second === undefined ? '' : `, ${formatLength(second.fromNs - first.toNs)} off`;
-  return [`flapping: ${pluralize(active.length, 'time')}, ${on} on${off}`];
+  const on = formatDuration(first.toNs - first.fromNs);
+  const off = second === undefined ? '' : `, ${formatDuration(second.fromNs - first.toNs)} off`;
+  return [`flapping: ${formatCount(active.length, 'time')}, ${on} on${off}`];
+}
+
+function formatHold(holdNs: number): string {
+  return holdNs > 0 ? ` for ${formatDuration(holdNs)}` : '';
 }
 
 function roundToMs(ns: number): number {
@@ -165,14 +170,12 @@ function roundToMs(ns: number): number {
 
 function describeReady({ ready }: Plan): string {
   if (ready.that.length === 0) return 'when the lab is up';
-  const hold = ready.holdNs > 0 ? ` for ${formatLength(ready.holdNs)}` : '';
-  return `t = 0 when this is true${hold} (timeout ${formatLength(ready.withinNs)}): ${formatConditions(ready.that)}`;
+  return `t = 0 when this is true${formatHold(ready.holdNs)} (timeout ${formatDuration(ready.withinNs)}): ${formatConditions(ready.that)}`;
 }
 
 function describeRecovery({ recovery }: Plan): string {
-  if (recovery.type === 'time') return formatLength(recovery.forNs);
-  const hold = recovery.holdNs > 0 ? ` for ${formatLength(recovery.holdNs)}` : '';
-  return `until this is true${hold} (timeout ${formatLength(recovery.atMostNs)}): ${formatConditions(recovery.conditions)}`;
+  if (recovery.type === 'time') return formatDuration(recovery.forNs);
+  return `until this is true${formatHold(recovery.holdNs)} (timeout ${formatDuration(recovery.atMostNs)}): ${formatConditions(recovery.conditions)}`;
 }
 
 function describeCheck(check: PlannedCheck): string {
@@ -180,9 +183,9 @@ function describeCheck(check: PlannedCheck): string {
     case 'always': {
       const { longestNs, totalNs, episodes } = check.budget;
       const budget = [
-        ...(longestNs === undefined ? [] : [`${formatLength(longestNs)} at a time`]),
-        ...(totalNs === undefined ? [] : [`${formatLength(totalNs)} in total`]),
-        ...(episodes === undefined ? [] : [pluralize(episodes, 'episode')]),
+        ...(longestNs === undefined ? [] : [`${formatDuration(longestNs)} at a time`]),
+        ...(totalNs === undefined ? [] : [`${formatDuration(totalNs)} in total`]),
+        ...(episodes === undefined ? [] : [formatCount(episodes, 'episode')]),
       ];
       const budgetSuffix =
         budget.length === 0 ? '' : ` (may be false for at most ${budget.join(', ')})`;
@@ -191,13 +194,13 @@ function describeCheck(check: PlannedCheck): string {
     case 'never':
       return `never ${check.text}, during ${check.during.text}`;
     case 'back':
-      return `${check.text} recovers within ${formatLength(check.withinNs)} of ${formatWindowBoundary(check.of, formatLength)}, and stays true until the next fault starts or ends`;
+      return `${check.text} recovers within ${formatDuration(check.withinNs)} of ${formatWindowBoundary(check.of, formatDuration)}, and stays true until the next fault starts or ends`;
     case 'eventually': {
-      const hold = check.holdNs > 0 ? `, and stays true for ${formatLength(check.holdNs)}` : '';
-      return `${check.text} is true within ${formatLength(check.withinNs)} of ${formatWindowBoundary(check.of, formatLength)}${hold}`;
+      const hold = check.holdNs > 0 ? `, and stays true for ${formatDuration(check.holdNs)}` : '';
+      return `${check.text} is true within ${formatDuration(check.withinNs)} of ${formatWindowBoundary(check.of, formatDuration)}${hold}`;
     }
     case 'that':
-      return `${check.text} is true at ${formatWindowBoundary(check.at, formatLength)}`;
+      return `${check.text} is true at ${formatWindowBoundary(check.at, formatDuration)}`;
     default:
       return check satisfies never;
   }
@@ -206,8 +209,8 @@ function describeCheck(check: PlannedCheck): string {
 /** Only lab time is known in advance. The wall-clock time depends on the kernel and its clock. */
 function describeDuration({ ready, longestNs, wallLimitNs }: Plan): string {
   const limit =
-    wallLimitNs === null ? '' : `; stopped after ${formatLength(wallLimitNs)} of real time`;
-  return `at most ${formatLength(ready.withinNs)} of lab time until ready, then at most ${formatLength(longestNs)}${limit}`;
+    wallLimitNs === null ? '' : `; stopped after ${formatDuration(wallLimitNs)} of real time`;
+  return `at most ${formatDuration(ready.withinNs)} of lab time until ready, then at most ${formatDuration(longestNs)}${limit}`;
 }
 
 /** `not ping.ok` becomes `ping.ok = false`. Conditions with other operators stay as they were written. */
@@ -218,16 +221,4 @@ function formatAsState(condition: string): string {
 
 function formatKinds(sources: readonly { readonly id: string; readonly kind: string }[]): string {
   return sources.map(({ id, kind }) => `${id} (${kind})`).join(', ');
-}
-
-function formatConditions(conditions: readonly PlannedCondition[]): string {
-  return conditions.map(({ text }) => text).join(', ');
-}
-
-function formatLength(ns: number): string {
-  return formatQuantity({ dimension: 'duration', value: ns });
-}
-
-function pluralize(n: number, word: string): string {
-  return `${String(n)} ${word}${n === 1 ? '' : 's'}`;
 }

@@ -3,9 +3,9 @@ import type { WindowBoundary } from '../plan.ts';
 /** Formats a window boundary, for example 'cut.end + 3 s'. */
 export function formatWindowBoundary(
   { of, edge, offsetNs }: WindowBoundary,
-  formatLength: (ns: number) => string,
+  formatOffset: (ns: number) => string,
 ): string {
   const base = of === 'ready' ? 'ready' : `${of}.${edge}`;
   if (offsetNs === 0) return base;
-  return `${base} ${offsetNs < 0 ? '-' : '+'} ${formatLength(Math.abs(offsetNs))}`;
+  return `${base} ${offsetNs < 0 ? '-' : '+'} ${formatOffset(Math.abs(offsetNs))}`;
 }

@@ -1,4 +1,4 @@
-import { formatQuantity } from '../../scenario/quantity-format.ts';
+import { formatDuration, formatQuantity } from '../../scenario/quantity-format.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
@@ -77,8 +77,7 @@ function combineLossRatios(a: number, b: number): number {
 }
 
 function formatImpairment({ delayNs, jitterNs, lossRatio }: PathImpairment): string {
-  const ms = (ns: number): string =>
-    formatQuantity({ dimension: 'duration', value: Math.round(ns / 1e5) * 1e5 });
+  const ms = (ns: number): string => formatDuration(Math.round(ns / 1e5) * 1e5);
   const parts: string[] = [];
   if (delayNs > 0) parts.push(`+${ms(delayNs)}${jitterNs > 0 ? ` ±${ms(jitterNs)}` : ''}`);
   if (lossRatio >= 1) parts.push('100% lost');

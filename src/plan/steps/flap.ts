@@ -14,8 +14,6 @@ const MAX_TRANSITIONS = 100_000;
 /** Random periods are raised to this minimum, because shorter ones are not worth two transitions. */
 const MIN_PERIOD_NS = 1_000_000;
 
-type RandomDuration = (random: RandomGenerator) => number;
-
 /**
  * Returns the whole window, or the `on` periods of a flap. The last period is cut at the end of the window, so that the
  * fault ends cleared.
@@ -55,7 +53,7 @@ export function planActivePeriods(
   return spans;
 }
 
-function drawDuration(length: number | RandomDuration, random: RandomGenerator): number {
+function drawDuration(length: number | DurationDistribution, random: RandomGenerator): number {
   if (typeof length === 'number') return length;
   return Math.max(MIN_PERIOD_NS, Math.round(length(random)));
 }
@@ -65,12 +63,8 @@ function parsePeriod(
   context: PlanContext,
   path: YamlPath,
   text: string,
-): number | RandomDuration | undefined {
-  const distribution: DurationDistribution | undefined | 'none' = parseDistributionAt(
-    context,
-    path,
-    text,
-  );
+): number | DurationDistribution | undefined {
+  const distribution = parseDistributionAt(context, path, text);
   if (distribution !== 'none') return distribution;
   return parseDurationAt(context, path, text, { positive: true });
 }

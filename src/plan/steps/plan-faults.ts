@@ -12,6 +12,7 @@ import { planFaultTarget } from '../target/dynamic-target.ts';
 import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { targetKeys } from '../target/resolve-target.ts';
 import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { isMap } from '../../scenario/is-map.ts';
 
 /**
  * Returns a function that plans a step's faults for one of its windows. Random targets are picked again for each
@@ -69,7 +70,7 @@ function planFault(
     addUnknownKey(problems, path, known, "run 'chaos list faults' to see all faults");
     return undefined;
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isMap(value)) {
     problems.add(path, `'${name}' needs a map with its target and parameters`, {
       expected: kind.example,
     });

@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../../fault/planned-fault.ts';
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { planAction, planGuard } from './actions-and-guards.ts';
@@ -71,16 +71,15 @@ function isTooLong(
   active: PlannedStep['active'],
 ): boolean {
   const activeNs = Math.max(...active.map(({ fromNs, toNs }) => toNs - fromNs));
-  const format = (value: number): string => formatQuantity({ dimension: 'duration', value });
   for (const { kind, params } of faults) {
     const longest = kinds.faults[kind]?.longest?.(params);
     if (longest === undefined || activeNs <= longest.ns) continue;
     problems.add(
       [...path, 'id'],
-      `${kind} would be active for ${format(activeNs)}, which is too long`,
+      `${kind} would be active for ${formatDuration(activeNs)}, which is too long`,
       {
-        expected: `at most ${format(longest.ns)}`,
-        hint: longest.hint(format(activeNs)),
+        expected: `at most ${formatDuration(longest.ns)}`,
+        hint: longest.hint(formatDuration(activeNs)),
       },
     );
     return true;

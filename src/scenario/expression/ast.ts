@@ -26,5 +26,7 @@ export type Expression = { readonly offset: number; readonly length: number } & 
   | { readonly type: 'list'; readonly items: readonly Expression[] }
 );
 
+export type BinaryExpression = Extract<Expression, { type: 'binary' }>;
+
 /** The value of a signal or an expression at one time. Null means unknown. Durations are in ns. */
 export type SignalValue = number | boolean | string | null;

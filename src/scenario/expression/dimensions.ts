@@ -1,6 +1,6 @@
 import type { Dimension } from '../quantity.ts';
 import { dimensionExamples } from '../quantity-format.ts';
-import type { BinaryOperator, Expression } from './ast.ts';
+import type { BinaryExpression, BinaryOperator, Expression } from './ast.ts';
 import { ExpressionError } from './expression-error.ts';
 import type { ExpressionType } from './scope.ts';
 
@@ -9,8 +9,6 @@ export interface TypedExpression {
   readonly expression: Expression;
   readonly type: ExpressionType;
 }
-
-type BinaryNode = Extract<Expression, { type: 'binary' }>;
 
 export function getTypeName(type: ExpressionType): string {
   if (type === 'boolean') return 'a boolean';
@@ -24,7 +22,7 @@ export function getShortTypeName(type: ExpressionType): string {
 }
 
 export function toTypedBinary(
-  expression: BinaryNode,
+  expression: BinaryExpression,
   left: TypedExpression,
   right: TypedExpression,
   type: ExpressionType,
@@ -33,7 +31,7 @@ export function toTypedBinary(
 }
 
 export function assertSameType(
-  expression: BinaryNode,
+  expression: BinaryExpression,
   left: TypedExpression,
   right: TypedExpression,
   offset: number = expression.right.offset,
@@ -52,7 +50,7 @@ type ArithmeticOperator = Extract<BinaryOperator, '+' | '-' | '*' | '/'>;
 
 export function getResultDimension(
   operator: ArithmeticOperator,
-  expression: BinaryNode,
+  expression: BinaryExpression,
   left: { readonly type: Dimension; readonly expression: Expression },
   right: { readonly type: Dimension; readonly expression: Expression },
 ): Dimension {

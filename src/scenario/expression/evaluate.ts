@@ -1,4 +1,4 @@
-import type { BinaryOperator, Expression, SignalValue } from './ast.ts';
+import type { BinaryExpression, BinaryOperator, Expression, SignalValue } from './ast.ts';
 
 /** Returns the current value of a signal, or null if it is unknown. */
 export type SignalLookup = (path: string) => SignalValue;
@@ -64,9 +64,7 @@ export function getSignalPaths(expression: Expression): readonly string[] {
   return [...found];
 }
 
-type BinaryOperation = Extract<Expression, { type: 'binary' }>;
-
-function evaluateBinary(expression: BinaryOperation, lookup: SignalLookup): SignalValue {
+function evaluateBinary(expression: BinaryExpression, lookup: SignalLookup): SignalValue {
   const { operator } = expression;
   const left = evaluate(expression.left, lookup);
   if (operator === 'in') return evaluateMembership(left, expression.right, lookup);

@@ -292,7 +292,7 @@ class ExpressionParser {
     this.#next += 1;
     const inner = this.expression();
     const { offset } = this.#token;
-    if (!this.takeSymbol(')')) throw new ExpressionError(offset, "expected ')'", {});
+    if (!this.takeSymbol(')')) throw new ExpressionError(offset, "expected ')'");
     return { ...inner, offset: open.offset, length: offset + 1 - open.offset };
   }
 

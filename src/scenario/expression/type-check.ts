@@ -1,6 +1,6 @@
 import type { Dimension } from '../quantity.ts';
 import { suggestName } from '../suggest-name.ts';
-import type { Expression } from './ast.ts';
+import type { BinaryExpression, Expression } from './ast.ts';
 import {
   getTypeName,
   getResultDimension,
@@ -178,7 +178,7 @@ class TypeChecker {
     return { expression, type: signal.valueType };
   }
 
-  #checkBinary(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+  #checkBinary(expression: BinaryExpression): TypedExpression {
     const { operator } = expression;
     switch (operator) {
       case 'and':
@@ -222,7 +222,7 @@ class TypeChecker {
 
   #checkComparison(
     operator: ComparisonOperator,
-    expression: Extract<Expression, { type: 'binary' }>,
+    expression: BinaryExpression,
     left: TypedExpression,
     right: TypedExpression,
   ): TypedExpression {
@@ -236,7 +236,7 @@ class TypeChecker {
     return toTypedBinary(expression, left, right, 'boolean');
   }
 
-  #checkMembership(expression: Extract<Expression, { type: 'binary' }>): TypedExpression {
+  #checkMembership(expression: BinaryExpression): TypedExpression {
     const { right: list } = expression;
     if (list.type !== 'list') throw new ExpressionError(list.offset, "expected a list after 'in'");
     const left = this.check(expression.left);

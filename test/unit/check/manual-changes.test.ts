@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { describeManualChange } from '../../../src/check/manual-changes.ts';
+import { findManualChanges } from '../../../src/check/manual-changes.ts';
 import { findPauseTimeNs } from '../../../src/plan/pause-time.ts';
 import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../src/plan/plan.ts';
 import type { HostEvent } from '../../../src/events/events.ts';
@@ -128,7 +128,7 @@ describe('a paused run', () => {
   for (const [title, pauseAt, check, reason] of cases) {
     it(`${reason === undefined ? 'can' : 'cannot'} pass with a pause ${title}`, () => {
       const { run } = makeRun({ signals: {}, checks: [check], plan: { steps: [cut] } });
-      const text = describeManualChange({ ...run, pauseAt }, [...healthyHostEvents, paused]);
+      const text = findManualChanges({ ...run, pauseAt }, [...healthyHostEvents, paused]).reason;
       if (reason === undefined) assert.equal(text, undefined);
       else assert.match(text ?? '', reason);
     });
