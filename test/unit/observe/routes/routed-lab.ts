@@ -66,7 +66,7 @@ function createNodeNetwork(node) {
     .filter((end) => end.node === node)
     .map(({ interface: name, mac }) =>
       createDevice(name, {
-        index: Number(name.viaAndOutcome(-1)),
+        index: Number(name.at(-1)),
         mac,
         type: { kind: 'veth' },
         ...(isSwitch && { master: BRIDGE, bridgePort: PORT }),
