@@ -13,7 +13,7 @@ import { labHostOptionSpecs, type LabHostSupport } from './lab-host-options.ts';
 export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
   readonly name: string;
   readonly about: string;
-  readonly examples: readonly (readonly [command: string, what: string])[];
+  readonly examples: readonly (readonly [command: string, description: string])[];
   /**
    * Validates arguments and removes old results. It runs before the SSH connection, which may prompt for a password or
    * fail.

@@ -9,10 +9,10 @@ const MAX_EVENT_LENGTH = 300;
 
 /** Formats the moment at which the replay stops: '41 s, near the end of step "deaf"'. */
 export function formatDebugMoment({
-  moment: { atNs, description: why, isBeforeReady },
+  moment: { atNs, description, isBeforeReady },
 }: DebugTarget): string {
-  if (isBeforeReady) return why;
-  return why === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${why}`;
+  if (isBeforeReady) return description;
+  return description === '' ? formatNs(atNs) : `${formatNs(atNs)}, ${description}`;
 }
 
 /** Returns the lines that `chaos debug` prints before the shell opens. */

@@ -77,7 +77,7 @@ async function runCommand(
   argv: readonly string[],
   io: Io,
 ): Promise<number> {
-  const { own: ownArgs } = splitRest(command, argv);
+  const { ownArgs } = splitRest(command, argv);
   if (ownArgs.includes('--help') || ownArgs.includes('-h')) {
     io.out(formatCommandHelp(path, command));
     return EXIT.pass;

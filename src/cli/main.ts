@@ -84,8 +84,8 @@ async function exitWithInternalError(error: unknown): Promise<void> {
   if (hasCrashed) return;
   hasCrashed = true;
   try {
-    const { printError: sayError } = await import('./print-error.ts');
-    flushAndExit(sayError(error, createProcessIo()));
+    const { printError } = await import('./print-error.ts');
+    flushAndExit(printError(error, createProcessIo()));
   } catch {
     // The module that prints errors cannot be loaded either, usually for the same reason.
     const { code, message = String(error) } = error as Partial<NodeJS.ErrnoException>;

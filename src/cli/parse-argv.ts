@@ -16,7 +16,7 @@ export function parseArgv(
   command: CommandSyntax,
   argv: readonly string[],
 ): Record<string, unknown> {
-  const { own: ownArgs, rest } = splitRest(command, argv);
+  const { ownArgs, rest } = splitRest(command, argv);
   const options = readOptions(command, ownArgs);
   return {
     ...readPositionals(command, options._.map(String)),
@@ -47,21 +47,21 @@ export function readOptionValues<O extends OptionSpecs>(
 export function splitRest(
   command: CommandSyntax,
   argv: readonly string[],
-): { readonly own: readonly string[]; readonly rest: readonly string[] } {
-  if (command.rest === undefined) return { own: argv, rest: [] };
+): { readonly ownArgs: readonly string[]; readonly rest: readonly string[] } {
+  if (command.rest === undefined) return { ownArgs: argv, rest: [] };
   let missing = command.positionals.length;
   for (let index = 0; index < argv.length; index++) {
     const word = argv[index] ?? '';
-    if (word === '--') return { own: argv.slice(0, index), rest: argv.slice(index + 1) };
+    if (word === '--') return { ownArgs: argv.slice(0, index), rest: argv.slice(index + 1) };
     const [flag = '', value] = word.split('=', 2);
     const name = /^--?(.+)$/u.exec(flag)?.[1];
     const option = name === undefined ? undefined : command.options[name];
     if (option !== undefined) {
       if (option.type !== 'boolean' && value === undefined) index += 1;
-    } else if (missing === 0) return { own: argv.slice(0, index), rest: argv.slice(index) };
+    } else if (missing === 0) return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
     else if (name === undefined) missing -= 1;
   }
-  return { own: argv, rest: [] };
+  return { ownArgs: argv, rest: [] };
 }
 
 type YargsResult = { readonly _: readonly (string | number)[] } & Readonly<Record<string, unknown>>;

@@ -42,7 +42,7 @@ export interface DoctorRequest {
   readonly fix: boolean;
   readonly json: boolean;
   /** For a lab host: a description of the connection, and the `--on` suffix for suggested commands. */
-  readonly connection?: { readonly about: string; readonly on: string };
+  readonly connection?: { readonly about: string; readonly commandSuffix: string };
 }
 
 /** Runs `chaos doctor` on the machine that will run the labs. Returns the exit code. */
@@ -85,7 +85,7 @@ export async function runDoctor(
   let report = await runChecks();
   if (fix && runFixes(commands(), io)) report = await runChecks();
   if (json) io.out(toSafeJson(report));
-  else printDoctorReport(report, commands(), connection?.on ?? '', io);
+  else printDoctorReport(report, commands(), connection?.commandSuffix ?? '', io);
   return report.ok ? EXIT.pass : EXIT.cannotRunHere;
 }
 
@@ -162,7 +162,7 @@ const DOCKER_LABELS = {
 function printDoctorReport(
   report: DoctorReport,
   commands: readonly (readonly string[])[],
-  hostOption: string,
+  commandSuffix: string,
   io: Io,
 ): void {
   const rows = report.checks.map(({ name, ok, optional, detail }) => [
@@ -173,10 +173,10 @@ function printDoctorReport(
   io.out(`${alignColumns(rows).join('\n')}\n`);
   if (commands.length === 0) return;
   io.out(
-    `\nTo install the missing requirements${hostOption === '' ? '' : ' on the lab host'}, run chaos doctor --fix${hostOption}, or:\n`,
+    `\nTo install the missing requirements${commandSuffix === '' ? '' : ' on the lab host'}, run chaos doctor --fix${commandSuffix}, or:\n`,
   );
   for (const argv of commands)
-    io.out(`  ${formatCommandLine(argv)}${argv[0] === 'chaos' ? hostOption : ''}\n`);
+    io.out(`  ${formatCommandLine(argv)}${argv[0] === 'chaos' ? commandSuffix : ''}\n`);
 }
 
 /** Quotes the arguments, because the path of Node.js or of this installation may contain spaces. */

@@ -14,7 +14,7 @@ import { findHistory, type FoundHistory } from '../runner/read-history.ts';
  * @throws ChaosError 'not-found', 'usage'
  */
 export function selectRuns(text: string): RunSet {
-  const { directory, night: batch } = parseRunSelector(text);
+  const { directory, batch } = parseRunSelector(text);
   const history = findHistory(directory);
   const { notRun = [] } = history.data;
   const runs = withoutReplays(history.data.runs);
@@ -93,12 +93,12 @@ function findUnreadable(
 /** Splits DIRECTORY@BATCH. An existing directory with an @ in its name is not split. */
 export function parseRunSelector(text: string): {
   readonly directory: string;
-  readonly night?: string;
+  readonly batch?: string;
 } {
   const [, directory, batch] = /^(.+)@([^@/]+)$/s.exec(text) ?? [];
   return directory === undefined || batch === undefined || exists(text)
     ? { directory: text }
-    : { directory, night: batch };
+    : { directory, batch };
 }
 
 function selectBatches(batches: readonly RunBatch[], name: string): readonly RunBatch[] {

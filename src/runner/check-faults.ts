@@ -93,10 +93,10 @@ export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
   const missing = faults.flatMap(({ step, kind }) =>
     (kind.needs?.() ?? [])
       .filter((file) => isNeededOnHost(file, runPlace) && !exists(file.path))
-      .map((file) => ({ ...file, why: `step '${step.id}': ${kind.name} needs ${file.path}` })),
+      .map((file) => ({ ...file, reason: `step '${step.id}': ${kind.name} needs ${file.path}` })),
   );
   const unsupported = runPlace === undefined ? [] : findUnsupportedFaults(plan, runPlace);
-  const reasons = [...new Set([...missing.map(({ why }) => why), ...unsupported])];
+  const reasons = [...new Set([...missing.map(({ reason }) => reason), ...unsupported])];
   if (reasons.length === 0) return;
   const packages = [...new Set(missing.map((file) => file.package))];
   throw new ChaosError('cannot-run-here', reasons.join('; '), {

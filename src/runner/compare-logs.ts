@@ -12,7 +12,7 @@ export interface LogDifference {
   /** The line number, starting at 1. */
   readonly line: number;
   /** Undefined if that log ends before the line. */
-  readonly then: string | undefined;
+  readonly stored: string | undefined;
   readonly replayed: string | undefined;
 }
 
@@ -29,7 +29,7 @@ export async function findFirstDifference(
       const [previous, current] = [a, b].map(({ done, value }) =>
         done === true ? undefined : value,
       );
-      if (previous !== current) return { line, then: previous, replayed: current };
+      if (previous !== current) return { line, stored: previous, replayed: current };
     }
   } finally {
     await Promise.all([storedLines.return(undefined), replayedLines.return(undefined)]);
@@ -79,7 +79,7 @@ export async function describeReplayDifferences(
   ];
   return [
     `not identical: line ${String(difference.line)} of events.ndjson differs`,
-    `  stored  ${difference.then ?? '(end of log)'}`,
+    `  stored  ${difference.stored ?? '(end of log)'}`,
     `  replay  ${difference.replayed ?? '(end of log)'}`,
     ...parts.map((part) => `  ${part}`),
     ...(parts.length === 0

@@ -295,7 +295,7 @@ const LOCK_TIMEOUT_MS = 10_000;
 export function lockHistory(directory: string): Disposable {
   const fd = openSync(directory, 'r');
   const pause = new Int32Array(new SharedArrayBuffer(4));
-  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'taken'; waitedMs += 50) {
+  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'busy'; waitedMs += 50) {
     Atomics.wait(pause, 0, 0, 50);
   }
   return { [Symbol.dispose]: () => closeSync(fd) };

@@ -24,13 +24,13 @@ interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
   readonly topology: Topology;
   /** Undefined if the driver has its own images. */
   readonly images: LabImages | undefined;
-  readonly home?: ClientContext | undefined;
+  readonly client?: ClientContext | undefined;
   /** A replay uses the kernel of the stored run if it is still installed. */
   readonly repeats?: RunFile | undefined;
 }
 
 export async function readProvenance(
-  { kernel, docker, topology, images, home: client, repeats }: ProvenanceInputs,
+  { kernel, docker, topology, images, client, repeats }: ProvenanceInputs,
   environment: Environment,
 ): Promise<Provenance> {
   const preferred = repeats ? [repeats.build.kernel] : client?.kernels;

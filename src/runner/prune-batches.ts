@@ -21,7 +21,7 @@ export interface PruneResult {
   /** The removed run directories, relative to the root. */
   readonly removed: readonly string[];
   /** The runs of old batches that were kept, with the reason. */
-  readonly retained: readonly { readonly directory: string; readonly why: string }[];
+  readonly retained: readonly { readonly directory: string; readonly reason: string }[];
 }
 
 /**
@@ -59,7 +59,7 @@ export function pruneBatches(
       .list()
       .map(({ run }) => run.runDirectory),
   );
-  const retained: { directory: string; why: string }[] = [];
+  const retained: { directory: string; reason: string }[] = [];
   const toRemove = expired.filter((run) => {
     const { directory, scenario, seed } = run;
     const reason =
@@ -69,7 +69,7 @@ export function pruneBatches(
           (unresolved.has(run)
             ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
             : undefined));
-    if (reason !== undefined) retained.push({ directory, why: reason });
+    if (reason !== undefined) retained.push({ directory, reason });
     return reason === undefined;
   });
   if (toRemove.length === 0) return { removed: [], retained };
@@ -82,7 +82,7 @@ export function pruneBatches(
       removeRun(join(root, directory));
       return true;
     } catch (error) {
-      retained.push({ directory, why: errorMessage(error) });
+      retained.push({ directory, reason: errorMessage(error) });
       return false;
     }
   });

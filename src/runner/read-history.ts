@@ -138,14 +138,14 @@ function readRun(
     }
   }
   return readOrDefault(undefined, () =>
-    readUnevaluatedRun(directory, relativePath, { stamp, why: failure }),
+    readUnevaluatedRun(directory, relativePath, { stamp, failure }),
   );
 }
 
 function readUnevaluatedRun(
   directory: string,
   relativePath: string,
-  { stamp, why: failure }: { readonly stamp: string; readonly why: string },
+  { stamp, failure }: { readonly stamp: string; readonly failure: string },
 ): HistoryRunLine | undefined {
   const isInProgress = isRunDirectoryLocked(directory);
   const reason = isInProgress

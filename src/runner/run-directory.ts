@@ -180,7 +180,7 @@ export function acquireRunDirectory(
  */
 export function lockRunDirectory(path: string): Disposable {
   const fd = openSync(path, 'r');
-  if (tryLock(fd) === 'taken') {
+  if (tryLock(fd) === 'busy') {
     closeSync(fd);
     throw new ChaosError('usage', `another run is writing to ${path}`, {
       hint: 'wait for it to finish, or choose another directory with --out',
@@ -194,7 +194,7 @@ export function lockRunDirectory(path: string): Disposable {
 export function isRunDirectoryLocked(path: string): boolean {
   const fd = openSync(path, 'r');
   try {
-    return tryLock(fd) === 'taken';
+    return tryLock(fd) === 'busy';
   } finally {
     closeSync(fd);
   }

@@ -135,7 +135,7 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   const dated = resolveLabDate(plan, place, Date.now(), request.repeats);
   const images = await prepareLabImages(plan.topology, place, caller, request);
   const provenance = await readProvenance(
-    { ...place, topology: plan.topology, images, home: request.home, repeats: request.repeats },
+    { ...place, topology: plan.topology, images, client: request.home, repeats: request.repeats },
     environment,
   );
   caller.interrupts.signal.throwIfAborted();
@@ -178,7 +178,7 @@ export function finishWithReports(
   try {
     writeReports(directory, evaluated);
     return finished;
-  } catch (unwritten) {
-    return { ...finished, writeError: unwritten };
+  } catch (writeError) {
+    return { ...finished, writeError };
   }
 }

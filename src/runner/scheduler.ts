@@ -25,7 +25,7 @@ export interface MachineCapacity {
 export class Scheduler {
   readonly #machine: () => MachineCapacity;
   readonly #running = new Set<SlotRequest>();
-  readonly #waiting: { readonly asked: SlotRequest; readonly start: () => void }[] = [];
+  readonly #waiting: { readonly request: SlotRequest; readonly start: () => void }[] = [];
 
   constructor(machine: () => MachineCapacity = readMachineCapacity) {
     this.#machine = machine;
@@ -43,7 +43,7 @@ export class Scheduler {
     const neededMb = estimateLabSize({ needs, topology }).memoryMb + HEADROOM_MB;
     const request = { neededMb, isShared: topology.attached !== undefined };
     await new Promise<void>((start, reject) => {
-      const waiter = { asked: request, start };
+      const waiter = { request, start };
       this.#waiting.push(waiter);
       signal.addEventListener('abort', () => {
         const index = this.#waiting.indexOf(waiter);
@@ -64,9 +64,9 @@ export class Scheduler {
   #startWaiting(): void {
     for (;;) {
       const [first] = this.#waiting;
-      if (first === undefined || !this.#fits(first.asked)) return;
+      if (first === undefined || !this.#fits(first.request)) return;
       this.#waiting.shift();
-      this.#running.add(first.asked);
+      this.#running.add(first.request);
       first.start();
     }
   }

@@ -66,7 +66,7 @@ export function writePcapng(
     if (record.type === 'end') endNs = tNs;
     else if (record.type === 'lost') {
       lost += record.frames;
-      outcomes.lost(tNs);
+      outcomes.addGap(tNs);
     } else {
       const { wire, direction, leaves, bytes } = record;
       const link = topology.links[wire - 1]?.id;
@@ -89,7 +89,7 @@ export function writePcapng(
     }
     if (names.found.size > 0) file.add(namesBlock(names.found));
     const firstInterfaceByLink = new Map(selectedLinks.map(({ id }, index) => [id, 2 * index]));
-    const touched = new Map<string, number>();
+    const affected = new Map<string, number>();
     let [index, frames] = [0, 0];
     for (const record of readFrameFile(source)) {
       if (record.type !== 'frame') continue;
@@ -102,7 +102,7 @@ export function writePcapng(
       frames++;
       const [effect] = (comment ?? '').split(':');
       if (effect !== undefined && effect !== '')
-        touched.set(effect, (touched.get(effect) ?? 0) + 1);
+        affected.set(effect, (affected.get(effect) ?? 0) + 1);
       // A frame from a to b is sent by a and received by b.
       const isAtB = (record.direction === 'a>b') === record.leaves;
       const direction = record.leaves ? 'received' : 'sent';
@@ -110,7 +110,7 @@ export function writePcapng(
         frameBlock({ interface: first + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
       );
     }
-    return { frames, affected: touched, lost, isComplete: endNs !== undefined };
+    return { frames, affected, lost, isComplete: endNs !== undefined };
   } catch (cause) {
     throw toFileError(cause, { operation: 'write', path }) ?? cause;
   } finally {

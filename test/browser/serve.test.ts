@@ -28,7 +28,7 @@ describe('chaos serve in a browser', function () {
   });
 
   after(async () => {
-    await (serving as ServeProcess | undefined)?.end();
+    await (serving as ServeProcess | undefined)?.stop();
     await (browser as Browser | undefined)?.close();
     if ((root as string | undefined) !== undefined) rmSync(root, { recursive: true });
   });

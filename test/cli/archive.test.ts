@@ -31,7 +31,7 @@ describe('the Debian archive check of chaos doctor', () => {
   });
 
   it('fails if the signing keys are not available', () => {
-    const { ok, detail } = archiveWithout(hostKeyrings, `${dist}/host/debian-archive.gpg`);
+    const { ok, detail } = archiveWithout(hostKeyrings, `${dist}/linux/debian/debian-archive.gpg`);
     assert(!ok);
     assert.match(detail, /(?:NO_PUBKEY|no keyring is specified).*upgrade chaos/);
   });

@@ -81,7 +81,7 @@ export class ServeProcess {
   }
 
   /** @returns the exit code */
-  async end(signal: NodeJS.Signals = 'SIGINT'): Promise<number | null> {
+  async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<number | null> {
     if (this.child.exitCode !== null) return this.child.exitCode;
     const ended = once(this.child, 'exit');
     this.child.kill(signal);

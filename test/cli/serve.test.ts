@@ -34,7 +34,7 @@ describe('chaos serve', function () {
   });
 
   after(async () => {
-    await (server as ServeProcess | undefined)?.end();
+    await (server as ServeProcess | undefined)?.stop();
     rmSync(root, { recursive: true, force: true });
   });
 
@@ -166,7 +166,7 @@ describe('chaos serve', function () {
       const shown = await protectedServer.get(pathname, { cookie: cookie.split(';')[0] });
       assert.equal(shown.status, 200);
     } finally {
-      await protectedServer.end();
+      await protectedServer.stop();
     }
   });
 
@@ -185,7 +185,7 @@ describe('chaos serve', function () {
       assert.equal(await status(`/?token=${token}`, { host }), 303);
       assert.equal(await status(path, { host }), 421);
     } finally {
-      await protectedServer.end();
+      await protectedServer.stop();
     }
   });
 
@@ -194,7 +194,7 @@ describe('chaos serve', function () {
     const protectedServer = await ServeProcess.start(runs);
     chmodSync(runs, 0o755);
     assert.equal((await protectedServer.get('/')).status, 403);
-    await protectedServer.end();
+    await protectedServer.stop();
   });
 
   it('explains how to start a run if the directory is empty', async () => {
@@ -203,7 +203,7 @@ describe('chaos serve', function () {
     const other = await ServeProcess.start(empty);
     await other.waitUntilLoaded();
     assert.match((await other.get('/?live')).body, /No runs yet\. Start one with chaos run/);
-    await other.end();
+    await other.stop();
   });
 
   it('serves a single run directory', async () => {
@@ -211,13 +211,13 @@ describe('chaos serve', function () {
     assert.equal((await one.get('/')).headers.location, '/report.html');
     assert.equal((await one.get('/report.html')).status, 200);
     assert.equal((await one.get('/run.json')).status, 404);
-    await one.end();
+    await one.stop();
   });
 
   it('exits on Ctrl-C, even with an open connection', async () => {
     const other = await ServeProcess.start(runs);
     await other.get('/', { connection: 'keep-alive' });
-    assert.equal(await other.end(), 0);
+    assert.equal(await other.stop(), 0);
   });
 
   it('reports an invalid directory or port', async () => {

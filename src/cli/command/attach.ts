@@ -12,8 +12,11 @@ import type { OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
-import { RESULT_OPTIONS, type PlannedRunNote } from '../run/batch/detach.ts';
-import type { RejectedScenario } from '../run/batch/rejected-scenario.ts';
+import {
+  RESULT_OPTIONS,
+  type PlannedRunNote,
+  type RejectedScenarioNote,
+} from '../run/batch/detach.ts';
 import { removeStaleJunit, runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
 import { prepareSummary } from '../run/output/markdown-summary.ts';
@@ -71,6 +74,10 @@ async function attach(
 ): Promise<number> {
   const { id, atOnce, retries, note } = detached.job;
   const plannedRuns = detached.runs.map(toPlannedRun);
+  const rejected = (note as readonly RejectedScenarioNote[]).map(({ said, ...rest }) => ({
+    ...rest,
+    errorOutput: said,
+  }));
   // The default directory is always the same, so a second download does not duplicate the runs.
   const settings = {
     ...options,
@@ -86,11 +93,7 @@ async function attach(
     );
   }
   try {
-    const code = await runBatch(
-      { cells: plannedRuns, rejected: note as readonly RejectedScenario[], settings },
-      detached,
-      io,
-    );
+    const code = await runBatch({ plannedRuns, rejected, settings }, detached, io);
     // A connection failure at this point must not change the result.
     const isForgotten = await connection.call('forget', id).catch(() => false);
     if (!isForgotten)

@@ -43,18 +43,18 @@ export const command = defineCommand({
         host.installImages(topology, { driver, kernel: 'embedded' }, caller),
       );
     }
-    const { about, commandSuffix: on } = host.connection;
+    const { about, commandSuffix } = host.connection;
     return runRemoteCommand(
       host,
-      { type: 'doctor', plans, driver, fix, json, connection: { about, on } },
+      { type: 'doctor', plans, driver, fix, json, connection: { about, commandSuffix } },
       io,
     );
   },
 });
 
 async function loadPlans(files: readonly string[], inputs: LabInputs, io: Io): Promise<Plan[]> {
-  const { scenarios, rejected: refused } = findScenarios(files, [], io);
-  if (refused.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
+  const { scenarios, rejected } = findScenarios(files, [], io);
+  if (rejected.length > 0) throw new ChaosError('invalid', 'a scenario cannot be read (see above)');
   const plans: Plan[] = [];
   for (const scenario of scenarios) plans.push((await planScenario(scenario, inputs)).plan);
   return plans;

@@ -34,9 +34,9 @@ export const command = defineCommand({
   ],
   onLabHost: 'whole',
   async run({ names = [], release = DEFAULT_RELEASE }, io) {
-    const { ensureBuiltInImages: ensureTrees } = await import('../../image/ensure-images.ts');
+    const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
     const imageNames = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
-    const images = await withImages(io, (options) => ensureTrees(imageNames, options));
+    const images = await withImages(io, (options) => ensureBuiltInImages(imageNames, options));
     for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);
     return 0;
   },

@@ -10,22 +10,22 @@ export const command = defineCommand({
   examples: [],
   onLabHost: 'whole',
   async run({ json }, io) {
-    const { listStoredImages: listTrees } = await import('../../image/manage-images.ts');
-    const images = listTrees(io.env);
+    const { listStoredImages } = await import('../../image/manage-images.ts');
+    const images = listStoredImages(io.env);
     if (json) {
-      const list = images.map(({ manifest: tree, store }) => ({ ...tree, store }));
+      const list = images.map(({ manifest, store }) => ({ ...manifest, store }));
       io.out(`${JSON.stringify(list, null, 2)}\n`);
     } else if (images.length === 0) {
       io.err('no images are installed. To build them: chaos images build\n');
     } else {
-      const rows = images.map(({ manifest: tree, store }) => {
-        const versions = Object.entries(tree.packages).map(
+      const rows = images.map(({ manifest, store }) => {
+        const versions = Object.entries(manifest.packages).map(
           ([name, version]) => `${name} ${version}`,
         );
         // A toolbox image has dozens of packages.
         const summary =
           versions.length > 4 ? `${versions.length.toString()} packages` : versions.join(', ');
-        return [formatImageName(tree), tree.layers.at(-1) ?? '', store, summary];
+        return [formatImageName(manifest), manifest.layers.at(-1) ?? '', store, summary];
       });
       io.out(`${alignColumns([['IMAGE', 'DIGEST', 'STORE', 'VERSIONS'], ...rows]).join('\n')}\n`);
     }

@@ -14,11 +14,11 @@ export const command = defineCommand({
   onLabHost: 'whole',
   async run({ json, full }, io) {
     const config = full ? 'full' : 'lab';
-    const { kernelBuildHint: buildHint, findKernel } = await import('../../kernel/find-kernel.ts');
+    const { kernelBuildHint, findKernel } = await import('../../kernel/find-kernel.ts');
     const kernel = await findKernel(config);
     if (kernel === undefined) {
       throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
-        hint: buildHint(config),
+        hint: kernelBuildHint(config),
       });
     }
     io.out(

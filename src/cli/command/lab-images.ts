@@ -44,9 +44,8 @@ export const command = defineCommand({
       io.err(`images: ${line}\n`);
     });
     if (docker === 'host') {
-      const { loadIntoHostDocker: loadIntoMachine } =
-        await import('../../lab/containerlab/load-images.ts');
-      for (const name of await loadIntoMachine(process.env, built))
+      const { loadIntoHostDocker } = await import('../../lab/containerlab/load-images.ts');
+      for (const name of await loadIntoHostDocker(process.env, built))
         io.err(`loaded into Docker: ${name}\n`);
     }
     io.out(`${built.disk}\n`);

@@ -16,18 +16,16 @@ export const command = defineCommand({
         hint: 'to add a package, set config: {vars: {chaos: {packages: [haproxy]}}} on a node',
       });
     }
-    const [
-      { packageLockPathFor: lockFileOf },
-      { withAddedPackages },
-      { ensureNodeImages: treesOfNodes },
-    ] = await Promise.all([
-      import('../../image/lab-lock.ts'),
-      import('../../runner/images/added-packages.ts'),
-      import('../../runner/images/lab-images.ts'),
-    ]);
-    const lock = { file: lockFileOf(topology.file), packages: {} };
+    const [{ packageLockPathFor }, { withAddedPackages }, { ensureNodeImages }] = await Promise.all(
+      [
+        import('../../image/lab-lock.ts'),
+        import('../../runner/images/added-packages.ts'),
+        import('../../runner/images/lab-images.ts'),
+      ],
+    );
+    const lock = { file: packageLockPathFor(topology.file), packages: {} };
     const nodes = await withImages(io, async (options) =>
-      withAddedPackages(await treesOfNodes(topology, options), lock, options, true),
+      withAddedPackages(await ensureNodeImages(topology, options), lock, options, true),
     );
     const added = Object.assign({}, ...nodes.map(({ tree }) => tree.added)) as Record<
       string,

@@ -57,9 +57,13 @@ export const command = defineCommand({
       kernel,
       name: name ?? lab.topology.name,
     });
-    if (host === undefined) return runLabUp({ asked: request, isBackground, on: '' }, io);
+    if (host === undefined) return runLabUp({ request, isBackground, commandSuffix: '' }, io);
     const sentRequest = await withCaller(io, (caller) => host.sendRun(request, caller));
-    const { commandSuffix: on } = host.connection;
-    return runRemoteCommand(host, { type: 'lab-up', asked: sentRequest, isBackground, on }, io);
+    const { commandSuffix } = host.connection;
+    return runRemoteCommand(
+      host,
+      { type: 'lab-up', request: sentRequest, isBackground, commandSuffix },
+      io,
+    );
   },
 });

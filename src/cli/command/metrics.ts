@@ -34,7 +34,7 @@ export const command = defineCommand({
 
 /** @param selector a directory, optionally with a batch selector such as `@last` */
 function loadHistory(selector: string): LiveHistory {
-  const { directory, night: batch } = parseRunSelector(selector);
+  const { directory, batch } = parseRunSelector(selector);
   const history = toLiveHistory(findHistory(directory));
   const { runs, notRun = [] } = history;
   if (runs.length + notRun.length === 0) {

@@ -125,20 +125,20 @@ function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fro
 
 function writeCapture(directory: string, request: PcapRequest, path: string, io: Io): number {
   const { source } = evaluateRunDirectory(directory);
-  const {
-    frames,
-    affected: touched,
-    lost,
-    isComplete: isWhole,
-  } = writePcapng({ directory, run: source.run, events: source.events }, request, path);
+  const { frames, affected, lost, isComplete } = writePcapng(
+    { directory, run: source.run, events: source.events },
+    request,
+    path,
+  );
   // Standard output may carry the pcapng data.
   const print = path === '-' ? io.err : io.out;
   if (lost > 0)
     print(
       `${String(lost)} packets are missing: the capture buffer overflowed, or the capture reached its size limit\n`,
     );
-  if (!isWhole) print('the last packets are missing: the run was killed, or the disk was full\n');
-  for (const [label, count] of touched) print(`${String(count).padStart(9)}  ${label}\n`);
+  if (!isComplete)
+    print('the last packets are missing: the run was killed, or the disk was full\n');
+  for (const [label, count] of affected) print(`${String(count).padStart(9)}  ${label}\n`);
   print(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;
 }

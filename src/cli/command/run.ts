@@ -68,7 +68,8 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
     ? await planLastFailed(settings, io, host)
     : { ...(await planBatch(settings, io, host)), settings };
   // No run will report the lost connection. It may be why a lab was rejected, because the host's images are unknown.
-  if (host?.lost.aborted === true && batch.cells.length === 0) printError(host.lost.reason, io);
+  if (host?.lost.aborted === true && batch.plannedRuns.length === 0)
+    printError(host.lost.reason, io);
   if (host !== undefined && settings.detach) return await detach(batch, host, io);
   return await runBatch(batch, host ?? localRunner, io);
 }

@@ -6,22 +6,22 @@ import { holdInForeground } from './hold-in-foreground.ts';
 import { startInBackground } from './start-in-background.ts';
 
 export interface LabUpRequest {
-  readonly asked: RunRequest;
+  readonly request: RunRequest;
   readonly isBackground: boolean;
   /** The suffix for suggested commands, such as ' --on lab'. */
-  readonly on: string;
+  readonly commandSuffix: string;
 }
 
 /** Runs `chaos lab up` on the machine that will run the lab. Returns the exit code. */
 export async function runLabUp(
-  { asked: request, isBackground, on: hostOption }: LabUpRequest,
+  { request, isBackground, commandSuffix }: LabUpRequest,
   io: Io,
 ): Promise<number> {
   const prepared = await withCaller(io, (caller) => prepareLab(request, caller));
-  if (isBackground) return startInBackground(prepared, io, hostOption);
+  if (isBackground) return startInBackground(prepared, io, commandSuffix);
   return holdInForeground(prepared.directory, io, () => {
     io.err(
-      `ready. Press Ctrl-C to stop the lab. To enter a node from another terminal: chaos lab shell NODE${hostOption}\n`,
+      `ready. Press Ctrl-C to stop the lab. To enter a node from another terminal: chaos lab shell NODE${commandSuffix}\n`,
     );
   });
 }

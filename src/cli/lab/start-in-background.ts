@@ -10,12 +10,12 @@ import type { PreparedLab } from '../../runner/held-lab/prepare-lab.ts';
 /**
  * Starts a session leader that keeps the lab running after this process exits. The lab directory on its command line
  * identifies it. Returns when the lab is ready or the background process has failed.
- * @param hostOption the `--on` suffix for suggested commands
+ * @param commandSuffix the `--on` suffix for suggested commands
  */
 export async function startInBackground(
   lab: PreparedLab,
   io: Io,
-  hostOption: string,
+  commandSuffix: string,
 ): Promise<number> {
   const { id: name } = lab.run;
   const logPath = join(lab.directory, 'holder.log');
@@ -45,7 +45,7 @@ export async function startInBackground(
   child.unref();
   io.out(`${name} is up (pid ${String(child.pid)})\n`);
   io.err(
-    `  chaos lab shell NODE --lab ${name}${hostOption}\n  chaos lab down ${name}${hostOption}\n`,
+    `  chaos lab shell NODE --lab ${name}${commandSuffix}\n  chaos lab down ${name}${commandSuffix}\n`,
   );
   return EXIT.pass;
 }

@@ -67,9 +67,9 @@ export function findRun(target: string | undefined): string {
 }
 
 function findLatestReport(directories: readonly string[], location: string): FoundReport {
-  const histories = directories.map((root) => ({ top: root, ...findHistory(root) }));
+  const histories = directories.map((root) => ({ root, ...findHistory(root) }));
   const [latest, ...older] = histories
-    .flatMap(({ top: root, data }) =>
+    .flatMap(({ root, data }) =>
       data.runs.map((run) => ({ ...run, directory: join(root, run.directory) })),
     )
     .filter(({ isGone }) => isGone !== true)
@@ -77,7 +77,7 @@ function findLatestReport(directories: readonly string[], location: string): Fou
     .sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
   // The start of an unreadable run is unknown, so the time of its directory decides whether it may be the latest.
   const unreadable = histories
-    .flatMap(({ top: root, unreadable: runs }) => runs.map((run) => join(root, run)))
+    .flatMap(({ root, unreadable: runs }) => runs.map((run) => join(root, run)))
     .find((run) => latest === undefined || statSync(run).mtimeMs > Date.parse(latest.startedAt));
   const previous = (unreadable === undefined ? older : [latest, ...older]).find(
     (run) => run !== undefined && exists(join(run.directory, REPORT_FILE)),

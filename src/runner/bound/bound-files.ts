@@ -85,7 +85,7 @@ function describeProblem({ file, target, type, bytes }: BoundFile): string | und
     normalized.text === undefined
       ? 'the node receives it unchanged'
       : 'the node receives it as UTF-8 with Unix line endings';
-  return `is saved ${normalized.was}; ${consequence}`;
+  return `is saved ${normalized.format}; ${consequence}`;
 }
 
 /** Calls `read`, and reports a file access error at the node's position in the lab file. */
@@ -115,14 +115,14 @@ function withBindErrors<T>({ file, node }: Pick<BoundFile, 'file' | 'node'>, rea
 function normalizeText(
   target: string,
   file: string,
-): { readonly was: string; readonly text?: string } | undefined {
+): { readonly format: string; readonly text?: string } | undefined {
   const isTextByName =
     SCRIPT_NAME.test(target) || (CONFIGURATION.test(target) && !BINARY.test(target));
   if (!isTextByName && (statSync(file).mode & ANY_EXECUTE) === 0) return undefined;
   const bytes = readFileSync(file);
   const text = tryDecodeText(bytes, file);
   if (!isTextByName && text?.startsWith(SHEBANG) !== true) return undefined;
-  if (text === undefined) return { was: 'in an encoding other than UTF-8 (perhaps Latin-1)' };
+  if (text === undefined) return { format: 'in an encoding other than UTF-8 (perhaps Latin-1)' };
   const unixText = text.replaceAll(/\r\n?/gu, '\n');
   if (bytes.equals(Buffer.from(unixText))) return undefined;
   const isUtf8 = bytes.includes(Buffer.from(text.slice(0, 8))) && !bytes.includes(0);
@@ -133,7 +133,7 @@ function normalizeText(
       ? []
       : [`with ${text.includes('\r\n') ? 'Windows' : 'classic Mac OS'} line endings`]),
   ];
-  return { was: originalFormat.join(' and '), text: unixText };
+  return { format: originalFormat.join(' and '), text: unixText };
 }
 
 /** Reads a file as daemons will see it after `normalizeBoundFiles`. */

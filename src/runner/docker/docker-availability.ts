@@ -15,7 +15,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { findContainerImages, findMissingImages } from './container-images.ts';
 
 interface DockerProblem {
-  readonly what: string;
+  readonly message: string;
   readonly fix?: readonly string[];
 }
 
@@ -37,7 +37,7 @@ export async function checkDockerAvailability(
   return {
     host:
       'lacks' in machine
-        ? unavailable([{ what: machine.lacks }])
+        ? unavailable([{ message: machine.lacks }])
         : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
             ...privilegeProblems(),
             ...host,
@@ -45,7 +45,7 @@ export async function checkDockerAvailability(
           ]),
     own: availability(`as ${isolation?.who ?? ''}`, [
       ...dockerd,
-      ...(isolation === undefined ? [{ what: explainNoIsolation() }] : []),
+      ...(isolation === undefined ? [{ message: explainNoIsolation() }] : []),
       ...host,
       ...stock,
       ...built,
@@ -56,7 +56,7 @@ export async function checkDockerAvailability(
         ? []
         : [
             {
-              what: 'no embedded kernel with Docker support is installed',
+              message: 'no embedded kernel with Docker support is installed',
               fix: kernelBuildHint('full').split(' '),
             },
           ]),
@@ -72,7 +72,7 @@ function availability(detail: string, problems: readonly DockerProblem[]): Docke
 
 function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
   const fix = problems.find((problem) => problem.fix !== undefined)?.fix;
-  const detail = problems.map(({ what }) => what).join(', ');
+  const detail = problems.map(({ message }) => message).join(', ');
   return { works: false, detail, ...(fix !== undefined && { fix }) };
 }
 
@@ -85,21 +85,21 @@ function installationProblems(
     found === undefined ? [problem] : [];
   return {
     stock: ifMissing(findContainerlab(environment), {
-      what: 'containerlab has not been built',
+      message: 'containerlab has not been built',
       fix: ['chaos', 'lab', 'containerlab'],
     }),
     built: [
       ...findMissingImages(environment, images).map((image) => ({
-        what: `image ${image} is not installed`,
+        message: `image ${image} is not installed`,
         fix: ['chaos', 'images', 'pull', image],
       })),
       ...ifMissing(findContainerImages(environment, images), {
-        what: 'the container images have not been built',
+        message: 'the container images have not been built',
         fix: imageSetBuildCommand(images),
       }),
     ],
     dockerd: ifMissing(findProgram('dockerd'), {
-      what: 'dockerd is not installed',
+      message: 'dockerd is not installed',
       fix: ['apt-get', 'install', '-y', 'docker.io'],
     }),
   };
@@ -107,16 +107,18 @@ function installationProblems(
 
 /** Returns the host kernel features that containerlab or the links need but that are missing. */
 function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[] {
-  const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name: what }) => ({
-    what: `the host kernel has no ${what}`,
+  const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name }) => ({
+    message: `the host kernel has no ${name}`,
   }));
   if (existsSync('/proc/modules')) return problems;
-  return [...problems, { what: 'this machine has no /proc/modules (containerlab needs it)' }];
+  return [...problems, { message: 'this machine has no /proc/modules (containerlab needs it)' }];
 }
 
 /** Root is needed to move link ends into the namespaces of the host's containers. */
 function privilegeProblems(): readonly DockerProblem[] {
-  return process.getuid?.() === 0 ? [] : [{ what: "entering the host's containers requires root" }];
+  return process.getuid?.() === 0
+    ? []
+    : [{ message: "entering the host's containers requires root" }];
 }
 
 function explainNoIsolation(): string {

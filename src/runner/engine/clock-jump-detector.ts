@@ -35,13 +35,13 @@ export class ClockJumpDetector {
   /** Preemption between the two clock reads distorts the offset, so the fastest of several attempts is used. */
   #measureOffset(): number {
     const { wall, monotonic } = this.#clocks;
-    let best = { tookMs: Infinity, distanceMs: 0 };
+    let best = { tookMs: Infinity, offsetMs: 0 };
     for (let tries = 0; tries < TRIES; tries += 1) {
       const before = monotonic();
       const offsetMs = wall() - before;
       const tookMs = monotonic() - before;
-      if (tookMs < best.tookMs) best = { tookMs, distanceMs: offsetMs };
+      if (tookMs < best.tookMs) best = { tookMs, offsetMs };
     }
-    return best.distanceMs;
+    return best.offsetMs;
   }
 }

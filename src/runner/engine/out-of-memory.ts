@@ -13,11 +13,11 @@ export function readOomKillCount(): number {
  */
 export function detectOutOfMemory(
   kernelOutput: string,
-  { exit, killed }: Pick<SandboxEnd, 'exit' | 'killed'>,
+  { exit, killReason }: Pick<SandboxEnd, 'exit' | 'killReason'>,
   {
     guestMemoryMb,
-    killedMeanwhile,
-  }: { readonly guestMemoryMb: number | null; readonly killedMeanwhile: number },
+    hostOomKills,
+  }: { readonly guestMemoryMb: number | null; readonly hostOomKills: number },
 ): OutOfMemory | undefined {
   const names = [...kernelOutput.matchAll(/Out of memory: Killed process \d+ \((.*?)\)/g)];
   if (guestMemoryMb !== null && names.length > 0) {
@@ -25,6 +25,6 @@ export function detectOutOfMemory(
     return { type: 'out-of-memory', guestMemoryMb, killed: [...victims] };
   }
   // The counter covers the whole machine, so it is evidence only if the engine itself was killed.
-  if (exit.signal !== 'SIGKILL' || killed !== null || killedMeanwhile === 0) return undefined;
+  if (exit.signal !== 'SIGKILL' || killReason !== null || hostOomKills === 0) return undefined;
   return { type: 'out-of-memory', guestMemoryMb: null, killed: ['the engine'] };
 }

@@ -56,7 +56,7 @@ export async function runEngineInSandbox(
   await engine.end();
   const oomEvent = detectOutOfMemory(sandbox.output(), end, {
     guestMemoryMb: kernel === 'embedded' ? estimateLabSize(plan).guestMemoryMb : null,
-    killedMeanwhile: readOomKillCount() - oomKillsBefore,
+    hostOomKills: readOomKillCount() - oomKillsBefore,
   });
   if (oomEvent !== undefined) hostLog.add(oomEvent);
   return {
@@ -71,11 +71,11 @@ export async function runEngineInSandbox(
  * internal error: the engine gave up without being stopped by the runner, the watchdog or the user.
  */
 function saveEngineOutput(directory: string, sandbox: Sandbox, end: SandboxEnd): string | null {
-  const { exit, killed, done } = end;
+  const { exit, killReason, done } = end;
   const isBug =
     done?.reason === 'bug' ||
     (done === null &&
-      killed === null &&
+      killReason === null &&
       exit.stall === null &&
       !end.wasStopRequested &&
       !isExternalSignal(exit.signal));

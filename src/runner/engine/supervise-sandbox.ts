@@ -42,7 +42,7 @@ export interface SupervisionContext {
 export interface SandboxEnd {
   readonly exit: SandboxExit;
   /** The reason why the runner killed the sandbox, or null if it ended by itself. */
-  readonly killed: string | null;
+  readonly killReason: string | null;
   /** True if the engine was asked to stop early. */
   readonly wasStopRequested: boolean;
   /** The engine's `done` message, if it sent one. */
@@ -98,7 +98,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     const exit = await sandbox.exited;
     if (exit.stall !== null) hostLog.add({ type: 'stall', ...exit.stall });
     hostLog.add({ type: 'engine-ended', code: exit.code, signal: exit.signal });
-    return { exit, killed: stopper.reason, wasStopRequested: stopper.wasStopRequested, done };
+    return { exit, killReason: stopper.reason, wasStopRequested: stopper.wasStopRequested, done };
   } finally {
     clearInterval(pollTimer);
     stopper.dispose();

@@ -110,10 +110,10 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
 /** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */
 export async function archiveCheck(): Promise<DoctorCheck> {
   // Only `chaos doctor` needs this module.
-  const { checkDebianArchive: tryArchive } = await import('../../image/try-archive.ts');
+  const { checkDebianArchive } = await import('../../image/try-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
-  const failure = await tryArchive();
+  const failure = await checkDebianArchive();
   if (failure === undefined) {
     const detail = `reachable, and the signatures of ${RELEASES.join(' and ')} are valid`;
     return { ...check, ok: true, detail };

@@ -87,9 +87,9 @@ export async function ensureNodeImages(
 ): Promise<readonly NodeWithImage[]> {
   const nodeImages = topology.nodes.map((node) => ({
     node,
-    own: resolveBuiltInImage(node, builtInImageVersion),
+    builtIn: resolveBuiltInImage(node, builtInImageVersion),
   }));
-  const names = nodeImages.flatMap(({ own: builtIn }) =>
+  const names = nodeImages.flatMap(({ builtIn }) =>
     builtIn === undefined ? [] : [formatImageName(builtIn)],
   );
   const engineImages = [BASE_IMAGE, ENGINE_IMAGE].map((name) =>
@@ -100,7 +100,7 @@ export async function ensureNodeImages(
   const stored = listUsableImages(options.environment, options.kernel).filter(
     ({ release }) => release === '',
   );
-  return nodeImages.map(({ node, own: builtIn }) => {
+  return nodeImages.map(({ node, builtIn }) => {
     const reference = canonicalReference(node.image);
     const tree =
       builtIn === undefined

@@ -18,7 +18,7 @@ export interface PlannedRun {
   /** The image replacements from `--image`. */
   readonly images: Readonly<Record<string, string>>;
   /** For a rerun: the settings of the original run, which override those of the command. */
-  readonly asBefore?:
+  readonly originalSettings?:
     | (Pick<PlacementRequest, 'driver' | 'kernel' | 'clock'> & Pick<RunRequest, 'noFaults'>)
     | undefined;
 }

@@ -35,7 +35,7 @@ export interface TargetMachine {
 /** Reads a file that the user named. `description` names the file in error messages. */
 export function readUserFile(path: string, description: string): string {
   try {
-    return readTextFile(path, { what: description });
+    return readTextFile(path, { label: description });
   } catch (error) {
     const suggestion = error instanceof ChaosError ? findSimilarFile(path) : undefined;
     if (!(error instanceof ChaosError) || error.code !== 'not-found' || suggestion === undefined) {

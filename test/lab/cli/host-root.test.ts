@@ -14,14 +14,14 @@ describe('a lab that root starts on the host kernel', function () {
 
   function chaos(...argv: readonly string[]): {
     readonly code: number | null;
-    readonly said: string;
+    readonly output: string;
   } {
     const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/cli/main.js', ...argv], {
       cwd: root,
       encoding: 'utf8',
       env: { ...process.env, XDG_RUNTIME_DIR: runtime },
     });
-    return { code: status, said: stdout + stderr };
+    return { code: status, output: stdout + stderr };
   }
 
   before(function () {
@@ -31,7 +31,7 @@ describe('a lab that root starts on the host kernel', function () {
     }
     runtime = mkdtempSync(join(tmpdir(), 'of-machine-'));
     const up = chaos('lab', 'up', '-d', 'labs/two-nodes/two-nodes.clab.yml');
-    assert.equal(up.code, 0, up.said);
+    assert.equal(up.code, 0, up.output);
   });
   after(() => {
     if (runtime === '') return;
@@ -46,7 +46,7 @@ describe('a lab that root starts on the host kernel', function () {
       ['/proc/sys/kernel/core_pattern', pattern],
       ['/proc/sys/vm/swappiness', readFileSync('/proc/sys/vm/swappiness', 'utf8').trim()],
     ] as const) {
-      const { code, said: output } = chaos(
+      const { code, output } = chaos(
         'lab',
         'exec',
         'left',
@@ -61,7 +61,7 @@ describe('a lab that root starts on the host kernel', function () {
   });
 
   it('can change the settings of its network namespace', () => {
-    const { code, said: output } = chaos(
+    const { code, output } = chaos(
       'lab',
       'exec',
       'left',
@@ -74,15 +74,7 @@ describe('a lab that root starts on the host kernel', function () {
   });
 
   it('lacks the capabilities to load modules, set the clock or reboot', () => {
-    const { said: output } = chaos(
-      'lab',
-      'exec',
-      'left',
-      '--',
-      'grep',
-      'CapBnd',
-      '/proc/self/status',
-    );
+    const { output } = chaos('lab', 'exec', 'left', '--', 'grep', 'CapBnd', '/proc/self/status');
     const bounding = BigInt(`0x${/CapBnd:\s+([0-9a-f]+)/.exec(output)?.[1] ?? ''}`);
     const [sysAdmin, ...dropped] = [21n, 16n, 17n, 22n, 25n];
     assert.ok((bounding >> sysAdmin) & 1n, 'a node must be able to mount');

@@ -14,8 +14,8 @@ const replay = (changes) => ({
   comparison: { equal: 3 },
   ...changes,
 });
-const at4s = { atNs: 4e9, why: '' };
-const beforeReady = { atNs: 0, why: 'the ready timeout', isBeforeReady: true };
+const at4s = { atNs: 4e9, description: '' };
+const beforeReady = { atNs: 0, description: 'the ready timeout', isBeforeReady: true };
 const comparison = {
   equal: 3,
   difference: { atNs: 2e9, stored: { t: 2e9, type: 'ready' }, replayed: undefined },

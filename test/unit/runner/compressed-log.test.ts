@@ -127,7 +127,7 @@ describe('a compressed log', () => {
     assert.equal(await findFirstDifference(one, other), undefined);
     appendFileSync(join(other, 'events.ndjson'), 'more');
     const difference = await findFirstDifference(one, other);
-    assert.deepEqual(difference, { line: 3001, then: undefined, replayed: 'more' });
+    assert.deepEqual(difference, { line: 3001, stored: undefined, replayed: 'more' });
     truncateSync(join(one, 'events.ndjson.gz'), 5000);
     await assert.rejects(findFirstDifference(one, other), /events.ndjson.gz is damaged: /);
   });

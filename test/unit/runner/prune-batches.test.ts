@@ -50,8 +50,8 @@ describe('pruneBatches', () => {
       for (const seed of [1, 2]) writeRun(`n${String(batch)}/flaky-wan-${String(seed)}`, batch);
       writeFileSync(at(`n${String(batch)}/table-flaky-wan.md`), 'a table');
     }
-    const { removed, retained: left } = keep(2);
-    assert.deepEqual([removed, left], [['n1/flaky-wan-1', 'n1/flaky-wan-2'], []]);
+    const { removed, retained } = keep(2);
+    assert.deepEqual([removed, retained], [['n1/flaky-wan-1', 'n1/flaky-wan-2'], []]);
     assert.ok(!existsSync(at('n1')));
     assert.ok(existsSync(at('n2/table-flaky-wan.md')));
     const history = readHistory(directory.path());
@@ -83,10 +83,10 @@ describe('pruneBatches', () => {
     writeRun('b', 2, { outcome: 'fail' });
     writeRun('c', 3, { outcome: 'fail', scenario: 'other' });
     writeRun('d', 4);
-    const { removed, retained: left } = keep(1);
+    const { removed, retained } = keep(1);
     assert.deepEqual(removed, ['a']);
     assert.deepEqual(
-      left.map(({ why }) => why),
+      retained.map(({ reason }) => reason),
       ['it is the last failure of other', 'it is the last failure of flaky-wan'],
     );
   });
@@ -121,9 +121,9 @@ describe('pruneBatches', () => {
     const acting = { runDirectory: at('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };
     writeFileSync(at('chaos-runs/1-1-1'), JSON.stringify(acting), { mode: 0o600 });
     using _writer = lockRunDirectory(at('r1'));
-    const { removed, retained: left } = keep(1);
+    const { removed, retained } = keep(1);
     assert.deepEqual(removed, []);
-    assert.deepEqual(new Set(left.map(({ why }) => why)), new Set(['another process is writing to it', 'its changes have not been undone yet (run chaos cleanup)'])); // prettier-ignore
+    assert.deepEqual(new Set(retained.map(({ reason }) => reason)), new Set(['another process is writing to it', 'its changes have not been undone yet (run chaos cleanup)'])); // prettier-ignore
     assert.ok(existsSync(at('r1/run.json')) && existsSync(at('r2/run.json')));
   });
 });

@@ -9,7 +9,7 @@ import { combineExitCodes, EXIT } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { createCaller, ProcessSignals } from '../../process-signals.ts';
 import type { PlannedBatch, BatchRequest } from './plan-batch.ts';
-import { printAndCaptureError } from './rejected-scenario.ts';
+import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
 import { toRunRequest } from './run-with-retries.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { chooseConcurrency, chooseStartOrder } from './concurrency.ts';
@@ -30,6 +30,11 @@ export const RESULT_OPTIONS = [
 
 /** The fields of a planned run that its run request does not contain. */
 export type PlannedRunNote = Pick<PlannedRun, 'label' | 'set' | 'images'>;
+
+/** A rejected scenario in the format of the job file on the lab host. `said` is its error output. */
+export type RejectedScenarioNote = Omit<RejectedScenario, 'errorOutput'> & {
+  readonly said: string;
+};
 
 export function checkDetach(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
@@ -53,7 +58,7 @@ export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promis
   const { settings } = batch;
   using signals = new ProcessSignals();
   const caller = createCaller(io, signals);
-  const { cells: plannedRuns, rejected } = await filterRunnable(batch, host, caller, io);
+  const { plannedRuns, rejected } = await filterRunnable(batch, host, caller, io);
   const code = combineExitCodes([EXIT.pass, ...rejected.map((rejection) => rejection.code)]);
   if (plannedRuns.length === 0) return code;
   const { connection, reports } = host;
@@ -68,7 +73,10 @@ export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promis
     order: chooseStartOrder(plannedRuns, concurrency),
     atOnce: concurrency,
     retries: settings['retry-stalled'],
-    note: rejected,
+    note: rejected.map(({ errorOutput, ...rest }): RejectedScenarioNote => ({
+      ...rest,
+      said: errorOutput,
+    })),
   });
   for (const plannedRun of plannedRuns) {
     const { label, set, images } = plannedRun;
@@ -99,7 +107,10 @@ async function filterRunnable(
 ): Promise<PlannedBatch> {
   const plannedRuns: PlannedRun[] = [];
   const rejected = [...batch.rejected];
-  for (const [file, scenarioRuns] of groupBy(batch.cells, ({ inputs }) => inputs.scenario.file)) {
+  for (const [file, scenarioRuns] of groupBy(
+    batch.plannedRuns,
+    ({ inputs }) => inputs.scenario.file,
+  )) {
     const first = toRunRequest(scenarioRuns[0]!, batch.settings);
     try {
       await host.connection.call('place', await host.sendRun(first, caller));
@@ -110,5 +121,5 @@ async function filterRunnable(
       rejected.push({ scenario: first.plan.name, file, ...printAndCaptureError(error, io) });
     }
   }
-  return { cells: withUniqueNames(plannedRuns), rejected };
+  return { plannedRuns: withUniqueNames(plannedRuns), rejected };
 }

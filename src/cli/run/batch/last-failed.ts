@@ -26,7 +26,7 @@ interface Rerun {
   readonly seed: number | null;
   readonly set: readonly string[];
   readonly images: readonly string[];
-  readonly asBefore?: PlannedRun['asBefore'];
+  readonly originalSettings?: PlannedRun['originalSettings'];
 }
 
 interface SelectedRuns {
@@ -72,7 +72,7 @@ export async function planLastFailed(
     );
   }
   const found = await planReruns(selectedReruns, settings, io, host);
-  const [only, ...more] = found.cells;
+  const [only, ...more] = found.plannedRuns;
   // A single run would otherwise use the batch directory as its run directory.
   const out =
     only === undefined ||
@@ -82,7 +82,7 @@ export async function planLastFailed(
       ? settings.out
       : join(settings.out, only.name);
   const rejected = [...unreadable, ...found.rejected];
-  return { cells: found.cells, rejected, settings: { ...settings, out } };
+  return { plannedRuns: found.plannedRuns, rejected, settings: { ...settings, out } };
 }
 
 function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
@@ -94,7 +94,7 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
       ...{ scenario, file: run.plan.file, seed },
       set: getOptionValues(run.command, '--set'),
       images: getOptionValues(run.command, '--image'),
-      asBefore: originalSettings(run, settings),
+      originalSettings: toOriginalSettings(run, settings),
     };
   }
   // Only the history line is left. The directory may hold a different run by now.
@@ -102,7 +102,7 @@ function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
   return {
     ...{ scenario, file: entry.file ?? scenario, seed, images: [] },
     set: variant.filter((entry) => !entry.startsWith('--')),
-    asBefore: { driver, kernel, clock, noFaults: variant.includes('--no-faults') },
+    originalSettings: { driver, kernel, clock, noFaults: variant.includes('--no-faults') },
   };
 }
 
@@ -134,7 +134,10 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
 }
 
 /** Returns the settings of the original run. An explicit `--kernel` or `--clock` takes precedence. */
-function originalSettings(run: RunFile, { kernel, clock }: RunSettings): PlannedRun['asBefore'] {
+function toOriginalSettings(
+  run: RunFile,
+  { kernel, clock }: RunSettings,
+): PlannedRun['originalSettings'] {
   return {
     driver: run.driver,
     noFaults: run.noFaults,
@@ -151,7 +154,7 @@ async function planReruns(
 ): Promise<PlannedBatch> {
   const plannedRuns: PlannedRun[] = [];
   const rejected: RejectedScenario[] = [];
-  for (const { scenario, file, seed, set, images, asBefore } of reruns) {
+  for (const { scenario, file, seed, set, images, originalSettings } of reruns) {
     // A bundled scenario must not replace a recorded file that no longer exists, because its pass would hide the
     // failure.
     if (hasYamlExtension(file) && !exists(resolve(io.cwd, file))) {
@@ -161,7 +164,7 @@ async function planReruns(
       rejected.push({ scenario, file, ...printAndCaptureError(error, io) });
       continue;
     }
-    const { driver } = asBefore ?? settings;
+    const { driver } = originalSettings ?? settings;
     const overrides = {
       file: [file],
       tag: [],
@@ -173,14 +176,19 @@ async function planReruns(
     const found = await planBatch({ ...settings, ...overrides }, io, host);
     // A scenario that could not run is planned in full, which may include a seed that failed earlier.
     const existingKeys = new Set(plannedRuns.map(plannedRunKey));
-    const added = found.cells.map((plannedRun) => ({ ...plannedRun, asBefore }));
+    const added = found.plannedRuns.map((plannedRun) => ({ ...plannedRun, originalSettings }));
     plannedRuns.push(...added.filter((plannedRun) => !existingKeys.has(plannedRunKey(plannedRun))));
     rejected.push(...found.rejected);
   }
-  return { cells: plannedRuns, rejected };
+  return { plannedRuns, rejected };
 }
 
-function plannedRunKey({ inputs: { plan }, set, asBefore }: PlannedRun): string {
+function plannedRunKey({ inputs: { plan }, set, originalSettings }: PlannedRun): string {
   const parameters = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-  return JSON.stringify([plan.name, plan.seed, parameters.sort(), asBefore?.noFaults === true]);
+  return JSON.stringify([
+    plan.name,
+    plan.seed,
+    parameters.sort(),
+    originalSettings?.noFaults === true,
+  ]);
 }

@@ -8,7 +8,7 @@ import { printAndCaptureError, type RejectedScenario } from './rejected-scenario
 import { parseAssignments, type RunSettings } from '../run-settings.ts';
 
 export interface PlannedBatch {
-  readonly cells: readonly PlannedRun[];
+  readonly plannedRuns: readonly PlannedRun[];
   readonly rejected: readonly RejectedScenario[];
 }
 
@@ -50,5 +50,5 @@ export async function planBatch(
       `no scenario has ${settings.tag.length === 1 ? 'the tag' : 'all of the tags'} ${tags}`,
     );
   }
-  return { cells: plannedRuns, rejected };
+  return { plannedRuns, rejected };
 }

@@ -31,13 +31,8 @@ const PREVIOUS_DIRECTORY = 'previous';
 type ResumeContext = Pick<PlannedRunContext, 'settings' | 'runner' | 'io' | 'interrupts'>;
 
 /** Marks a finished run in an unfinished batch, so that a resumed batch can reuse it. */
-export function markAsResumable({
-  directory,
-  result,
-  bug,
-  writeError: unwritten,
-}: FinishedRun): void {
-  if (!ranToCompletion(result) || bug !== null || unwritten !== undefined) return;
+export function markAsResumable({ directory, result, bug, writeError }: FinishedRun): void {
+  if (!ranToCompletion(result) || bug !== null || writeError !== undefined) return;
   try {
     writeFileSync(join(directory, UNFINISHED_BATCH_MARKER), '');
   } catch (error) {

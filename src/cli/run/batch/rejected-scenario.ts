@@ -8,21 +8,21 @@ export interface RejectedScenario {
   readonly file: string;
   readonly code: number;
   /** The error text that was printed. */
-  readonly said: string;
+  readonly errorOutput: string;
 }
 
 /** Prints an error with `printError`, and returns the exit code and the printed text. */
 export function printAndCaptureError(
   error: unknown,
   io: Io,
-): { readonly code: number; readonly said: string } {
+): { readonly code: number; readonly errorOutput: string } {
   let errorOutput = '';
   const err = (text: string): void => {
     errorOutput += text;
     io.err(text);
   };
   const code = printError(error, { ...io, err });
-  return { code, said: errorOutput.trimEnd() };
+  return { code, errorOutput: errorOutput.trimEnd() };
 }
 
 /** Returns the first line of a printed error, without the program name. */

@@ -26,13 +26,13 @@ export function removeOldBatches(
   }
   if (wasInterrupted || !exists(root)) return;
   try {
-    const { removed, retained: left } = pruneBatches(root, keep, io.env, tableFileNames);
+    const { removed, retained } = pruneBatches(root, keep, io.env, tableFileNames);
     const shortRoot = shortenPath(root, io.cwd);
     if (removed.length > 0) {
       io.err(`--keep ${String(keep)}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
       for (const directory of removed) io.err(`  ${join(shortRoot, directory)}\n`);
     }
-    for (const { directory, why: reason } of left) {
+    for (const { directory, reason } of retained) {
       io.err(`  ${join(shortRoot, directory)} was kept: ${reason}\n`);
     }
   } catch (error) {

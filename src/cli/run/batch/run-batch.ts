@@ -24,14 +24,14 @@ import { reportOutcomes } from '../output/report-outcomes.ts';
 
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(
-  { cells: plannedRuns, rejected, settings }: BatchRequest,
+  { plannedRuns, rejected, settings }: BatchRequest,
   runner: Runner,
   io: Io,
 ): Promise<number> {
   const outcomes =
     plannedRuns.length === 0
       ? []
-      : await runAll({ cells: withUniqueNames(plannedRuns), rejected, settings }, runner, io);
+      : await runAll({ plannedRuns: withUniqueNames(plannedRuns), rejected, settings }, runner, io);
   if (plannedRuns.length === 0) reportOutcomes({ outcomes, rejected }, settings, undefined, io);
   writeSummary({ outcomes, rejected }, settings, io);
   removeOldBatches(outcomes, settings, io);
@@ -44,7 +44,7 @@ export async function runBatch(
 }
 
 async function runAll(
-  { cells: plannedRuns, rejected, settings }: BatchRequest,
+  { plannedRuns, rejected, settings }: BatchRequest,
   runner: Runner,
   io: Io,
 ): Promise<PlannedRunOutcome[]> {

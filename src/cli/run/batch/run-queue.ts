@@ -30,12 +30,12 @@ import { chooseStartOrder } from './concurrency.ts';
 import { formatOutcomeWord, printReport } from '../output/print-report.ts';
 
 export interface PlannedRunOutcome {
-  readonly cell: PlannedRun;
+  readonly plannedRun: PlannedRun;
   readonly code: number;
   readonly finished: FinishedRun | undefined;
   readonly note: string;
   /** The printed error that explains why it did not run. */
-  readonly said?: string;
+  readonly errorOutput?: string;
   /** Set if the result was reused from an interrupted batch. */
   readonly reuseNote?: string;
 }
@@ -154,7 +154,7 @@ async function runOrReuse(
     interrupts.exitCode === undefined
       ? undefined
       : {
-          cell: plannedRun,
+          plannedRun,
           code: interrupts.exitCode,
           finished: undefined,
           note: 'not started: interrupted',
@@ -166,7 +166,7 @@ async function runOrReuse(
     const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
     board?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
     return {
-      cell: plannedRun,
+      plannedRun,
       code: exitCodeForRun(kept, context),
       finished: kept,
       note,
@@ -187,10 +187,10 @@ async function runOrReuse(
     printFinishedRun(finished, plannedRun, context);
     if (isBatch) await compressEvents(finished.directory);
     const code = exitCodeForRun(finished, context);
-    if (finished.writeError === undefined) return { cell: plannedRun, code, finished, note: '' };
+    if (finished.writeError === undefined) return { plannedRun, code, finished, note: '' };
     const codes = [code, printError(finished.writeError, io)];
     return {
-      cell: plannedRun,
+      plannedRun,
       code: combineExitCodes(codes),
       finished,
       note: 'reports not written',
@@ -201,16 +201,16 @@ async function runOrReuse(
     if (runner.lost?.aborted === true) {
       const errorOutput = errorMessage(runner.lost.reason);
       return {
-        cell: plannedRun,
+        plannedRun,
         code: EXIT.cannotRunHere,
-        said: errorOutput,
+        errorOutput,
         finished: undefined,
         note: CONNECTION_LOST_NOTE,
       };
     }
     if (isBatch) io.err(`${plannedRun.label}:\n`);
     return {
-      cell: plannedRun,
+      plannedRun,
       ...printAndCaptureError(error, io),
       finished: undefined,
       note: 'did not run',

@@ -67,9 +67,9 @@ export async function runWithRetries(
 }
 
 export function toRunRequest(plannedRun: PlannedRun, settings: RunSettings): RunRequest {
-  const noFaults = plannedRun.asBefore?.noFaults ?? settings['no-faults'];
+  const noFaults = plannedRun.originalSettings?.noFaults ?? settings['no-faults'];
   const pauseAt = settings['pause-at'] ?? null;
-  const effectiveSettings = { ...settings, ...plannedRun.asBefore };
+  const effectiveSettings = { ...settings, ...plannedRun.originalSettings };
   return {
     ...createRunRequest(plannedRun, effectiveSettings, { noFaults, pauseAt }),
     keepsFrames: settings.frames,

@@ -13,7 +13,7 @@ export function formatBatchJunit(
   rejected: readonly RejectedScenario[],
   cwd: string,
 ): string {
-  const variantName = ({ cell: plannedRun }: PlannedRunOutcome): string =>
+  const variantName = ({ plannedRun }: PlannedRunOutcome): string =>
     [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun)].join('\n');
   const counts = new Map<string, number>();
   for (const outcome of outcomes) {
@@ -21,12 +21,12 @@ export function formatBatchJunit(
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return renderJunit([
-    ...rejected.map(({ scenario, file, said: errorOutput }): JunitEntry => ({
+    ...rejected.map(({ scenario, file, errorOutput }): JunitEntry => ({
       ...{ scenario, file, variant: [], seed: null, type: 'invalid' },
       ...{ reason: firstErrorLine(errorOutput), details: errorOutput },
     })),
     ...outcomes.map((outcome): JunitEntry => {
-      const { cell: plannedRun, finished, note, said: errorOutput = '' } = outcome;
+      const { plannedRun, finished, note, errorOutput = '' } = outcome;
       const namesSeed = (counts.get(variantName(outcome)) ?? 0) > 1;
       if (finished !== undefined) {
         const { report, directory } = finished;
@@ -51,6 +51,6 @@ export function formatBatchJunit(
 }
 
 /** Returns a run's parameters as name=value, as on the command line. */
-export function formatAssignments({ set }: PlannedRunOutcome['cell']): readonly string[] {
+export function formatAssignments({ set }: PlannedRunOutcome['plannedRun']): readonly string[] {
   return Object.entries(set).map(([name, value]) => `${name}=${value}`);
 }

@@ -31,28 +31,27 @@ export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io):
   );
   const isShort = ran.length > MAX_DETAILED_RUNS;
   return [
-    ...rejected.map(
-      ({ file, said: errorOutput }) => `NOT RUN  ${file}  ${firstErrorLine(errorOutput)}`,
-    ),
+    ...rejected.map(({ file, errorOutput }) => `NOT RUN  ${file}  ${firstErrorLine(errorOutput)}`),
     ...formatNotRun(notRun),
-    ...ran.flatMap(({ cell: plannedRun, ran: run, note }) =>
+    ...ran.flatMap(({ plannedRun, ran: run, note }) =>
       formatRun(plannedRun.label, run, note, { isShort, io }),
     ),
   ].join('\n');
 }
 
-function isPass({ finished, note, reuseNote: kept }: PlannedRunOutcome): boolean {
-  const isComplete = note === '' || kept !== undefined;
+function isPass({ finished, note, reuseNote }: PlannedRunOutcome): boolean {
+  const isComplete = note === '' || reuseNote !== undefined;
   return finished?.report.verdict.outcome === 'pass' && finished.bug === null && isComplete;
 }
 
 /** Runs that did not run for the same reason share one line. */
 function formatNotRun(notRun: readonly PlannedRunOutcome[]): readonly string[] {
-  const reasonFor = ({ note, said: errorOutput = '' }: PlannedRunOutcome): string =>
+  const reasonFor = ({ note, errorOutput = '' }: PlannedRunOutcome): string =>
     errorOutput === '' ? note : `${note}: ${firstErrorLine(errorOutput)}`;
   return [...groupBy(notRun, reasonFor)].map(([reason, group]) => {
     const [first] = group;
-    const label = group.length === 1 ? (first?.cell.label ?? '') : formatCount(group.length, 'run');
+    const label =
+      group.length === 1 ? (first?.plannedRun.label ?? '') : formatCount(group.length, 'run');
     return `NOT RUN  ${label}  ${reason}`;
   });
 }
@@ -93,7 +92,7 @@ export function formatPassedSummary({ outcomes, rejected }: BatchResults): strin
       : isAll
         ? `${passed.length === 2 ? 'Both' : `All ${count}`} runs passed.`
         : `${count} of ${formatCount(outcomes.length + rejected.length, 'run')} passed.`,
-    ...kept.map(({ cell: plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
+    ...kept.map(({ plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
   ]
     .filter((line) => line !== '')
     .join('\n');

@@ -46,11 +46,11 @@ function toSummaryEntries(
       .map(replaceControlCharacters)
       .join('\n');
   return [
-    ...rejected.map(({ file, said: errorOutput }) => ({
+    ...rejected.map(({ file, errorOutput }) => ({
       label: file,
       message: stripProgramName(errorOutput),
     })),
-    ...outcomes.map(({ cell: { label }, finished, note, said: errorOutput = '' }) => {
+    ...outcomes.map(({ plannedRun: { label }, finished, note, errorOutput = '' }) => {
       if (finished === undefined)
         return { label, message: errorOutput === '' ? note : stripProgramName(errorOutput) };
       const { report, directory } = finished;

@@ -27,8 +27,7 @@ export function updateDashboardAfterBatch(
 ): string | undefined {
   const isBatch = results.outcomes.length > 1;
   const hasRun = results.outcomes.some(({ finished }) => finished !== undefined);
-  const wasStopped =
-    !hasRun && results.outcomes.some(({ said: errorOutput = '' }) => errorOutput === '');
+  const wasStopped = !hasRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
   // A typing error in a single new scenario is not recorded, nor is a command that was stopped immediately. But if a
   // scenario has run before, its old result must not count as the latest.
   const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStopped;
@@ -108,7 +107,7 @@ function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
   const invocationTimes = outcomes.flatMap(({ finished }) => finished?.report.run.invokedAt ?? []);
   const invokedAt = invocationTimes[0] ?? new Date().toISOString();
   return [
-    ...rejected.map(({ scenario, file, said: errorOutput }) => {
+    ...rejected.map(({ scenario, file, errorOutput }) => {
       return {
         scenario,
         file,
@@ -118,7 +117,7 @@ function listNotRun({ outcomes, rejected }: BatchResults): readonly NotRun[] {
         reason: firstErrorLine(errorOutput),
       };
     }),
-    ...outcomes.flatMap(({ cell: plannedRun, finished, note, said: errorOutput = '' }) => {
+    ...outcomes.flatMap(({ plannedRun, finished, note, errorOutput = '' }) => {
       if (finished !== undefined) return [];
       const { name: scenario, file, seed } = plannedRun.inputs.plan;
       const reason = errorOutput === '' ? note : firstErrorLine(errorOutput);

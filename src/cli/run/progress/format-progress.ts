@@ -90,15 +90,15 @@ export interface WallTimes {
 /** Formats the overall progress: '5m21s of about 7m30s; 0m10s elapsed, about 0m08s left'. */
 export function formatTimeProgress(
   tracker: RunTracker,
-  { elapsedMs, sinceReadyMs: sinceReady }: WallTimes,
+  { elapsedMs, sinceReadyMs }: WallTimes,
 ): string {
   const { nowNs, estimatedNs, isReady } = tracker;
   if (tracker.isHeld) return 'paused; the lab is still running';
   if (!isReady) return `${tracker.phase}; ${formatClockDuration(elapsedMs)} elapsed`;
   const left = estimatedNs - nowNs;
-  const isKnown = sinceReady !== null && nowNs > 0 && left > 0;
+  const isKnown = sinceReadyMs !== null && nowNs > 0 && left > 0;
   const remaining = isKnown
-    ? `, about ${formatClockDuration((sinceReady / nowNs) * left)} left`
+    ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * left)} left`
     : '';
   return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
 }

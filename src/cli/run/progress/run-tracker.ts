@@ -101,7 +101,7 @@ export class RunTracker {
   #applyEvent(event: RunEvent): void {
     if (event.type === 'ready') {
       this.isReady = true;
-      this.signals.ready();
+      this.signals.setBaseline();
     }
     if (event.type === 'phase') {
       this.phase = event.phase;

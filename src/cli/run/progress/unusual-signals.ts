@@ -39,7 +39,7 @@ export class UnusualSignals {
   }
 
   /** Uses the current values as the baseline. */
-  ready(): void {
+  setBaseline(): void {
     for (const [path, value] of this.#now)
       if (value.value !== null) this.#baseline.set(path, value);
   }

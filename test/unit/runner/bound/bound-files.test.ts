@@ -21,7 +21,7 @@ describe('bound configuration files', () => {
       message.replace(/^.* is saved /, ''),
     );
     normalizeBoundFiles(lab, directory.path());
-    return { said: notices.join(), bytes: readFileSync(lab.nodes[0].binds[0].source) };
+    return { notice: notices.join(), bytes: readFileSync(lab.nodes[0].binds[0].source) };
   };
 
   for (const [how, bytes] of [
@@ -33,7 +33,7 @@ describe('bound configuration files', () => {
   ]) {
     it(`normalizes a file that is saved ${how}`, () => {
       const result = normalize(bytes, '/etc/keepalived/keepalived.conf');
-      assert.equal(result.said, `${how}; the node receives it as UTF-8 with Unix line endings`);
+      assert.equal(result.notice, `${how}; the node receives it as UTF-8 with Unix line endings`);
       assert.equal(result.bytes.toString(), TEXT);
     });
   }
@@ -42,7 +42,7 @@ describe('bound configuration files', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
     const result = normalize(latin1, '/etc/frr/frr.conf');
     assert.match(
-      result.said,
+      result.notice,
       /^in an encoding other than UTF-8 .*; the node receives it unchanged$/,
     );
     assert.deepEqual(result.bytes, latin1);
@@ -55,12 +55,12 @@ describe('bound configuration files', () => {
       [Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le'), '/etc/corosync/authkey'],
     ]) {
       const result = normalize(bytes, target);
-      assert.deepEqual([result.said, result.bytes], ['', bytes]);
+      assert.deepEqual([result.notice, result.bytes], ['', bytes]);
     }
     for (const first of ['#!/bin/sh\r\n', '']) {
       const script = normalize(Buffer.from(`${first}echo up\r\n`), '/start.sh');
       assert.equal(script.bytes.toString(), `${first.replace('\r', '')}echo up\n`);
-      assert.match(script.said, /^with Windows line endings;/);
+      assert.match(script.notice, /^with Windows line endings;/);
     }
   });
 

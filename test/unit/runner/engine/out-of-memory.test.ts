@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { detectOutOfMemory } from '../../../../src/runner/engine/out-of-memory.ts';
 
-const killedBy = (signal, killed = null) => ({ exit: { code: null, signal, stall: null }, killed });
+const killedBy = (signal, killReason = null) => ({
+  exit: { code: null, signal, stall: null },
+  killReason,
+});
 const kernelOutput = [
   'Out of memory: Killed process 50 (node) total-vm:1389916kB, anon-rss:34328kB',
   'Out of memory: Killed process 71 (ospfd) total-vm:1kB',
@@ -10,9 +13,9 @@ const kernelOutput = [
 
 describe('detectOutOfMemory', () => {
   it('detects any OOM kill in the output of the embedded kernel', () => {
-    const end = { exit: { code: 0, signal: null, stall: null }, killed: null };
+    const end = { exit: { code: 0, signal: null, stall: null }, killReason: null };
     assert.deepEqual(
-      detectOutOfMemory(kernelOutput, end, { guestMemoryMb: 2048, killedMeanwhile: 0 }),
+      detectOutOfMemory(kernelOutput, end, { guestMemoryMb: 2048, hostOomKills: 0 }),
       {
         type: 'out-of-memory',
         guestMemoryMb: 2048,
@@ -21,7 +24,7 @@ describe('detectOutOfMemory', () => {
     );
   });
 
-  const machine = { guestMemoryMb: null, killedMeanwhile: 1 };
+  const machine = { guestMemoryMb: null, hostOomKills: 1 };
   it("detects a killed engine if the host's OOM counter increased", () => {
     assert.deepEqual(detectOutOfMemory('', killedBy('SIGKILL'), machine), {
       type: 'out-of-memory',
@@ -33,7 +36,7 @@ describe('detectOutOfMemory', () => {
   const others = [
     ['another end', killedBy('SIGSEGV'), machine],
     ['an end by our hand', killedBy('SIGKILL', 'second interrupt'), machine],
-    ['somebody else’s kill', killedBy('SIGKILL'), { ...machine, killedMeanwhile: 0 }],
+    ['somebody else’s kill', killedBy('SIGKILL'), { ...machine, hostOomKills: 0 }],
   ];
   for (const [what, end, where] of others)
     it(`does not mistake ${what} for an OOM kill`, () =>

@@ -17,8 +17,8 @@ import { descendants, listProcesses } from '../../../../src/linux/process/proces
 describe('the leftovers of a run', () => {
   it('finds none if nothing changed', async () => {
     const before = await readHostState('/nowhere');
-    const { leftovers: left, state } = await readStateAfterRun(before, '/nowhere', undefined);
-    assert.deepEqual(left, []);
+    const { leftovers, state } = await readStateAfterRun(before, '/nowhere', undefined);
+    assert.deepEqual(leftovers, []);
     assert.equal(hashHostState(withoutUnrelatedChanges(before, state)), hashHostState(before));
   });
 
@@ -43,8 +43,8 @@ describe('the leftovers of a run', () => {
     const before = await readHostState('/nowhere');
     const path = mkdtempSync(join(tmpdir(), 'chaos-'));
     try {
-      const { leftovers: left } = await readStateAfterRun(before, '/nowhere', undefined);
-      assert.deepEqual(left, [`file ${path}`]);
+      const { leftovers } = await readStateAfterRun(before, '/nowhere', undefined);
+      assert.deepEqual(leftovers, [`file ${path}`]);
     } finally {
       rmSync(path, { recursive: true });
     }

@@ -49,12 +49,12 @@ describe('--last-failed', () => {
     const file = 'scenarios/not-there.yml';
     const notRun = { scenario: 'not-there', file, variant: [], seed: null, invokedAt: batchStart(2), reason: 'r' }; // prettier-ignore
     writeDashboard(directory.path(), [notRun]);
-    const { cells, rejected: refused } = await planLastFailed(settings(), io);
+    const { plannedRuns, rejected } = await planLastFailed(settings(), io);
     assert.deepEqual(
-      cells.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
+      plannedRuns.map(({ inputs }) => [inputs.plan.name, inputs.plan.seed]),
       [['two-nodes', 9], ['two-nodes', 3], ['two-nodes', 4]], // prettier-ignore
     );
-    assert.deepEqual(refused.map((one) => one.file), [file]); // prettier-ignore
+    assert.deepEqual(rejected.map((one) => one.file), [file]); // prettier-ignore
     assert.match(messages[0], /^Rerunning 4 runs that did not pass/u);
   });
 
@@ -62,10 +62,10 @@ describe('--last-failed', () => {
     writeRun('a', 1, { outcome: 'fail', place: { kernel: 'host', clock: 'real', noFaults: true } });
     writeRun('b', 1, { outcome: 'fail', seed: 2, minute: 5 });
     writeRun('c', 1, { outcome: 'pass', seed: 3, minute: 10 });
-    const { cells, settings: own } = await planLastFailed(settings(), io);
+    const { plannedRuns, settings: own } = await planLastFailed(settings(), io);
     assert.deepEqual(
-      cells
-        .map((cell) => toRunRequest(cell, own))
+      plannedRuns
+        .map((plannedRun) => toRunRequest(plannedRun, own))
         .map(({ plan, place, noFaults }) => [plan.seed, place.kernel, place.clock, noFaults]),
       [
         [1, 'host', 'real', true],
@@ -78,11 +78,12 @@ describe('--last-failed', () => {
     await assert.rejects(planLastFailed(settings(), io), /there are no runs in /);
     writeRun('a', 1, { outcome: 'fail' });
     writeRun('b', 2, { outcome: 'pass' });
-    assert.deepEqual((await planLastFailed(settings(), io)).cells, []);
+    assert.deepEqual((await planLastFailed(settings(), io)).plannedRuns, []);
     assert.match(messages.join(''), /Nothing to rerun/u);
   });
 
-  const names = ({ cells }) => cells.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
+  const names = ({ plannedRuns }) =>
+    plannedRuns.map(({ inputs: { plan } }) => `${plan.name} ${plan.seed}`);
 
   it('still selects a failure after another scenario was rerun', async () => {
     writeRun('a', 1, { outcome: 'fail' });
@@ -98,34 +99,31 @@ describe('--last-failed', () => {
     writeRun('a', 2, { outcome: 'pass', seed: 8 });
     const selected = await planLastFailed(settings(), io);
     assert.deepEqual(names(selected), ['two-nodes 7']);
-    assert.equal(toRunRequest(selected.cells[0], selected.settings).noFaults, true);
+    assert.equal(toRunRequest(selected.plannedRuns[0], selected.settings).noFaults, true);
   });
 
   it('reports a FILE that does not exist instead of finding nothing to rerun', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const { rejected: refused } = await planLastFailed(
-      settings({ file: ['scenarios/tow-nodes.yml'] }),
-      io,
-    );
-    assert.equal(refused.length, 1);
+    const { rejected } = await planLastFailed(settings({ file: ['scenarios/tow-nodes.yml'] }), io);
+    assert.equal(rejected.length, 1);
   });
 
   it('does not repeat a deleted scenario with the bundled scenario of the same name', async () => {
     writeRun('a', 1, { outcome: 'fail' });
-    const { cells, rejected: refused } = await planLastFailed(settings(), {
+    const { plannedRuns, rejected } = await planLastFailed(settings(), {
       ...io,
       cwd: directory.path(),
     });
-    assert.deepEqual(cells, []);
-    assert.deepEqual(refused.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
+    assert.deepEqual(plannedRuns, []);
+    assert.deepEqual(rejected.map((one) => one.file), ['scenarios/two-nodes.yml']); // prettier-ignore
   });
 
   it('narrows the selection to the given files, and rejects --seeds', async () => {
     writeRun('a', 1, { outcome: 'fail' });
     const other = await planLastFailed(settings({ file: ['scenarios/flaky-wan.yml'] }), io);
-    assert.deepEqual(other.cells, []);
+    assert.deepEqual(other.plannedRuns, []);
     const own = await planLastFailed(settings({ file: ['./scenarios/two-nodes.yml'] }), io);
-    assert.equal(own.cells.length, 1);
+    assert.equal(own.plannedRuns.length, 1);
     assert.equal(own.settings.out, join(directory.path(), 'two-nodes-1'));
     await assert.rejects(
       planLastFailed(settings({ seeds: '1..3' }), io),

@@ -13,8 +13,8 @@ function outcome(seed: number, more: Partial<PlannedRunOutcome> = {}): PlannedRu
     name: '',
     set: {},
     inputs: { plan },
-  } as unknown as PlannedRunOutcome['cell'];
-  return { cell: plannedRun, code: 0, finished: undefined, note: '', ...more };
+  } as unknown as PlannedRunOutcome['plannedRun'];
+  return { plannedRun, code: 0, finished: undefined, note: '', ...more };
 }
 
 const finished = (seed: number): Partial<PlannedRunOutcome> =>
@@ -34,13 +34,13 @@ interface ParsedTestCase {
 
 function parseJunit(
   outcomes: readonly PlannedRunOutcome[],
-  refused: readonly RejectedScenario[] = [],
+  rejected: readonly RejectedScenario[] = [],
 ) {
   const parser = new XMLParser({
     ...{ ignoreAttributes: false, attributeNamePrefix: '@', parseAttributeValue: false },
     isArray: (name) => name === 'testcase' || name === 'testsuite',
   });
-  const { testsuites } = parser.parse(formatBatchJunit(outcomes, refused, '/ci'), true) as {
+  const { testsuites } = parser.parse(formatBatchJunit(outcomes, rejected, '/ci'), true) as {
     testsuites: Record<string, string> & { testsuite?: { testcase: ParsedTestCase[] }[] };
   };
   const cases = (testsuites.testsuite ?? []).flatMap(({ testcase }) => testcase);
@@ -61,10 +61,10 @@ describe('formatBatchJunit', () => {
     const errorOutput = 'bad.yml:3:4: expected a duration\nchaos: a problem in bad.yml';
     const { root, cases } = parseJunit(
       [
-        outcome(1, { note: 'did not run', said: 'chaos: nft is missing\n  hint: ./setup' }),
+        outcome(1, { note: 'did not run', errorOutput: 'chaos: nft is missing\n  hint: ./setup' }),
         outcome(2, { note: 'not started: interrupted' }),
       ],
-      [{ scenario: 'bad', file: 'bad.yml', code: 64, said: errorOutput }],
+      [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput }],
     );
     assert.deepEqual(
       cases.map((one) => [
@@ -93,13 +93,13 @@ describe('formatBatchJunit', () => {
     ]).cases;
     assert.equal(checkCase?.['@name'], 'served \uFFFDton');
     const errorOutput = 'bad \u202E.yml is no scenario';
-    const refused: RejectedScenario = {
+    const rejected: RejectedScenario = {
       scenario: 'bad \u202E',
       file: 'bad \u202E.yml',
       code: 64,
-      said: errorOutput,
+      errorOutput,
     };
-    assert.doesNotMatch(formatBatchJunit([], [refused], '/ci'), /\u202E/u);
+    assert.doesNotMatch(formatBatchJunit([], [rejected], '/ci'), /\u202E/u);
   });
 
   it('includes the run directory in each test case, and marks reused runs', () => {

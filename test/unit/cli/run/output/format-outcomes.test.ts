@@ -14,7 +14,7 @@ const { io } = fakeIo();
 function finishedRun(seed: number, outcome = 'fail', more: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
   const verdict = { ...report.verdict, outcome, answer: `It was ${String(seed)} s` };
   const finished = { report: { ...report, verdict }, directory: `/out/x-${String(seed)}`, bug: null };
-  return { cell: { label: `x seed ${String(seed)}` }, code: 0, finished, note: '', ...more } as unknown as PlannedRunOutcome;
+  return { plannedRun: { label: `x seed ${String(seed)}` }, code: 0, finished, note: '', ...more } as unknown as PlannedRunOutcome;
 } // prettier-ignore
 
 const toResults = (outcomes: readonly PlannedRunOutcome[]) => ({ outcomes, rejected: [] });
@@ -64,8 +64,8 @@ describe('the summary of a batch', () => {
   });
 
   it("lists an unreadable scenario and a reused run", () => {
-    const refused = [{ scenario: 'bad', file: 'bad.yml', code: 64, said: 'chaos: bad.yml:1:1: what' }];
-    assert.equal(formatProblemRuns({ outcomes: [], rejected: refused }, io), 'NOT RUN  bad.yml  bad.yml:1:1: what');
+    const rejected = [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput: 'chaos: bad.yml:1:1: what' }];
+    assert.equal(formatProblemRuns({ outcomes: [], rejected }, io), 'NOT RUN  bad.yml  bad.yml:1:1: what');
     const note = 'kept from an interrupted loop: ran 2026';
     const kept = toResults([finishedRun(1, 'pass', { note, reuseNote: note }), finishedRun(2, 'pass')]);
     assert.equal(formatProblemRuns(kept, io), '');
