@@ -5,6 +5,7 @@ import { escapeMarkupAndQuotes } from './escape-markup.ts';
 import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
+import { renderHtmlDocument } from './html/html-page.ts';
 
 /** The measures of several runs of a scenario, per run and aggregated. */
 export interface RunTable {
@@ -341,18 +342,7 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
     return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${values.join('')}</tr>`;
   });
   const title = formatHeadline(table);
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${escapeMarkupAndQuotes(title)}</title>
-<style>${style}</style>
-</head>
-<body>
-<main class="plain">
+  const body = `<main class="plain">
 <h1>${escapeMarkupAndQuotes(title)}</h1>
 ${
   variants === undefined
@@ -375,10 +365,9 @@ ${sectionHtml(
   ],
   measures,
 )}
-</main>
-</body>
-</html>
-`;
+</main>`;
+  const policy = "default-src 'none'; style-src 'unsafe-inline'";
+  return renderHtmlDocument({ title, policy, style, body });
 }
 
 function headCell(text: string): string {

@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
 import { PLAIN_POLICY } from './content-security-policy.ts';
+import { renderHtmlDocument } from '../report/html/html-page.ts';
 
-const REFRESH = '\n<meta http-equiv="refresh" content="1">';
+const REFRESH = '<meta http-equiv="refresh" content="1">\n';
 
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
@@ -70,16 +71,15 @@ export interface NoticePage {
 export function sendNotice(
   request: IncomingMessage,
   response: ServerResponse,
-  { status, text, hint = '', autoRefresh: isSoonOver = false }: NoticePage,
+  { status, text, hint = '', autoRefresh = false }: NoticePage,
 ): void {
-  const body = `<!doctype html>
-<html lang="en"><meta charset="utf-8"><meta name="color-scheme" content="light dark">
-<meta name="viewport" content="width=device-width, initial-scale=1">${isSoonOver ? REFRESH : ''}
-<title>${escapeMarkupAndQuotes(text)}</title>
-<style>body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}</style>
-<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>
-</html>
-`;
+  const body = renderHtmlDocument({
+    title: text,
+    meta: autoRefresh ? REFRESH : '',
+    style:
+      'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
+    body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
+  });
   const policy = PLAIN_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
   sendBody(request, response, { status, type: 'text/html; charset=utf-8', policy, body });
 }

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { formatCount, formatPercent } from '../../check/format.ts';
 import { escapeMarkupAndQuotes as text } from '../../report/escape-markup.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
@@ -28,6 +27,8 @@ import {
   type ChangeDirection,
 } from '../comparison-summary.ts';
 import { renderDotPlot } from './dot-plot.ts';
+import { GENERATOR_META } from '../../report/html/dashboard-link.ts';
+import { cspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
 
 /** One side of a comparison: its display name, and the path to its runs relative to the page, such as '../monday'. */
 export interface ComparedLocation {
@@ -61,7 +62,6 @@ export function renderComparisonHtml(page: ComparisonPage): string {
     hasNothingToReport(compared, classified),
   );
   const title = formatComparisonHeadline(comparison);
-  const hash = createHash('sha256').update(page.style).digest('base64');
   const rest = [
     [
       'No result',
@@ -71,29 +71,17 @@ export function renderComparisonHtml(page: ComparisonPage): string {
     ['Only in the later runs', onlyAfter.map(formatScenarioName)],
     ['Checks matched through “formerly”', renamed.map(formatRename)],
   ] as const;
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'sha256-${hash}'; base-uri 'none'; form-action 'none'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="generator" content="chaos">
-<title>${text(title)}</title>
-<style>${page.style}</style>
-</head>
-<body>
-<main>
+  const body = `<main>
 <h1>${text(title)}</h1>
 <p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
 <p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
 ${shown.map(({ one: compared, sorted: classified }) => renderScenario(compared, classified, page)).join('\n')}
 ${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ one: compared, sorted: classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
 <dl class="rest">${rest.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
-</main>
-</body>
-</html>
-`.replace('<dl class="rest"></dl>\n', '');
+</main>`.replace('<dl class="rest"></dl>\n', '');
+  const { style } = page;
+  const policy = `default-src 'none'; style-src '${cspHash(style)}'; base-uri 'none'; form-action 'none'`;
+  return renderHtmlDocument({ title, policy, meta: GENERATOR_META, style, body });
 }
 
 function renderUnchangedScenario(

@@ -6,14 +6,15 @@
 
 export const DASHBOARD_META = 'chaos-dashboard';
 
-const GENERATOR = '<meta name="generator" content="chaos">\n';
+/** Marks a page as created by chaos. */
+export const GENERATOR_META = '<meta name="generator" content="chaos">\n';
 const EXISTING_META = new RegExp(`^<meta name="${DASHBOARD_META}" content="[^"]*">\\n`, 'u');
 
 /** Returns report.html with the path recorded in its head. Replaces a path that was recorded before. */
 export function withDashboardPath(html: string, path: readonly string[]): string {
-  const start = html.indexOf(GENERATOR);
+  const start = html.indexOf(GENERATOR_META);
   if (start < 0) return html;
-  const end = start + GENERATOR.length;
+  const end = start + GENERATOR_META.length;
   const meta = `<meta name="${DASHBOARD_META}" content="${path.map(encodeURIComponent).join('/')}">\n`;
   return `${html.slice(0, end)}${meta}${html.slice(end).replace(EXISTING_META, '')}`;
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { escapeMarkupAndQuotes } from '../escape-markup.ts';
+import { GENERATOR_META } from './dashboard-link.ts';
 
 /** The build output of a `page` folder, from main.tsx and page.css. */
 export interface PageAssets {
@@ -7,6 +8,42 @@ export interface PageAssets {
   readonly style: string;
   /** Set if the script polls its server for updates, as under `chaos serve`. */
   readonly asksServer?: true;
+}
+
+interface HtmlDocument {
+  readonly title: string;
+  /** The content security policy. Omit it if an HTTP header carries the policy. */
+  readonly policy?: string;
+  /** Additional meta elements, each followed by a line break. */
+  readonly meta?: string;
+  readonly style: string;
+  readonly body: string;
+}
+
+/** Wraps markup in the document that all pages share. Only the title is escaped. */
+export function renderHtmlDocument({
+  title,
+  policy,
+  meta = '',
+  style,
+  body,
+}: HtmlDocument): string {
+  const policyMeta =
+    policy === undefined ? '' : `<meta http-equiv="Content-Security-Policy" content="${policy}">\n`;
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+${policyMeta}<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+${meta}<title>${escapeMarkupAndQuotes(title)}</title>
+<style>${style}</style>
+</head>
+<body>
+${body}
+</body>
+</html>
+`;
 }
 
 export interface HtmlPage {
@@ -32,29 +69,15 @@ export function renderHtmlPage({ title, data, plain }: HtmlPage, assets: PageAss
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="generator" content="chaos">
-<title>${escapeMarkupAndQuotes(title)}</title>
-<style>${assets.style}</style>
-</head>
-<body>
-<div id="page"><noscript><main class="plain">
+  const body = `<div id="page"><noscript><main class="plain">
 ${plain}
 </main></noscript></div>
 <script id="data" type="application/json">${toEmbeddedJson(data)}</script>
-<script>${script}</script>
-</body>
-</html>
-`;
+<script>${script}</script>`;
+  return renderHtmlDocument({ title, policy, meta: GENERATOR_META, style: assets.style, body });
 }
 
-function cspHash(content: string): string {
+export function cspHash(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
 }
 
