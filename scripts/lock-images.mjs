@@ -98,7 +98,7 @@ async function writeKeys(directory) {
   const files = RELEASES.flatMap((release) =>
     ['automatic', 'security-automatic', 'stable'].map((key) => `${release}-${key}`),
   ).map((name) => readFileSync(join(keyrings, `debian-archive-${name}.gpg`)));
-  const path = join(src, 'host', 'debian-archive.gpg');
+  const path = join(src, 'linux', 'debian', 'debian-archive.gpg');
   writeFileSync(path, Buffer.concat(files));
   console.log(`${path}: ${files.length} keys from ${deb}`);
 }
