@@ -6,10 +6,10 @@ import type { EngineFile } from '../events/engine-file.ts';
 /** Returns the lab options that give daemons the environment variables that the planned faults need. */
 export function getFaultEnvironment({
   plan,
-}: Pick<EngineFile, 'plan'>): Required<Pick<LabContext, 'environmentOf'>> {
+}: Pick<EngineFile, 'plan'>): Required<Pick<LabContext, 'extraEnvironment'>> {
   const faults = plan.steps.flatMap((step) => step.faults);
   return {
-    environmentOf(node, service) {
+    extraEnvironment(node, service) {
       const nodeFaults = faults.filter((fault) =>
         getPossibleTargets(fault).some(({ nodes = [] }) => nodes.includes(node)),
       );

@@ -25,7 +25,7 @@ import {
  * Where the files of an attribute layer get their contents: from the layer below, or from a copy. The former works only
  * in the initial user namespace.
  */
-export type AttributeLayerMode = 'layer below' | 'copy';
+export type AttributeLayerMode = 'metacopy' | 'copy';
 
 /** Returns the overlay option for the given directories, topmost first. */
 export function formatLowerdirOption(directories: readonly string[]): string {
@@ -41,7 +41,7 @@ const FIFO = 0o010000;
 export function detectAttributeLayerMode(directory: string): AttributeLayerMode {
   try {
     setXattr(directory, 'trusted.chaos', Buffer.from('1'));
-    return 'layer below';
+    return 'metacopy';
   } catch {
     return 'copy';
   }

@@ -28,7 +28,7 @@ import type { ImageManifest } from './manifest.ts';
 import { removeOverlayAttributes } from './upper-layer.ts';
 
 export interface BuildImagesCommand {
-  readonly act: 'build';
+  readonly action: 'build';
   readonly release: DebianRelease;
   readonly names: readonly string[];
   /** The base image, if it is already built. */

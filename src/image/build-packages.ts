@@ -26,7 +26,7 @@ import { manifestFileName, formatImageName } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
 export interface AddPackagesCommand extends AddedPackagesRequest {
-  readonly act: 'packages';
+  readonly action: 'packages';
   /** The layer directories of `below`, lowest first. They may be in another user's store. */
   readonly directories: readonly string[];
   readonly locked: LockedPackages;

@@ -9,7 +9,7 @@ import { mountOverlay } from './overlay.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
 
 export interface TrialBuildCommand {
-  readonly act: 'trial';
+  readonly action: 'trial';
 }
 
 /** The highest ID that Debian's base system uses. */

@@ -10,7 +10,7 @@ import { formatImageName, readManifests } from './store.ts';
 
 /** Converts layers that are not plain. The caller must have locked them. */
 export interface ConvertLayersCommand {
-  readonly act: 'renew';
+  readonly action: 'convert';
   readonly layers: readonly string[];
 }
 
@@ -56,13 +56,13 @@ export async function convertLayers(
  * does not match its digest.
  */
 export async function createPlainCopy(
-  { layers, work, ownsAll }: StoreWorkspace,
+  { layers, work, canChown }: StoreWorkspace,
   digest: string,
 ): Promise<string | undefined> {
   const copy = join(work, digest);
   await execa('cp', ['--archive', '--reflink=auto', '--', join(layers, digest), copy]);
   if (!lstatSync(copy).isDirectory() || layerDigest(copy) !== digest) return undefined;
-  makePlain(copy, ownsAll);
+  makePlain(copy, canChown);
   return copy;
 }
 
@@ -83,10 +83,8 @@ function removeModifiedLayer(
   digest: string,
   report: StoreProgress,
 ): void {
-  const affected = readManifests(images).filter(({ tree: manifest }) =>
-    manifest.layers.includes(digest),
-  );
-  const names = affected.map(({ tree: manifest }) => formatImageName(manifest)).join(', ');
+  const affected = readManifests(images).filter(({ manifest }) => manifest.layers.includes(digest));
+  const names = affected.map(({ manifest }) => formatImageName(manifest)).join(', ');
   report(`removing layer ${digest} because it was modified; affected images: ${names || 'none'}`);
   for (const { file } of affected) rmSync(join(images, file));
   rmSync(join(layers, digest), { recursive: true });

@@ -44,20 +44,20 @@ export async function downloadPackages(
   const locked = { ...builtInLock, ...labLock };
   // The packages that a lab adds are not expected to be locked yet.
   const compared = labLock ? files.filter(({ name }) => Object.hasOwn(locked, name)) : files;
-  const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(compared, {
+  const { otherVersions, checksumMismatches } = compareWithLock(compared, {
     packages: locked,
   });
-  if (wrong.length > 0) {
+  if (checksumMismatches.length > 0) {
     throw new Error(
-      `downloaded packages do not match their locked checksums:\n${wrong.join('\n')}`,
+      `downloaded packages do not match their locked checksums:\n${checksumMismatches.join('\n')}`,
     );
   }
-  if (others.length > 0) {
+  if (otherVersions.length > 0) {
     const optIn =
       apt.mirror.snapshot === undefined
         ? ". Set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive"
         : '';
-    report(`these versions differ from the lock: ${others.join(', ')}${optIn}`);
+    report(`these versions differ from the lock: ${otherVersions.join(', ')}${optIn}`);
   }
   if (removes.length > 0) report(`removing conflicting packages: ${removes.join(', ')}`);
   return Object.fromEntries(files.map(({ name, version, sha256 }) => [name, { version, sha256 }]));

@@ -60,7 +60,7 @@ async function buildMissing(
     // A base image in another user's store has owners that do not exist in this user's namespace.
     const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
     const base = userImages.find(isCurrent({ name: BASE_IMAGE, release }));
-    return { act: 'build', release, names: missing(), ...(base && { base }) };
+    return { action: 'build', release, names: missing(), ...(base && { base }) };
   };
   try {
     await updateStore(options, chooseCommand, isDone);
@@ -90,7 +90,9 @@ async function importPrebuilt(
     if (!missing().some(has)) continue;
     options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
-    await updateStore(options, () => (missing().some(has) ? { act: 'import', file } : undefined));
+    await updateStore(options, () =>
+      missing().some(has) ? { action: 'import', file } : undefined,
+    );
   }
 }
 
@@ -105,9 +107,9 @@ function requireBuiltInName(text: string): BuiltInImageName {
 /** Finds the image as this version of chaos builds it. */
 function findCurrentBuild(
   name: BuiltInImageName,
-  { environment, kernel: seenBy }: StoreOptions,
+  { environment, kernel }: StoreOptions,
 ): ImageManifest | undefined {
-  return listUsableImages(environment, seenBy).find(isCurrent(name));
+  return listUsableImages(environment, kernel).find(isCurrent(name));
 }
 
 function isCurrent(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
@@ -117,9 +119,9 @@ function isCurrent(name: BuiltInImageName): (manifest: ImageManifest) => boolean
 
 function findAnyBuild(
   name: BuiltInImageName,
-  { environment, kernel: seenBy }: StoreOptions,
+  { environment, kernel }: StoreOptions,
 ): ImageManifest | undefined {
-  return listUsableImages(environment, seenBy).find((manifest) => isBuildOf(manifest, name));
+  return listUsableImages(environment, kernel).find((manifest) => isBuildOf(manifest, name));
 }
 
 function isBuildOf(manifest: ImageManifest, { name, release }: BuiltInImageName): boolean {

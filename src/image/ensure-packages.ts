@@ -45,7 +45,7 @@ export async function ensureImageWithPackages(
     const directories = request.below.layers.flatMap(
       (digest) => layerDirectory(digest, options.environment) ?? [],
     );
-    return { act: 'packages', ...request, directories, locked };
+    return { action: 'packages', ...request, directories, locked };
   };
   await updateStore(options, chooseCommand, isDone);
   const built = find();
@@ -63,28 +63,28 @@ export async function ensureImageWithPackages(
 function findLatestBuild(
   request: AddedPackagesRequest,
   locked: LockedPackages,
-  { environment, kernel: seenBy }: StoreOptions,
+  { environment, kernel }: StoreOptions,
 ): ImageManifest | undefined {
   const hasLayer = (digest: string): boolean =>
-    layerDirectory(digest, environment, seenBy) !== undefined;
+    layerDirectory(digest, environment, kernel) !== undefined;
   const isExact = snapshotServer(environment) !== undefined;
   const matches = (manifest: ImageManifest): boolean =>
     isExact
       ? matchesAddedPackages(manifest, request, locked) &&
         keepsBuiltInLock(manifest, request, locked)
       : matchesAddedPackages(manifest, request, requiredPackages(locked));
-  const found = imageStorePaths(environment, seenBy).flatMap((store) => {
+  const found = imageStorePaths(environment, kernel).flatMap((store) => {
     const images = join(store, 'images');
     return readManifests(images)
-      .filter(({ tree: manifest }) => matches(manifest) && manifest.layers.every(hasLayer))
-      .map(({ file, tree: manifest }) => ({
-        tree: manifest,
-        madeMs: modifiedAtMs(join(images, file)),
+      .filter(({ manifest }) => matches(manifest) && manifest.layers.every(hasLayer))
+      .map(({ file, manifest }) => ({
+        manifest,
+        modifiedMs: modifiedAtMs(join(images, file)),
       }));
   });
   const newestFirst = found
-    .sort((a, b) => b.madeMs - a.madeMs)
-    .map(({ tree: manifest }) => manifest);
+    .sort((a, b) => b.modifiedMs - a.modifiedMs)
+    .map(({ manifest }) => manifest);
   return (
     newestFirst.find((manifest) => matchesAddedPackages(manifest, request, locked)) ??
     newestFirst[0]

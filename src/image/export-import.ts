@@ -14,13 +14,13 @@ import { imageManifestSchema } from './manifest-schema.ts';
 import type { ImageManifest } from './manifest.ts';
 
 export interface ExportImagesCommand {
-  readonly act: 'export';
+  readonly action: 'export';
   readonly file: string;
-  readonly trees: readonly ImageManifest[];
+  readonly manifests: readonly ImageManifest[];
 }
 
 export interface ImportImagesCommand {
-  readonly act: 'import';
+  readonly action: 'import';
   readonly file: string;
 }
 
@@ -41,7 +41,7 @@ const ROOT_OWNER_OPTIONS = ['--owner=0', '--group=0'];
 /** Writes images to a tar archive, compressed according to its file name. The file appears only when it is complete. */
 export async function writeExportArchive(
   workspace: StoreWorkspace,
-  { file, trees: manifests }: ExportImagesCommand,
+  { file, manifests }: ExportImagesCommand,
 ): Promise<void> {
   writeFileSync(
     join(workspace.work, ARCHIVE_INDEX_FILE),
@@ -51,7 +51,7 @@ export async function writeExportArchive(
   const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
   // An export does not change the store. Without root privileges no plain copies can be made, so the archive keeps the
   // owners.
-  const copied = workspace.ownsAll ? legacyLayers : [];
+  const copied = workspace.canChown ? legacyLayers : [];
   for (const digest of copied) await copyForArchive(workspace, digest);
   // Keep the suffix, which selects the compression.
   const temporaryFile = join(workspace.work, `whole-${basename(file)}`);
@@ -130,12 +130,12 @@ function readContents(path: string): readonly ImageManifest[] {
 }
 
 /** @throws Error if the layer does not match its digest */
-function checkLayer({ ownsAll }: StoreWorkspace, directory: string): void {
+function checkLayer({ canChown }: StoreWorkspace, directory: string): void {
   const digest = basename(directory);
   const stats = lstatSync(directory, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`layer ${digest} is missing from the archive`);
   if (!stats.isDirectory()) throw new Error(`layer ${digest} is not a directory`);
-  if (!ownsAll && !isPlain(directory)) {
+  if (!canChown && !isPlain(directory)) {
     throw new ChaosError('cannot-run-here', `files of layer ${digest} belong to several users`, {
       hint: 'give this user subordinate UIDs and GIDs, or export the image again with this version of chaos',
     });

@@ -32,7 +32,7 @@ export async function createImportCommand(
 ): Promise<ImportImagesCommand | PullImagesCommand> {
   const images = await listImagesInFile(path);
   if (name === undefined) {
-    return images === 'ours' ? { act: 'import', file: path } : { act: 'pull', images };
+    return images === 'exported' ? { action: 'import', file: path } : { action: 'pull', images };
   }
   if (!isImageReference(name) || parseBuiltInName(name) !== undefined) {
     throw new ChaosError('usage', `--as: '${name}' is not a valid name for a third-party image`, {
@@ -40,18 +40,20 @@ export async function createImportCommand(
     });
   }
   // An image may have several tags.
-  const [first, ...others] = images === 'ours' ? [] : images;
+  const [first, ...others] = images === 'exported' ? [] : images;
   if (first !== undefined && others.every(({ source }) => source === first.source)) {
-    return { act: 'pull', images: [{ ...first, name }] };
+    return { action: 'pull', images: [{ ...first, name }] };
   }
   const contents =
-    images === 'ours' ? 'images exported by chaos' : images.map((image) => image.name).join(', ');
+    images === 'exported'
+      ? 'images exported by chaos'
+      : images.map((image) => image.name).join(', ');
   throw new ChaosError('usage', `--as needs a single image, but ${path} contains ${contents}`, {
     hint: `chaos images import ${path}`,
   });
 }
 
-async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 'ours'> {
+async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 'exported'> {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new ChaosError('not-found', `${path} does not exist`);
   if (stats.isDirectory()) {
@@ -66,7 +68,7 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
     stdout.split('\n').map((member) => [member.replace(/^\.\//, ''), member] as const),
   );
   if (exitCode !== 0) throw noImagesError(path);
-  if (members.has(ARCHIVE_INDEX_FILE)) return 'ours';
+  if (members.has(ARCHIVE_INDEX_FILE)) return 'exported';
   const read = async (member: string): Promise<string> => {
     const argv = ['--extract', '--to-stdout', ...archive, members.get(member) ?? member];
     return (await execa('tar', argv)).stdout;
@@ -86,7 +88,7 @@ function parseDockerArchive(path: string, saved: readonly SavedImage[]): readonl
     const source: ImageFileSource = {
       transport: 'docker-archive',
       path,
-      which: `@${String(index)}`,
+      selector: `@${String(index)}`,
     };
     const tags = RepoTags ?? [];
     return (tags.length === 0 ? [imageNameFromPath(path)] : tags).map((name) => ({ name, source }));
@@ -102,7 +104,7 @@ function parseOciLayout(source: ImageFileSource, text: string): readonly ImageTo
       annotations[FULL_NAME_ANNOTATION] ?? (reference?.includes('/') ? reference : undefined);
     return {
       name: fullName ?? `${imageNameFromPath(source.path)}:${reference ?? 'latest'}`,
-      source: { ...source, ...(reference !== undefined && { which: reference }) },
+      source: { ...source, ...(reference !== undefined && { selector: reference }) },
     };
   });
 }

@@ -17,17 +17,17 @@ const PRIVILEGED_XATTRS = /^(?:security\.capability$|system\.posix_acl_|trusted\
 /**
  * Makes a layer plain (see `ATTRIBUTES_FILE`). Other users must not have access to the directory, because it may
  * contain setuid programs until this returns.
- * @param ownsAll Whether the caller is root, possibly of a user namespace, and takes ownership of all files. Any other
+ * @param canChown Whether the caller is root, possibly of a user namespace, and takes ownership of all files. Any other
  * caller already owns them.
  */
-export function makePlain(root: string, ownsAll: boolean): void {
+export function makePlain(root: string, canChown: boolean): void {
   // Read all attributes before changing any, because a file may have several hard links.
   const files = [...listLayerFiles(root)];
   const listed = new Map<string, FileAttributes>();
   for (const file of files) {
     const mode = plainMode(file);
     if (!matchesDisk(file.attributes, mode)) listed.set(file.name, file.attributes);
-    makeFilePlain(file, mode, ownsAll);
+    makeFilePlain(file, mode, canChown);
   }
   const attributesPath = join(root, ATTRIBUTES_FILE);
   rmSync(attributesPath, { force: true });
@@ -41,7 +41,7 @@ export function makePlain(root: string, ownsAll: boolean): void {
   }
 }
 
-function makeFilePlain({ path, stats }: LayerFile, mode: number, ownsAll: boolean): void {
+function makeFilePlain({ path, stats }: LayerFile, mode: number, canChown: boolean): void {
   if (stats.isFile() || stats.isDirectory()) {
     for (const name of listXattrs(path)) if (PRIVILEGED_XATTRS.test(name)) removeXattr(path, name);
   } else if (!stats.isSymbolicLink() && !isWhiteout(stats)) {
@@ -49,7 +49,7 @@ function makeFilePlain({ path, stats }: LayerFile, mode: number, ownsAll: boolea
     writeFileSync(path, '');
     lutimesSync(path, stats.atime, stats.mtime);
   }
-  if (ownsAll) lchownSync(path, 0, 0);
+  if (canChown) lchownSync(path, 0, 0);
   if (!stats.isSymbolicLink()) chmodSync(path, mode & 0o777);
 }
 

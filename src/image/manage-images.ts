@@ -67,7 +67,7 @@ export async function pullImages(
   options: StoreOptions,
 ): Promise<void> {
   const images = references.map(parsePullReference);
-  await updateStore(options, () => ({ act: 'pull', images }));
+  await updateStore(options, () => ({ action: 'pull', images }));
   await removeOrphanedLayers(options);
 }
 
@@ -139,7 +139,7 @@ export async function exportImages(
     throw new ChaosError('not-found', `the directory ${dirname(file)} does not exist`);
   }
   const manifests = chosen.map(({ manifest }) => manifest);
-  await exportFromStore(store, dirname(file), { act: 'export', file, trees: manifests }, options);
+  await exportFromStore(store, dirname(file), { action: 'export', file, manifests }, options);
 }
 
 /** Removes images from this user's store. */
@@ -187,7 +187,7 @@ async function removeManifests(
       release = unused.release;
       const digests = unused.directories.map((path) => basename(path));
       if (removal.files.length + digests.length === 0) return undefined;
-      return { act: 'remove', files: removal.files, layers: digests };
+      return { action: 'remove', files: removal.files, layers: digests };
     });
   } finally {
     release();

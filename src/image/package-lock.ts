@@ -94,19 +94,18 @@ export function compareWithLock(
   files: readonly PackageFile[],
   lock: Pick<PackageLock, 'packages'>,
 ): LockComparison {
-  const others: string[] = [];
-  const wrong: string[] = [];
+  const otherVersions: string[] = [];
+  const checksumMismatches: string[] = [];
   // There is no lock for this architecture.
-  if (Object.keys(lock.packages).length === 0)
-    return { otherVersions: others, checksumMismatches: wrong };
+  if (Object.keys(lock.packages).length === 0) return { otherVersions, checksumMismatches };
   for (const { file, sha256 } of files) {
     const { name, version } = parsePackageFileName(file);
     const locked = Object.hasOwn(lock.packages, name) ? lock.packages[name] : undefined;
     if (locked?.version !== version) {
-      others.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
+      otherVersions.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
     } else if (locked.sha256 !== sha256) {
-      wrong.push(`${name} ${version}: sha256 ${sha256}, locked ${locked.sha256}`);
+      checksumMismatches.push(`${name} ${version}: sha256 ${sha256}, locked ${locked.sha256}`);
     }
   }
-  return { otherVersions: others, checksumMismatches: wrong };
+  return { otherVersions, checksumMismatches };
 }

@@ -18,7 +18,7 @@ import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
 import { failureOutput } from './explain-failure.ts';
 
 export interface PullImagesCommand {
-  readonly act: 'pull';
+  readonly action: 'pull';
   readonly images: readonly ImageToPull[];
 }
 
@@ -36,7 +36,7 @@ export interface ImageFileSource {
   readonly transport: 'docker-archive' | 'oci' | 'oci-archive';
   readonly path: string;
   /** Selects one of several images. */
-  readonly which?: string;
+  readonly selector?: string;
 }
 
 /** The tag of the single image in the layout that skopeo writes and umoci reads. */
@@ -108,10 +108,10 @@ async function unpack(layout: string, bundle: string): Promise<void> {
 /** skopeo needs an uncompressed source without a colon in its path. */
 async function toSkopeoSource(source: string | ImageFileSource, link: string): Promise<string> {
   if (typeof source === 'string') return source;
-  const { transport, path, which } = source;
+  const { transport, path, selector } = source;
   if (transport === 'oci' || isPlainTar(path)) symlinkSync(path, link);
   else await decompress(path, link);
-  return [transport, link, ...(which === undefined ? [] : [which])].join(':');
+  return [transport, link, ...(selector === undefined ? [] : [selector])].join(':');
 }
 
 /** Checks for the tar(5) magic, which all modern tools write. */

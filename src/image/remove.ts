@@ -6,7 +6,7 @@ import type { ImageManifest } from './manifest.ts';
 
 /** The caller must have locked the layers, so that no lab uses them. */
 export interface RemoveImagesCommand {
-  readonly act: 'remove';
+  readonly action: 'remove';
   /** The manifest files. */
   readonly files: readonly string[];
   readonly layers: readonly string[];
@@ -28,10 +28,10 @@ export function planRemoval(
 ): RemovalPlan {
   const names = new Set(manifests.map(formatImageName));
   const all = readManifests(images);
-  const removed = all.filter(({ tree: manifest }) => names.has(formatImageName(manifest)));
+  const removed = all.filter(({ manifest }) => names.has(formatImageName(manifest)));
   const kept = all.filter((each) => !removed.includes(each));
-  const needed = new Set(kept.flatMap(({ tree: manifest }) => manifest.layers));
-  const removedLayers = new Set(removed.flatMap(({ tree: manifest }) => manifest.layers));
+  const needed = new Set(kept.flatMap(({ manifest }) => manifest.layers));
+  const removedLayers = new Set(removed.flatMap(({ manifest }) => manifest.layers));
   const unneeded = readdirSync(layers).filter((digest) => !needed.has(digest));
   return {
     files: removed.map(({ file }) => file),

@@ -28,7 +28,7 @@ export interface StoreOptions {
 const packageRoot = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** These commands get the build environment instead of the user's. */
-const INSTALLING_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'trial'];
+const INSTALLING_COMMANDS: readonly StoreCommand['action'][] = ['build', 'packages', 'trial'];
 
 export function imageInterruptedError(): ChaosError {
   return new ChaosError('interrupted', 'stopped; no image was changed');
@@ -51,7 +51,7 @@ export async function runStoreCommand(
   const { execa } = await import('execa');
   const child = execa(file, argv, {
     ...{ stdin: 'ignore', reject: false },
-    ...(INSTALLING_COMMANDS.includes(command.act) && {
+    ...(INSTALLING_COMMANDS.includes(command.action) && {
       env: buildEnvironment(environment),
       extendEnv: false,
     }),
@@ -65,10 +65,12 @@ export async function runStoreCommand(
     const { code, message, hint } = JSON.parse(
       stderr.split('\n').at(-1) ?? '',
     ) as StoreCommandError;
-    throw new ChaosError(code, `${FAILURE_MESSAGES[command.act]}: ${message}`, { hint });
+    throw new ChaosError(code, `${FAILURE_MESSAGES[command.action]}: ${message}`, { hint });
   }
   const { reason, hint } = explainImageFailure(stderr);
-  throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.act]}: ${reason}`, { hint });
+  throw new ChaosError('cannot-run-here', `${FAILURE_MESSAGES[command.action]}: ${reason}`, {
+    hint,
+  });
 }
 
 const FAILURE_MESSAGES = {
@@ -78,6 +80,6 @@ const FAILURE_MESSAGES = {
   packages: 'the packages could not be added',
   pull: 'the image could not be fetched',
   remove: 'the images could not be removed',
-  renew: 'the layers from an earlier version could not be converted',
+  convert: 'the layers from an earlier version could not be converted',
   trial: 'images cannot be built',
-} as const satisfies Record<StoreCommand['act'], string>;
+} as const satisfies Record<StoreCommand['action'], string>;

@@ -20,7 +20,7 @@ import { failureOutput } from './explain-failure.ts';
  */
 async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<void> {
   const report: StoreProgress = (line) => void process.stdout.write(`${line}\n`);
-  switch (command.act) {
+  switch (command.action) {
     case 'build':
       return buildLayers(workspace, command, report);
     case 'export':
@@ -33,7 +33,7 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
       return fetchForeignImages(workspace, command, report);
     case 'remove':
       return removeFromStore(workspace, command);
-    case 'renew':
+    case 'convert':
       return convertLayers(workspace, command, report);
     case 'trial':
       return buildTrial(workspace);

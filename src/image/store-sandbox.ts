@@ -15,7 +15,12 @@ export const BUILD_ELSEWHERE_HINT =
   'run chaos images build and chaos images export FILE on another machine, then chaos images import FILE here';
 
 /** These commands unpack files that belong to several users. The others need only one user, like plain layers. */
-const MULTI_USER_COMMANDS: readonly StoreCommand['act'][] = ['build', 'packages', 'pull', 'trial'];
+const MULTI_USER_COMMANDS: readonly StoreCommand['action'][] = [
+  'build',
+  'packages',
+  'pull',
+  'trial',
+];
 
 function unshareArgs(): readonly string[] {
   const users = process.getuid?.() === 0 ? [] : USER_NAMESPACE_ARGS;
@@ -34,7 +39,7 @@ export function findStoreSandboxProblem(): string | undefined {
  * @throws ChaosError 'cannot-run-here' if the command needs an unavailable sandbox
  */
 export function storeSandboxArgv(
-  commandName: StoreCommand['act'],
+  commandName: StoreCommand['action'],
   kernel?: ImageKernel,
 ): readonly string[] {
   const problem = findStoreSandboxProblem();

@@ -10,7 +10,7 @@ export interface StoreWorkspace {
    * Whether the user is root of the host or of a user namespace, and can give files to any user. Otherwise all files
    * belong to this user.
    */
-  readonly ownsAll: boolean;
+  readonly canChown: boolean;
 }
 
 /** Reports a line of progress. */

@@ -71,7 +71,7 @@ export function listUsableImagesIn(
  * this version come first.
  */
 export function listImagesIn(store: string): readonly ImageManifest[] {
-  const manifests = readManifests(join(store, 'images')).map(({ tree: manifest }) => manifest);
+  const manifests = readManifests(join(store, 'images')).map(({ manifest }) => manifest);
   return [
     ...manifests.filter(isCurrentVersion),
     ...manifests.filter((manifest) => !isCurrentVersion(manifest)),
@@ -86,14 +86,14 @@ function isCurrentVersion({ name, release, recipe }: ImageManifest): boolean {
 /** Returns the name and content of each manifest file in a directory. */
 export function readManifests(
   directory: string,
-): readonly { readonly file: string; readonly tree: ImageManifest }[] {
+): readonly { readonly file: string; readonly manifest: ImageManifest }[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory)
     .filter((name) => name.endsWith('.json'))
     .sort()
     .flatMap((file) => {
       const text = readTextIfAny(join(directory, file));
-      return text === undefined ? [] : [{ file, tree: JSON.parse(text) as ImageManifest }];
+      return text === undefined ? [] : [{ file, manifest: JSON.parse(text) as ImageManifest }];
     });
 }
 

@@ -11,7 +11,7 @@ export async function tryImageBuild(
   environment: StoreOptions['environment'],
 ): Promise<ImageFailure | undefined> {
   try {
-    await runNextToStore({ act: 'trial' }, { environment, progress: () => undefined });
+    await runNextToStore({ action: 'trial' }, { environment, progress: () => undefined });
     return undefined;
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;

@@ -89,7 +89,7 @@ async function convertLegacyLayers(store: string, options: StoreOptions): Promis
       'converting layers from an earlier version so that all users can use them safely',
     );
     const digests = directories.map((path) => basename(path));
-    await runInStore(store, { act: 'renew', layers: digests }, options);
+    await runInStore(store, { action: 'convert', layers: digests }, options);
   } catch (error) {
     if (error instanceof ChaosError && error.code === 'interrupted') throw error;
     options.progress(errorMessage(error));
@@ -103,7 +103,7 @@ async function runInStore(
   command: StoreCommand,
   options: StoreOptions,
 ): Promise<void> {
-  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
+  const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
   const work = mkdtempSync(join(store, WORK_PREFIX));
   try {
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
@@ -122,7 +122,7 @@ export async function runNextToStore(command: StoreCommand, options: StoreOption
       hint: 'choose another cache directory: XDG_CACHE_HOME=/DIRECTORY chaos …',
     });
   }
-  const sandboxArgv = storeSandboxArgv(command.act, options.kernel);
+  const sandboxArgv = storeSandboxArgv(command.action, options.kernel);
   const work = mkdtempSync(join(parent, '.chaos-trial-'));
   try {
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
@@ -139,7 +139,7 @@ function createWorkspace(
   const isRoot = process.getuid?.() === 0;
   return {
     ...{ work, layers: join(store, 'layers'), images: join(store, 'images') },
-    ...{ isRoot, ownsAll: isRoot || sandboxArgv.length > 0 },
+    ...{ isRoot, canChown: isRoot || sandboxArgv.length > 0 },
   };
 }
 
@@ -154,7 +154,7 @@ export async function exportFromStore(
   options: StoreOptions,
 ): Promise<void> {
   const isOwn = store === userStorePath(options.environment);
-  const sandboxArgv = isOwn ? storeSandboxArgv(command.act) : [];
+  const sandboxArgv = isOwn ? storeSandboxArgv(command.action) : [];
   const work = mkdtempSync(join(workParent, '.chaos-export-'));
   try {
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
@@ -174,8 +174,8 @@ async function lockStore(
   fchmodSync(fd, 0o600);
   for (let tries = 0; ; tries += 1) {
     const outcome = tryLock(fd);
-    if (outcome === 'ours') return fd;
-    if (outcome !== 'taken') {
+    if (outcome === 'acquired') return fd;
+    if (outcome !== 'busy') {
       closeSync(fd);
       throw new ChaosError('cannot-run-here', `cannot lock ${store} (${outcome})`);
     }

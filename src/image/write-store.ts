@@ -8,7 +8,7 @@ import type { ImageManifest } from './manifest.ts';
 
 /** Makes a directory plain and moves it into the store as the layer `digest`. */
 export async function storeLayer(
-  { layers, ownsAll }: StoreWorkspace,
+  { layers, canChown }: StoreWorkspace,
   root: string,
   digest: string,
 ): Promise<void> {
@@ -17,7 +17,7 @@ export async function storeLayer(
     rmSync(root, { recursive: true });
     return;
   }
-  makePlain(root, ownsAll);
+  makePlain(root, canChown);
   // The files must be on disk before the layer's name is.
   await execa('sync', ['--file-system', root]);
   renameSync(root, directory);

@@ -35,7 +35,7 @@ export interface LabContext {
   /** Whether the lab runs on the host kernel, and root in a node is the host's root. */
   readonly isHostRoot?: boolean;
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
-  environmentOf?(node: string, service: string): Readonly<Record<string, string>>;
+  extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
 }
 
 /** The images of a lab's nodes, and the location of their layers as the engine sees it. */

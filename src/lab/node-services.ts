@@ -139,9 +139,9 @@ class RunningService implements NodeService {
   }
 
   warnings(): readonly ServiceWarning[] {
-    const { name, complaints } = this.spec;
+    const { name, complaints: patterns } = this.spec;
     const log = readLogStart(this.logPath);
-    return [...findLogWarnings(log, complaints), ...this.#unexpectedExitWarnings(log)].map(
+    return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map(
       (warning) => {
         return { ...warning, message: `${name}: ${warning.message}` };
       },
@@ -174,7 +174,7 @@ class RunningService implements NodeService {
   async launch(signal: AbortSignal): Promise<void> {
     const { name, argv, user, cwd } = this.spec;
     const context = this.#context;
-    const env = { ...this.spec.env, ...context.environmentOf?.(this.#node.name, name) };
+    const env = { ...this.spec.env, ...context.extraEnvironment?.(this.#node.name, name) };
     createFaketimeMemory(this.#node.initPid, env);
     const logPath = this.logPath;
     mkdirSync(dirname(logPath), { recursive: true });
@@ -312,7 +312,7 @@ async function runConfigureCommand(
       stdout: dedupeLines(result.stdout),
       stderr: dedupeLines(result.stderr),
     }),
-    ...(warnings.some(({ changesLab: isOtherLab }) => isOtherLab) && { otherLab: true }),
+    ...(warnings.some(({ changesLab }) => changesLab) && { otherLab: true }),
   });
 }
 

@@ -25,7 +25,7 @@ export function toSysctlNode(
 export function setSysctl(
   key: string,
   value: string,
-  { name: node, configuredKeys: asked }: SysctlNode,
+  { name: node, configuredKeys }: SysctlNode,
   context: LabContext,
 ): void {
   const reportSkipped = (reason: string, noticeKey = 'sysctls'): void => {
@@ -48,7 +48,7 @@ export function setSysctl(
     // The checks use the notice key to tell the lab file's sysctls from the defaults.
     const { code } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? 'the kernel has no such sysctl' : errorMessage(error);
-    reportSkipped(reason, asked.has(key) ? 'sysctl' : 'sysctls');
+    reportSkipped(reason, configuredKeys.has(key) ? 'sysctl' : 'sysctls');
   }
 }
 

@@ -78,7 +78,7 @@ function toScalarValue(node: YamlScalar, shape: ValueShape): DocumentValue {
   if (shape === 'any') return toUntypedScalar(node);
   if (isNull(node)) return '';
   switch (shape) {
-    case 'whole':
+    case 'integer':
     case 'unsigned':
       return Math.trunc(parseGoNumber(text) ?? 0);
     case 'number':

@@ -29,7 +29,7 @@ export class EndpointReader {
     this.#names = new Set(nodes.names);
   }
 
-  brief(path: YamlPath): TopologyEndpoint | undefined {
+  readBrief(path: YamlPath): TopologyEndpoint | undefined {
     const text = this.#file.textAt(path);
     if (text === undefined) {
       checkStrictly(this.#file, path, 'text', 'an endpoint');

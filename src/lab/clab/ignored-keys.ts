@@ -14,10 +14,11 @@ export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly Ig
     if (key === 'config' && !hasVendorConfig(file, node)) return [];
     const losses = LAB_FILE_DRIVERS.flatMap((driver) => {
       const support = known[driver];
-      if (!('lost' in support)) return [];
+      if (!('ignoredNote' in support)) return [];
       const isSupportedValue =
-        support.unless !== undefined && support.unless === definition.text(key)?.text;
-      return isSupportedValue ? [] : [{ driver, message: support.lost }];
+        support.supportedValue !== undefined &&
+        support.supportedValue === definition.text(key)?.text;
+      return isSupportedValue ? [] : [{ driver, message: support.ignoredNote }];
     });
     const position = file.positionOf([...definition.path, key], 'key');
     const [first] = losses;

@@ -40,8 +40,11 @@ export function renderLabKeyDocs(): string {
 }
 
 function formatKeySupport(support: KeySupport): string {
-  if ('does' in support) return support.does;
-  const unless = support.unless === undefined ? '' : ` (\`${support.unless}\` works as expected)`;
-  const exception = support.but === undefined ? '' : `. Exception: ${support.but}`;
-  return `**ignored**: ${support.lost}${unless}${exception}`;
+  if ('behavior' in support) return support.behavior;
+  const unless =
+    support.supportedValue === undefined
+      ? ''
+      : ` (\`${support.supportedValue}\` works as expected)`;
+  const exception = support.exception === undefined ? '' : `. Exception: ${support.exception}`;
+  return `**ignored**: ${support.ignoredNote}${unless}${exception}`;
 }

@@ -28,7 +28,7 @@ const mgmt: ValueShape = {
     // containerlab still accepts these deprecated keys.
     ipv4_subnet: 'text',
     ipv6_subnet: 'text',
-    mtu: 'whole',
+    mtu: 'integer',
     'external-access': 'flag',
     'skip-when-unused': 'flag',
     'driver-opts': textMap,
@@ -38,7 +38,7 @@ const mgmt: ValueShape = {
 const settings: ValueShape = {
   fields: {
     'certificate-authority': {
-      fields: { cert: 'text', key: 'text', 'key-size': 'whole', 'validity-duration': 'duration' },
+      fields: { cert: 'text', key: 'text', 'key-size': 'integer', 'validity-duration': 'duration' },
     },
   },
 };

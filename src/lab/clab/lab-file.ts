@@ -26,7 +26,7 @@ export interface LabFileOptions {
 interface LabFileParts {
   readonly document: YamlDocument;
   /** Maps a position in the expanded YAML to the position in the original file. */
-  readonly placeOf: (position: SourcePosition) => SourcePosition;
+  readonly toSourcePosition: (position: SourcePosition) => SourcePosition;
   readonly warnings: readonly Problem[];
 }
 
@@ -38,10 +38,10 @@ export class LabFile {
   /** Places that containerlab may read differently than the author intended. */
   readonly warnings: readonly Problem[];
   readonly #document: YamlDocument;
-  readonly #toSourcePosition: LabFileParts['placeOf'];
+  readonly #toSourcePosition: LabFileParts['toSourcePosition'];
   readonly #problems: Problem[] = [];
 
-  constructor({ document, placeOf: toSourcePosition, warnings }: LabFileParts) {
+  constructor({ document, toSourcePosition, warnings }: LabFileParts) {
     this.#document = document;
     this.#toSourcePosition = toSourcePosition;
     this.warnings = warnings;
@@ -86,7 +86,7 @@ export class LabFile {
       const warnings = [...dropped, ...unset];
       const toSourcePosition = (position: SourcePosition): SourcePosition =>
         positionFromYaml(lines.offsetOf(position));
-      return new LabFile({ document, placeOf: toSourcePosition, warnings });
+      return new LabFile({ document, toSourcePosition, warnings });
     });
   }
 

@@ -124,7 +124,7 @@ class LinkReader {
     if (brief && this.oneEnded.readBrief(path, link)) return undefined;
     const [a, b] = [0, 1].map((i) =>
       brief
-        ? this.#ends.brief([...endpointsPath, i])
+        ? this.#ends.readBrief([...endpointsPath, i])
         : this.#ends.readExtended([...endpointsPath, i]),
     );
     return a === undefined || b === undefined ? undefined : [a, b];

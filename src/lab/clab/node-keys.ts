@@ -4,12 +4,12 @@ import type { ValueShape } from './shape.ts';
 /** How a driver handles a key. The sentences appear in docs/reference/lab-keys.md. */
 export type KeySupport =
   /** The key works, or ignoring it changes nothing. */
-  | { readonly does: string }
+  | { readonly behavior: string }
   /**
-   * The key is ignored, and chaos prints this note for each node that uses it. The value `unless` is supported, and
-   * `but` describes a part of the key that works.
+   * The key is ignored, and chaos prints this note for each node that uses it. `supportedValue` is a value that works, and
+   * `exception` describes a part of the key that works.
    */
-  | { readonly lost: string; readonly unless?: string; readonly but?: string };
+  | { readonly ignoredNote: string; readonly supportedValue?: string; readonly exception?: string };
 
 export interface NodeKey {
   readonly shape: ValueShape;
@@ -20,13 +20,13 @@ export interface NodeKey {
 /** The drivers that start labs from lab files. */
 export const LAB_FILE_DRIVERS = ['netns', 'containerlab'] as const;
 
-const supported = (shape: ValueShape, does: string): NodeKey => ({
+const supported = (shape: ValueShape, behavior: string): NodeKey => ({
   shape,
-  netns: { does },
-  containerlab: { does },
+  netns: { behavior },
+  containerlab: { behavior },
 });
-const ignored = (shape: ValueShape, message: string, but?: string): NodeKey => {
-  const support = { lost: message, ...(but !== undefined && { but }) };
+const ignored = (shape: ValueShape, message: string, exception?: string): NodeKey => {
+  const support = { ignoredNote: message, ...(exception !== undefined && { exception }) };
   return { shape, netns: support, containerlab: support };
 };
 const perDriver = (shape: ValueShape, netns: KeySupport, containerlab: KeySupport): NodeKey => ({
@@ -38,12 +38,13 @@ const perDriver = (shape: ValueShape, netns: KeySupport, containerlab: KeySuppor
 const NO_MANAGEMENT =
   'the management network is not connected, because traffic on it would bypass every fault; add links between nodes that need to communicate';
 const NO_LIMIT = {
-  lost: 'the netns driver does not support per-node resource limits; use --driver containerlab',
+  ignoredNote:
+    'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
 const VENDOR_ONLY =
   'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
 const NO_EFFECT = 'no effect on a running lab';
-const SAME_AS_DOCKER = { does: 'same as in Docker' };
+const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
 
 /** All keys that containerlab 0.79 accepts in a node, a kind, a group and `defaults` (types/node_definition.go). */
 export const nodeKeys: Readonly<Record<string, NodeKey>> = {
@@ -55,10 +56,12 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   image: perDriver(
     'text',
     {
-      does: 'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
+      behavior:
+        'a pulled image, or the built-in image that replaces it; chaos reports an error if neither exists',
     },
     {
-      does: "the built-in image that replaces it, or a pulled image (`chaos lab images build`); with the host's Docker, any image that Docker has",
+      behavior:
+        "the built-in image that replaces it, or a pulled image (`chaos lab images build`); with the host's Docker, any image that Docker has",
     },
   ),
   binds: supported(
@@ -77,16 +80,18 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   labels: perDriver(
     textMap,
     {
-      does: '`chaos.image` selects the built-in image to use; `chaos.ignore` lists the settings that this image may ignore; other labels are kept',
+      behavior:
+        '`chaos.image` selects the built-in image to use; `chaos.ignore` lists the settings that this image may ignore; other labels are kept',
     },
-    { does: 'same as netns, and also set as container labels' },
+    { behavior: 'same as netns, and also set as container labels' },
   ),
   sysctls: perDriver(
     textMap,
     {
-      does: "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are skipped with a note",
+      behavior:
+        "network sysctls (`net.*`) are set before interfaces are created and override the image's defaults; other sysctls are skipped with a note",
     },
-    { does: "set before interfaces are created, overriding the image's defaults" },
+    { behavior: "set before interfaces are created, overriding the image's defaults" },
   ),
   'network-mode': supported(
     'text',
@@ -126,34 +131,35 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   memory: perDriver('text', NO_LIMIT, SAME_AS_DOCKER),
   cpu: perDriver('number', NO_LIMIT, SAME_AS_DOCKER),
   'cpu-set': perDriver('text', NO_LIMIT, {
-    does: 'same as in Docker; chaos prints a note if the kernel has only one CPU',
+    behavior: 'same as in Docker; chaos prints a note if the kernel has only one CPU',
   }),
   'cap-add': perDriver(
     textList,
-    { does: 'not needed: nodes have all capabilities of the sandbox' },
+    { behavior: 'not needed: nodes have all capabilities of the sandbox' },
     SAME_AS_DOCKER,
   ),
   privileged: perDriver(
     'flag',
     {
-      lost: 'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
-      unless: 'true',
+      ignoredNote:
+        'with the netns driver, nodes have all capabilities of the sandbox; use --driver containerlab',
+      supportedValue: 'true',
     },
     SAME_AS_DOCKER,
   ),
   'security-opts': perDriver(
     textList,
-    { does: 'no effect: nodes have no security profile' },
+    { behavior: 'no effect: nodes have no security profile' },
     SAME_AS_DOCKER,
   ),
   'cgroupns-mode': perDriver(
     'text',
-    { does: "no effect: nodes see only the sandbox's cgroups" },
+    { behavior: "no effect: nodes see only the sandbox's cgroups" },
     SAME_AS_DOCKER,
   ),
   devices: perDriver(
     textList,
-    { does: 'not needed: nodes see all devices of the sandbox' },
+    { behavior: 'not needed: nodes see all devices of the sandbox' },
     SAME_AS_DOCKER,
   ),
   type: supported('text', NO_EFFECT),

@@ -1,18 +1,19 @@
 /** How each node kind is implemented, or why it is rejected. The other containerlab kinds are in `vendorKinds`. */
 export const nodeKinds: Readonly<
-  Record<string, 'image' | 'bridge' | { readonly refused: string }>
+  Record<string, 'image' | 'bridge' | { readonly unsupportedReason: string }>
 > = {
   linux: 'image',
   bridge: 'bridge',
   'ovs-bridge': 'bridge',
   host: {
-    refused: "a lab never changes the host's network; use a node of kind linux instead",
+    unsupportedReason: "a lab never changes the host's network; use a node of kind linux instead",
   },
   'ext-container': {
-    refused: 'a lab cannot include an existing container; define it as a node instead',
+    unsupportedReason: 'a lab cannot include an existing container; define it as a node instead',
   },
   'k8s-kind': {
-    refused: 'a Kubernetes cluster needs Docker; remove it, or use a node of kind linux instead',
+    unsupportedReason:
+      'a Kubernetes cluster needs Docker; remove it, or use a node of kind linux instead',
   },
 };
 

@@ -95,7 +95,7 @@ export class OneEndedLinks {
         });
         return true;
       }
-      const end = this.#ends.brief([...path, 'endpoints', 1 - index]);
+      const end = this.#ends.readBrief([...path, 'endpoints', 1 - index]);
       const lan = lanName(type, hostInterface.join(':'), '');
       if (end !== undefined) this.#entries.push({ ...link, path: keyPath, type, end, lan });
       return true;

@@ -36,28 +36,28 @@ export function hasVendorConfig(file: LabFile, node: InheritedNode): boolean {
 export function readPackages(
   file: LabFile,
   node: InheritedNode,
-): { readonly names: readonly string[]; readonly where: YamlPath } | undefined {
+): { readonly names: readonly string[]; readonly keyPath: YamlPath } | undefined {
   const vars = findChaosVarsPaths(file, node);
   for (const path of vars) checkVars(file, path);
-  const where = vars
+  const keyPath = vars
     .map((path) => [...path, 'packages'])
     .find((path) => file.valueAt(path) !== undefined);
-  if (where === undefined) return undefined;
-  const list = file.valueAt(where) ?? [];
+  if (keyPath === undefined) return undefined;
+  const list = file.valueAt(keyPath) ?? [];
   if (!Array.isArray(list)) {
     const message = "'packages' must be a list of Debian packages";
-    file.report(where, { message, expected: EXPECTED });
+    file.report(keyPath, { message, expected: EXPECTED });
     return undefined;
   }
   const names = list.map((_, index) => {
-    const name = file.textAt([...where, index]) ?? '';
+    const name = file.textAt([...keyPath, index]) ?? '';
     if (!PACKAGE_NAME_PATTERN.test(name)) {
       const message = `'${name}' is not a valid Debian package name`;
-      file.report([...where, index], { message, expected: EXPECTED });
+      file.report([...keyPath, index], { message, expected: EXPECTED });
     }
     return name;
   });
-  return { names: [...new Set(names)].sort(), where };
+  return { names: [...new Set(names)].sort(), keyPath };
 }
 
 function checkVars(file: LabFile, path: YamlPath): void {
@@ -72,14 +72,14 @@ function checkVars(file: LabFile, path: YamlPath): void {
 }
 
 /** Reports packages that are not in the Debian archive. */
-export function checkPackageNames(file: LabFile, where: YamlPath, known: PackageNames): void {
-  const list = file.valueAt(where);
+export function checkPackageNames(file: LabFile, keyPath: YamlPath, known: PackageNames): void {
+  const list = file.valueAt(keyPath);
   if (known === undefined || !Array.isArray(list)) return;
   list.forEach((_, index) => {
-    const name = file.textAt([...where, index]) ?? '';
+    const name = file.textAt([...keyPath, index]) ?? '';
     if (known.has(name) || !PACKAGE_NAME_PATTERN.test(name)) return;
     const near = suggestName(name, known);
     const message = `Debian has no package '${name}'`;
-    file.report([...where, index], { message, ...(near !== undefined && { near }) });
+    file.report([...keyPath, index], { message, ...(near !== undefined && { near }) });
   });
 }

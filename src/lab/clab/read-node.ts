@@ -131,21 +131,21 @@ class NodeReader {
     if (this.#context.isRunning) return undefined;
     const read = readPackages(this.#file, this.#node);
     if (read === undefined || read.names.length === 0) return undefined;
-    const { names, where } = read;
+    const { names, keyPath } = read;
     const imageName = this.#requestedImage()?.text ?? '';
     if (this.#context.foreignImages) {
-      this.#file.report(where, {
+      this.#file.report(keyPath, {
         message: 'packages cannot be added to containers',
         hint: 'use --driver netns, or build a container image that includes the packages',
       });
     } else if (image === foreignImage) {
-      this.#file.report(where, {
+      this.#file.report(keyPath, {
         message: `packages cannot be added to the pulled image '${imageName}'`,
         hint: `use a built-in image instead, with --image '${imageName}=linux' or the label chaos.image`,
       });
     } else {
       const names = this.#context.packageNames({ image: imageName, mappedImage: image.name });
-      checkPackageNames(this.#file, where, names);
+      checkPackageNames(this.#file, keyPath, names);
     }
     return names;
   }
@@ -187,7 +187,7 @@ class NodeReader {
     const known = nodeKinds[kind];
     if (known !== undefined && typeof known !== 'string') {
       this.#file.report(written.path, {
-        message: `kind '${kind}' is not supported: ${known.refused}`,
+        message: `kind '${kind}' is not supported: ${known.unsupportedReason}`,
       });
       return undefined;
     }

@@ -1,11 +1,11 @@
 /**
  * The shape of a value in a lab file, after the Go type that decodes it (containerlab 0.79 with yaml.v2).
- * text: string; whole: integer; unsigned: non-negative integer; number: float64; flag: bool; duration: time.Duration;
+ * text: string; integer: int; unsigned: non-negative integer; number: float64; flag: bool; duration: time.Duration;
  * any: interface{}; link: the link definition selected by `type`.
  */
 export type ValueShape =
   | 'text'
-  | 'whole'
+  | 'integer'
   | 'unsigned'
   | 'number'
   | 'flag'
@@ -29,7 +29,7 @@ const stageExec: ValueShape = {
   list: { fields: { command: 'text', target: 'text', phase: 'text' } },
 };
 const stage: ValueShape = { fields: { 'wait-for': waitFor, exec: stageExec } };
-const mda: ValueShape = { list: { fields: { slot: 'whole', type: 'text' } } };
+const mda: ValueShape = { list: { fields: { slot: 'integer', type: 'text' } } };
 
 type NestedKey =
   | 'stages'
@@ -49,15 +49,20 @@ export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
   healthcheck: {
     fields: {
       test: textList,
-      interval: 'whole',
-      timeout: 'whole',
-      retries: 'whole',
-      'start-period': 'whole',
+      interval: 'integer',
+      timeout: 'integer',
+      retries: 'integer',
+      'start-period': 'integer',
     },
   },
   dns: { fields: { servers: textList, search: textList, options: textList } },
   certificate: {
-    fields: { issue: 'flag', 'key-size': 'whole', 'validity-duration': 'duration', sans: textList },
+    fields: {
+      issue: 'flag',
+      'key-size': 'integer',
+      'validity-duration': 'duration',
+      sans: textList,
+    },
   },
   credentials: { fields: { username: 'text', password: 'text', 'identity-file': 'text' } },
   config: { fields: { vars: anyMap } },
@@ -76,7 +81,7 @@ export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
         type: 'text',
         env: textMap,
         sfm: 'text',
-        xiom: { list: { fields: { slot: 'whole', type: 'text', mda } } },
+        xiom: { list: { fields: { slot: 'integer', type: 'text', mda } } },
         mda,
       },
     },
@@ -85,7 +90,7 @@ export const nestedShapes: Readonly<Record<NestedKey, ValueShape>> = {
 
 const commonLinkFields: FieldShapes = {
   type: 'text',
-  mtu: 'whole',
+  mtu: 'integer',
   labels: textMap,
   ipv4: textList,
   ipv6: textList,
@@ -110,10 +115,10 @@ const vxlan: FieldShapes = {
   ...commonLinkFields,
   endpoint,
   remote: 'text',
-  vni: 'whole',
-  'udp-port': 'whole',
-  'dst-port': 'whole',
-  'src-port': 'whole',
+  vni: 'integer',
+  'udp-port': 'integer',
+  'dst-port': 'integer',
+  'src-port': 'integer',
   'parent-interface': 'text',
   linktype: 'text',
 };

@@ -112,7 +112,7 @@ function checkElement(file: LabFile, path: YamlPath, shape: ValueShape, subject:
 function isValidScalar(text: string, plain: boolean, shape: ValueShape): boolean {
   const number = plain ? parseGoNumber(text) : undefined;
   switch (shape) {
-    case 'whole':
+    case 'integer':
       return number !== undefined && Number.isFinite(number);
     case 'unsigned':
       return number !== undefined && Number.isFinite(number) && Math.trunc(number) >= 0;
@@ -129,7 +129,7 @@ function isValidScalar(text: string, plain: boolean, shape: ValueShape): boolean
 
 function expectedScalar(shape: ValueShape): string {
   switch (shape) {
-    case 'whole':
+    case 'integer':
     case 'unsigned':
       return 'a whole number';
     case 'number':

@@ -11,10 +11,10 @@ export class TemplateError extends Error {
 /** A part of a Go template (text/template/parse/lex.go): literal text, or an action between `{{` and `}}`. */
 export type TemplateChunk =
   | { readonly type: 'text'; readonly offset: number; readonly text: string }
-  | { readonly type: 'action'; readonly offset: number; readonly words: readonly TemplateToken[] };
+  | { readonly type: 'action'; readonly offset: number; readonly tokens: readonly TemplateToken[] };
 
 export interface TemplateToken {
-  readonly type: 'name' | 'variable' | 'field' | 'text' | 'number' | 'mark';
+  readonly type: 'name' | 'variable' | 'field' | 'text' | 'number' | 'punctuation';
   readonly offset: number;
   /** Without the quotes of a string, the dot of a field, or the dollar sign of a variable. */
   readonly text: string;
@@ -62,7 +62,7 @@ function readAction(source: string, open: number, trims: boolean, chunks: Templa
     position += whitespaceLength;
     const close = /^(?:-\}\}|\}\})/.exec(source.slice(position, position + 3));
     if (close !== null && (close[0] === '}}' || whitespaceLength > 0)) {
-      chunks.push({ type: 'action', offset: open, words: tokens });
+      chunks.push({ type: 'action', offset: open, tokens });
       return position + close[0].length;
     }
     TOKEN_PATTERN.lastIndex = position;
@@ -89,7 +89,7 @@ function toToken(
   if (name !== undefined) return { type: 'name', offset, text: name, spaced };
   if (quoted !== undefined) return { type: 'text', offset, text: unquote(quoted), spaced };
   if (raw !== undefined) return { type: 'text', offset, text: raw.slice(1, -1), spaced };
-  return { type: 'mark', offset, text: mark, spaced };
+  return { type: 'punctuation', offset, text: mark, spaced };
 }
 
 function unquote(text: string): string {

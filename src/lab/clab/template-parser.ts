@@ -72,7 +72,7 @@ class TemplateParser {
         nodes.push(chunk);
         continue;
       }
-      this.#tokens = chunk.words;
+      this.#tokens = chunk.tokens;
       this.#tokenIndex = 0;
       this.#offset = chunk.offset;
       const keyword = this.#peek()?.type === 'name' ? this.#peek()?.text : undefined;
@@ -80,7 +80,7 @@ class TemplateParser {
         this.#tokenIndex += 1;
         return { nodes, end: keyword };
       }
-      if (chunk.words.length > 0) nodes.push(this.#action(chunk.offset, keyword));
+      if (chunk.tokens.length > 0) nodes.push(this.#action(chunk.offset, keyword));
     }
   }
 
@@ -126,7 +126,7 @@ class TemplateParser {
 
   #isPunctuation(text: string, ahead = 0): boolean {
     const token = this.#peek(ahead);
-    return token?.type === 'mark' && token.text === text;
+    return token?.type === 'punctuation' && token.text === text;
   }
 
   #expectEnd(): void {
@@ -193,7 +193,7 @@ class TemplateParser {
         }
         if (token.text === 'nil') return { type: 'value', value: undefined };
         return { type: 'function', name: token.text };
-      case 'mark': {
+      case 'punctuation': {
         if (token.text === '.') return { type: 'dot' };
         if (token.text !== '(')
           throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);

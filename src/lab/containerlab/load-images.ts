@@ -23,8 +23,8 @@ export async function loadIntoHostDocker(
   images: ContainerImages,
 ): Promise<readonly string[]> {
   const hostDocker = await queryHostDocker(environment);
-  if ('lacks' in hostDocker) {
-    throw new ChaosError('cannot-run-here', hostDocker.lacks, {
+  if ('problem' in hostDocker) {
+    throw new ChaosError('cannot-run-here', hostDocker.problem, {
       hint: 'run systemctl start docker, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }

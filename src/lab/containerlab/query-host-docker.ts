@@ -10,7 +10,7 @@ const QUERY_TIMEOUT_MS = 5000;
 /** The host's Docker daemon, or the reason why it is unusable. */
 export type HostDockerStatus =
   | { readonly socket: string; readonly docker: Docker; readonly version: string }
-  | { readonly lacks: string };
+  | { readonly problem: string };
 
 /** Returns the socket that the docker command would use, or undefined if DOCKER_HOST is not a local socket. */
 export function dockerSocket(environment: Environment): string | undefined {
@@ -23,12 +23,12 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
   const socket = dockerSocket(environment);
   if (socket === undefined) {
     return {
-      lacks: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
+      problem: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,
     };
   }
   // Avoid loading the Docker client, which is slow and takes gigabytes of address space.
   if (!existsSync(socket))
-    return { lacks: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
+    return { problem: `cannot connect to the Docker daemon at ${socket} (ENOENT)` };
   const address = `unix://${socket}`;
   const client = await createDockerClient(address, QUERY_TIMEOUT_MS);
   try {
@@ -41,12 +41,14 @@ export async function queryHostDocker(environment: Environment): Promise<HostDoc
     );
     if (userNamespaceOption !== undefined) {
       return {
-        lacks: `the Docker daemon at ${socket} uses a user namespace (${userNamespaceOption}), which is not supported`,
+        problem: `the Docker daemon at ${socket} uses a user namespace (${userNamespaceOption}), which is not supported`,
       };
     }
     return { socket, docker: await createDockerClient(address), version: ServerVersion };
   } catch (error) {
-    return { lacks: `cannot connect to the Docker daemon at ${socket} (${describeError(error)})` };
+    return {
+      problem: `cannot connect to the Docker daemon at ${socket} (${describeError(error)})`,
+    };
   }
 }
 

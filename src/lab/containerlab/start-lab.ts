@@ -26,8 +26,8 @@ import {
 const CONTAINER_PREFIX = 'clab';
 
 interface DeployedLab {
-  readonly place: LabDocker;
-  readonly stock: ContainerlabCli;
+  readonly labDocker: LabDocker;
+  readonly containerlab: ContainerlabCli;
   readonly events: ContainerEvents;
   readonly file: string;
   readonly nodes: readonly ContainerNode[];
@@ -87,7 +87,7 @@ async function deployLab(
     await streamContainerLog(started.handle, containerLogPath(started, context));
     context.onEvent({ type: 'node-up', node: node.name, level: 'pid' });
   }
-  return { place: labDocker, stock: containerlab, events, file, nodes };
+  return { labDocker, containerlab, events, file, nodes };
 }
 
 /** Docker drops a limit that the kernel does not support, with a warning that users never see. */
@@ -100,7 +100,7 @@ function reportMissingCpuset({ name, settings }: TopologyNode, context: LabConte
 }
 
 function toStartedLab(topology: Topology, deployed: DeployedLab): StartedLab {
-  const { place: labDocker, stock: containerlab, events, file, nodes } = deployed;
+  const { labDocker, containerlab, events, file, nodes } = deployed;
   return {
     topology,
     node(name: string): StartedNode {

@@ -13,11 +13,11 @@ const ATTRIBUTES_DIRECTORY = '/run/attributes';
 
 /** In a user namespace, overlayfs can only use user.* attributes, and cannot take file contents from a lower layer. */
 const OVERLAY_OPTIONS = {
-  'layer below': 'metacopy=on',
+  metacopy: 'metacopy=on',
   copy: 'userxattr',
 } as const satisfies Record<AttributeLayerMode, string>;
 
-let detectedContents: AttributeLayerMode | undefined;
+let detectedLayerMode: AttributeLayerMode | undefined;
 /** Each layer's attribute directory, if any, and its own directory. Nodes only read them, so all nodes share them. */
 const directoriesByLayer = new Map<string, readonly string[]>();
 
@@ -31,24 +31,24 @@ export function mountLayers(
   stagingDirectory: string,
 ): void {
   mkdirSync(ATTRIBUTES_DIRECTORY, { recursive: true });
-  const contents = (detectedContents ??= detectAttributeLayerMode(ATTRIBUTES_DIRECTORY));
-  const lower = layers.flatMap((layer) => withAttributes(layer, contents));
+  const layerMode = (detectedLayerMode ??= detectAttributeLayerMode(ATTRIBUTES_DIRECTORY));
+  const lower = layers.flatMap((layer) => withAttributes(layer, layerMode));
   const data = [
     ...[
       formatLowerdirOption(lower),
       `upperdir=${stagingDirectory}/upper`,
       `workdir=${stagingDirectory}/work`,
     ],
-    OVERLAY_OPTIONS[contents],
+    OVERLAY_OPTIONS[layerMode],
   ];
   libc.mount('node', root, 'overlay', 0, data.join(','));
 }
 
-function withAttributes(layer: string, contents: AttributeLayerMode): readonly string[] {
+function withAttributes(layer: string, layerMode: AttributeLayerMode): readonly string[] {
   let directories = directoriesByLayer.get(layer);
   if (directories === undefined) {
     const target = `${ATTRIBUTES_DIRECTORY}/${basename(layer)}`;
-    directories = makeAttributeLayer(layer, target, contents) ? [target, layer] : [layer];
+    directories = makeAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
     directoriesByLayer.set(layer, directories);
   }
   return directories;

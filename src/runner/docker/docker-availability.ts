@@ -36,8 +36,8 @@ export async function checkDockerAvailability(
   const { stock, built, dockerd } = installationProblems(images, environment);
   return {
     host:
-      'lacks' in machine
-        ? unavailable([{ message: machine.lacks }])
+      'problem' in machine
+        ? unavailable([{ message: machine.problem }])
         : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
             ...privilegeProblems(),
             ...host,

@@ -22,9 +22,9 @@ export async function readRunningLab(
 ): Promise<LoadedLab> {
   const held = listHeldLabs(process.env).find((lab) => lab.isHeld && lab.name === name);
   const hostDocker = await queryHostDocker(process.env);
-  if ('lacks' in hostDocker) {
+  if ('problem' in hostDocker) {
     if (held !== undefined) throw labStartedByChaosError(name, held.file);
-    throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${hostDocker.lacks}`, {
+    throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${hostDocker.problem}`, {
       hint: 'start the Docker daemon, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }

@@ -18,18 +18,14 @@ const { load } = createRequire(join(dist, 'index.js'))('js-yaml');
 const { clockSkew } = await import(`${dist}/fault/clock-skew/clock-skew.js`);
 const { faultKinds } = await import(`${dist}/fault/registry.js`);
 const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
-const { processesInNetns: processesIn, readProcess } = await import(
-  `${dist}/linux/process/processes.js`
-);
+const { processesInNetns, readProcess } = await import(`${dist}/linux/process/processes.js`);
 const { drivers } = await import(`${dist}/lab/registry.js`);
-const { locateImageLayers: imagesAtHand } = await import(`${dist}/engine/lab-lifecycle.js`);
-const { EngineUndoContext: UndoInEngine } = await import(`${dist}/engine/engine-undo-context.js`);
+const { locateImageLayers } = await import(`${dist}/engine/lab-lifecycle.js`);
+const { EngineUndoContext } = await import(`${dist}/engine/engine-undo-context.js`);
 const { UndoJournal } = await import(`${dist}/undo/journal.js`);
-const { endEngineSession: endSession } = await import(`${dist}/undo/end-session.js`);
-const { replayJournal, readRemainingSteps: stepsLeftIn } = await import(
-  `${dist}/undo/replay-journal.js`
-);
-const { startLinkNamespace: startRoom } = await import(`${dist}/wire/namespace/client.js`);
+const { endEngineSession } = await import(`${dist}/undo/end-session.js`);
+const { replayJournal, readRemainingSteps } = await import(`${dist}/undo/replay-journal.js`);
+const { startLinkNamespace } = await import(`${dist}/wire/namespace/client.js`);
 
 /** Parameters for the kinds whose example uses daemons that these routers do not run. */
 const CASES = {
@@ -50,7 +46,7 @@ const ENGINE_ONLY_KINDS = ['kill', 'node-stop', 'restart'];
 
 process.stdin.on('end', () => process.exit(9)).resume();
 
-const place = { file: 'lab.clab.yml', line: 1, column: 1 };
+const position = { file: 'lab.clab.yml', line: 1, column: 1 };
 const router = (n) => ({
   ...{ name: `r${n}`, kind: 'linux', image: 'frr', mappedImage: 'frr', labels: {}, env: {} },
   binds: [
@@ -58,7 +54,7 @@ const router = (n) => ({
     { source: `r${n}.frr.conf`, target: '/etc/frr/frr.conf', readOnly: true },
   ],
   exec: [['ip', 'address', 'add', `10.0.12.${n}/30`, 'dev', 'eth1']],
-  ...{ sysctls: {}, position: place },
+  ...{ sysctls: {}, position },
 });
 const end = (n) => ({ node: `r${n}`, interface: 'eth1', mac: `aa:c1:ab:00:00:0${n}` });
 const topology = {
@@ -66,28 +62,28 @@ const topology = {
   links: [
     {
       ...{ id: 'core', a: end(1), b: end(2), mtu: 1500 },
-      ...{ rateBitPerSec: 1e8, queueLimitPackets: 1000, position: place },
+      ...{ rateBitPerSec: 1e8, queueLimitPackets: 1000, position },
     },
   ],
 };
 
-const linkNamespace = await startRoom(process.hrtime.bigint(), { sendAhead: false });
+const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const images = join(runDirectory, 'images.json');
 const lab = await drivers[driver].start(topology, {
   ...(existsSync(images) &&
-    imagesAtHand(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
+    locateImageLayers(JSON.parse(readFileSync(images, 'utf8')), process.env.CHAOS_LAYERS)),
   ...{
     linkNamespace,
     runDirectory,
     signal: new AbortController().signal,
     onEvent: () => undefined,
   },
-  environmentOf: (_, service) => clockSkew.environmentOf({ service: 'bgpd' }, service),
+  extraEnvironment: (_, service) => clockSkew.environmentOf({ service: 'bgpd' }, service),
 });
 const r1 = lab.node('r1');
-const undoContext = new UndoInEngine();
+const undoContext = new EngineUndoContext();
 undoContext.lab = lab;
-let failing = false;
+let isUndoFailing = false;
 
 for (const name of Object.keys(faultKinds).filter((kind) => faultKinds[kind].acts === 'node')) {
   const result = await checkKind(name).catch((error) => ({ failed: error.stack }));
@@ -102,10 +98,10 @@ async function checkKind(kind) {
   const params = schema.parse(CASES[kind] ?? input);
   const fault = { kind, params, target: { directions: [], ...target } };
   await waitForBgpSession();
-  const before = await readNodeState(r1, processesIn);
+  const before = await readNodeState(r1, processesInNetns);
   return {
     journaledFirst: await journaledFirst(fault, before),
-    honoursAbort: await honoursAbort(fault, before),
+    honorsAbort: await honorsAbort(fault, before),
     ...(await undone(fault, before)),
     // Finding a node by its init process does not depend on the driver, and containers are slow, so test it only once.
     ...(driver === 'netns' && {
@@ -121,24 +117,24 @@ async function journaledFirst(fault, before) {
   const undo = {
     step: ({ about }) => {
       planned.push(about);
-      return Promise.reject(new Error('the end'));
+      return Promise.reject(new Error('simulated crash'));
     },
   };
   const outcome = await start(fault, undo).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
-  return outcome === 'the end' && planned.length === 1 && changed === ''
+  return outcome === 'simulated crash' && planned.length === 1 && changed === ''
     ? 'yes'
     : `${outcome} ${changed}`;
 }
 
-async function honoursAbort(fault, before) {
+async function honorsAbort(fault, before) {
   const { journal, lines } = createRecordingJournal();
   const abort = new AbortController();
-  abort.abort(new Error('enough'));
+  abort.abort(new Error('aborted'));
   const undo = journal.scope('x', abort.signal);
   const outcome = await start(fault, undo, abort.signal).catch((error) => error.message);
   const changed = await waitForRestoredState(before);
-  return outcome === 'enough' && lines.length === 0 && changed === ''
+  return outcome === 'aborted' && lines.length === 0 && changed === ''
     ? 'yes'
     : `${outcome} ${changed}`;
 }
@@ -146,8 +142,9 @@ async function honoursAbort(fault, before) {
 async function undone(fault, before) {
   const { journal, lines } = createRecordingJournal();
   const readBack = await start(fault, journal.scope('x', new AbortController().signal));
-  const during = difference(before, await readNodeState(r1, processesIn));
-  const acts = TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'nothing is another';
+  const during = difference(before, await readNodeState(r1, processesInNetns));
+  const changesNode =
+    TRANSIENT_KINDS.includes(fault.kind) || during !== '' ? 'yes' : 'the node did not change';
   const failures = listFailures(await journal.undo('x'));
   const after = await waitForRestoredState(before);
   const steps = lines.length;
@@ -155,7 +152,7 @@ async function undone(fault, before) {
   const twice = await waitForRestoredState(before);
   return {
     readBack,
-    acts,
+    changesNode,
     undone: failures.length === 0 && after === '' ? 'yes' : `${failures.join()} ${after}`,
     idempotent:
       listFailures(again).length === 0 && lines.length === steps && twice === '' ? 'yes' : twice,
@@ -164,25 +161,26 @@ async function undone(fault, before) {
 
 /** Injects the fault in a separate process, kills that process, and replays its journal. */
 async function replayed(fault, before) {
-  const declared = ENGINE_ONLY_KINDS.includes(fault.kind);
+  const isListedAsEngineOnly = ENGINE_ONLY_KINDS.includes(fault.kind);
   if ((await collectUndoActions(fault)).some(requiresEngine))
-    return declared ? 'yes' : 'only the engine can';
-  if (declared) return 'the journal alone can, after all';
+    return isListedAsEngineOnly ? 'yes' : 'only the engine can undo it';
+  if (isListedAsEngineOnly) return 'it is listed as engine-only, but does not need the engine';
   const path = join(mkdtempSync('/run/replay-'), 'undo.ndjson');
   const services = r1.services.map(({ name, pid }) => ({ name, pid }));
-  const program = fileURLToPath(new URL('./inject-and-stay.mjs', import.meta.url));
+  const program = fileURLToPath(new URL('./inject-and-wait.mjs', import.meta.url));
   const argv = [program, dist, path, String(r1.initPid), JSON.stringify({ fault, services })];
   const child = spawn(process.execPath, argv, {
     ...{ detached: true, stdio: ['ignore', 'pipe', 'inherit'] },
   });
   const leader = readProcess(child.pid);
   const firstEvent = await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
-  const acted = stepsLeftIn(path).length > 0;
+  const wasJournaled = readRemainingSteps(path).length > 0;
   child.kill('SIGKILL');
-  await endSession(leader);
+  await endEngineSession(leader);
   const { failures } = await replayJournal(path);
   const after = await waitForRestoredState(before);
-  const ok = acted && failures.length === 0 && after === '' && stepsLeftIn(path).length === 0;
+  const ok =
+    wasJournaled && failures.length === 0 && after === '' && readRemainingSteps(path).length === 0;
   return ok ? 'yes' : `${String(firstEvent)} ${failures.join()} ${after}`;
 }
 
@@ -205,9 +203,9 @@ async function survivesFailure(fault, before) {
   const { journal, lines } = createRecordingJournal();
   await start(fault, journal.scope('x', new AbortController().signal));
   const steps = lines.filter(({ state }) => state === 'planned').length;
-  failing = true;
+  isUndoFailing = true;
   const first = listFailures(await journal.undo('x'));
-  failing = false;
+  isUndoFailing = false;
   const second = listFailures(await journal.undoAll());
   const changed = await waitForRestoredState(before);
   const ok = first.length === steps && second.length === 0 && changed === '';
@@ -227,7 +225,7 @@ function createRecordingJournal() {
   const lines = [];
   const file = { write: (entry) => lines.push(entry), close: () => undefined };
   const execute = (action) =>
-    failing ? Promise.reject(new Error('not yet')) : undoContext.execute(action);
+    isUndoFailing ? Promise.reject(new Error('simulated failure')) : undoContext.execute(action);
   const journal = new UndoJournal(file, execute);
   return { journal, lines };
 }
@@ -238,7 +236,7 @@ function createRecordingJournal() {
  */
 async function waitForRestoredState(before) {
   for (let tries = 1; ; tries++) {
-    const found = difference(before, await readNodeState(r1, processesIn));
+    const found = difference(before, await readNodeState(r1, processesInNetns));
     if (found === '' || tries === 200) return found;
     await sleep(100);
   }

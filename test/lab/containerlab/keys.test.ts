@@ -11,7 +11,7 @@ interface KeyCheck {
   readonly node: string;
   readonly argv: readonly string[];
   /** The expected output, as a regular expression. */
-  readonly says: string;
+  readonly stdoutPattern: string;
 }
 
 interface KeyNotice {
@@ -22,10 +22,10 @@ interface KeyNotice {
 
 const LAB = 'test/lab/containerlab/labs/keys.clab.yml';
 
-const sh = (node: string, script: string, says: string): KeyCheck => ({
+const sh = (node: string, script: string, stdoutPattern: string): KeyCheck => ({
   node,
   argv: ['sh', '-c', script],
-  says,
+  stdoutPattern,
 });
 
 /** For each key that both drivers support, a command that shows its effect in a node. */
@@ -93,7 +93,7 @@ describe('node keys', function () {
 
   it('has a check for every supported key', () => {
     const supported = Object.entries(nodeKeys)
-      .filter(([, key]) => LAB_FILE_DRIVERS.some((driver) => 'does' in key[driver]))
+      .filter(([, key]) => LAB_FILE_DRIVERS.some((driver) => 'behavior' in key[driver]))
       .map(([name]) => name);
     const covered = [...Object.keys(CHECKS), ...Object.keys(CONTAINER_CHECKS), ...UNCHECKED_KEYS];
     assert.deepEqual(covered.sort(), supported.sort());
@@ -110,18 +110,22 @@ describe('node keys', function () {
 
       before(async function () {
         if (findTestGuestDocker() === undefined) this.skip();
-        const checks = keyChecks.map(([, { node, argv, says }]) => ({ node, argv, says }));
+        const checks = keyChecks.map(([, { node, argv, stdoutPattern }]) => ({
+          node,
+          argv,
+          stdoutPattern,
+        }));
         const files = { 'checks.json': JSON.stringify(checks) };
         const lines = await runLabInGuest({ program: 'check-lab.mjs', lab: LAB, driver, files });
         results = lines.slice(0, -1) as typeof results;
         ({ notices } = lines.at(-1) as { notices: readonly KeyNotice[] });
       });
 
-      for (const [index, [key, { says }]] of keyChecks.entries()) {
+      for (const [index, [key, { stdoutPattern }]] of keyChecks.entries()) {
         it(key, () => {
           assert.match(
             results[index]?.stdout ?? '',
-            new RegExp(says),
+            new RegExp(stdoutPattern),
             JSON.stringify(results[index]),
           );
         });

@@ -14,11 +14,11 @@ interface InterfaceSnapshot {
 }
 
 interface NodeSnapshot {
-  readonly what: string;
+  readonly step: string;
   readonly links: readonly InterfaceSnapshot[];
-  readonly neighbour: readonly InterfaceSnapshot[];
+  readonly neighborLinks: readonly InterfaceSnapshot[];
   readonly events: readonly { readonly type: string; readonly end?: unknown }[];
-  readonly left: readonly string[];
+  readonly leftovers: readonly string[];
   readonly bound: string;
   readonly isOn: boolean;
   readonly answered: boolean;
@@ -34,14 +34,14 @@ const DIED = { code: null, signal: 'SIGKILL', outOfMemory: false };
 
 /** Returns the state that the lab file determines. The dummy's address is omitted, because the kernel chooses it. */
 function comparableState({ links, ...snapshot }: NodeSnapshot): unknown {
-  const { events: _events, what: _what, left: _left, bound: _bound, ...rest } = snapshot;
+  const { events: _events, step: _step, leftovers: _leftovers, bound: _bound, ...rest } = snapshot;
   const known = links.map((link) => (link.ifname === 'spare' ? { ...link, address: '' } : link));
   return { ...rest, links: known };
 }
 
-function neighborCarrier({ neighbour }: NodeSnapshot): readonly string[] {
+function neighborCarrier({ neighborLinks }: NodeSnapshot): readonly string[] {
   return (
-    neighbour
+    neighborLinks
       // The other interfaces have no peer.
       .filter(({ ifname }) => ['eth1', 'eth2'].includes(ifname))
       .map(({ operstate, addresses }) => `${operstate} ${addresses.join()}`)
@@ -64,11 +64,11 @@ describe('node lifecycle', function () {
     }
   });
 
-  const findSnapshots = (driver: string, what: string): readonly NodeSnapshot[] =>
-    (snapshots.get(driver) ?? []).filter((snapshot) => snapshot.what === what);
-  const getSnapshot = (driver: string, what: string): NodeSnapshot => {
-    const [snapshot, ...more] = findSnapshots(driver, what);
-    assert.ok(snapshot !== undefined && more.length === 0, `${driver}: ${what}`);
+  const findSnapshots = (driver: string, step: string): readonly NodeSnapshot[] =>
+    (snapshots.get(driver) ?? []).filter((snapshot) => snapshot.step === step);
+  const getSnapshot = (driver: string, step: string): NodeSnapshot => {
+    const [snapshot, ...more] = findSnapshots(driver, step);
+    assert.ok(snapshot !== undefined && more.length === 0, `${driver}: ${step}`);
     return snapshot;
   };
 
@@ -86,7 +86,7 @@ describe('node lifecycle', function () {
         const [start, on] = [getSnapshot(driver, 'start'), getSnapshot(driver, 'on')];
         assert.deepEqual(comparableState(on), comparableState(start));
         assert.deepEqual(neighborCarrier(on), CARRIER);
-        assert.deepEqual(on.left, []);
+        assert.deepEqual(on.leftovers, []);
         assert.equal(on.bound, 'as the lab has it\n');
         assert.deepEqual(on.events, [{ type: 'node-up', node: 'a' }, STARTED]);
       });
@@ -100,14 +100,14 @@ describe('node lifecycle', function () {
   }
 
   it('behaves the same under both drivers', () => {
-    for (const what of ['start', 'on']) {
+    for (const step of ['start', 'on']) {
       assert.deepEqual(
-        comparableState(getSnapshot('containerlab', what)),
-        comparableState(getSnapshot('netns', what)),
+        comparableState(getSnapshot('containerlab', step)),
+        comparableState(getSnapshot('netns', step)),
       );
     }
-    for (const what of ['off', 'died']) {
-      assert.deepEqual(getSnapshot('containerlab', what), getSnapshot('netns', what));
+    for (const step of ['off', 'died']) {
+      assert.deepEqual(getSnapshot('containerlab', step), getSnapshot('netns', step));
     }
   });
 
@@ -121,7 +121,7 @@ describe('node lifecycle', function () {
     for (const snapshot of back) {
       assert.deepEqual(comparableState(snapshot), comparableState(start));
       // /run is always in memory.
-      assert.deepEqual(snapshot.left, ['left']);
+      assert.deepEqual(snapshot.leftovers, ['left']);
       assert.equal(snapshot.bound, 'x\n');
       assert.deepEqual(snapshot.events.at(-1), STARTED);
       assert.ok(snapshot.events.some(({ type }) => type === 'node-up'));

@@ -11,7 +11,7 @@ interface LinkCheck {
   readonly node: string;
   readonly argv: readonly string[];
   readonly code: number;
-  readonly says?: string;
+  readonly stdoutPattern?: string;
 }
 
 const ping = (node: string, to: string, code = 0): LinkCheck => ({
@@ -19,7 +19,7 @@ const ping = (node: string, to: string, code = 0): LinkCheck => ({
   argv: ['ping', '-c1', '-W1', to],
 });
 const isUp = (name: string): LinkCheck => ({
-  ...{ node: 'alone', code: 0, says: '<[^>]*UP' },
+  ...{ node: 'alone', code: 0, stdoutPattern: '<[^>]*UP' },
   argv: ['ip', '-o', 'link', 'show', 'dev', name],
 });
 
@@ -78,10 +78,12 @@ describe('links that do not end at another node', function () {
         results = lines.slice(0, -1) as typeof results;
       });
 
-      for (const [index, [what, { code, says = '' }]] of Object.entries(CHECKS).entries()) {
-        it(what, () => {
+      for (const [index, [label, { code, stdoutPattern = '' }]] of Object.entries(
+        CHECKS,
+      ).entries()) {
+        it(label, () => {
           assert.equal(results[index]?.code, code, JSON.stringify(results[index]));
-          assert.match(results[index].stdout, new RegExp(says));
+          assert.match(results[index].stdout, new RegExp(stdoutPattern));
         });
       }
     });

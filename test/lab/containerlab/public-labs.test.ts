@@ -13,7 +13,7 @@ interface PublicLabCheck {
   /** Default: 0. */
   readonly code?: number;
   /** The expected standard output, as a regular expression. */
-  readonly says?: string;
+  readonly stdoutPattern?: string;
 }
 
 const ping = (node: string, to: string, ...more: readonly string[]): PublicLabCheck => ({
@@ -31,7 +31,7 @@ const CASES: Readonly<
       {
         node: 'r1',
         argv: ['vtysh', '-c', 'show ip ospf neighbor'],
-        says: '10.255.0.2[^]*10.255.0.3',
+        stdoutPattern: '10.255.0.2[^]*10.255.0.3',
       },
     ],
   },
@@ -44,14 +44,22 @@ const CASES: Readonly<
   'stretched-lan': {
     checks: [
       ping('host-a', '192.168.100.20'),
-      { node: 'host-a', argv: ['ip', 'neighbor', 'show', '192.168.100.20'], says: 'lladdr' },
+      {
+        node: 'host-a',
+        argv: ['ip', 'neighbor', 'show', '192.168.100.20'],
+        stdoutPattern: 'lladdr',
+      },
     ],
   },
   'flat-switch': {
     checks: [
       ping('attacker', '10.66.0.11'),
       ping('attacker', '10.66.0.13'),
-      { node: 'attacker', argv: ['sh', '-c', 'echo $SEGMENT $TOOLS'], says: '^lab yes\n$' },
+      {
+        node: 'attacker',
+        argv: ['sh', '-c', 'echo $SEGMENT $TOOLS'],
+        stdoutPattern: '^lab yes\n$',
+      },
     ],
   },
   'edge-firewall': {
@@ -60,10 +68,10 @@ const CASES: Readonly<
       {
         node: '1',
         argv: ['curl', '-s', '-m', '3', 'http://10.20.0.10:8080/greeting'],
-        says: "^IT'S UP\n$",
+        stdoutPattern: "^IT'S UP\n$",
       },
       { node: '2', argv: ['curl', '-s', '-m', '3', 'http://10.20.0.10:8080/greeting'], code: 7 },
-      { node: 'fw', argv: ['cat', '/srv/state'], says: '^tables=1\n$' },
+      { node: 'fw', argv: ['cat', '/srv/state'], stdoutPattern: '^tables=1\n$' },
     ],
   },
 };
@@ -89,9 +97,9 @@ describe('public labs as containers', function () {
       assert.deepEqual(lines.at(-1), { notices: [] });
       const results = lines.slice(0, -1) as { readonly code: number; readonly stdout: string }[];
       assert.equal(results.length, checks.length);
-      for (const [n, { code = 0, says = '' }] of checks.entries()) {
+      for (const [n, { code = 0, stdoutPattern = '' }] of checks.entries()) {
         assert.equal(results[n]?.code, code, JSON.stringify(results[n]));
-        assert.match(results[n].stdout, new RegExp(says));
+        assert.match(results[n].stdout, new RegExp(stdoutPattern));
       }
     });
   }

@@ -7,7 +7,7 @@ interface InspectedNode {
   readonly services: readonly string[];
 }
 interface InspectedLab {
-  readonly seen: Readonly<Record<string, InspectedNode>>;
+  readonly nodes: Readonly<Record<string, InspectedNode>>;
   readonly notices: readonly unknown[];
 }
 
@@ -22,7 +22,7 @@ describe('the netns and containerlab drivers', function () {
   });
 
   async function inspectWith(driver: string): Promise<InspectedLab> {
-    const lines = await runLabInGuest({ program: 'look-at-nodes.mjs', lab: LAB, driver });
+    const lines = await runLabInGuest({ program: 'inspect-nodes.mjs', lab: LAB, driver });
     assert.equal(lines.length, 1);
     return lines[0] as InspectedLab;
   }
@@ -30,11 +30,11 @@ describe('the netns and containerlab drivers', function () {
   it('start the same daemons with the same configuration', async () => {
     const containers = await inspectWith('containerlab');
     assert.deepEqual(containers.notices, []);
-    const firewall = containers.seen['fw-a'];
+    const firewall = containers.nodes['fw-a'];
     assert.deepEqual(firewall?.services, ['zebra', 'ospfd', 'conntrackd', 'keepalived']);
     const names = firewall.processes.map((argv) => argv.split(' ')[0]);
     assert.ok(names.includes('/usr/sbin/keepalived') && names.includes('/usr/lib/frr/ospfd'));
     const namespaces = await inspectWith('netns');
-    assert.deepEqual(containers.seen, namespaces.seen);
+    assert.deepEqual(containers.nodes, namespaces.nodes);
   });
 });

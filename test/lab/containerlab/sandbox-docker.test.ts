@@ -16,7 +16,7 @@ const dist = fileURLToPath(new URL('../../../dist', import.meta.url));
 interface SandboxDockerResult {
   readonly images: readonly string[];
   readonly privileged: boolean;
-  readonly said: string;
+  readonly owner: string;
   readonly code: number;
   readonly died: boolean;
 }
@@ -50,7 +50,7 @@ describe('a private Docker on the host kernel', function () {
       const result = JSON.parse(lines[0] ?? '') as SandboxDockerResult;
       assert.ok(result.images.includes('chaos/firewall:latest'), result.images.join(', '));
       assert.ok(result.privileged);
-      assert.equal(result.said, 'frr\n');
+      assert.equal(result.owner, 'frr\n');
       assert.equal(result.code, 7);
       assert.ok(result.died);
       await removeCgroup(controlGroup);

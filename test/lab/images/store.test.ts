@@ -209,8 +209,8 @@ describe('image store', () => {
         writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),
     ],
   ];
-  for (const [what, message, corrupt] of invalidArchives) {
-    it(`rejects ${what}`, () => {
+  for (const [label, message, corrupt] of invalidArchives) {
+    it(`rejects ${label}`, () => {
       const digest = writeLayer(join(work.path(), 'layer'), 'tool');
       execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);
       corrupt(digest);

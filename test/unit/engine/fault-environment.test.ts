@@ -19,8 +19,8 @@ function createEnvironment(): ReturnType<typeof getFaultEnvironment> {
 
 describe('getFaultEnvironment', () => {
   it('sets the clock-skew environment in every node that a live target may select', () => {
-    const { environmentOf } = createEnvironment();
-    assert.notDeepEqual(environmentOf('r3', 'bgpd'), {});
-    assert.deepEqual([environmentOf('r3', 'zebra'), environmentOf('r1', 'bgpd')], [{}, {}]);
+    const { extraEnvironment } = createEnvironment();
+    assert.notDeepEqual(extraEnvironment('r3', 'bgpd'), {});
+    assert.deepEqual([extraEnvironment('r3', 'zebra'), extraEnvironment('r1', 'bgpd')], [{}, {}]);
   });
 });

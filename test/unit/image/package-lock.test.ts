@@ -23,22 +23,22 @@ describe('package lock', () => {
   });
 
   it('rejects a different file with the locked version', () => {
-    const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(
-      [{ file, sha256: 'bb' }],
-      lock,
-    );
-    assert.deepEqual(others, []);
-    assert.deepEqual(wrong, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
+    const { otherVersions, checksumMismatches } = compareWithLock([{ file, sha256: 'bb' }], lock);
+    assert.deepEqual(otherVersions, []);
+    assert.deepEqual(checksumMismatches, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
   });
 
   it('reports different versions and unlocked packages', () => {
     const files = ['keepalived_1%3a2.2.8-1_amd64.deb', 'constructor_1_all.deb'];
-    const { otherVersions: others, checksumMismatches: wrong } = compareWithLock(
+    const { otherVersions, checksumMismatches } = compareWithLock(
       files.map((name) => ({ file: name, sha256: 'aa' })),
       lock,
     );
-    assert.deepEqual(others, ['keepalived 1:2.2.8-1 instead of 1:2.2.7-1+b2', 'constructor 1']);
-    assert.deepEqual(wrong, []);
+    assert.deepEqual(otherVersions, [
+      'keepalived 1:2.2.8-1 instead of 1:2.2.7-1+b2',
+      'constructor 1',
+    ]);
+    assert.deepEqual(checksumMismatches, []);
   });
 
   it('pins its versions for apt', () => {

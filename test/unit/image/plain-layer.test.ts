@@ -116,8 +116,8 @@ describe(`${ATTRIBUTES_FILE}`, () => {
     'what nobody knows': { a: { ...valid, wish: 1 } },
     'nothing for a file': { a: null },
   };
-  for (const [what, value] of Object.entries(invalid)) {
-    it(`rejects ${what}`, () => {
+  for (const [label, value] of Object.entries(invalid)) {
+    it(`rejects ${label}`, () => {
       assert.throws(() => parseAttributes(JSON.stringify(value)), /invalid entry/);
     });
   }

@@ -11,10 +11,10 @@ const MAX_TRIES = 60;
 
 const [, , runDirectory, driver] = process.argv;
 const read = (name) => JSON.parse(readFileSync(`${runDirectory}/${name}`, 'utf8'));
-const room = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
+const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const notices = [];
 const lab = await drivers[driver].start(read('topology.json'), {
-  ...{ linkNamespace: room, runDirectory, signal: new AbortController().signal },
+  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
   ...locateImageLayers(
     JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
     process.env.CHAOS_LAYERS,
@@ -23,16 +23,16 @@ const lab = await drivers[driver].start(read('topology.json'), {
     if (event.type === 'notice') notices.push(event);
   },
 });
-for (const { node, argv, code = 0, says = '' } of read('checks.json')) {
+for (const { node, argv, code = 0, stdoutPattern = '' } of read('checks.json')) {
   let result;
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     result = await lab.node(node).exec(argv);
-    if (result.code === code && new RegExp(says).test(result.stdout)) break;
+    if (result.code === code && new RegExp(stdoutPattern).test(result.stdout)) break;
     await sleep(1000);
   }
   console.log(JSON.stringify({ node, ...result }));
 }
 console.log(JSON.stringify({ notices }));
 await lab.stop();
-await room.close();
+await linkNamespace.close();
 process.exit(0);

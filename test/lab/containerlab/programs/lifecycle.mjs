@@ -13,10 +13,10 @@ import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
 
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));
-const room = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: true });
+const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: true });
 let events = [];
 const lab = await drivers[driver].start(topology, {
-  ...{ linkNamespace: room, runDirectory, signal: new AbortController().signal },
+  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
   ...locateImageLayers(
     JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
     process.env.CHAOS_LAYERS,
@@ -25,8 +25,8 @@ const lab = await drivers[driver].start(topology, {
 });
 const [a, b] = ['a', 'b'].map((name) => lab.node(name));
 
-const printSnapshot = (what, facts) => console.log(JSON.stringify({ what, ...facts }));
-const stdoutOf = async (node, ...argv) => (await node.exec(argv)).stdout;
+const printSnapshot = (step, state) => console.log(JSON.stringify({ step, ...state }));
+const readStdout = async (node, ...argv) => (await node.exec(argv)).stdout;
 /** Node events are sorted before service events, because they arrive through different channels. */
 const takeEvents = () => {
   const all = events.splice(0).filter(({ type }) => type !== 'notice');
@@ -37,8 +37,8 @@ const takeEvents = () => {
 };
 
 /** Returns the state of a node's interfaces, as the node sees it. */
-async function links(node) {
-  const all = JSON.parse(await stdoutOf(node, 'ip', '-details', '-json', 'address', 'show'));
+async function readLinks(node) {
+  const all = JSON.parse(await readStdout(node, 'ip', '-details', '-json', 'address', 'show'));
   return all
     .map(({ ifname, mtu, address, operstate, gso_max_segs, addr_info }) => ({
       ...{ ifname, mtu, address, operstate },
@@ -48,15 +48,17 @@ async function links(node) {
     .sort((x, y) => (x.ifname < y.ifname ? -1 : 1));
 }
 
-async function state() {
+async function readState() {
   const sysctl = (key) => a.inNet(() => readFileSync(`/proc/sys/net/ipv4/${key}`, 'utf8').trim());
   return {
-    links: await links(a),
-    neighbour: await links(b),
+    links: await readLinks(a),
+    neighborLinks: await readLinks(b),
     sysctls: [sysctl('conf/eth1/forwarding'), sysctl('tcp_fin_timeout')],
-    bound: await stdoutOf(a, 'cat', '/etc/pair.txt'),
-    left: (await stdoutOf(a, 'ls', '/run', '/etc')).split('\n').filter((name) => name === 'left'),
-    routes: (await stdoutOf(a, 'ip', 'route', 'show')).trim().split('\n'),
+    bound: await readStdout(a, 'cat', '/etc/pair.txt'),
+    leftovers: (await readStdout(a, 'ls', '/run', '/etc'))
+      .split('\n')
+      .filter((name) => name === 'left'),
+    routes: (await readStdout(a, 'ip', 'route', 'show')).trim().split('\n'),
     ping: (await a.exec(['ping', '-c1', '-W2', '10.0.0.2'])).code,
   };
 }
@@ -67,13 +69,15 @@ async function leaveTraces() {
   await a.exec(['ip', 'address', 'add', '10.9.9.9/32', 'dev', 'eth1']);
 }
 
-async function until(condition) {
+async function waitUntil(condition) {
   for (let tries = 0; tries < 2000 && !condition(); tries++) await sleep(10);
 }
 
-const down = () =>
-  until(() =>
-    ['node-down', 'service-exited'].every((what) => events.some(({ type }) => type === what)),
+const waitUntilDown = () =>
+  waitUntil(() =>
+    ['node-down', 'service-exited'].every((expected) =>
+      events.some(({ type }) => type === expected),
+    ),
   );
 
 /** A single probe from a to b runs throughout. It must follow a into each new network namespace. */
@@ -83,69 +87,76 @@ const probe = await startIcmp(
   icmp.schema.parse({ from: 'a', to: 'b', rate: '20/s', timeout: '200ms' }),
   { lossBelow: 0.5, windowNs: 0 },
   {
-    ...{ id: 'p', lab, linkNamespace: room, signal: abort.signal },
+    ...{ id: 'p', lab, linkNamespace, signal: abort.signal },
     set: (path, value) => values.set(path, value),
     emit: () => undefined,
     every: (periodNs, body) => setInterval(body, periodNs / 1e6).unref(),
   },
 );
-room.onReport((reports) => reports.forEach((report) => probe.onReport(report)));
-const answered = async (value) => {
-  await until(() => values.get('p.answered') === value);
+linkNamespace.onReport((reports) => reports.forEach((report) => probe.onReport(report)));
+const waitForAnswered = async (value) => {
+  await waitUntil(() => values.get('p.answered') === value);
   return values.get('p.answered');
 };
 
 printSnapshot('start', {
-  ...(await state()),
-  answered: await answered(true),
+  ...(await readState()),
+  answered: await waitForAnswered(true),
   events: takeEvents(),
 });
 
 await leaveTraces();
 await a.power.turnOff();
-await down();
+await waitUntilDown();
 printSnapshot('off', {
-  neighbour: await links(b),
+  neighborLinks: await readLinks(b),
   isOn: a.power.isOn,
-  answered: await answered(false),
+  answered: await waitForAnswered(false),
   events: takeEvents(),
 });
 await a.power.turnOn();
-printSnapshot('on', { ...(await state()), answered: await answered(true), events: takeEvents() });
+printSnapshot('on', {
+  ...(await readState()),
+  answered: await waitForAnswered(true),
+  events: takeEvents(),
+});
 
 /** Kill the init process from outside the driver. */
 await leaveTraces();
 process.kill(a.initPid, 'SIGKILL');
-await down();
+await waitUntilDown();
 printSnapshot('died', {
-  neighbour: await links(b),
-  answered: await answered(false),
+  neighborLinks: await readLinks(b),
+  answered: await waitForAnswered(false),
   events: takeEvents(),
 });
 
 if (driver === 'containerlab') {
   const docker = await createDockerClient(a.container.docker);
   const container = docker.getContainer(a.container.id);
-  const back = async () => {
-    await until(() => events.some(({ type }) => type === 'node-up'));
-    const isAnswered = await answered(true);
-    return { ...(await state()), answered: isAnswered, events: takeEvents() };
+  const waitUntilBack = async () => {
+    await waitUntil(() => events.some(({ type }) => type === 'node-up'));
+    const isAnswered = await waitForAnswered(true);
+    return { ...(await readState()), answered: isAnswered, events: takeEvents() };
   };
   await container.start();
-  printSnapshot('docker start', await back());
+  printSnapshot('docker start', await waitUntilBack());
   await container.restart({ t: 1 });
-  printSnapshot('docker restart', await back());
+  printSnapshot('docker restart', await waitUntilBack());
   await container.stop({ t: 1 });
-  await down();
+  await waitUntilDown();
   printSnapshot('docker stop', {
-    neighbour: await links(b),
+    neighborLinks: await readLinks(b),
     isOn: a.power.isOn,
     events: takeEvents(),
   });
   await container.start();
-  printSnapshot('docker start', await back());
+  printSnapshot('docker start', await waitUntilBack());
   await container.pause();
-  printSnapshot('docker pause', { neighbour: await links(b), answered: await answered(true) });
+  printSnapshot('docker pause', {
+    neighborLinks: await readLinks(b),
+    answered: await waitForAnswered(true),
+  });
   await container.unpause();
   await a.exec(['sh', '-c', 'echo heard >/proc/1/fd/1']);
   const oomEvents = await docker.getEvents({ filters: { event: ['oom'] } });
@@ -155,12 +166,12 @@ if (driver === 'containerlab') {
   await reported;
   oomEvents.destroy();
   process.kill(a.initPid, 'SIGKILL');
-  await down();
+  await waitUntilDown();
   const log = readFileSync(`${runDirectory}/logs/a/container.log`, 'utf8');
   printSnapshot('out of memory', { code: allocation.code, log, events: takeEvents() });
 }
 await probe.stop();
 abort.abort();
 await lab.stop();
-await room.close();
+await linkNamespace.close();
 process.exit(0);

@@ -5,13 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const [, , runDirectory, dist] = process.argv;
 const load = (path) => import(`${dist}/lab/containerlab/${path}.js`);
-const { readDockerLocation: readDockerPlace } = await load('docker-location');
+const { readDockerLocation } = await load('docker-location');
 const { openDocker } = await load('open-docker');
 const { ContainerEvents } = await load('container-events');
 const { execInContainer } = await load('container-exec');
 
 const context = { runDirectory, signal: new AbortController().signal };
-const { docker, stop } = await openDocker(readDockerPlace(runDirectory), context);
+const { docker, stop } = await openDocker(readDockerLocation(runDirectory), context);
 const images = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
 const events = await ContainerEvents.watch(docker, 'alone');
 const container = await docker.createContainer({
@@ -29,7 +29,7 @@ await container.kill();
 for (let tries = 0; !died && tries < 200; tries++) await sleep(50);
 events.close();
 const privileged = HostConfig.Privileged && State.Running && State.Pid > 0;
-console.log(JSON.stringify({ images, privileged, said: user.stdout, code: failed.code, died }));
+console.log(JSON.stringify({ images, privileged, owner: user.stdout, code: failed.code, died }));
 await container.remove();
 await stop();
 process.exit(0);

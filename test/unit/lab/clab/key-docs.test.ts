@@ -23,9 +23,9 @@ describe('lab key reference', () => {
   for (const [key, use] of Object.entries(nodeKeys)) {
     for (const driver of LAB_FILE_DRIVERS) {
       const support = use[driver];
-      if (!('lost' in support)) continue;
+      if (!('ignoredNote' in support)) continue;
       it(`${key}: explains why ${driver} ignores it and gives a remedy`, () => {
-        assert.match(support.lost, /^[^.]{10,}; [^.]{8,}[^.]$/);
+        assert.match(support.ignoredNote, /^[^.]{10,}; [^.]{8,}[^.]$/);
       });
     }
   }

@@ -41,7 +41,7 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
   switch (shape) {
     case 'text':
       return anyString;
-    case 'whole':
+    case 'integer':
       return number;
     case 'unsigned':
       return fc.nat(255);

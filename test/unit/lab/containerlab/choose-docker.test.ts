@@ -31,21 +31,21 @@ describe('chooseDocker', () => {
     [{ docker: 'own', kernel: 'embedded' }, {}, 'guest'],
     [{ docker: 'host', kernel: 'host', clock: 'real' }, {}, 'host'],
   ];
-  for (const [asked, offers, place] of choices) {
-    it(`chooses ${place} for ${JSON.stringify(asked)} with unavailable [${Object.keys(offers).join(', ')}]`, () => {
-      const choice = chooseDocker({ ...auto, ...asked }, { ...all, ...offers });
-      assert.equal(choice.place, place);
+  for (const [request, availabilities, location] of choices) {
+    it(`chooses ${location} for ${JSON.stringify(request)} with unavailable [${Object.keys(availabilities).join(', ')}]`, () => {
+      const choice = chooseDocker({ ...auto, ...request }, { ...all, ...availabilities });
+      assert.equal(choice.place, location);
     });
   }
 
   it('explains the choice and why the preferred ones were skipped', () => {
-    const offers = {
+    const availabilities = {
       ...all,
       host: unavailable('no daemon answers'),
       own: unavailable('no /proc/modules'),
     };
     assert.equal(
-      chooseDocker(auto, offers).why,
+      chooseDocker(auto, availabilities).why,
       'a private Docker in the embedded kernel (answers); ' +
         "cannot use the host's Docker: no daemon answers; " +
         'cannot use a private Docker in a sandbox on the host kernel: no /proc/modules',
@@ -53,11 +53,11 @@ describe('chooseDocker', () => {
   });
 
   it('rejects an explicit choice that is unavailable, with a fix', () => {
-    const offers = {
+    const availabilities = {
       ...all,
       own: unavailable('dockerd is not installed', 'apt-get', 'install', '-y', 'docker.io'),
     };
-    assert.throws(() => chooseDocker({ ...auto, docker: 'own', kernel: 'host' }, offers), {
+    assert.throws(() => chooseDocker({ ...auto, docker: 'own', kernel: 'host' }, availabilities), {
       code: 'cannot-run-here',
       message: /sandbox on the host kernel: dockerd is not installed$/,
       hint: 'apt-get install -y docker.io\n  or: --kernel embedded\n  or: --driver netns',

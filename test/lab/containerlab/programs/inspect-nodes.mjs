@@ -10,9 +10,9 @@ import { startLinkNamespace } from '/chaos/dist/wire/namespace/client.js';
 const [, , runDirectory, driver] = process.argv;
 const topology = JSON.parse(readFileSync(`${runDirectory}/topology.json`, 'utf8'));
 const events = [];
-const room = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
+const linkNamespace = await startLinkNamespace(process.hrtime.bigint(), { sendAhead: false });
 const lab = await drivers[driver].start(topology, {
-  ...{ linkNamespace: room, runDirectory, signal: new AbortController().signal },
+  ...{ linkNamespace, runDirectory, signal: new AbortController().signal },
   ...locateImageLayers(
     JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')),
     process.env.CHAOS_LAYERS,
@@ -30,7 +30,7 @@ function listConfigFiles({ topology, services }) {
 
 async function inspectNode(name) {
   const node = lab.node(name);
-  const stdoutOf = async (...argv) => (await node.exec(argv)).stdout;
+  const readStdout = async (...argv) => (await node.exec(argv)).stdout;
   const root = `/proc/${node.initPid}/root`;
   const isRouter = node.services.some((service) => service.name === 'zebra');
   return {
@@ -40,10 +40,12 @@ async function inspectNode(name) {
       .sort(),
     services: node.services.map((service) => service.name),
     files: Object.fromEntries(listConfigFiles(node).map((path) => [path, read(root + path)])),
-    running: isRouter ? await stdoutOf('vtysh', '-c', 'show running-config') : '',
-    rules: await stdoutOf('nft', 'list', 'ruleset'),
-    links: JSON.parse(await stdoutOf('ip', '-details', '-json', 'link', 'show')).map(linkFacts),
-    routes: await stdoutOf('ip', 'route', 'show', 'proto', 'boot'),
+    running: isRouter ? await readStdout('vtysh', '-c', 'show running-config') : '',
+    rules: await readStdout('nft', 'list', 'ruleset'),
+    links: JSON.parse(await readStdout('ip', '-details', '-json', 'link', 'show')).map(
+      describeLink,
+    ),
+    routes: await readStdout('ip', 'route', 'show', 'proto', 'boot'),
     sysctls: node.inNet(() =>
       Object.fromEntries(
         Object.keys(sysctlBaseline).map((key) => [
@@ -64,7 +66,7 @@ function read(path) {
 }
 
 /** Returns the properties that the lab file and the image determine. Indexes depend on the driver. */
-function linkFacts({ ifname, mtu, address, gso_max_segs, linkinfo }) {
+function describeLink({ ifname, mtu, address, gso_max_segs, linkinfo }) {
   const bridge = linkinfo?.info_data;
   const port = linkinfo?.info_slave_data;
   return {
@@ -79,9 +81,9 @@ function linkFacts({ ifname, mtu, address, gso_max_segs, linkinfo }) {
   };
 }
 
-const seen = {};
-for (const { name } of topology.nodes) seen[name] = await inspectNode(name);
-console.log(JSON.stringify({ seen, notices: events.filter(({ type }) => type === 'notice') }));
+const nodes = {};
+for (const { name } of topology.nodes) nodes[name] = await inspectNode(name);
+console.log(JSON.stringify({ nodes, notices: events.filter(({ type }) => type === 'notice') }));
 await lab.stop();
-await room.close();
+await linkNamespace.close();
 process.exit(0);

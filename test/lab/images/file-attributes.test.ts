@@ -11,7 +11,7 @@ import { useTempDirectory } from '../../scratch.ts';
 const AS_USER = 'setpriv --reuid 65534 --regid 65534 --clear-groups';
 
 const LAB = `
-name: as-in-image
+name: file-attributes
 topology:
   nodes:
     a:
@@ -40,7 +40,7 @@ topology:
 `;
 
 const SCENARIO = `
-name: as-in-image
+name: file-attributes
 lab: lab.clab.yml
 timeline:
   - { id: cut, at: 1s, for: 1s, black-hole: { link: a~b } }
@@ -58,11 +58,11 @@ describe('file attributes in a node', function () {
 
   it('restores any mode and owner from a plain layer', function () {
     if (process.getuid?.() !== 0) this.skip();
-    const program = fileURLToPath(new URL('./programs/as-in-image.ts', import.meta.url));
+    const program = fileURLToPath(new URL('./programs/file-attributes.ts', import.meta.url));
     const argv = ['--mount', '--propagation', 'private', process.execPath, '--import=tsx', program];
     const { status, stdout, stderr } = spawnSync('unshare', argv, { encoding: 'utf8' });
     assert.equal(status, 0, stderr);
-    assert.equal(stdout, 'layer below: as in the image\ncopy: as in the image\n');
+    assert.equal(stdout, 'metacopy: ok\ncopy: ok\n');
   });
 
   for (const kernel of ['host', 'embedded'] as const) {

@@ -17,14 +17,14 @@ import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
  * reassembled in an overlay. The digest covers each path with its type, mode, owner, capability and contents.
  */
 const OVERLAY_OPTIONS: Readonly<Record<AttributeLayerMode, string>> = {
-  'layer below': 'metacopy=on',
+  metacopy: 'metacopy=on',
   copy: 'userxattr',
 };
 const MOUNT_POINT = '/mnt';
 
 let counter = 0;
 libc.mount('test', MOUNT_POINT, 'tmpfs', 0, null);
-for (const [contents, option] of Object.entries(OVERLAY_OPTIONS)) {
+for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
   const tree = arbitraryFileTree(['directory', 'file', 'link', 'same file', 'pipe']);
   fc.assert(
     fc.property(tree, (files) => {
@@ -37,7 +37,7 @@ for (const [contents, option] of Object.entries(OVERLAY_OPTIONS)) {
       writeFileTree(layer!, files);
       const digest = layerDigest(layer!);
       makePlain(layer!, true);
-      assert(makeAttributeLayer(layer!, attributes!, contents as AttributeLayerMode));
+      assert(makeAttributeLayer(layer!, attributes!, layerMode as AttributeLayerMode));
       const lower = formatLowerdirOption([attributes!, layer!]);
       const data = [lower, `upperdir=${directory}/upper`, `workdir=${directory}/work`, option].join(
         ',',
@@ -51,5 +51,5 @@ for (const [contents, option] of Object.entries(OVERLAY_OPTIONS)) {
     }),
     { numRuns: 60, seed: 1 },
   );
-  console.log(`${contents}: as in the image`);
+  console.log(`${layerMode}: ok`);
 }
