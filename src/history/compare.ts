@@ -5,12 +5,10 @@ import type { ComparedRuns, ComparedScenario, RunComparison, ScenarioName } from
 import { variantKey } from './latest-results.ts';
 import { findMissingEvidence, withoutRedefined } from './missing-evidence.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
-import { isConclusive, type RunEntry } from './run-entry.ts';
+import { type RunEntries, isConclusive, type RunEntry } from './run-entry.ts';
 import { testSignificance } from './significance.ts';
 import { findUnrepeatableRuns } from './unrepeatable.ts';
 import { diffRunInputs } from './input-changes.ts';
-
-type Runs = readonly RunEntry[];
 
 export interface CompareOptions {
   /** A fraction, such as 0.1. */
@@ -19,8 +17,8 @@ export interface CompareOptions {
 
 /** Compares two sets of runs, scenario by scenario. Both are ordered oldest first. */
 export function compareRuns(
-  before: Runs,
-  after: Runs,
+  before: RunEntries,
+  after: RunEntries,
   { tolerance }: CompareOptions,
 ): RunComparison {
   const renamed = createCheckRenamer([...before, ...after]);
@@ -49,7 +47,7 @@ export function compareRuns(
 }
 
 /** Groups runs by `variantKey`. An inconclusive attempt is left out if the same command retried it. */
-export function runsByScenario(runs: Runs): ReadonlyMap<string, Runs> {
+export function runsByScenario(runs: RunEntries): ReadonlyMap<string, RunEntries> {
   const attemptKey = (run: RunEntry): string =>
     JSON.stringify([variantKey(run), run.seed, run.invokedAt]);
   const lastAttempts = new Map(runs.map((run) => [attemptKey(run), run]));
@@ -59,7 +57,11 @@ export function runsByScenario(runs: Runs): ReadonlyMap<string, Runs> {
   );
 }
 
-function compareScenario(before: Runs, after: Runs, tolerance: number): ComparedScenario {
+function compareScenario(
+  before: RunEntries,
+  after: RunEntries,
+  tolerance: number,
+): ComparedScenario {
   const [first] = after;
   const [earlier, later] = [distinctRuns(before), distinctRuns(after)];
   const identities = new Set(earlier.map(resultIdentity));
@@ -91,14 +93,14 @@ function resultIdentity({ digest, outcome, checks, measures }: RunEntry): string
 }
 
 /** Counts identical runs with the warp clock as one sample, and keeps the newest of them. */
-function distinctRuns(runs: Runs): Runs {
+function distinctRuns(runs: RunEntries): RunEntries {
   const getKey = (run: RunEntry): string | RunEntry =>
     run.clock === 'warp' && run.digest !== '' ? resultIdentity(run) : run;
   const newest = new Set(new Map(runs.map((run) => [getKey(run), run])).values());
   return runs.filter((run) => newest.delete(run));
 }
 
-function summarizeSide(runs: Runs): ComparedRuns {
+function summarizeSide(runs: RunEntries): ComparedRuns {
   const counts = groupBy(runs, ({ outcome }) => outcome);
   return {
     runs: runs.map(({ id, directory, report, seed, outcome }) => {

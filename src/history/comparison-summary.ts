@@ -3,22 +3,17 @@ import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { formatMeasure } from '../report/format-values.ts';
 import { isOrdered, absoluteTolerance } from './compare-measures.ts';
-import type { CheckCount, ComparedCheck, ComparedMeasure, ComparedRuns } from './comparison.ts';
-import type {
-  ComparedScenario,
-  RunComparison,
-  ComparedItem,
-  ScenarioName,
-  ComparedValue,
+import {
+  formatScenarioName,
+  type CheckCount,
+  type ComparedCheck,
+  type ComparedMeasure,
+  type ComparedRuns,
 } from './comparison.ts';
+import type { ComparedScenario, RunComparison, ComparedItem, ComparedValue } from './comparison.ts';
 import type { RenamedCheck } from './comparison.ts';
 
 /** Comparison text that the terminal and the HTML page share. */
-
-/** Returns, for example, 'flaky-wan, loss=10%'. */
-export function formatScenarioName({ scenario, variant }: ScenarioName): string {
-  return [scenario, ...variant].join(', ');
-}
 
 /** Returns, for example, 'flaky-wan: "old name" → "new name"'. */
 export function formatRename(rename: RenamedCheck): string {

@@ -30,6 +30,11 @@ export interface ScenarioName {
   readonly variant: readonly string[];
 }
 
+/** Returns, for example, 'flaky-wan, loss=10%'. */
+export function formatScenarioName({ scenario, variant }: ScenarioName): string {
+  return [scenario, ...variant].join(', ');
+}
+
 export interface ComparedScenario extends ScenarioName {
   readonly before: ComparedRuns;
   readonly after: ComparedRuns;

@@ -6,7 +6,7 @@ import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
 import { buildDashboardData } from './dashboard-data.ts';
 import { buildDashboardHeadline } from './headline.ts';
 import { selectLatestResults, type LatestResults, type LiveHistory } from './latest-results.ts';
-import { encodePathAsUrl } from './packed-history.ts';
+import { RUN_OUTCOMES, encodePathAsUrl } from './packed-history.ts';
 import type { RunEntry } from './run-entry.ts';
 
 /** Renders index.html, the dashboard of all runs in a directory. */
@@ -19,7 +19,6 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
 
 /** Some CI systems block scripts in artifacts. The page then lists this many of the newest runs, failures first. */
 const MAX_NOSCRIPT_RUNS = 200;
-const WORST_FIRST = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'];
 
 function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title: string): string {
   const headline = buildDashboardHeadline(
@@ -30,7 +29,7 @@ function renderNoscriptList({ runs }: LiveHistory, latest: LatestResults, title:
     latest.running.map(({ scenario }) => scenario),
   );
   const newest = runs.slice(-MAX_NOSCRIPT_RUNS).reverse();
-  const items = WORST_FIRST.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
+  const items = RUN_OUTCOMES.flatMap((outcome) => newest.filter((run) => run.outcome === outcome));
   return `<h1>${escapeMarkupAndQuotes(title)}</h1>
 <p>${escapeMarkupAndQuotes(headline.text)}</p>
 <p>Most recent runs, with failures first:</p>

@@ -1,11 +1,12 @@
 import { formatList } from '../check/format.ts';
 import { alignColumns } from '../report/columns.ts';
 import { sanitizeStrings } from '../report/sanitize-strings.ts';
-import type {
-  ComparedMeasure,
-  ComparedScenario,
-  RunComparison,
-  SignificanceResult,
+import {
+  formatScenarioName,
+  type ComparedMeasure,
+  type ComparedScenario,
+  type RunComparison,
+  type SignificanceResult,
 } from './comparison.ts';
 import {
   formatSignedDifference,
@@ -17,7 +18,6 @@ import {
   formatRenameLines,
   formatUnchangedCounts,
   formatComparedRuns,
-  formatScenarioName,
   formatSeedsNeeded,
   classifyResults,
   formatUnrepeatable,
@@ -26,6 +26,7 @@ import {
   type ChangeDirection,
 } from './comparison-summary.ts';
 import { formatInputChanges, inputLabel } from './input-changes.ts';
+import { joinLineBlocks } from '../report/paint.ts';
 
 const WIDTH = 80;
 
@@ -62,10 +63,12 @@ export function renderComparisonText(
       ? [`only in the later runs: ${onlyAfter.map(formatScenarioName).join(', ')}`]
       : []),
   ];
-  return `${[[formatComparisonHeadline(comparison)], ...blocks, rest, formatRenameLines(renamed)]
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
+  return joinLineBlocks([
+    [formatComparisonHeadline(comparison)],
+    ...blocks,
+    rest,
+    formatRenameLines(renamed),
+  ]);
 }
 
 interface ComparisonTextOptions {

@@ -8,6 +8,7 @@ import {
   type GateResult,
   type RunSet,
 } from './gate.ts';
+import { joinLineBlocks } from '../report/paint.ts';
 
 const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
   'nothing-worse': 'PASS   nothing is worse than the baseline',
@@ -53,10 +54,7 @@ export function renderGateText(rawGate: GateResult): string {
     accepted('expected failures, which never fail the gate:', expectedFailures),
     formatRenameLines(renamed),
   ];
-  return `${blocks
-    .filter((block) => block.length > 0)
-    .map((block) => block.join('\n'))
-    .join('\n\n')}\n`;
+  return joinLineBlocks(blocks);
 }
 
 /** Returns, for example, ' (1 check still fails, as in the baseline; 2 expected failures)'. */

@@ -1,8 +1,13 @@
 import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { compareRuns, runsByScenario, type CompareOptions } from './compare.ts';
-import { formatCheckChange, formatScenarioName } from './comparison-summary.ts';
-import type { CheckCount, RunComparison, RenamedCheck } from './comparison.ts';
+import { formatCheckChange } from './comparison-summary.ts';
+import {
+  formatScenarioName,
+  type CheckCount,
+  type RunComparison,
+  type RenamedCheck,
+} from './comparison.ts';
 import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
 import { findLastingRegressions } from './lasting-regressions.ts';
 import { variantKey } from './latest-results.ts';

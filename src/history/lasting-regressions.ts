@@ -11,10 +11,8 @@ import {
 import type { MissingEvidence } from './comparison.ts';
 import { withoutRedefined } from './missing-evidence.ts';
 import { newestBatchRuns, runsByBatch } from './batches.ts';
-import type { RunEntry } from './run-entry.ts';
+import type { RunEntries } from './run-entry.ts';
 import { isDeterministicChange } from './significance.ts';
-
-type Runs = readonly RunEntry[];
 
 /**
  * Compares the newest runs of a scenario with each batch of its baseline. A regression that persists becomes part of
@@ -23,8 +21,8 @@ type Runs = readonly RunEntry[];
  * @param baseline conclusive runs, like `candidate`
  */
 export function findLastingRegressions(
-  baseline: Runs,
-  candidate: Runs,
+  baseline: RunEntries,
+  candidate: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
   const newest = newestBatchRuns(candidate);
@@ -39,7 +37,7 @@ export function findLastingRegressions(
     });
 }
 
-function findBrokenChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
+function findBrokenChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const [earlier, later] = [before.map(getDecidedOutcomes), after.map(getDecidedOutcomes)];
   return [...(later[0]?.keys() ?? [])]
     .filter((name) => later.every((outcomes) => outcomes.get(name) === 'fail'))
@@ -48,8 +46,8 @@ function findBrokenChecks(before: Runs, after: Runs): readonly MissingEvidence[]
 }
 
 function findWorseMeasures(
-  before: Runs,
-  after: Runs,
+  before: RunEntries,
+  after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
   const earlier = measuresByName(before);

@@ -5,17 +5,15 @@ import { comparableValue, measuresByName } from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
 import { newestBatchRuns } from './batches.ts';
 import { findAmbiguousRenames } from './renamed-checks.ts';
-import { isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
-
-type Runs = readonly RunEntry[];
+import { type RunEntries, isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
 /**
  * Lists the runs, checks and measures of one scenario that cannot be compared. Statistics see only the results that exist,
  * and the missing results are often the worst ones.
  */
 export function findMissingEvidence(
-  before: Runs,
-  after: Runs,
+  before: RunEntries,
+  after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
   const [earlier, later] = [before.filter(isConclusive), after.filter(isConclusive)];
@@ -37,7 +35,7 @@ export function findMissingEvidence(
 }
 
 /** Removes the earlier measures that have the name of a later measure but another expression or window. */
-export function withoutRedefined(before: Runs, after: Runs): Runs {
+export function withoutRedefined(before: RunEntries, after: RunEntries): RunEntries {
   const current = new Map(
     after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])),
   );
@@ -48,7 +46,7 @@ export function withoutRedefined(before: Runs, after: Runs): Runs {
   );
 }
 
-function findRedefinedMeasures(before: Runs, after: Runs): readonly MissingEvidence[] {
+function findRedefinedMeasures(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const [comparable, later] = [
     measuresByName(withoutRedefined(before, after)),
     measuresByName(after),
@@ -65,7 +63,7 @@ function findRedefinedMeasures(before: Runs, after: Runs): readonly MissingEvide
   });
 }
 
-export function findInconclusiveRuns(runs: Runs): readonly MissingEvidence[] {
+export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence[] {
   const inconclusive = runs.filter((run) => !isConclusive(run));
   const [first] = inconclusive;
   if (first === undefined) return [];
@@ -74,15 +72,15 @@ export function findInconclusiveRuns(runs: Runs): readonly MissingEvidence[] {
   return [{ what: 'runs', why }];
 }
 
-function findSeedShortfall(before: Runs, after: Runs): readonly MissingEvidence[] {
-  const seedCount = (runs: Runs): number => new Set(runs.map(({ seed }) => seed)).size;
+function findSeedShortfall(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
+  const seedCount = (runs: RunEntries): number => new Set(runs.map(({ seed }) => seed)).size;
   const [expected, found] = [seedCount(newestBatchRuns(before)), seedCount(after)];
   if (found >= expected) return [];
   const why = `only ${formatCount(found, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
   return [{ what: 'runs', why }];
 }
 
-function findMissingChecks(before: Runs, after: Runs): readonly MissingEvidence[] {
+function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const has = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
   const names = new Set([...before, ...after].flatMap(({ checks }) => checks.map((c) => c.name)));
   const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
@@ -101,7 +99,7 @@ function findMissingChecks(before: Runs, after: Runs): readonly MissingEvidence[
 const RENAME_HINT = "If you renamed the check, put its old name under 'formerly' in the scenario.";
 
 /** Returns true if a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
-function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
+function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): boolean {
   const now = after.flatMap(({ checks }) => checks);
   if (now.some((check) => check.name === name || check.formerly?.includes(name) === true))
     return false;
@@ -112,8 +110,8 @@ function mayBeRenamed(name: string, before: Runs, after: Runs): boolean {
 
 /** Compares the fractions of runs that have a check or measure, because it may exist for some seeds only. */
 function explainAbsence(
-  before: Runs,
-  after: Runs,
+  before: RunEntries,
+  after: RunEntries,
   has: (run: RunEntry) => boolean,
 ): string | undefined {
   const [had, have] = [before.filter(has).length, after.filter(has).length];
@@ -122,8 +120,8 @@ function explainAbsence(
 }
 
 function findMissingMeasures(
-  before: Runs,
-  after: Runs,
+  before: RunEntries,
+  after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
   const [earlier, later] = [measuresByName(before), measuresByName(after)];

@@ -4,6 +4,7 @@ import { selectLatestResults, variantKey, type LiveHistory } from './latest-resu
 import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
+import { measuresByName } from './compare-measures.ts';
 
 /** An OpenMetrics gauge. This is the only type that has the same name in the older Prometheus text format. */
 interface MetricFamily {
@@ -134,11 +135,7 @@ function checkSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[]
  * network is.
  */
 function missingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
-  const measures = groupBy(
-    variantRuns.flatMap((run) => run.measures),
-    ({ name }) => name,
-  );
-  return [...measures]
+  return [...measuresByName(variantRuns)]
     .filter(([, group]) => group.every(({ value }) => value === null || typeof value === 'number'))
     .map(([measure, group]) => {
       const known = group.filter(({ value }) => value !== null).length;
@@ -152,11 +149,7 @@ function missingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricS
 /** Returns one family per unit. A measure without a value in any run has no sample. */
 function measureFamilies(variants: readonly (readonly RunEntry[])[]): readonly MetricFamily[] {
   const found = variants.flatMap((variantRuns) => {
-    const measures = groupBy(
-      variantRuns.flatMap((run) => run.measures),
-      ({ name }) => name,
-    );
-    return [...measures].flatMap(([measure, group]) => {
+    return [...measuresByName(variantRuns)].flatMap(([measure, group]) => {
       const known = group.filter(({ value }) => typeof value === 'number');
       const values = known.flatMap(({ value }) => (typeof value === 'number' ? [value] : []));
       const [unit, factor] = UNITS[known[0]?.unit ?? ''] ?? ['', 1];

@@ -55,7 +55,8 @@ type PackedMeasureValue = RunEntry['measures'][number]['value'];
 
 export type PackedNotRun = readonly [row: number, night: number, reasonText: number];
 
-export const PACKED_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
+/** Most severe first. A packed run stores the index of its outcome. */
+export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
 
 /** More runs would make the page too slow to load. */
 export const MAX_DASHBOARD_RUNS = 20_000;
@@ -113,7 +114,7 @@ export function packHistory(data: HistoryData): PackedHistory {
       at,
       batchIndexes.get(run.invokedAt) ?? -1,
       run.seed,
-      PACKED_OUTCOMES.indexOf(run.outcome),
+      RUN_OUTCOMES.indexOf(run.outcome),
       Math.round(Date.parse(run.startedAt) / 1e3),
       Math.round(run.durationMs),
       run.wallMs,
@@ -231,7 +232,7 @@ export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly Das
       seed,
       durationMs,
       wallMs,
-      outcome: PACKED_OUTCOMES[outcome] ?? 'unfinished',
+      outcome: RUN_OUTCOMES[outcome] ?? 'unfinished',
       startedMs: startedS * 1e3,
       href: report === null ? null : encodePathAsUrl(directory, report),
       answer: texts[run[9]] ?? '',

@@ -2,9 +2,7 @@ import { formatList } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import type { MissingEvidence, RenamedCheck } from './comparison.ts';
 import { variantKey } from './latest-results.ts';
-import type { EntryCheck, RunEntry } from './run-entry.ts';
-
-type Runs = readonly RunEntry[];
+import type { EntryCheck, RunEntry, RunEntries } from './run-entry.ts';
 
 /** All names that `formerly:` connects, directly or through several renames. */
 interface CheckRenameGroup {
@@ -19,7 +17,7 @@ interface CheckRenameGroup {
  * Returns a function that gives each check of a run the name that it has in the last of `runs`. It does not matter
  * which run declares the rename. Ambiguous names are left unchanged, and `findAmbiguousRenames` reports them.
  */
-export function createCheckRenamer(runs: Runs): (run: RunEntry) => RunEntry {
+export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntry {
   const currentNames = new Map(
     [...groupBy(runs, variantKey)].map(([key, group]) => {
       const pairs = groupRenames(group)
@@ -43,7 +41,7 @@ export function createCheckRenamer(runs: Runs): (run: RunEntry) => RunEntry {
  * Lists the checks to which `createCheckRenamer` gives the results of another name, so that a wrong `formerly` is
  * visible.
  */
-export function findRenamedChecks(runs: Runs): readonly RenamedCheck[] {
+export function findRenamedChecks(runs: RunEntries): readonly RenamedCheck[] {
   return [...groupBy(runs, variantKey).values()].flatMap((group) => {
     const { scenario, variant } = group[0]!;
     const used = new Set(group.flatMap(({ checks }) => checks.map(({ name }) => name)));
@@ -60,7 +58,7 @@ export function findRenamedChecks(runs: Runs): readonly RenamedCheck[] {
  * one.
  * @param runs the runs of one scenario and variant
  */
-export function findAmbiguousRenames(runs: Runs): readonly MissingEvidence[] {
+export function findAmbiguousRenames(runs: RunEntries): readonly MissingEvidence[] {
   return groupRenames(runs)
     .filter(({ ambiguous }) => ambiguous.length > 0)
     .map(({ current, ambiguous }) => {
@@ -70,7 +68,7 @@ export function findAmbiguousRenames(runs: Runs): readonly MissingEvidence[] {
     });
 }
 
-function groupRenames(runs: Runs): readonly CheckRenameGroup[] {
+function groupRenames(runs: RunEntries): readonly CheckRenameGroup[] {
   const groups = new Map<string, ReadonlySet<string>>();
   for (const { name, formerly = [] } of runs.flatMap(({ checks }) => checks)) {
     if (formerly.every((former) => groups.get(name)?.has(former) === true)) continue;

@@ -57,6 +57,8 @@ export interface RunEntry {
   readonly madeOf: Readonly<Record<string, string>>;
 }
 
+export type RunEntries = readonly RunEntry[];
+
 export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
   /** Earlier names of the check. Absent if it was never renamed. */
   readonly formerly?: readonly string[];

@@ -7,3 +7,7 @@ export function escapeMarkup(text: string): string {
 export function escapeMarkupAndQuotes(text: string): string {
   return escapeMarkup(text).replaceAll('"', '&quot;');
 }
+
+export function escapeRegExp(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, String.raw`\$&`);
+}

@@ -4,7 +4,12 @@ import type { Span } from '../check/value-intervals.ts';
 import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
-import { formatFrameOutcome, formatFrame, type FrameTransit } from './frame-transits.ts';
+import {
+  findFaultedLinks,
+  formatFrameOutcome,
+  formatFrame,
+  type FrameTransit,
+} from './frame-transits.ts';
 import { formatHistoryValue } from './signal-summary.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
@@ -184,11 +189,7 @@ function frameLines(
   { frames, plan }: ExcerptSource,
   isInRange: (at: { readonly t: number }) => boolean,
 ): readonly ExcerptLine[] {
-  const faulted = new Set(
-    plan.steps.flatMap((step) =>
-      step.faults.flatMap((fault) => fault.target.directions.map(({ link }) => link)),
-    ),
-  );
+  const faulted = findFaultedLinks(plan);
   const lines: (ExcerptLine & { times: number })[] = [];
   const last = new Map<string, ExcerptLine & { times: number }>();
   for (const frame of frames.filter(isInRange)) {
@@ -201,7 +202,7 @@ function frameLines(
       continue;
     }
     const rank = faulted.has(frame.link) ? 1 : 3;
-    const end = outcome === '' ? '' : `  ${outcome.replace('lost', 'LOST')}`;
+    const end = `  ${outcome.replace('lost', 'LOST')}`;
     const line: ExcerptLine & { times: number } = { t: frame.t, rank, times: 1, text: text + end };
     lines.push(line);
     last.set(key, line);

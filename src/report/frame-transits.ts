@@ -2,6 +2,7 @@ import { formatLinkDirection } from '../check/format-verification.ts';
 import { formatNs } from '../check/format.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FrameEvent, RunEvent } from '../events/events.ts';
+import type { Plan } from '../plan/plan.ts';
 
 /** A control frame on one link, with the times at which it entered and left. */
 export interface FrameTransit {
@@ -147,4 +148,10 @@ export function formatFrame(
   topology: Topology,
 ): string {
   return `${formatLinkDirection(link, direction, topology)}  ${summary}`;
+}
+
+/** Returns the IDs of the links that any fault of the plan targets. */
+export function findFaultedLinks({ steps }: Plan): ReadonlySet<string> {
+  const faults = steps.flatMap((step) => step.faults);
+  return new Set(faults.flatMap(({ target }) => target.directions.map(({ link }) => link)));
 }

@@ -85,13 +85,12 @@ export function bulletList(lines: readonly string[]): string {
 
 /** Wraps lines in a code fence that is longer than any run of backticks in them. */
 export function codeBlock(lines: readonly string[], language = 'text'): string {
-  const longest = Math.max(3, ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(lengthOf));
+  const longest = Math.max(
+    3,
+    ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length),
+  );
   const fence = '`'.repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence].join('\n');
-}
-
-function lengthOf({ length }: string): number {
-  return length;
 }
 
 /** Escapes text so that it cannot start a heading, a list or a horizontal rule either. */

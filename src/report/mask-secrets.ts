@@ -1,4 +1,5 @@
 import type { RunFile } from '../events/run-file.ts';
+import { escapeRegExp } from './escape-markup.ts';
 
 const MASK = '***';
 
@@ -36,10 +37,6 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
     )
     .map(([, value]) => value);
   return [...values, ...findPasswords(labText), ...findPasswords(scenarioText)];
-}
-
-function escapeRegExp(text: string): string {
-  return text.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, String.raw`\$&`);
 }
 
 /** Returns a function that masks these secrets in a line, and any password that it recognizes there. */

@@ -6,6 +6,7 @@ import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { renderHtmlDocument } from './html/html-page.ts';
+import { groupBy } from '../collections/group-by.ts';
 
 /** The measures of several runs of a scenario, per run and aggregated. */
 export interface RunTable {
@@ -158,11 +159,7 @@ function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
  * and the median of each measure. Returns no rows if only the seed was varied.
  */
 function variantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
-  const groups = new Map<string, RunTableRow[]>();
-  for (const row of rows) {
-    const name = row.variant.join(', ');
-    groups.set(name, [...(groups.get(name) ?? []), row]);
-  }
+  const groups = groupBy(rows, ({ variant }) => variant.join(', '));
   if (groups.size < 2) return [];
   const mapVariants = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
     [...groups.values()].map(cell);

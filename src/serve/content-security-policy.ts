@@ -1,3 +1,6 @@
+/** A page declares its content security policy within this many bytes. */
+export const HEAD_BYTES = 4096;
+
 /** A SHA-256 hash is 32 bytes in base64. */
 const HASH = /'sha256-[A-Za-z0-9+/]{43}='/gu;
 

@@ -1,11 +1,8 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { storedPagePolicy, PLAIN_POLICY } from './content-security-policy.ts';
+import { HEAD_BYTES, storedPagePolicy, PLAIN_POLICY } from './content-security-policy.ts';
 import { startReply } from './reply.ts';
-
-/** A page declares its content security policy within this many bytes. */
-const HEAD_BYTES = 4096;
 
 /** Streams a file from a run directory, at the speed at which the client reads it. */
 export async function sendRunFile(

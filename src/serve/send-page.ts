@@ -2,13 +2,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ServedPage } from './served-page.ts';
 import { extractEmbeddedData } from './embedded-data.ts';
 import type { LiveState } from './live-state.ts';
-import { renderedPagePolicy } from './content-security-policy.ts';
+import { HEAD_BYTES, renderedPagePolicy } from './content-security-policy.ts';
 import { sendBody, sendNotice } from './reply.ts';
 import { reportUrlPath, type RequestTarget } from './run-url.ts';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
-/** A page declares its content security policy within this many bytes. */
-const HEAD_BYTES = 4096;
 
 /** Sends a rendered page, or one of the resources that its script polls: the status (`?live`) or the data (`?data`). */
 export function sendServedPage(

@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { chromium, type Browser, type Page } from 'playwright-core';
 
 const CHROMIUM_PATH = '/usr/bin/chromium';
@@ -36,3 +37,9 @@ export async function waitUntil<Argument>(
 
 /** A script for `page.evaluate` that opens every collapsed section of a report. */
 export const OPEN_SECTIONS: string = `document.querySelectorAll('details.print-open').forEach((details) => { details.open = true; })`;
+
+/** The source of axe, the accessibility checker. */
+export const AXE_SCRIPT: string = readFileSync(
+  createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
+  'utf8',
+);

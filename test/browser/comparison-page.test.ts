@@ -1,16 +1,12 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import type { Browser } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { compareRuns } from '../../src/history/compare.ts';
 import { renderComparisonHtml } from '../../src/history/comparison-page/comparison-html.ts';
 import type { RunEntry } from '../../src/history/run-entry.ts';
 import { makeSampleHistory } from '../unit/history/sample-history.ts';
-import { startChromium } from './chromium.ts';
+import { AXE_SCRIPT, startChromium } from './chromium.ts';
 import { findOverflowingElements } from './overflowing-elements.ts';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 describe('the comparison page in a browser', function () {
   this.timeout(60_000);
@@ -47,7 +43,7 @@ describe('the comparison page in a browser', function () {
         /^2 regressions and 1 other change in 7 scenarios/,
       );
       assert.deepEqual(await findOverflowingElements(page), []);
-      const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
+      const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
       assert.deepEqual(
         violations.map(({ id }) => id),
         [],

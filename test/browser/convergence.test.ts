@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { renderReports } from '../../src/report/render-reports.ts';
 import { reportSchema } from '../../src/report/report.schema.ts';
 import { makeConvergingRun, routeChange, routingStep } from '../unit/check/converging-run.ts';
-import { startChromium } from './chromium.ts';
+import { AXE_SCRIPT, startChromium } from './chromium.ts';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const MARKUP = '<img src=x> went';
 
 describe('convergence in report.html', () => {
@@ -62,7 +59,7 @@ describe('convergence in report.html', () => {
 
   it('is accessible and fits the width of a phone', async () => {
     await page.setViewportSize({ width: 375, height: 800 });
-    await page.evaluate(axe);
+    await page.evaluate(AXE_SCRIPT);
     assert.deepEqual((await page.evaluate('axe.run(".convergence")')).violations, []);
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 375);
   });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
@@ -8,10 +7,8 @@ import { renderDashboardHtml } from '../../src/history/dashboard-html.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { makeSampleHistory } from '../unit/history/sample-history.ts';
 import { makeRunEntry } from '../unit/history/make-run-entries.ts';
-import { startChromium, waitUntil } from './chromium.ts';
+import { AXE_SCRIPT, startChromium, waitUntil } from './chromium.ts';
 import { findOverflowingElements } from './overflowing-elements.ts';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 describe('index.html in a browser', function () {
   this.timeout(60_000);
@@ -125,7 +122,7 @@ describe('index.html in a browser', function () {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
       const { page, troubles: problems } = await open(name, { width, scheme, hash });
       // Inject axe through the debugger, because the page's policy blocks other scripts.
-      const { violations } = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
+      const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
       const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
       assert.deepEqual(descriptions, []);
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);

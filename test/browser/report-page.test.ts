@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -14,9 +13,8 @@ import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
 import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+import { AXE_SCRIPT, OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
+import { largeLabRun } from './large-lab-run.ts';
 
 interface OpenedPage {
   readonly page: Page;
@@ -61,7 +59,7 @@ describe('report.html in a browser', function () {
     );
     write('large.html', renderReports({ ...largeRun(), host: '', page }).files['report.html']);
     write('daemons.html', daemonsPage(page));
-    write('lab.html', renderReports({ ...largeLab(), page }).files['report.html']);
+    write('lab.html', renderReports({ ...largeLabRun(), page }).files['report.html']);
   });
 
   after(async () => {
@@ -108,7 +106,7 @@ describe('report.html in a browser', function () {
           const { page, troubles: problems } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS);
           // Inject axe through the debugger, because the page's policy blocks other scripts.
-          const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
+          const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
           const { violations } = found as {
             violations: { id: string; nodes: { html: string }[] }[];
           };
@@ -340,7 +338,7 @@ describe('report.html in a browser', function () {
     assert.match(await page.locator('.log tr.here').innerText(), /31\.939 s/);
     await page.keyboard.press('?');
     assert.match(await page.getByRole('dialog').innerText(), /next or previous violation/);
-    const found = await page.evaluate(`(() => {${axe}\n})(); axe.run(document)`);
+    const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
     assert.deepEqual(
       (found as { violations: { id: string }[] }).violations.map(({ id }) => id),
       [],
@@ -420,21 +418,4 @@ function largeRun(): { readonly run: ReturnType<typeof makeRun>['run']; readonly
   const signals = { 'gw.masters': values, 'gw.claimants': values };
   const { run, events } = makeRun({ signals, checks: [always('gw.masters <= 1')] });
   return { run, events: events.map((event) => `${JSON.stringify(event)}\n`).join('') };
-}
-
-/** Returns the sample run in a lab with 300 more hosts on one switch. */
-function largeLab(): ReturnType<typeof flakyWanRun> {
-  const { run, ...logs } = flakyWanRun(1);
-  const { topology } = run.plan;
-  const [host] = topology.nodes;
-  const [link] = topology.links;
-  assert.ok(host && link);
-  const names = Array.from({ length: 300 }, (_, i) => `host-${String(i)}`);
-  const nodes = [...topology.nodes, ...names.map((name) => ({ ...host, name }))];
-  const links = [
-    ...topology.links,
-    ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } })),
-  ];
-  const plan = { ...run.plan, topology: { ...topology, nodes, links } };
-  return { ...logs, run: { ...run, plan } };
 }

@@ -1,17 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
 import { renderReports } from '../../src/report/render-reports.ts';
-import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { makeRun } from '../unit/check/make-run.ts';
 import { lab } from '../unit/observe/two-site-lab.ts';
-import { startChromium } from './chromium.ts';
+import { AXE_SCRIPT, startChromium } from './chromium.ts';
+import { largeLabRun } from './large-lab-run.ts';
 
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const position = { file: '', line: 1, column: 1 };
 
 describe('the topology in report.html', function () {
@@ -30,7 +28,7 @@ describe('the topology in report.html', function () {
     const page = await bundlePage('src/report/html/page');
     for (const [name, run] of Object.entries({
       'small.html': takeover(),
-      'large.html': largeLab(),
+      'large.html': largeLabRun(),
     })) {
       const html = renderReports({ ...run, host: '', page }).files['report.html'];
       writeFileSync(join(directory, name), html ?? '');
@@ -127,7 +125,7 @@ describe('the topology in report.html', function () {
 
   it('has no axe violation', async () => {
     const page = await open('small.html');
-    const found = await page.evaluate(`(() => {${axe}\n})(); axe.run('.network')`);
+    const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run('.network')`);
     const { violations } = found as { violations: { id: string; nodes: { html: string }[] }[] };
     assert.deepEqual(
       violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`),
@@ -176,23 +174,4 @@ function takeover() {
     plan,
   });
   return { run, events: events.map((event) => `${JSON.stringify(event)}\n`).join('') };
-}
-
-/** Returns the sample run in a lab with 300 more hosts on one switch. */
-function largeLab() {
-  const { run, events } = flakyWanRun(1);
-  const { topology } = run.plan;
-  const [host] = topology.nodes;
-  const [link] = topology.links;
-  assert.ok(host && link);
-  const names = Array.from({ length: 300 }, (_, i) => `host-${String(i)}`);
-  const nodes = [...topology.nodes, ...names.map((name) => ({ ...host, name }))];
-  const links = [
-    ...topology.links,
-    ...names.map((name) => ({ ...link, id: name, a: { ...link.a, node: name } })),
-  ];
-  return {
-    run: { ...run, plan: { ...run.plan, topology: { ...topology, nodes, links } } },
-    events,
-  };
 }

@@ -1,11 +1,12 @@
 import { formatCount, formatPercent } from '../../check/format.ts';
 import { escapeMarkupAndQuotes as text } from '../../report/escape-markup.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
-import type {
-  ComparedMeasure,
-  ComparedRuns,
-  ComparedScenario,
-  RunComparison,
+import {
+  formatScenarioName,
+  type ComparedMeasure,
+  type ComparedRuns,
+  type ComparedScenario,
+  type RunComparison,
 } from '../comparison.ts';
 import { formatChangedInputs, SIGNIFICANCE_LABELS } from '../format-comparison.ts';
 import {
@@ -18,7 +19,6 @@ import {
   formatRename,
   RESULT_LABELS,
   formatComparedRuns,
-  formatScenarioName,
   formatSeedsNeeded,
   classifyResults,
   formatUnrepeatable,

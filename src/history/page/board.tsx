@@ -7,7 +7,8 @@ import { dashboard, presentStates } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { describeBoardCell, rowHref } from './summary.tsx';
-import { formatBatchName, formatBatchDay, formatRowName, STATE_LABELS } from './labels.ts';
+import { formatBatchName, formatBatchDay, STATE_LABELS } from './labels.ts';
+import { formatScenarioName } from '../comparison.ts';
 
 /** The number of rows that are shown until the reader expands the list. */
 const INITIAL_ROWS = 60;
@@ -101,7 +102,7 @@ function BoardRow({ row, columns }: BoardRowProps) {
   return (
     <li class="board-row">
       <h3>
-        <a href={rowHref(row)}>{formatRowName(row)}</a>
+        <a href={rowHref(row)}>{formatScenarioName(row)}</a>
       </h3>
       <div class="strip">
         {columns.map((batch) => {
@@ -149,7 +150,7 @@ function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
       class="cell"
       href={runs.length === 1 ? (only?.href ?? list) : list}
       title={label}
-      aria-label={`${formatRowName(row)}, ${label}`}
+      aria-label={`${formatScenarioName(row)}, ${label}`}
       tabIndex={isFirstStop ? 0 : -1}
       data-night={batch}
     >

@@ -1,5 +1,4 @@
 import type { BoardState } from '../board.ts';
-import type { DashboardRow } from '../packed-history.ts';
 import { dashboard } from './data.ts';
 
 export const STATE_LABELS: Readonly<Record<BoardState, string>> = {
@@ -11,11 +10,6 @@ export const STATE_LABELS: Readonly<Record<BoardState, string>> = {
   inconclusive: 'Inconclusive',
   pass: 'Pass',
 };
-
-/** Returns, for example, 'flaky-wan, loss=30%'. */
-export function formatRowName({ scenario, variant }: DashboardRow): string {
-  return [scenario, ...variant].join(', ');
-}
 
 const DAY_FORMAT = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 const DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {

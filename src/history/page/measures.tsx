@@ -11,7 +11,8 @@ import { rowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
 import { TrendTable } from './trend-table.tsx';
 import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
-import { formatBatchName, formatRowName } from './labels.ts';
+import { formatBatchName } from './labels.ts';
+import { formatScenarioName } from '../comparison.ts';
 
 /** The number of parameter combinations whose measures are shown at a time. */
 const ROWS_PER_PAGE = 3;
@@ -107,7 +108,7 @@ function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNa
   const unknown = all.filter(({ points }) => points.length === 0);
   return (
     <>
-      {isNamed && <h3>{formatRowName(row)}</h3>}
+      {isNamed && <h3>{formatScenarioName(row)}</h3>}
       {varying.length > 0 && (
         <ul class="measures">
           {varying.map((trend) => (
@@ -157,7 +158,7 @@ function TrendCard({ trend, isNamed = false }: TrendCardProps) {
       <h3>
         {isNamed && (
           <a class="owner" href={rowHref(dashboard.value.rows[row.index] ?? row)}>
-            {formatRowName(row)}
+            {formatScenarioName(row)}
           </a>
         )}
         {name}

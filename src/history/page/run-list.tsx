@@ -9,7 +9,8 @@ import { currentFilter } from './filter-state.ts';
 import { dashboard, dashboardRuns } from './data.ts';
 import { visibleBatches, visibleRuns } from './filtered-data.ts';
 import { describeDashboardRun } from './summary.tsx';
-import { formatBatchName, formatRowName, formatShortDateTime, STATE_LABELS } from './labels.ts';
+import { formatBatchName, formatShortDateTime, STATE_LABELS } from './labels.ts';
+import { formatScenarioName } from '../comparison.ts';
 
 const INITIAL_ROWS = 40;
 const rowLimit: Signal<number> = signal(INITIAL_ROWS);
@@ -85,7 +86,7 @@ function RunGroupRow({ group }: RunGroupProps) {
         <span class={`badge ${state}`}>{STATE_LABELS[state]}</span>
       </td>
       <th scope="row">
-        <SeedLinks group={group} name={row === undefined ? '' : formatRowName(row)} />
+        <SeedLinks group={group} name={row === undefined ? '' : formatScenarioName(row)} />
       </th>
       <td>
         <GroupSummary group={group} />

@@ -11,7 +11,8 @@ import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
 import { boardCells, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
-import { formatBatchName, formatBatchDateTime, formatRowName, STATE_LABELS } from './labels.ts';
+import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
+import { formatScenarioName } from '../comparison.ts';
 
 /** Shows the headline results of a batch, or of the selected scenario. */
 export function DashboardSummary() {
@@ -148,7 +149,7 @@ function StatusItem({ news: { kind, cell, since } }: { readonly news: RowStatus 
   return (
     <li>
       <a class="name" href={rowHref(row)}>
-        {formatRowName(row)}
+        {formatScenarioName(row)}
       </a>{' '}
       <span class="says">
         {kind === 'fixed' ? `Last failed on ${formatBatchName(since)}. ` : ''}

@@ -75,9 +75,8 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
   }
   for (const frame of source.frames) {
     const outcome = formatFrameOutcome(frame);
-    const end = outcome === '' ? '' : `, ${outcome}`;
     const t = Math.round(frame.t / 1e3) / 1e3;
-    lines.push({ t, kind: 'frame', text: `${formatFrame(frame, topology)}${end}` });
+    lines.push({ t, kind: 'frame', text: `${formatFrame(frame, topology)}, ${outcome}` });
   }
   for (const line of source.daemonLines?.(report) ?? []) lines.push(line);
   lines.sort((a, b) => a.t - b.t);

@@ -9,7 +9,7 @@ import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
 import type { Report } from '../report.ts';
 import { findBadValues } from './bad-values.ts';
-import type { PageLane } from './page-data.ts';
+import { MIXED_VALUE, type PageLane } from './page-data.ts';
 
 /**
  * A lane with more changes is reduced to buckets. The limit is well above the width of a screen, to allow zooming in.
@@ -20,8 +20,6 @@ const MAX_TOTAL_STEPS = 800_000;
 const MIN_STEPS_PER_LANE = 3000;
 /** A signal that the scenario does not reference gets no lane if it changes more often than this. */
 const MAX_UNREFERENCED_CHANGES = 400;
-/** The value of a bucket in which the signal had more than one value. */
-export const MIXED_BUCKET = '~';
 
 interface LaneSource {
   readonly histories: SignalHistories;
@@ -93,7 +91,7 @@ export function limitSteps(
   return steps.length / 2 - 1 > maxSteps ? bucketSteps(steps, span, maxSteps / 2) : steps;
 }
 
-/** Reduces each bucket to one value: the value that lasted for the whole bucket, or `MIXED_BUCKET`. */
+/** Reduces each bucket to one value: the value that lasted for the whole bucket, or `MIXED_VALUE`. */
 function bucketSteps(steps: readonly SignalValue[], span: Span, buckets: number): SignalValue[] {
   const widthMs = (span.toNs - span.fromNs) / 1e6 / buckets;
   const out: SignalValue[] = [];
@@ -105,7 +103,7 @@ function bucketSteps(steps: readonly SignalValue[], span: Span, buckets: number)
     for (; next < steps.length && Number(steps[next]) < fromMs + widthMs; next += 2) {
       current = steps[next + 1] ?? null;
       const startsHere = shown === undefined || Number(steps[next]) === fromMs;
-      shown = startsHere || shown === current ? current : MIXED_BUCKET;
+      shown = startsHere || shown === current ? current : MIXED_VALUE;
     }
     if (out.length === 0 || out.at(-1) !== shown) out.push(fromMs, shown ?? null);
   }

@@ -57,6 +57,9 @@ export interface PageStep {
   readonly active: readonly ReportSpan[];
 }
 
+/** The value of a lane during a period in which the signal changed too fast to be drawn. */
+export const MIXED_VALUE = '~';
+
 /** A boolean, count or state signal. */
 export interface PageLane {
   readonly name: string;
@@ -72,10 +75,7 @@ export interface PageLane {
   readonly badValues?: readonly (number | string | boolean | null)[];
   /** Set if the states are the results of a ledger client's writes, which have fixed colors. */
   readonly toned?: true;
-  /**
-   * Alternating times and values. Each value lasts until the next time. null means unknown, and '~' means that the
-   * value changed too fast to be drawn.
-   */
+  /** Alternating times and values. Each value lasts until the next time. null means unknown. See also `MIXED_VALUE`. */
   readonly steps: readonly (number | string | boolean | null)[];
 }
 

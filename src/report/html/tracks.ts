@@ -2,7 +2,7 @@ import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import { endpointName, type Topology } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { FrameTransit } from '../frame-transits.ts';
+import { findFaultedLinks, type FrameTransit } from '../frame-transits.ts';
 import type { PageTrack } from './page-data.ts';
 
 /** Above this limit, only a sample of the delivered frames is drawn. Lost frames are always drawn. */
@@ -14,11 +14,7 @@ export function buildFrameTracks(
   plan: Plan,
   fromNs: number,
 ): PageTrack[] {
-  const faulted = new Set(
-    plan.steps.flatMap((step) =>
-      step.faults.flatMap((fault) => fault.target.directions.map(({ link }) => link)),
-    ),
-  );
+  const faulted = findFaultedLinks(plan);
   const tracks = groupBy(
     frames.filter(({ t, link }) => t >= fromNs && faulted.has(link)),
     ({ protocol, link, direction }) => `${protocol} ${link} ${direction}`,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { buildLanes, MIXED_BUCKET } from '../../../src/report/html/lanes.ts';
+import { buildLanes } from '../../../src/report/html/lanes.ts';
 import { unpackPageData } from '../../../src/report/html/packed-data.ts';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
 import { renderReports } from '../../../src/report/render-reports.ts';
@@ -12,6 +12,7 @@ import {
 } from '../../../src/report/run-table.ts';
 import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
+import { MIXED_VALUE } from '../../../src/report/html/page-data.ts';
 
 const text = flakyWanRun(1);
 const page = { script: 'const x = 1; // </script>', style: 'p { color: red }' };
@@ -90,10 +91,10 @@ describe('lanes', () => {
     const steps = lanes(values)[0]?.steps ?? [];
     assert.ok(steps.length < 50, String(steps.length));
     assert.deepEqual(steps.slice(0, 2), [0, 7]);
-    assert.deepEqual([...new Set(steps.filter((_, i) => i % 2 === 1))], [7, MIXED_BUCKET, 1, 9]);
+    assert.deepEqual([...new Set(steps.filter((_, i) => i % 2 === 1))], [7, MIXED_VALUE, 1, 9]);
     const times = steps.filter((_, i) => i % 2 === 0).map(Number);
     assert.ok(times.every((t, i) => i === 0 || t > (times[i - 1] ?? Infinity)));
-    const many = times[steps.indexOf(MIXED_BUCKET) >> 1] ?? 0;
+    const many = times[steps.indexOf(MIXED_VALUE) >> 1] ?? 0;
     assert.ok(Math.abs(many - 40_000) < 70, String(many));
   });
 });

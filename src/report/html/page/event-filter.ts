@@ -1,5 +1,6 @@
 import { partitionPoint } from '../../../collections/partition-point.ts';
 import type { PageLine } from '../page-data.ts';
+import { escapeRegExp } from '../../escape-markup.ts';
 
 export interface EventLineFilter {
   readonly kinds: ReadonlySet<PageLine['kind']>;
@@ -41,8 +42,7 @@ export function filterEventLines(
 
 /** Matches the whole name only: not r1 in r10, or fw-a in fw-a-2. */
 function wholeWordPattern(name: string): RegExp {
-  const text = name.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`);
-  return new RegExp(`(?<![\\w-])${text}(?![\\w-])`, 'u');
+  return new RegExp(`(?<![\\w-])${escapeRegExp(name)}(?![\\w-])`, 'u');
 }
 
 /** Returns the index of the first line at or after a time. */

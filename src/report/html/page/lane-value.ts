@@ -1,5 +1,5 @@
 import type { ReportSpan } from '../../report.ts';
-import type { PageLane } from '../page-data.ts';
+import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { data } from './state.ts';
 
 export type LaneValue = PageLane['steps'][number];
@@ -10,9 +10,6 @@ export interface LaneEpisode extends ReportSpan {
   /** Set on an episode with mixed values if one of them is bad. */
   readonly includesBad?: boolean;
 }
-
-/** The value of a bucket that had several values. See lanes.ts. */
-export const MIXED_VALUE = '~';
 
 /** Returns the episodes of a lane, clipped to a span. */
 export function episodesInSpan(

@@ -1,11 +1,10 @@
 import { useRef } from 'preact/hooks';
-import type { PageLane } from '../page-data.ts';
+import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { spansToPath } from './timeline-frame.tsx';
 import {
   mergeThinEpisodes,
   episodeAt,
   isBadEpisode,
-  MIXED_VALUE,
   distinctLaneValues,
   formatLaneValue,
 } from './lane-value.ts';

@@ -1,9 +1,9 @@
 import { formatCount } from '../../../check/format.ts';
 import { groupBy } from '../../../collections/group-by.ts';
 import { formatMs } from '../../format-values.ts';
-import type { PageMatrix, PagePair } from '../page-data.ts';
+import { MIXED_VALUE, type PageMatrix, type PagePair } from '../page-data.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { episodeAt, MIXED_VALUE, type LaneValue } from './lane-value.ts';
+import { episodeAt, type LaneValue } from './lane-value.ts';
 import { diagramTime } from './network-state.ts';
 import { DiagramTimeLabel } from './topology-section.tsx';
 import { data } from './state.ts';

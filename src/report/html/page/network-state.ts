@@ -3,6 +3,7 @@ import { partitionPoint } from '../../../collections/partition-point.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { PageOverlay, PageSteps } from '../network/network-data.ts';
 import { data, readoutMs } from './state.ts';
+import { MIXED_VALUE } from '../page-data.ts';
 
 /** The state of one part of the topology at the diagram's time. */
 export interface ActiveOverlayState extends DiagramSignalState {
@@ -18,8 +19,6 @@ interface OverlayTrack {
   readonly states: readonly (DiagramSignalState | undefined)[];
 }
 
-/** The value of a bucket that had several values. See lanes.ts. */
-const MIXED_VALUE = '~';
 const CHANGING: DiagramSignalState = { say: 'changing rapidly', look: 'wait' };
 
 const tracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {

@@ -1,6 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
 import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
-import { cursorMs, visibleSpan } from './state.ts';
+import { prefersReducedMotion, cursorMs, visibleSpan } from './state.ts';
 
 /**
  * The maximum and minimum time in ms for which each state is displayed. With many changes, the minimum shrinks so that
@@ -84,10 +84,6 @@ function displayDurationMs(gapMs: number): number {
 }
 
 /** With reduced motion, playback jumps from one change to the next. */
-function prefersReducedMotion(): boolean {
-  return window.matchMedia('(prefers-reduced-motion: reduce)').matches;
-}
-
 function nextTimeWithoutMotion(from: number, waitedMs: number): number {
   const next =
     changeTimesMs.value[lastIndexUpTo(changeTimesMs.value, from) + 1] ?? visibleSpan.value.toMs;

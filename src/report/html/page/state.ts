@@ -84,7 +84,7 @@ export function focusSpan(span: ReportSpan, text?: string): void {
 export function showTimeline(): void {
   document
     .getElementById('timeline')
-    ?.scrollIntoView({ block: 'start', behavior: scrollBehavior() });
+    ?.scrollIntoView({ block: 'start', behavior: prefersReducedMotion() ? 'auto' : 'smooth' });
 }
 
 /** Moves the cursor, opens the event panel, and creates an entry in the browser's history. */
@@ -120,6 +120,6 @@ export function zoom(factor: number, aroundMs?: number): void {
   });
 }
 
-function scrollBehavior(): ScrollBehavior {
-  return window.matchMedia('(prefers-reduced-motion: reduce)').matches ? 'auto' : 'smooth';
+export function prefersReducedMotion(): boolean {
+  return window.matchMedia('(prefers-reduced-motion: reduce)').matches;
 }
