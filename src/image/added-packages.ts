@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { LockedPackage } from './package-lock.ts';
+import { shortDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, RECIPES } from './recipes.ts';
 import type { ImageManifest } from './manifest.ts';
 
@@ -38,10 +38,6 @@ export function extendedImageRecipe(
     packages,
     sorted.map(([name, { version, sha256 }]) => [name, version, sha256]),
   ]);
-}
-
-function shortDigest(value: unknown): string {
-  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 }
 
 /** Checks whether an image matches the request and uses only the locked versions. */

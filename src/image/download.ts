@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { LockedPackages } from './added-packages.ts';
 import { runApt, type Apt } from './apt.ts';
 import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
 import { findStatusFile } from './dpkg-status.ts';
+import { hashFile } from './layer-digest.ts';
 import { compareWithLock, parsePackageFileName } from './package-lock.ts';
 import type { StoreProgress } from './store-workspace.ts';
 
@@ -75,8 +75,4 @@ function copyStatus({ config }: Apt, layers: readonly string[]): string {
   if (original === undefined) throw new Error('the image has no dpkg status file');
   copyFileSync(original, copy);
   return copy;
-}
-
-function hashFile(path: string): string {
-  return createHash('sha256').update(readFileSync(path)).digest('hex');
 }

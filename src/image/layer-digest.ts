@@ -33,7 +33,7 @@ function describeContent({ path, attributes }: LayerFile): string {
 /** Files are read in chunks, because Node.js cannot read more than 2 GiB at once. */
 const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
-function hashFile(path: string): string {
+export function hashFile(path: string): string {
   const digest = createHash('sha256');
   const fd = openSync(path, 'r');
   try {

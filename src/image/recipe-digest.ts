@@ -21,6 +21,7 @@ function recipeInputs({ name, release }: BuiltInImageName): unknown {
   return [...packages, added, getPackageLock(release, name)];
 }
 
-function shortDigest(value: unknown): string {
+/** Returns the first 16 hex digits of the SHA-256 of a value's JSON. */
+export function shortDigest(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 }

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, readdirSync, type Stats } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { execa } from 'execa';
 import { listXattrs, getXattr, removeXattr } from '../linux/fs/extended-attributes.ts';
@@ -32,15 +32,9 @@ export async function removeOverlayAttributes(
 function listHiddenNames(path: string, name: string, lower: readonly string[]): readonly string[] {
   const below = lower.map((layer) => join(layer, name)).filter(isDirectory);
   const names = new Set(below.flatMap((directory) => readdirSync(directory)));
-  return [...names].filter((entry) => !exists(join(path, entry)));
+  return [...names].filter((entry) => !lstatSync(join(path, entry), { throwIfNoEntry: false }));
 }
 
 function isDirectory(path: string): boolean {
   return existsSync(path) && lstatSync(path).isDirectory();
-}
-
-/** A dangling symbolic link counts as existing. */
-function exists(path: string): boolean {
-  const stats: Stats | undefined = lstatSync(path, { throwIfNoEntry: false });
-  return stats !== undefined;
 }

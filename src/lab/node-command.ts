@@ -1,4 +1,5 @@
 import { lstatSync } from 'node:fs';
+import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { WarningPatterns } from '../service/log-warnings.ts';
 import { missingCommandNotice } from '../service/replacement.ts';
 import type { ImageStartPlan } from '../service/service.ts';
@@ -8,8 +9,6 @@ import type { LabContext, StartedNode } from './lab.ts';
 /** The name of the service that runs a node's `cmd`. */
 export const COMMAND_SERVICE = 'cmd';
 
-/** The directories in which programs are looked up. */
-const PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 /** A shell script continues after a missing program, but then no longer works as intended. */
 const shellWarnings: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
@@ -62,7 +61,7 @@ export function runsCommand({ settings, foreign }: TopologyNode): boolean {
 export function hasProgram(initPid: number | null, program: string): boolean {
   const paths = program.includes('/')
     ? [program]
-    : PATH.map((directory) => `${directory}/${program}`);
+    : SYSTEM_PATH.split(':').map((directory) => `${directory}/${program}`);
   // Do not follow symbolic links, because their targets are relative to the node's root.
   return paths.some((path) => {
     const hostPath = `/proc/${String(initPid)}/root${path}`;

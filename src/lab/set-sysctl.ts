@@ -1,5 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { errorMessage } from '../errors/chaos-error.ts';
+import type { ImageDefinition } from '../service/service.ts';
+import { sysctlBaseline } from '../service/sysctl.ts';
 import type { LabContext } from './lab.ts';
 import type { TopologyNode } from './topology.ts';
 
@@ -7,6 +9,14 @@ export interface SysctlNode {
   readonly name: string;
   /** The sysctls set by the lab file and not by the image. If one of them fails, the lab differs from its file. */
   readonly configuredKeys: ReadonlySet<string>;
+}
+
+/** Returns a node's sysctls: the baseline, overridden by the image, overridden by the node. */
+export function mergeSysctls(
+  node: TopologyNode,
+  image: ImageDefinition | undefined,
+): Readonly<Record<string, string>> {
+  return { ...sysctlBaseline, ...image?.sysctls, ...node.sysctls };
 }
 
 /** Finds the sysctls that the lab file sets in addition to those of the image. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../collections/group-by.ts';
 import type { SourcePosition } from '../errors/chaos-error.ts';
 
 /** A lab file with all inheritance resolved, ready for a driver to start. It is plain JSON, stored in run.json. */
@@ -201,11 +202,9 @@ export function settingsIgnoredBy(topology: Topology, driver: string): readonly 
 
 /** Merges equal notices from several nodes into one lab-wide notice: 'no such file (a, b and 10 more)'. */
 export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly IgnoredSetting[] {
-  const groups = new Map<string, IgnoredSetting[]>();
-  for (const each of notices) {
-    const same = JSON.stringify([each.key, each.message, each.driver]);
-    groups.set(same, [...(groups.get(same) ?? []), each]);
-  }
+  const groups = groupBy(notices, ({ key, message, driver }) =>
+    JSON.stringify([key, message, driver]),
+  );
   return [...groups.values()].flatMap((same) => {
     const names = [...new Set(same.flatMap(({ node }) => node ?? []))];
     const [first] = same;

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../collections/partition-point.ts';
 import type { SourcePosition } from '../../errors/chaos-error.ts';
 
 /** A text derived from a source text, with a map back to the source offsets. */
@@ -41,14 +42,8 @@ export class MappedTextBuilder {
 }
 
 function originalOffset(segments: readonly TextSegment[], offset: number): number {
-  let low = 0;
-  let high = segments.length - 1;
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    if ((segments[middle]?.start ?? 0) <= offset) low = middle;
-    else high = middle - 1;
-  }
-  const segment = segments[low];
+  const segment =
+    segments[Math.max(partitionPoint(segments, ({ start }) => start > offset) - 1, 0)];
   if (segment === undefined) return 0;
   return segment.copied ? segment.sourceStart + offset - segment.start : segment.sourceStart;
 }
@@ -68,12 +63,7 @@ export class TextLines {
   }
 
   positionAt(offset: number): SourcePosition {
-    let line = 0;
-    for (let end = this.#starts.length - 1; line < end;) {
-      const middle = Math.ceil((line + end) / 2);
-      if ((this.#starts[middle] ?? 0) <= offset) line = middle;
-      else end = middle - 1;
-    }
+    const line = Math.max(partitionPoint(this.#starts, (start) => start > offset) - 1, 0);
     return { file: this.#file, line: line + 1, column: offset - (this.#starts[line] ?? 0) + 1 };
   }
 }

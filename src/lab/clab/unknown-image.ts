@@ -1,15 +1,13 @@
-import type { Problem } from '../../errors/chaos-error.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { isImageReference, getRepository } from '../../service/image-reference.ts';
 import { listKnownImageNames, images } from '../../service/registry.ts';
 import { RELEASES } from '../../service/release.ts';
-
-type ImageProblem = Omit<Problem, 'position'>;
+import type { LabFileProblem } from './lab-file.ts';
 
 export const EXPECTED_IMAGES = `one of ${Object.keys(images).join(', ')}, or a public image that they replace (chaos list services)`;
 
 /** Describes an image that is neither pulled nor replaced by a built-in image, and suggests a fix. */
-export function unknownImageProblem(image: string, node: string): ImageProblem {
+export function unknownImageProblem(image: string, node: string): LabFileProblem {
   const near = suggestImage(image);
   const options = `--image '${image}=${near ?? 'linux'}', or lab: {images: …} in a scenario, or the label chaos.image`;
   return {
@@ -25,7 +23,7 @@ export function unknownImageProblem(image: string, node: string): ImageProblem {
 /**
  * Returns the problem with a reference such as `frr@sid`, or undefined if it has a known release, a digest or neither.
  */
-export function findUnknownRelease(image: string): ImageProblem | undefined {
+export function findUnknownRelease(image: string): LabFileProblem | undefined {
   const [name = '', release, ...rest] = image.split('@');
   if (release === undefined || release.includes(':')) return undefined;
   if (rest.length === 0 && RELEASES.some((known) => known === release)) return undefined;

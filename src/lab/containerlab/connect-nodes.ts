@@ -3,7 +3,13 @@ import { images } from '../../service/registry.ts';
 import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
 import { startNodeServices } from '../start-node.ts';
-import { toSysctlNode, hasSysctl, isNetworkSysctl, setSysctl } from '../set-sysctl.ts';
+import {
+  mergeSysctls,
+  toSysctlNode,
+  hasSysctl,
+  isNetworkSysctl,
+  setSysctl,
+} from '../set-sysctl.ts';
 import type { Topology } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import type { ContainerEvents } from './container-events.ts';
@@ -16,7 +22,7 @@ import {
 import { streamContainerLog } from './container-log.ts';
 import type { ContainerNode } from './container-node.ts';
 import { ContainerPower } from './container-power.ts';
-import { hostDeviceName, containerSysctls } from './deploy-document.ts';
+import { hostDeviceName } from './deploy-document.ts';
 
 /** A deployed lab whose links are not connected yet. */
 export interface DeployedNodes {
@@ -109,8 +115,9 @@ function createPowerControl(
  * Docker has already set or rejected the other sysctls, such as those for IPC.
  */
 function correctSysctls(node: ContainerNode, context: LabContext): void {
-  const configured = toSysctlNode(node.topology, images[node.topology.mappedImage]);
-  for (const [key, value] of Object.entries(containerSysctls(node.topology))) {
+  const image = images[node.topology.mappedImage];
+  const configured = toSysctlNode(node.topology, image);
+  for (const [key, value] of Object.entries(mergeSysctls(node.topology, image))) {
     if (isNetworkSysctl(key) && !hasSysctl(key, value)) setSysctl(key, value, configured, context);
   }
 }

@@ -1,5 +1,8 @@
 import type { ImageConfig } from '../../image/manifest.ts';
 
+/** The init process of a built-in image. It only sleeps and reaps orphaned processes. */
+export const IDLE_COMMAND: readonly string[] = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
+
 /** Images in Docker's formats. Built-in images are tagged chaos/<name>:latest, and foreign images keep their names. */
 export interface ContainerImages {
   /** A Docker data root, as a file system image for the embedded kernel to mount. */

@@ -1,16 +1,15 @@
 import { join } from 'node:path';
 import { parseImageRelease } from '../../service/image-reference.ts';
-import { images, sysctlBaseline } from '../../service/registry.ts';
+import { images } from '../../service/registry.ts';
 import { DEFAULT_RELEASE, type DebianRelease } from '../../service/release.ts';
 import type { DocumentValue, LabDocument } from '../clab/document.ts';
+import { mergeSysctls } from '../set-sysctl.ts';
 import type { Topology, TopologyEndpoint, TopologyLink, TopologyNode } from '../topology.ts';
+import { IDLE_COMMAND } from './container-images.ts';
 import { RUN_LABEL } from './docker-location.ts';
 
 /** As under every driver, these directories are separate in-memory file systems that are empty at boot. */
 const DEFAULT_TMPFS = { '/run': 'exec,mode=755', '/tmp': 'exec,mode=1777' };
-
-/** The init process of a built-in image. It only sleeps and reaps orphaned processes. */
-const IDLE_COMMAND = 'env --ignore-signal=CHLD sleep infinity';
 
 export interface DeployOptions {
   /** The lab's name in containerlab, unique in this Docker daemon. */
@@ -73,7 +72,7 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
     'image-pull-policy': 'Never',
     'network-mode': 'none',
     'restart-policy': 'no',
-    ...(node.foreign ?? { cmd: IDLE_COMMAND }),
+    ...(node.foreign ?? { cmd: IDLE_COMMAND.join(' ') }),
     sysctls: earlySysctls(node),
     // A foreign image keeps its own /run and /tmp.
     tmpfs: { ...(node.foreign === undefined && DEFAULT_TMPFS), ...tmpfs },
@@ -86,18 +85,15 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
   };
 }
 
-/** Returns a node's sysctls: the baseline, overridden by the image, overridden by the node. */
-export function containerSysctls(node: TopologyNode): Readonly<Record<string, string>> {
-  return { ...sysctlBaseline, ...images[node.mappedImage]?.sysctls, ...node.sysctls };
-}
-
 /**
  * Returns the sysctls for Docker to set before interfaces exist, because interfaces inherit some of them. Docker
  * accepts only dotted names.
  */
 function earlySysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(containerSysctls(node)).filter(([key]) => !key.includes('/')),
+    Object.entries(mergeSysctls(node, images[node.mappedImage])).filter(
+      ([key]) => !key.includes('/'),
+    ),
   );
 }
 

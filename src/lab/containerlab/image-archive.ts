@@ -3,19 +3,14 @@ import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { execa } from 'execa';
+import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
 import { formatLowerdirOption, makeAttributeLayer } from '../../image/attribute-layer.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
-import type { ContainerImageLayers } from './container-images.ts';
+import { IDLE_COMMAND, type ContainerImageLayers } from './container-images.ts';
 
-/** The same PATH as in the nodes of the other drivers. */
-const DEFAULT_ENVIRONMENT = [
-  'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-  'LANG=C.UTF-8',
-];
-/** Only sleeps and reaps orphaned processes. */
-const IDLE_COMMAND = ['env', '--ignore-signal=CHLD', 'sleep', 'infinity'];
+const DEFAULT_ENVIRONMENT = [`PATH=${SYSTEM_PATH}`, 'LANG=C.UTF-8'];
 const ARCHITECTURES: Readonly<Partial<Record<NodeJS.Architecture, string>>> = { x64: 'amd64' };
 
 /** Owners are numeric. File capabilities are the only extended attributes in a layer. */
@@ -38,7 +33,7 @@ export async function writeImageArchive(
   for (const layer of new Set(images.flatMap(({ layers }) => layers))) {
     const file = join(directory, `${basename(layer)}.tar`);
     await writeLayer(file, layer, join(work, `gone-${basename(layer)}`));
-    digests.set(layer, await sha256Of(file));
+    digests.set(layer, await hashArchiveFile(file));
   }
   const manifest = images.map(({ tag, config: imageConfig, layers }, index) => {
     const config = `image-${String(index)}.json`;
@@ -140,7 +135,7 @@ function mountWithImageAttributes(layer: string, work: string): string {
   return files;
 }
 
-async function sha256Of(file: string): Promise<string> {
+async function hashArchiveFile(file: string): Promise<string> {
   const digest = createHash('sha256');
   await pipeline(createReadStream(file), digest);
   return digest.digest('hex');

@@ -1,11 +1,10 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
-import { sysctlBaseline } from '../../service/registry.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../clab/container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
-import { toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
+import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
 import type { Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
 import { createForeignImage } from './foreign-image.ts';
@@ -136,23 +135,18 @@ function createNode(
 }
 
 function getNodeImage({ name }: TopologyNode, { images: available }: LabContext): ImageManifest {
-  const tree = available?.trees[available.ofNode[name] ?? ''];
-  if (tree === undefined) throw new ChaosError('bug', `node '${name}' has no root filesystem`);
-  return tree;
+  const manifest = available?.trees[available.ofNode[name] ?? ''];
+  if (manifest === undefined) throw new ChaosError('bug', `node '${name}' has no root filesystem`);
+  return manifest;
 }
 
 function getRootFiles(node: TopologyNode, context: LabContext): Omit<NodeRootFiles, 'inMemory'> {
-  const tree = getNodeImage(node, context);
-  const layers = tree.layers.map((layer) => context.images?.layerDirectory(layer) ?? '').reverse();
+  const manifest = getNodeImage(node, context);
+  const layers = manifest.layers
+    .map((layer) => context.images?.layerDirectory(layer) ?? '')
+    .reverse();
   const isHostRoot = context.isHostRoot === true;
-  return { layers, env: tree.config.env ?? {}, isHostRoot };
-}
-
-function mergeSysctls(
-  node: TopologyNode,
-  image: ImageDefinition,
-): Readonly<Record<string, string>> {
-  return { ...sysctlBaseline, ...image.sysctls, ...node.sysctls };
+  return { layers, env: manifest.config.env ?? {}, isHostRoot };
 }
 
 async function connectLinks(
