@@ -33,12 +33,12 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
    * Describes the restarted programs that differ from the killed ones. Call it before checking for exits, which clears
    * the list.
    */
-  restartDifferences(): Promise<readonly string[]> {
+  findRestartDifferences(): Promise<readonly string[]> {
     return this.#restarts.findDifferences();
   }
 
   /** Returns the restarted programs that have exited since. Call it at the end of a run. */
-  endedAgain(): Promise<readonly string[]> {
+  findExitedRestarts(): Promise<readonly string[]> {
     return this.#restarts.findExited();
   }
 

@@ -75,7 +75,7 @@ export async function executeRunInEngine(
     if (!isLiveEvent(event)) return;
     const shown =
       event.type === 'signal' ? run.board.formatValue(event.signal, event.value) : undefined;
-    runner.tell({ type: 'event', event, ...(shown !== undefined && { shown }) });
+    runner.send({ type: 'event', event, ...(shown !== undefined && { shown }) });
   });
   const run = createRun(file, site, runner, log);
   const stopHeartbeat = startHeartbeat(run);
@@ -98,10 +98,10 @@ export async function executeRunInEngine(
   log.add(endNs, { type: 'phase', phase: 'tear-down' });
   log.add(endNs, { type: 'run-ended', reason, ...(message !== undefined && { message }) });
   const digest = log.close(endNs);
-  if (log.failure !== null) runner.tell({ type: 'log-failed', code: getErrorCode(log.failure) });
+  if (log.failure !== null) runner.send({ type: 'log-failed', code: getErrorCode(log.failure) });
   if (lab !== undefined) await run.hold.atEnd(lab, reason);
   await tearDownLab(run, lab, runner);
-  runner.tell({ type: 'done', reason, digest });
+  runner.send({ type: 'done', reason, digest });
 }
 
 function chooseFrameWriter(
@@ -111,7 +111,7 @@ function chooseFrameWriter(
   // With the warp clock, even checking for the file would change the run.
   if (clock === 'warp') return { by: 'kernel' };
   const path = join(directory, FRAMES_FILE);
-  return existsSync(path) ? { by: 'room', path } : undefined;
+  return existsSync(path) ? { by: 'worker', path } : undefined;
 }
 
 function createRun(
@@ -196,7 +196,7 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
   log.add(linkNamespace.now(), { type: 'phase', phase: 'set-up' });
   run.board.declareAll(linkNamespace.now());
   await run.timeline.prepare();
-  runner.tell({
+  runner.send({
     type: 'progress',
     text: `starting ${plan.topology.nodes.length} node${plan.topology.nodes.length === 1 ? '' : 's'}`,
   });
@@ -224,7 +224,7 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
     },
   });
   run.programs.start(lab, (error) => abort.abort(error));
-  runner.tell({ type: 'progress', text: 'lab is up; starting observers and probes' });
+  runner.send({ type: 'progress', text: 'lab is up; starting observers and probes' });
   await run.watches.start(lab);
   if (!file.noFaults) await run.nodeFaults.prepare(plan.steps);
   return lab;
@@ -255,7 +255,7 @@ async function execute(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
 async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean> {
   const { linkNamespace, log, board, runner, abort } = run;
   const { ready } = run.file.plan;
-  runner.tell({ type: 'progress', text: 'waiting until the lab is ready' });
+  runner.send({ type: 'progress', text: 'waiting until the lab is ready' });
   const heldFromNs = await waitForConditions({
     conditions: ready.that,
     board,
@@ -319,8 +319,8 @@ function createPaceMonitor(linkNamespace: LinkNamespace, runner: RunnerChannel):
       const { user, system } = process.cpuUsage();
       return (user + system) / 1000;
     },
-    tell(message) {
-      runner.tell(message);
+    send(message) {
+      runner.send(message);
     },
   });
 }
@@ -341,7 +341,7 @@ function startHeartbeat(run: EngineRun): () => void {
   }, FLUSH_INTERVAL_MS[clock]);
   const heartbeatTimer = setInterval(() => {
     run.pace?.flush();
-    run.runner.tell({ type: 'beat', labMs: run.timeline.labMs() });
+    run.runner.send({ type: 'beat', labMs: run.timeline.labMs() });
   }, HEARTBEAT_INTERVAL_MS[clock]);
   return () => {
     clearInterval(flushTimer);

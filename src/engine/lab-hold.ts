@@ -126,7 +126,7 @@ export class LabHold {
       const stopServing = serveRelayed(lab, runner, () => release('end'));
       runner.onResume(() => release('resume'));
       runner.onInterrupt(() => release('end'));
-      runner.tell({ type: 'held', cause });
+      runner.send({ type: 'held', cause });
     });
   }
 

@@ -100,7 +100,7 @@ export async function tearDownLab(
   runner: RunnerChannel,
 ): Promise<void> {
   const report = (text: string): void => {
-    runner.tell({ type: 'progress', text });
+    runner.send({ type: 'progress', text });
   };
   for (const [label, stop] of [
     ['the lab', () => lab?.stop()],

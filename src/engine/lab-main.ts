@@ -34,13 +34,13 @@ async function main(): Promise<void> {
   for (const { node, key, message } of mergeEqualNotices(
     settingsIgnoredBy(topology, file.driver),
   )) {
-    runner.tell({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
+    runner.send({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
   }
   let lab: StartedLab | undefined;
   const stopLab = async (): Promise<void> => {
     abort.abort(new ChaosError('interrupted', 'interrupted'));
     await tearDownLab(site, lab, runner);
-    runner.tell({ type: 'done', reason: 'down', digest: '' });
+    runner.send({ type: 'done', reason: 'down', digest: '' });
   };
   let stopping: Promise<void> | undefined;
   const stopAndExit = (): void => {
@@ -58,7 +58,7 @@ async function main(): Promise<void> {
       event.type === 'notice'
         ? event.message
         : `${event.service} ${event.type.replace('service-', '')}`;
-    runner.tell({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
+    runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
   };
   try {
     lab = await startLabWithDriver(site, topology, file.driver, {
@@ -66,7 +66,7 @@ async function main(): Promise<void> {
       isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
       signal: abort.signal,
       onExecOutput: (node, text) => {
-        runner.tell({ type: 'progress', text: `${node}: ${text.trimEnd()}` });
+        runner.send({ type: 'progress', text: `${node}: ${text.trimEnd()}` });
       },
       onEvent: reportEvent,
     });
@@ -90,7 +90,7 @@ async function main(): Promise<void> {
     await stopLab();
     throw error;
   }
-  runner.tell({ type: 'event', event: { t: 0, type: 'ready' } });
+  runner.send({ type: 'event', event: { t: 0, type: 'ready' } });
 }
 
 main().catch(exitWithError);

@@ -41,14 +41,14 @@ export async function serveLab(
  */
 export function serveRelayed(
   lab: StartedLab,
-  runner: Pick<RunnerChannel, 'tell' | 'onTalk'>,
+  runner: Pick<RunnerChannel, 'send' | 'onRelayChunk'>,
   onDown: () => void,
 ): () => void {
   const connections = new Map<number, Duplex>();
   let isServing = true;
-  runner.onTalk(({ conversation, data }) => {
+  runner.onRelayChunk(({ conversation, data }) => {
     if (!isServing) return;
-    runner.tell({ type: 'heard' });
+    runner.send({ type: 'heard' });
     const existing = connections.get(conversation);
     if (data === null) {
       existing?.destroy();
@@ -70,10 +70,10 @@ export function serveRelayed(
 
 function createRelayedConnection(
   conversation: number,
-  runner: Pick<RunnerChannel, 'tell'>,
+  runner: Pick<RunnerChannel, 'send'>,
 ): Duplex {
   const send = (base64: string | null): void => {
-    runner.tell({ type: 'talk', conversation, base64 });
+    runner.send({ type: 'talk', conversation, base64 });
   };
   return new Duplex({
     read: () => undefined,

@@ -19,7 +19,10 @@ export interface NodeFaultInjectorContext {
   readonly linkNamespace: LinkNamespace;
   readonly log: EventLog;
   readonly journal: UndoJournal;
-  readonly undoContext: Pick<EngineUndoContext, 'endedAgain' | 'restartDifferences' | 'lab'>;
+  readonly undoContext: Pick<
+    EngineUndoContext,
+    'findExitedRestarts' | 'findRestartDifferences' | 'lab'
+  >;
 }
 
 /**
@@ -85,8 +88,8 @@ export class NodeFaultInjector {
   async undoAll(): Promise<void> {
     const { linkNamespace, log, journal, undoContext } = this.#context;
     const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
-    const differences = await undoContext.restartDifferences();
-    this.#logNotRecovered([...notRecovered, ...(await undoContext.endedAgain())]);
+    const differences = await undoContext.findRestartDifferences();
+    this.#logNotRecovered([...notRecovered, ...(await undoContext.findExitedRestarts())]);
     const what = [
       ...failures,
       ...notReady,
@@ -124,32 +127,30 @@ export class NodeFaultInjector {
         const notice = (node: string, message: string): void => {
           this.#context.log.add(now(), { type: 'notice', node, key: fault.kind, message });
         };
-        const shown = await startNodeFault({
+        const message = await startNodeFault({
           fault,
           lab,
           undo,
           signal,
           now,
-          heeded: verifyEffect,
-          notBack: reportNotRecovered,
+          verifyEffect,
+          reportNotRecovered,
           notice,
         });
-        return { shown: [shown], problems: [] };
+        return { messages: [message], problems: [] };
       } catch (error) {
-        return { shown: [], problems: [errorMessage(error)] };
+        return { messages: [], problems: [errorMessage(error)] };
       }
     });
     signal.throwIfAborted();
     if (results.every(({ problems }) => problems.length === 0)) return results;
     for (const { owner } of parts) this.#effectChecks.delete(owner);
     const undone = await this.#heal(parts);
-    return [...results, ...undone].map((each) => ({ ...each, shown: [] }));
+    return [...results, ...undone].map((each) => ({ ...each, messages: [] }));
   }
 
   #heal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
-    return this.#forEachPart(parts, async ({ owner }) => {
-      return this.#undo(owner);
-    });
+    return this.#forEachPart(parts, ({ owner }) => this.#undo(owner));
   }
 
   /** Checks whether an active fault had an effect, and then heals it. */
@@ -167,16 +168,11 @@ export class NodeFaultInjector {
     });
   }
 
-  async #undo(owner: string): Promise<Pick<NodeFaultPartResult, 'shown' | 'problems'>> {
-    const {
-      shown,
-      failures,
-      notRecovered: notBack,
-      notReady,
-    } = await this.#context.journal.undo(owner);
-    this.#logNotRecovered(notBack);
+  async #undo(owner: string): Promise<Pick<NodeFaultPartResult, 'messages' | 'problems'>> {
+    const { messages, failures, notRecovered, notReady } = await this.#context.journal.undo(owner);
+    this.#logNotRecovered(notRecovered);
     // Programs that are not ready yet are checked again at the end of the run.
-    return { shown: [...shown, ...notReady], problems: failures };
+    return { messages: [...messages, ...notReady], problems: failures };
   }
 
   #forEachPart(
@@ -203,7 +199,7 @@ export class NodeFaultInjector {
       ...{ type: 'node-fault', step, fault: index, edge: on ? 'on' : 'off', scheduled },
       from: Math.min(nowNs, ...results.map(({ fromNs }) => fromNs)),
       to: Math.max(...results.map(({ toNs }) => toNs), results.length === 0 ? nowNs : 0),
-      readBack: results.flatMap(({ shown }) => shown).join('; '),
+      readBack: results.flatMap(({ messages }) => messages).join('; '),
       problems: results.flatMap(({ problems }) => problems),
       ...(unheeded.length > 0 && { unheeded }),
     });
@@ -220,7 +216,7 @@ interface NodeFaultPart {
 }
 
 interface NodeFaultPartResult {
-  readonly shown: readonly string[];
+  readonly messages: readonly string[];
   readonly problems: readonly string[];
   readonly unheeded?: readonly string[];
   readonly fromNs: number;

@@ -10,7 +10,7 @@ export interface PaceMonitorContext {
   readonly now: () => number;
   /** Returns the CPU time that this process has used. */
   readonly busyMs: () => number;
-  readonly tell: (message: EngineMessage) => void;
+  readonly send: (message: EngineMessage) => void;
 }
 
 /**
@@ -61,7 +61,7 @@ export class PaceMonitor {
   }
 
   sample(): void {
-    const { now, busyMs, tell: send } = this.#context;
+    const { now, busyMs, send } = this.#context;
     const [nowNs, busyNowMs] = [now(), busyMs()];
     const lateMs = (nowNs - this.#lastSampleNs) / 1e6 - SAMPLE_INTERVAL_MS;
     const ms = Math.round(lateMs - (busyNowMs - this.#busyMs));
@@ -75,6 +75,6 @@ export class PaceMonitor {
   #sendLateCount(): void {
     const { count, maxNs } = this.#late;
     this.#late = { count: 0, maxNs: 0 };
-    this.#context.tell({ type: 'late', count, maxMs: Math.ceil(maxNs / 1e6) });
+    this.#context.send({ type: 'late', count, maxMs: Math.ceil(maxNs / 1e6) });
   }
 }

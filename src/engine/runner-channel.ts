@@ -4,12 +4,12 @@ import { parseRelayLine, type RelayChunk } from '../events/relay-line.ts';
 
 /** The connection to the runner, which reads the engine's standard output and holds its standard input open. */
 export interface RunnerChannel {
-  tell(message: EngineMessage): void;
+  send(message: EngineMessage): void;
   /** Called when the line `interrupt` arrives. */
   onInterrupt(listener: () => void): void;
   onResume(listener: () => void): void;
   /** Called with each chunk of a relayed connection to a held lab. */
-  onTalk(listener: (chunk: RelayChunk) => void): void;
+  onRelayChunk(listener: (chunk: RelayChunk) => void): void;
 }
 
 /**
@@ -33,7 +33,7 @@ export function createRunnerChannel(): RunnerChannel {
   lines.on('close', () => process.exit(143));
   process.stdin.unref();
   return {
-    tell(message) {
+    send(message) {
       process.stdout.write(`${JSON.stringify(message)}\n`);
     },
     onInterrupt(listener) {
@@ -42,7 +42,7 @@ export function createRunnerChannel(): RunnerChannel {
     onResume(listener) {
       resumeListeners.push(listener);
     },
-    onTalk(listener) {
+    onRelayChunk(listener) {
       relayListeners.push(listener);
     },
   };

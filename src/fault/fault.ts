@@ -38,7 +38,7 @@ export interface ReferencedFile {
   /** Reports a problem in the file. Line and column are 1-based. */
   refuse(
     at: { readonly line: number; readonly column: number },
-    refusal: Omit<ParamRejection, 'path'>,
+    rejection: Omit<ParamRejection, 'path'>,
   ): void;
 }
 

@@ -15,12 +15,12 @@ export interface NodeFaultContext {
    * Registers a check that runs just before the fault is undone. Use it for faults that can be injected without any
    * effect. The check must use the same wording each time.
    */
-  readonly heeded: (check: EffectCheck) => void;
+  readonly verifyEffect: (check: EffectCheck) => void;
   /**
    * Reports that a process restarted by the fault exited immediately. This is an outcome of the fault, not an injection
    * failure.
    */
-  readonly notBack: (message: string) => void;
+  readonly reportNotRecovered: (message: string) => void;
   /** Reports a side effect of the fault in a node. The report shows it as a note. */
   readonly notice?: (node: string, message: string) => void;
   /** Aborted when the run ends. The fault must then stop making changes and stop waiting. */

@@ -8,7 +8,7 @@ export async function loadNodeFault(name: string): Promise<InjectNodeFault | und
 }
 
 /** The callbacks that a caller may omit if it does not need the fault's outcome. */
-type FaultOutcomeCallbacks = 'heeded' | 'notBack';
+type FaultOutcomeCallbacks = 'verifyEffect' | 'reportNotRecovered';
 type StartNodeFaultOptions = Omit<NodeFaultContext, FaultOutcomeCallbacks> &
   Partial<Pick<NodeFaultContext, FaultOutcomeCallbacks>>;
 
@@ -17,5 +17,5 @@ export async function startNodeFault(context: StartNodeFaultOptions): Promise<st
   const inject = await loadNodeFault(context.fault.kind);
   if (inject === undefined) throw new Error(`${context.fault.kind} is not a node fault`);
   context.signal.throwIfAborted();
-  return inject({ heeded: () => undefined, notBack: () => undefined, ...context });
+  return inject({ verifyEffect: () => undefined, reportNotRecovered: () => undefined, ...context });
 }

@@ -38,7 +38,7 @@ export interface JournalEntry {
 
 export interface UndoResult {
   /** The messages of the undo steps, in execution order. */
-  readonly shown: readonly string[];
+  readonly messages: readonly string[];
   /** The steps that could not be undone. They stay in the journal and are retried at the end of the run. */
   readonly failures: readonly string[];
   /** The programs that were restarted but exited again. That is their failure, not a cleanup failure. */
@@ -103,9 +103,9 @@ export class UndoJournal {
         this.#pendingSteps.push(pending);
         this.#write(pending, 'planned');
         try {
-          const acting = Promise.resolve(step.apply());
-          pending.applying = acting.catch(() => undefined);
-          await acting;
+          const applying = Promise.resolve(step.apply());
+          pending.applying = applying.catch(() => undefined);
+          await applying;
         } catch (error) {
           this.#write(pending, 'act-failed', error);
           throw error;
@@ -134,9 +134,9 @@ export class UndoJournal {
   }
 
   async #undo(isSelected: (pending: PendingUndoStep) => boolean): Promise<UndoResult> {
-    const shown: string[] = [];
+    const messages: string[] = [];
     const failures: string[] = [];
-    const notBack: string[] = [];
+    const notRecovered: string[] = [];
     const notReady: string[] = [];
     for (const pending of this.#pendingSteps.filter(isSelected).reverse()) {
       await this.#waitUntilApplied(pending);
@@ -144,27 +144,27 @@ export class UndoJournal {
       this.#write(pending, 'undoing');
       try {
         const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#budgetMs);
-        if (message !== '') shown.push(message);
+        if (message !== '') messages.push(message);
         this.#pendingSteps = this.#pendingSteps.filter((each) => each !== pending);
         this.#write(pending, 'undone');
       } catch (error) {
         this.#write(pending, 'undo-failed', error);
-        const category = isRestartAction(pending.step.undo) ? notBack : failures;
+        const category = isRestartAction(pending.step.undo) ? notRecovered : failures;
         const list =
-          category === notBack && error instanceof UndoTimeoutError ? notReady : category;
+          category === notRecovered && error instanceof UndoTimeoutError ? notReady : category;
         list.push(`${pending.step.about}: ${errorMessage(error)}`);
       }
     }
-    return { shown, failures, notRecovered: notBack, notReady };
+    return { messages, failures, notRecovered, notReady };
   }
 
   /**
    * Waits for a change in progress, with a separate timeout. A run may end in the middle of a change, and anything that
    * it did after the undo would remain.
    */
-  async #waitUntilApplied({ applying: acting }: PendingUndoStep): Promise<void> {
+  async #waitUntilApplied({ applying }: PendingUndoStep): Promise<void> {
     try {
-      await withUndoTimeout(() => acting, this.#budgetMs ?? ACTION_WAIT_TIMEOUT_MS);
+      await withUndoTimeout(() => applying, this.#budgetMs ?? ACTION_WAIT_TIMEOUT_MS);
     } catch {
       // The change is still in progress. Undo as much as possible anyway.
     }

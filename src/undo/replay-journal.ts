@@ -120,8 +120,8 @@ class JournalReplay {
    * during the change or its undo, and there is no snapshot to compare the node with.
    */
   #handleFailure(step: RemainingUndoStep, message: string): void {
-    const { undo, isActive: isInForce, about } = step;
-    if (!isInForce && undo.do === 'run' && undo.look === undefined) {
+    const { undo, isActive, about } = step;
+    if (!isActive && undo.do === 'run' && undo.look === undefined) {
       this.undone.push(
         `${about}: the engine died during this step, and the undo command reported: ${message}`,
       );

@@ -92,9 +92,9 @@ export class RestartTracker {
   }
 
   /** Returns null if the node is gone or powered off. */
-  async #hasExited({ node: nodeRef, isRunning: runs }: RestartedProgram): Promise<boolean | null> {
+  async #hasExited({ node: nodeRef, isRunning }: RestartedProgram): Promise<boolean | null> {
     const node = await this.#context.node(nodeRef);
-    return node.absent === true ? null : !runs(node);
+    return node.absent === true ? null : !isRunning(node);
   }
 
   #forget(node: string): void {

@@ -14,15 +14,15 @@ const span = { fromNs: 5e9, toNs: 65e9 };
 
 /** Splits a kind's example into its parameters and its target keys. */
 function parseExample(kind: FaultKind<unknown>): {
-  own: Record<string, unknown>;
+  input: Record<string, unknown>;
   target: string[];
 } {
   const step = load(kind.example) as Record<string, Record<string, unknown>>;
   assert.deepEqual(Object.keys(step), [kind.name], 'the example is one fault of this kind');
   const entries = Object.entries(step[kind.name] ?? {});
-  const own = kind.saysWhere === true ? [] : TARGET_KEYS;
+  const targetKeys = kind.saysWhere === true ? [] : TARGET_KEYS;
   return {
-    own: Object.fromEntries(entries.filter(([key]) => !own.includes(key))),
+    input: Object.fromEntries(entries.filter(([key]) => !targetKeys.includes(key))),
     target: entries.map(([key]) => key).filter((key) => TARGET_KEYS.includes(key)),
   };
 }
@@ -54,7 +54,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
 export function describeFault(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
     const params = (): unknown =>
-      resolveParams(kind, kind.schema.parse(parseExample(kind).own)).params;
+      resolveParams(kind, kind.schema.parse(parseExample(kind).input)).params;
     const targetDirection = (): WireDirection =>
       resolveParams(kind, params()).directions?.[0] ?? defaultDirection;
 
@@ -71,8 +71,8 @@ export function describeFault(kind: FaultKind<unknown>): void {
     });
 
     it('rejects an unknown parameter', () => {
-      const { own } = parseExample(kind);
-      assert.equal(kind.schema.safeParse({ ...own, nonsense: '1s' }).success, false);
+      const { input } = parseExample(kind);
+      assert.equal(kind.schema.safeParse({ ...input, nonsense: '1s' }).success, false);
     });
 
     it('accepts its example', () => {

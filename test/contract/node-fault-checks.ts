@@ -1,8 +1,8 @@
 /** The contract of every node fault. programs/node-faults.mjs runs these checks for each kind. */
 export const NODE_FAULT_CHECKS = {
   journaledFirst: 'journals its undo action before making a change',
-  honoursAbort: 'does nothing after the run is aborted',
-  acts: 'changes the node',
+  honorsAbort: 'does nothing after the run is aborted',
+  changesNode: 'changes the node',
   undone: 'restores the node',
   idempotent: 'is undone only once',
   replayed:

@@ -15,7 +15,7 @@ export interface TimelineBoundary {
   /** The step changes, in the order off, end, start, on. Empty if only an active fault changes, as in a burst. */
   readonly changes: readonly StepChange[];
   /** The node fault changes. Heals (`on` is false) come before injections. */
-  readonly node: readonly NodeChange[];
+  readonly nodeChanges: readonly NodeChange[];
 }
 
 export interface StepChange {
@@ -52,7 +52,7 @@ export function computeBoundaries(
       builder.addStepChange(span.fromNs, { step: step.id, edge: 'on' });
       builder.addStepChange(span.toNs, { step: step.id, edge: 'off' });
     }
-    if (step.nothing !== undefined) continue;
+    if (step.skipReason !== undefined) continue;
     for (const [index, fault] of step.faults.entries()) {
       addFault(builder, step, fault, index, seed);
     }
@@ -72,8 +72,8 @@ function addFault(
   const spans = step.active.filter(({ fromNs, toNs }) => toNs > fromNs);
   if (kind.acts === 'node') {
     for (const { fromNs, toNs } of spans) {
-      builder.node(fromNs, { id: fault, fault: planned, on: true });
-      builder.node(toNs, { id: fault, fault: planned, on: false });
+      builder.addNodeChange(fromNs, { id: fault, fault: planned, on: true });
+      builder.addNodeChange(toNs, { id: fault, fault: planned, on: false });
       for (const direction of planned.target.directions) {
         const wants = kind.wants?.(planned.params, direction, fault) ?? [];
         builder.addPhase({ fromNs, toNs, wants });
@@ -95,7 +95,7 @@ function addFault(
       const regularStates = kind.wants(planned.params, direction, fault);
       for (const part of fillGaps(span, phases ?? [], regularStates)) {
         builder.addPhase(part);
-        if (part.row !== undefined) builder.row(part.fromNs, step.id, index, part.row);
+        if (part.row !== undefined) builder.addTraceRow(part.fromNs, step.id, index, part.row);
       }
     }
   }
@@ -127,7 +127,7 @@ function fillGaps(
 
 interface BoundaryDraft {
   readonly changes: StepChange[];
-  readonly node: NodeChange[];
+  readonly nodeChanges: NodeChange[];
   /** The phases that start and end at this time. */
   readonly starting: FaultPhase[];
   readonly ending: FaultPhase[];
@@ -144,14 +144,14 @@ class BoundaryBuilder {
   }
 
   /** The same row in several directions counts as one change. */
-  row(ns: number, step: string, fault: number, row: number): void {
+  addTraceRow(ns: number, step: string, fault: number, row: number): void {
     const { changes } = this.#getDraft(ns);
     const isDuplicate = changes.some((each) => each.step === step && each.fault === fault);
     if (!isDuplicate) changes.push({ step, edge: 'row', row, fault });
   }
 
-  node(ns: number, change: NodeChange): void {
-    this.#getDraft(ns).node.push(change);
+  addNodeChange(ns: number, change: NodeChange): void {
+    this.#getDraft(ns).nodeChanges.push(change);
   }
 
   addPhase(part: FaultPhase): void {
@@ -163,14 +163,14 @@ class BoundaryBuilder {
     const activePhases = new Set<FaultPhase>();
     const boundaries: TimelineBoundary[] = [];
     for (const atNs of [...this.#byNs.keys()].sort((a, b) => a - b)) {
-      const { changes, node, starting, ending } = this.#getDraft(atNs);
+      const { changes, nodeChanges, starting, ending } = this.#getDraft(atNs);
       for (const part of ending) activePhases.delete(part);
       for (const part of starting) activePhases.add(part);
       boundaries.push({
         atNs,
         wants: [...activePhases].flatMap((part) => part.wants),
         changes: changes.sort((a, b) => ORDER.indexOf(a.edge) - ORDER.indexOf(b.edge)),
-        node: node.sort((a, b) => Number(a.on) - Number(b.on)),
+        nodeChanges: nodeChanges.sort((a, b) => Number(a.on) - Number(b.on)),
       });
     }
     return boundaries;
@@ -179,7 +179,7 @@ class BoundaryBuilder {
   #getDraft(ns: number): BoundaryDraft {
     let draft = this.#byNs.get(ns);
     if (draft === undefined) {
-      draft = { changes: [], node: [], starting: [], ending: [] };
+      draft = { changes: [], nodeChanges: [], starting: [], ending: [] };
       this.#byNs.set(ns, draft);
     }
     return draft;

@@ -5,7 +5,7 @@ import type {
   LinkNamespaceReport,
 } from '../../wire/link-namespace.ts';
 
-type BoundaryAppliedReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+type BoundaryAppliedReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /**
  * The number of boundaries that the link namespace holds at a time. It keeps rescheduling cheap, and keeps their
@@ -14,7 +14,7 @@ type BoundaryAppliedReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 const MAX_SCHEDULED_AHEAD = 200;
 
 interface KeyedBoundary {
-  readonly edge: TimelineBoundary;
+  readonly boundary: TimelineBoundary;
   readonly key: string;
 }
 
@@ -45,13 +45,13 @@ export class BoundarySender {
 
   /** Replaces the list of boundaries, which must be sorted by time. */
   replace(boundaries: readonly TimelineBoundary[]): void {
-    const keyed = boundaries.map((boundary) => ({ edge: boundary, key: getBoundaryKey(boundary) }));
+    const keyed = boundaries.map((boundary) => ({ boundary, key: getBoundaryKey(boundary) }));
     const lastDone = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
     const pending = keyed.filter(({ key }) => !this.#appliedKeys.has(key));
     this.#pendingKeys = new Set(pending.map(({ key }) => key));
     // Resend the last applied boundary. In the new list, it defines the current desired state, including new faults.
     const last = lastDone < 0 ? [] : keyed.slice(lastDone, lastDone + 1);
-    const inOrder = [...last, ...pending].sort((a, b) => a.edge.atNs - b.edge.atNs);
+    const inOrder = [...last, ...pending].sort((a, b) => a.boundary.atNs - b.boundary.atNs);
     this.#unsent = inOrder.slice(MAX_SCHEDULED_AHEAD);
     this.#linkNamespace.replaceBoundaries(
       inOrder.slice(0, MAX_SCHEDULED_AHEAD).map((each) => this.#toScheduledBoundary(each)),
@@ -61,14 +61,14 @@ export class BoundarySender {
   /** Returns the applied boundary and whether it is in the current list, or undefined if it was already reported. */
   report(
     report: BoundaryAppliedReport,
-  ): { readonly edge: TimelineBoundary; readonly isExpected: boolean } | undefined {
+  ): { readonly boundary: TimelineBoundary; readonly isExpected: boolean } | undefined {
     const found = this.#sent.get(report.id);
     if (found === undefined || this.#appliedKeys.has(found.key)) return undefined;
     this.#sent.delete(report.id);
     this.#appliedKeys.add(found.key);
     const isExpected = this.#pendingKeys.delete(found.key);
     this.#sendMore();
-    return { edge: found.edge, isExpected };
+    return { boundary: found.boundary, isExpected };
   }
 
   #sendMore(): void {
@@ -79,10 +79,10 @@ export class BoundarySender {
     this.#unsent = this.#unsent.slice(MAX_SCHEDULED_AHEAD / 2);
   }
 
-  #toScheduledBoundary({ edge, key }: KeyedBoundary): ScheduledBoundary {
+  #toScheduledBoundary({ boundary, key }: KeyedBoundary): ScheduledBoundary {
     const id = String(++this.#serial);
-    this.#sent.set(id, { edge, key });
-    return { id, key, atNs: this.#originNs + edge.atNs, wants: edge.wants };
+    this.#sent.set(id, { boundary, key });
+    return { id, key, atNs: this.#originNs + boundary.atNs, effects: boundary.wants };
   }
 }
 

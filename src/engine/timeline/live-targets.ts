@@ -3,7 +3,7 @@ import type { PlannedFault } from '../../fault/planned-fault.ts';
 import type { PlannedStep } from '../../plan/plan.ts';
 import type { SignalBoard } from '../signal-board.ts';
 
-export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'nothing'>;
+export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'skipReason'>;
 
 /**
  * Resolves a step's live targets from the current signal values. If one fault has no target, none of them is injected.
@@ -22,7 +22,7 @@ export function resolveFaults({ faults }: PlannedStep, board: SignalBoard): Reso
       const valueLabel = value === null ? 'unknown' : String(value);
       return {
         faults,
-        nothing: `${live.signal} was ${valueLabel}, which does not name a target in the lab`,
+        skipReason: `${live.signal} was ${valueLabel}, which does not name a target in the lab`,
       };
     }
     resolved.push({ ...fault, target });

@@ -14,7 +14,7 @@ export interface StepPlacementInputs {
   /** From this time on, no step starts or continues. */
   readonly stop: GuardStop | null;
   /** Returns a step's faults with their current targets, or the reason why they have none. */
-  faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'nothing'>;
+  faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'skipReason'>;
   /** The final outcomes of steps so far. */
   readonly started: ReadonlyMap<string, number>;
   readonly ended: ReadonlyMap<string, number>;
@@ -30,7 +30,7 @@ export interface PlacedStep {
   readonly active: readonly FaultSpan[];
   readonly faults: readonly PlannedFault[];
   /** The reason why there is nothing to inject. The step keeps its boundaries, but they have no effect. */
-  readonly nothing?: string;
+  readonly skipReason?: string;
 }
 
 /** A guard has stopped the timeline, or will stop it if nothing changes. */

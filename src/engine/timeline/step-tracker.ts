@@ -81,7 +81,7 @@ export class StepTracker {
   }
 
   /** Records that a step has started as placed. Returns false, and skips the step, if there was nothing to inject. */
-  markStarted({ id, startNs, faults, nothing: skipReason }: PlacedStep): boolean {
+  markStarted({ id, startNs, faults, skipReason }: PlacedStep): boolean {
     if (skipReason !== undefined) {
       this.#skipped.set(id, { reason: skipReason, atNs: startNs, hasFired: true });
       return false;
@@ -112,8 +112,8 @@ export class StepTracker {
   }
 
   /** Returns a boundary's node changes, without the injections of steps that were skipped for lack of a target. */
-  selectNodeChanges({ node }: TimelineBoundary): readonly NodeChange[] {
-    return node.filter(({ id, on }) => !on || this.isInjected(parseFaultName(id).step));
+  selectNodeChanges({ nodeChanges }: TimelineBoundary): readonly NodeChange[] {
+    return nodeChanges.filter(({ id, on }) => !on || this.isInjected(parseFaultName(id).step));
   }
 
   /** Returns the condition that starts or ends a step at this time, or undefined if it is a fixed time. */

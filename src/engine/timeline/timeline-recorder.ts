@@ -7,7 +7,7 @@ import type { EventLog } from '../event-log.ts';
 import type { GuardTrip, StepTracker } from './step-tracker.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
-type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /** Logs the progress of the timeline as events. */
 export class TimelineRecorder {
@@ -25,7 +25,7 @@ export class TimelineRecorder {
   }
 
   /** @param getActivePeriods returns the periods in which a step's faults were active */
-  edge(
+  logBoundary(
     boundary: TimelineBoundary,
     report: AppliedBoundaryReport,
     getActivePeriods: (step: string) => readonly FaultSpan[],
@@ -53,7 +53,7 @@ export class TimelineRecorder {
     const changed = boundary.changes.filter((change) => this.#tracker.isInjected(change.step));
     const step = [...new Set(changed.map((change) => change.step))].join(' ');
     if (step === '') return;
-    for (const { link, direction, readBack } of report.inForce) {
+    for (const { link, direction, readBack } of report.readBacks) {
       this.#log.add(toNs, { type: 'in-force', step, link, direction, readBack });
     }
   }
@@ -82,14 +82,14 @@ export class TimelineRecorder {
     }
   }
 
-  guard(step: string, { guard, text, sinceNs }: GuardTrip, labNs: number): void {
+  logGuardTrip(step: string, { guard, text, sinceNs }: GuardTrip, labNs: number): void {
     const { name, then } = guard;
     const since = this.originNs + sinceNs;
     this.#log.add(labNs, { type: 'guard', guard: name, step, then, text, since });
   }
 
   /** Logs each skipped step once. */
-  skipped(placement: TimelinePlacement): void {
+  logSkipped(placement: TimelinePlacement): void {
     for (const [step, placed] of placement) {
       if (placed.type !== 'skipped' || this.#skipped.has(step)) continue;
       this.#skipped.add(step);

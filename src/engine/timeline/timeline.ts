@@ -164,18 +164,18 @@ export class TimelinePlayer {
     this.#reactions.onReport(report);
     if (report.type === 'dose') this.#recorder.verifications.add(report);
     if (report.type === 'storm-aborted') this.#recorder.logStormAborted(report);
-    if (report.type !== 'edge') return;
+    if (report.type !== 'boundary') return;
     const applied = this.#sender?.report(report);
     if (applied === undefined) return;
     let isAsPlaced = applied.isExpected;
-    const atNs = toPlannedNs(applied.edge.atNs, this.#pause);
-    for (const { step, edge, placed } of applied.edge.changes) {
+    const atNs = toPlannedNs(applied.boundary.atNs, this.#pause);
+    for (const { step, edge, placed } of applied.boundary.changes) {
       if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs)) isAsPlaced = false;
       if (edge === 'end') this.#tracker.markEnded(step, atNs);
       if (placed !== undefined && !this.#tracker.markStarted(placed)) isAsPlaced = false;
     }
-    this.#nodeChanges.apply(this.#tracker.selectNodeChanges(applied.edge), report.scheduledNs);
-    this.#recorder.edge(applied.edge, report, (step) =>
+    this.#nodeChanges.apply(this.#tracker.selectNodeChanges(applied.boundary), report.scheduledNs);
+    this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
         fromNs: toActualNs(fromNs, this.#pause),
         toNs: toActualNs(toNs, this.#pause),
@@ -234,15 +234,15 @@ export class TimelinePlayer {
   #refresh(): void {
     this.#placement = this.#tracker.place(this.#nowNs());
     if (this.#isFrozen) return;
-    this.#recorder.skipped(this.#placement);
+    this.#recorder.logSkipped(this.#placement);
     this.#actions.plan(this.#placement, this.#pause);
     const withFaults = this.#steps.filter(({ act }) => act === undefined);
     const placed = withFaults.flatMap(({ id }) => {
       const each = this.#placement.get(id);
       return each?.type === 'placed' ? [each.step] : [];
     });
-    const boundaries = computeBoundaries(placed, this.#context.file.plan.seed).flatMap((edge) =>
-      shiftByPause(edge, this.#pause),
+    const boundaries = computeBoundaries(placed, this.#context.file.plan.seed).flatMap((boundary) =>
+      shiftByPause(boundary, this.#pause),
     );
     this.#sender?.replace(boundaries);
     this.#onChange?.();
@@ -252,7 +252,7 @@ export class TimelinePlayer {
   #handleGuardTrip(step: string, atNs: number, labNs: number): boolean {
     const trip = this.#tracker.trippedAt(step, atNs);
     if (trip === undefined) return false;
-    this.#recorder.guard(step, trip, labNs);
+    this.#recorder.logGuardTrip(step, trip, labNs);
     this.#context.board.set(`guard.${trip.guard.name}`, true, labNs, (this.#originNs ?? 0) + atNs);
     return true;
   }

@@ -10,7 +10,7 @@ import type { InjectNodeFault } from '../inject.ts';
  * Runs the equivalent of `ip link set DEV down` for every endpoint of the target. The kernel then deletes configuration
  * from the interface and from the interfaces on top of it. Healing restores the static part; daemons restore their own.
  */
-export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heeded }) => {
+export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verifyEffect }) => {
   const { endpoints } = fault.target;
   const alreadyDown: string[] = [];
   for (const endpoint of endpoints) {
@@ -34,7 +34,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heede
         ...withNodeNetlink(node, (socket) => saveInterface(socket, index)),
       },
     });
-    heeded(() =>
+    verifyEffect(() =>
       !isPoweredOff(node) && findLink(node, name)?.adminUp === true
         ? `${endpoint} came up again before the fault ended`
         : undefined,
@@ -43,7 +43,7 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, heede
   const wasAlreadyDown = (endpoint: string): boolean =>
     alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
   if (alreadyDown.length > 0 && endpoints.every(wasAlreadyDown)) {
-    heeded(
+    verifyEffect(
       () => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`,
     );
   }

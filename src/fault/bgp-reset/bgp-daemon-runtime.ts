@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { StartedNode } from '../../lab/lab.ts';
 import { isSameSinceTime } from '../../observe/clients/bird-dialect.ts';
+import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
 import { execOrThrow } from '../../undo/node-actions.ts';
 import { listBirdInstances, findBirdSocket, queryBirdOrThrow } from '../node/bird-runtime.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
@@ -22,8 +23,6 @@ export interface BgpDaemon {
   reset(sessions: readonly DaemonBgpSession[], isAll: boolean): Promise<void>;
   isSameIncarnation(a: string, b: string): boolean;
 }
-
-export const DEFAULT_BGP_VRF = 'default';
 
 /** @throws if the node runs neither FRR's bgpd nor BIRD */
 export function getBgpDaemon(node: StartedNode): BgpDaemon {
@@ -89,7 +88,7 @@ function createBirdDaemon(node: StartedNode): BgpDaemon {
         const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];
         if (type !== 'BGP' || address === undefined) return [];
         return {
-          ...{ name, address, vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_BGP_VRF },
+          ...{ name, address, vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_VRF_NAME },
           isEstablished: /^\s+BGP state:\s+Established/mu.test(text),
           incarnation: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
         };

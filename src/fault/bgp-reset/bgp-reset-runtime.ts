@@ -1,15 +1,11 @@
 import { isIP } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { canonicalAddress } from '../../net/ip-address.ts';
+import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import type { BgpResetParams } from './bgp-reset.ts';
-import {
-  getBgpDaemon,
-  DEFAULT_BGP_VRF,
-  type BgpDaemon,
-  type DaemonBgpSession,
-} from './bgp-daemon-runtime.ts';
+import { getBgpDaemon, type BgpDaemon, type DaemonBgpSession } from './bgp-daemon-runtime.ts';
 
 const MAX_POLLS = 20;
 const POLL_MS = 50;
@@ -61,5 +57,5 @@ async function findSurvivingSessions(
 }
 
 function formatSession({ address, vrf }: DaemonBgpSession): string {
-  return `session with ${address}${vrf === DEFAULT_BGP_VRF ? '' : ` in VRF ${vrf}`}`;
+  return `session with ${address}${vrf === DEFAULT_VRF_NAME ? '' : ` in VRF ${vrf}`}`;
 }

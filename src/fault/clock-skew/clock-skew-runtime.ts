@@ -15,7 +15,7 @@ import { watchReads } from '../../linux/fs/watch-reads.ts';
 import { findMainProcesses } from '../node/process-runtime.ts';
 
 export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, context) => {
-  const { fault, undo, signal, heeded } = context;
+  const { fault, undo, signal, verifyEffect } = context;
   const { service, ahead, behind } = fault.params as ClockSkewParams;
   const [process] = findMainProcesses(node, { service });
   if (process === undefined) throw new Error(`${node.name}: ${service} is not running`);
@@ -44,7 +44,7 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
       shown: `${node.name}: the clock of ${service} is restored`,
     },
   });
-  heeded(() =>
+  verifyEffect(() =>
     wasRead?.() === false
       ? `${service} on ${node.name} did not read the clock during the fault`
       : undefined,

@@ -33,7 +33,7 @@ const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
 function checkInterfaces(
   node: StartedNode,
   lines: readonly string[],
-  { heeded }: NodeFaultContext,
+  { verifyEffect }: NodeFaultContext,
 ): void {
   const exists = (name: string): boolean =>
     !isPoweredOff(node) &&
@@ -43,7 +43,7 @@ function checkInterfaces(
   const names = [...lines.join('\n').matchAll(INTERFACE_LINE)].map(([, name = '']) => name);
   for (const name of new Set(names)) {
     if (exists(name)) continue;
-    heeded(() => (exists(name) ? undefined : `${node.name} has no interface ${name}`));
+    verifyEffect(() => (exists(name) ? undefined : `${node.name} has no interface ${name}`));
   }
 }
 
@@ -99,7 +99,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
     },
   });
   if (reload !== undefined || hasProcesses(node)) {
-    context.heeded(() => {
+    context.verifyEffect(() => {
       if (wasRead?.() !== false) return undefined;
       const hint =
         reload === undefined

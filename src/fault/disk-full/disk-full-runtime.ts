@@ -50,8 +50,8 @@ async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promi
   });
 }
 
-function formatFreeSpace({ enginePath: seen }: ResizableTmpfs): string {
-  const { bfree, bsize } = statfsSync(seen);
+function formatFreeSpace({ enginePath }: ResizableTmpfs): string {
+  const { bfree, bsize } = statfsSync(enginePath);
   return `${bfree * bsize} bytes free`;
 }
 

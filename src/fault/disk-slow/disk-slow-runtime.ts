@@ -27,7 +27,7 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
     release: () => tracer?.stop(),
     describeUndo: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
   });
-  context.heeded(() => {
+  context.verifyEffect(() => {
     if (tracer?.calls !== 0) return undefined;
     return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
   });

@@ -34,7 +34,7 @@ const DRAIN_POLL_MS = 5;
 const VERIFY_MS = 100;
 
 export const injectDns: InjectNodeFault = injectInEachNode(
-  async (node, { fault, undo, heeded, notice }) => {
+  async (node, { fault, undo, verifyEffect, notice }) => {
     const configured = fault.params as DnsFaultParams;
     const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
     const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
@@ -73,7 +73,7 @@ export const injectDns: InjectNodeFault = injectInEachNode(
       describeUndo: () =>
         `${node.name}: the fault changed the answer to ${proxy.changed} of ${proxy.queries} queries`,
     });
-    heeded(async () => {
+    verifyEffect(async () => {
       if (proxy.changed === 0) await proxy.awaitReplies(VERIFY_MS);
       if (proxy.changed > 0) return undefined;
       if (proxy.queries > 0 && proxy.replies === 0) {

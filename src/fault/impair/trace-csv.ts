@@ -100,10 +100,12 @@ class TraceReader {
   }
 
   read(): void {
-    const { rows: lines, syntaxError: broken, separator } = this.#table;
+    const { rows: lines, syntaxError, separator } = this.#table;
     const [header, ...rest] = skipTitleRows(lines);
-    if (broken !== undefined) {
-      this.#report(broken, `the trace is not valid CSV: ${broken.text}`, { expected: HEADER_HINT });
+    if (syntaxError !== undefined) {
+      this.#report(syntaxError, `the trace is not valid CSV: ${syntaxError.text}`, {
+        expected: HEADER_HINT,
+      });
       return;
     }
     if (header === undefined) {

@@ -11,7 +11,7 @@ export interface PartitionCut extends WireDirection {
 
 /** A path around the partition that no link rule can block. */
 export interface PartitionBypass {
-  readonly hearer: string;
+  readonly receiver: string;
   readonly sender: string;
   readonly router: string;
 }
@@ -45,7 +45,7 @@ export function findPartitionCuts(
       )) {
         if (!blockedSenders.has(reached.node)) continue;
         if (reached.router !== null) {
-          return { hearer: receiver, sender: reached.node, router: reached.router };
+          return { receiver, sender: reached.node, router: reached.router };
         }
         from.push(reached.mac);
       }

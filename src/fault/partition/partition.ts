@@ -26,7 +26,7 @@ export interface PartitionParams {
   readonly toward?: string;
   /** The resolved form, set by the planner: the blocked senders of each node, and the resulting link cuts. */
   readonly inLab?: {
-    readonly deaf: readonly (readonly [hearer: string, unheard: readonly string[]])[];
+    readonly deaf: readonly (readonly [receiver: string, blockedSenders: readonly string[]])[];
     readonly silences: readonly PartitionCut[];
   };
 }
@@ -147,7 +147,7 @@ function resolvePartition(
   }
   const found = findPartitionCuts(blockedPairs, members, lab.topology);
   if ('router' in found) {
-    const { hearer: receiver, sender, router } = found;
+    const { receiver, sender, router } = found;
     return {
       message: `${sender} can also reach ${receiver} through ${router}, which is not on any side of the partition`,
       hint: `add ${router} to one of the sides; routed frames do not carry the MAC address of the original sender`,

@@ -35,7 +35,7 @@ export const injectRoute: InjectNodeFault = injectInEachNode((node, context) => 
 async function blackHolePrefix(
   node: StartedNode,
   prefix: string,
-  { undo, heeded }: NodeFaultContext,
+  { undo, verifyEffect }: NodeFaultContext,
 ): Promise<string> {
   const rule = ['pref', RULE_PREFERENCE, 'to', prefix, 'blackhole'];
   const show = [...ipCommand(prefix), 'rule', 'show', 'to', prefix];
@@ -56,7 +56,7 @@ async function blackHolePrefix(
     },
   });
   const reason = await explainIneffectiveBlackHole(node, canonicalPrefix(prefix));
-  heeded(() => reason);
+  verifyEffect(() => reason);
   return `${node.name}: ${await showRules()}`;
 }
 
@@ -87,7 +87,9 @@ async function leakPrefix(
     const found = runsFrrDaemon(node, 'bgpd')
       ? await queryBgpAnnouncements(node, [router], prefix)
       : [];
-    return found.some(({ isLocallyOriginated: isOwn, neighbors }) => isOwn && neighbors.length > 0);
+    return found.some(
+      ({ isLocallyOriginated, neighbors }) => isLocallyOriginated && neighbors.length > 0,
+    );
   };
   if (findOriginatingLines(config, prefix).length > 0 || (await isAnnounced()))
     throw new Error(`${node.name} already announces ${prefix}`);
@@ -100,7 +102,7 @@ async function leakPrefix(
     ({ blocks, text }) => blocks[0] === router && text === disableImportCheck.text,
   );
   const lines = [...(hasImportCheck ? [disableImportCheck] : []), network];
-  context.heeded(async () =>
+  context.verifyEffect(async () =>
     (await isAnnounced())
       ? undefined
       : `${node.name} did not announce ${prefix} to any neighbor: no session was up, or a policy filtered the prefix (FRR: bgp ebgp-requires-policy)`,

@@ -53,7 +53,7 @@ export async function withdrawPrefix(
     routes: listRoutesTo(node, prefix),
     bgp: await queryFrrAnnouncements(node, listBgpRouters(config), prefix),
   };
-  context.heeded(() => explainFailedWithdrawal(node, prefix, before, context));
+  context.verifyEffect(() => explainFailedWithdrawal(node, prefix, before, context));
 
   const socket = findBirdSocket(node);
   const exports = socket === undefined ? [] : await listBirdExports(node, prefix);
@@ -76,7 +76,7 @@ export async function withdrawPrefix(
         ? before.bgp.length > 0 && !mayAnnounceStaticRoute(config, prefix)
         : line.blocks[0]?.startsWith('router bgp ') === true;
     if (lines.every(isBgpOnly) && before.bgp.every(({ neighbors }) => neighbors.length === 0)) {
-      context.heeded(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
+      context.verifyEffect(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
     }
     return withdrawFromFrr(node, prefix, { lines, redistributing }, context);
   }
@@ -87,7 +87,7 @@ export async function withdrawPrefix(
     }
     throw new Error(`${node.name} does not announce ${prefix} and has no route to it`);
   }
-  context.heeded(() => {
+  context.verifyEffect(() => {
     const hasReappeared = (route: RouteMessage): boolean =>
       before.routes.some((each) => isSameRoute(each, route));
     if (isPoweredOff(node) || !listRoutesTo(node, prefix).some(hasReappeared)) return undefined;
@@ -129,11 +129,11 @@ async function explainFailedWithdrawal(
     ({ neighbors }) => neighbors.length > 0,
   );
   const neighbors = advertised.flatMap((each) => each.neighbors);
-  if (advertised.some(({ isLocallyOriginated: isOwn }) => isOwn))
+  if (advertised.some(({ isLocallyOriginated }) => isLocallyOriginated))
     return `${formatStillAnnounced(neighbors)} from another source`;
   if (advertised.length > 0) {
     // With anycast, a router that has withdrawn its own path passes on the path of another site.
-    if (before.bgp.some(({ isLocallyOriginated: isOwn }) => isOwn)) return undefined;
+    if (before.bgp.some(({ isLocallyOriginated }) => isLocallyOriginated)) return undefined;
     return `${formatStillAnnounced(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
   }
 

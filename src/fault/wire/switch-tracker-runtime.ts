@@ -27,13 +27,13 @@ type SwitchPortState = Extract<LinkNamespaceReport, { readonly type: 'link' }> &
 /** Tracks the state of switch ports and the BPDUs that they send. */
 export class SwitchTracker implements ReactionListener {
   readonly #topology: Topology;
-  readonly #endsOf: ReturnType<typeof createLinkEndsLookup>;
+  readonly #findLinkEnds: ReturnType<typeof createLinkEndsLookup>;
   readonly #bridges = new Map<string, BpduSenderState>();
   readonly #ports = new Map<string, SwitchPortState>();
 
   constructor(topology: Topology) {
     this.#topology = topology;
-    this.#endsOf = createLinkEndsLookup(topology);
+    this.#findLinkEnds = createLinkEndsLookup(topology);
   }
 
   onReport(report: LinkNamespaceReport): void {
@@ -56,7 +56,7 @@ export class SwitchTracker implements ReactionListener {
 
   /** Returns the port that receives the frames of a link direction. */
   findIngressPort(target: WireDirection): SwitchPortState | undefined {
-    const ends = this.#endsOf(target);
+    const ends = this.#findLinkEnds(target);
     return ends && this.#ports.get(endpointName(ends.to));
   }
 

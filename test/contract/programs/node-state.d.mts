@@ -2,15 +2,15 @@ import type { ProcessInfo } from '../../../src/linux/process/processes.ts';
 
 export type NodeState = Readonly<Record<string, unknown>>;
 
-export interface LookedAt {
+export interface InspectedNode {
   readonly initPid: number | null;
   readonly netnsFd: number;
   exec(argv: readonly string[]): Promise<{ readonly stdout: string }>;
 }
 
 export function readNodeState(
-  node: LookedAt,
-  processesIn: (netnsFd: number) => ProcessInfo[],
+  node: InspectedNode,
+  processesInNetns: (netnsFd: number) => ProcessInfo[],
 ): Promise<NodeState>;
 
 export function difference(before: NodeState, after: NodeState): string;

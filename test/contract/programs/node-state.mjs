@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statfsSync } from 'node:fs';
 
 /** Reads all router state that a fault could change, except routes learned by BGP. */
-export async function readNodeState(node, processesIn) {
-  const processes = processesIn(node.netnsFd).map((entry) => {
+export async function readNodeState(node, processesInNetns) {
+  const processes = processesInNetns(node.netnsFd).map((entry) => {
     const status = readFileSync(`/proc/${entry.pid}/status`, 'utf8');
     const limits = readFileSync(`/proc/${entry.pid}/limits`, 'utf8');
     const traced = /TracerPid:\t0/.test(status) ? '' : ' traced';

@@ -53,7 +53,7 @@ class FaultHarness {
     const { signal } = new AbortController();
     const verifyEffect = (check: EffectCheck): void => void this.effectChecks.push(check);
     const undo = this.journal.scope(owner, signal);
-    return startNodeFault({ fault, lab, undo, signal, now: () => 0, heeded: verifyEffect });
+    return startNodeFault({ fault, lab, undo, signal, now: () => 0, verifyEffect });
   }
 
   async heal(): Promise<void> {

@@ -6,7 +6,7 @@ describe('concurrent node faults', function () {
   this.timeout(600_000);
   let run: RunEvents;
   before(() => {
-    run = new RunEvents('at-once.yml');
+    run = new RunEvents('concurrent-node-faults.yml');
   });
 
   const lateUs = ({ from, scheduled }: TimedNodeFaultEvent): number => (from - scheduled) / 1000;
@@ -21,10 +21,10 @@ describe('concurrent node faults', function () {
 
   it('does not wait for a slow fault in another node', () => {
     for (const edge of ['on', 'off'] as const) {
-      const [slow, still] = [run.nodeFaultEvent('slow', edge), run.nodeFaultEvent('still', edge)];
-      for (const each of [slow, still]) assertOnTime(each);
+      const [slow, paused] = [run.nodeFaultEvent('slow', edge), run.nodeFaultEvent('paused', edge)];
+      for (const each of [slow, paused]) assertOnTime(each);
       assert.equal(durationS(slow), 2);
-      assert.ok(still.from > slow.from && still.to < slow.to);
+      assert.ok(paused.from > slow.from && paused.to < slow.to);
     }
   });
 
@@ -52,8 +52,8 @@ describe('concurrent node faults', function () {
     assert.ok(half?.type === 'node-fault');
     assert.equal(half.readBack, '');
     assert.match(half.problems.join(), /^right: sh -c .*: exit code 1$/);
-    assert.match(run.execOutput('look'), /127\.0\.0\.1/);
-    assert.doesNotMatch(run.execOutput('look'), /10\.0\.0\.77/);
+    assert.match(run.execOutput('show-addresses'), /127\.0\.0\.1/);
+    assert.doesNotMatch(run.execOutput('show-addresses'), /10\.0\.0\.77/);
   });
 
   it('undoes everything', () => {

@@ -19,11 +19,11 @@ function toPcap({ hex, bytes }: CraftedFrame): Buffer {
 }
 
 /** Returns tcpdump's output for the frames that a fault sends. */
-function decodeWithTcpdump(kind: string, written: object): string {
+function decodeWithTcpdump(kind: string, params: object): string {
   const fault = faultKinds[kind];
   assert.ok(fault?.acts === 'wire');
   const at = { link: 'l', direction: 'a>b' } as const;
-  const states = fault.wants(fault.schema.parse(written), at, 'f');
+  const states = fault.wants(fault.schema.parse(params), at, 'f');
   const frames = states.flatMap((desired) => (desired.kind === 'send' ? desired.frames : []));
   assert.ok(frames.length > 0);
   return frames
@@ -39,7 +39,7 @@ function decodeWithTcpdump(kind: string, written: object): string {
 
 /** Checks the crafted frames with an independent decoder. */
 describe('crafted frames in tcpdump', () => {
-  const cases: readonly (readonly [kind: string, written: object, ...says: RegExp[]])[] = [
+  const cases: readonly (readonly [kind: string, params: object, ...patterns: RegExp[]])[] = [
     ['superior-bpdu', { priority: 4096 },
       /^02:ca:06:00:00:01 > 01:80:c2:00:00:00, 802\.3, length 38: LLC, dsap STP \(0x42\) Individual, ssap STP \(0x42\) Command, ctrl 0x03: STP 802\.1d, Config, Flags \[none\], bridge-id 1000\.02:ca:06:00:00:01\.8001, length \d+ message-age 0\.00s, max-age 20\.00s, hello-time 2\.00s, forwarding-delay 15\.00s root-id 1000\.02:ca:06:00:00:01, root-pathcost 0/],
     ['superior-bpdu', { version: 'rstp' },
@@ -62,9 +62,9 @@ describe('crafted frames in tcpdump', () => {
     ['storm', { rate: '1k/s', of: 'unknown-unicast' }, /> 02:ca:05:ff:ff:ff, /],
     ['storm', { rate: '1k/s', of: 'arp', size: '64B' }, /length 64: .*Request who-has 0\.0\.0\.0 tell 0\.0\.0\.0/],
   ]; // prettier-ignore
-  for (const [kind, written, ...patterns] of cases) {
-    it(`decodes ${kind} ${JSON.stringify(written)}`, () => {
-      const output = decodeWithTcpdump(kind, written);
+  for (const [kind, params, ...patterns] of cases) {
+    it(`decodes ${kind} ${JSON.stringify(params)}`, () => {
+      const output = decodeWithTcpdump(kind, params);
       for (const pattern of patterns) assert.match(output, pattern);
       assert.doesNotMatch(output, /bad|incorrect|wrong|truncated|\[\|/);
     });

@@ -26,7 +26,7 @@ export const FRAME_FILTERS = {
   'other udp': 'udp dst port 7777',
   ping: 'icmp and ip[2:2] < 1000',
   'large ping': 'icmp and ip[2:2] > 1000',
-  'neighbour solicitation': 'icmp6 and ip6[40] = 135',
+  'neighbor solicitation': 'icmp6 and ip6[40] = 135',
   ping6: 'icmp6 and (ip6[40] = 128 or ip6[40] = 129)',
 } as const;
 
@@ -46,7 +46,7 @@ export interface ClassCase {
   readonly recoverySlots?: number;
 }
 
-const V6: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbour solicitation'];
+const V6: readonly FrameType[] = ['ospfv3 hello', 'mld', 'ping6', 'neighbor solicitation'];
 const NOT_V4: readonly FrameType[] = [...V6, 'bpdu', 'arp request', 'arp reply', 'gratuitous arp'];
 const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter(
   (frameType) => !NOT_V4.includes(frameType),
@@ -68,7 +68,7 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
   igmp: { inside: ['igmp'] },
   mld: { inside: ['mld'] },
   corosync: { inside: ['corosync'] },
-  ndp: { inside: ['neighbour solicitation'] },
+  ndp: { inside: ['neighbor solicitation'] },
   dns: { inside: ['dns'] },
   vxlan: { inside: ['vxlan'] },
   icmp: { inside: ['ping', 'large ping', 'ping6', 'mld'] },
@@ -86,7 +86,7 @@ const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'
       'ospf update',
       'igmp',
       'mld',
-      'neighbour solicitation',
+      'neighbor solicitation',
     ],
   },
 };
@@ -118,7 +118,7 @@ const QUIET_SLOTS = 2;
 export const FIRST_SLOTS: readonly number[] = CLASS_CASES.map(
   (_, k) =>
     QUIET_SLOTS +
-    CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots: rest = 0 }) => sum + 2 + rest, 0),
+    CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots = 0 }) => sum + 2 + recoverySlots, 0),
 );
 const slots = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 
@@ -126,7 +126,7 @@ const slots = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 const COUNT_SCRIPT = [
   ...Object.entries(FRAME_FILTERS).map(
     ([frameType, filter]) =>
-      `tcpdump -nttr /run/heard '${filter}' 2>/dev/null | awk -v first=$(cat /run/first) -v name='${frameType}' '
+      `tcpdump -nttr /run/capture '${filter}' 2>/dev/null | awk -v first=$(cat /run/first) -v name='${frameType}' '
     { at = ($1 - first) / ${SLOT_S}; into = at - int(at); if (at > 0 && into > 0.03 && into < 0.97) n[int(at)]++ }
     END { for (k = 0; k < ${slots}; k++) row = row (n[k] > 9 ? "+" : n[k] + 0); print name ":" row }'`,
   ),
@@ -143,7 +143,7 @@ function listen(side: string, as: string, device: string): readonly object[] {
   const forS = String(slots * SLOT_S + 4);
   const until = ['timeout', '--signal', 'INT', forS];
   return [
-    step(`listen-${side}`, FIRST_S - 2, as, [...until, ...tcpdump, '/run/heard'], 124),
+    step(`listen-${side}`, FIRST_S - 2, as, [...until, ...tcpdump, '/run/capture'], 124),
     step(`first-${side}`, FIRST_S, as, ['sh', '-c', 'date +%s.%N >/run/first']),
     step(side, FIRST_S + slots * SLOT_S + 5, as, ['bash', '-c', COUNT_SCRIPT]),
   ];
@@ -223,7 +223,7 @@ export const frameClasses: MeasuredScenario = {
         }
       },
     },
-    ...CLASS_CASES.flatMap(({ name, inside, insideBack = inside, suppressed: unsaid = [] }, k) => {
+    ...CLASS_CASES.flatMap(({ name, inside, insideBack = inside, suppressed = [] }, k) => {
       const slot = FIRST_SLOTS[k] ?? 0;
       return [
         {
@@ -243,12 +243,12 @@ export const frameClasses: MeasuredScenario = {
           kind: 'impair',
           about: `${name}, both ways: tcpdump misses only these frames`,
           check: (run: RunEvents): void => {
-            const toward = [...inside, ...unsaid];
+            const toward = [...inside, ...suppressed];
             assert.deepEqual(
               sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)),
               sorted(toward),
             );
-            const back = new Set<FrameType>([...insideBack, ...unsaid, 'bpdu']);
+            const back = new Set<FrameType>([...insideBack, ...suppressed, 'bpdu']);
             assert.deepEqual(
               sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)),
               sorted([...back]),

@@ -8,7 +8,7 @@ describe('a fault without effect', function () {
   describe('in a node', () => {
     let run: RunEvents;
     before(() => {
-      run = new RunEvents('in-vain.yml');
+      run = new RunEvents('no-effect-in-node.yml');
     });
 
     it('makes the run inconclusive', () => {
@@ -19,12 +19,12 @@ describe('a fault without effect', function () {
     for (const [step, reason] of [
       ['unread', /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(set 'reload' /],
       [
-        'deaf',
+        'not-reloaded',
         /^no process in r1 read \/etc\/frr\/frr\.conf during the fault \(bgpd does not reread it on SIGHUP\)$/,
       ],
-      ['unasked', /^no other node sent ns a UDP query for any name$/],
+      ['no-query', /^no other node sent ns a UDP query for any name$/],
       ['idle', /^zebra on r1 made no sync call/],
-      ['unheard', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
+      ['not-announced', /^r2 did not announce 10\.9\.0\.0\/16 to any neighbor/],
     ] as const) {
       it(`reports the reason for step ${step}`, () => {
         const { unheeded = [] } = run.nodeFaultEvent(step, 'off');
@@ -44,14 +44,14 @@ describe('a fault without effect', function () {
   });
 
   it('distinguishes ignored frames from accepted frames on a link', () => {
-    const run = new RunEvents('not-believed.yml');
+    const run = new RunEvents('no-effect-on-link.yml');
     assert.equal(run.code, 2, run.output);
     const reactions = run.events.flatMap((event) =>
       event.type === 'dose' && event.quantity === 'heeded' ? [[event.step, event.measured]] : [],
     );
     assert.deepEqual(Object.fromEntries(reactions), {
-      ...{ taken: 1, nobodys: 0, moved: 1, 'at-home': 0, 'at-a-host': 0, blocked: 0 },
-      ...{ 'taken-again': 1, 'taken-by-six': 1 },
+      ...{ taken: 1, unused: 0, moved: 1, 'same-port': 0, 'not-a-switch': 0, blocked: 0 },
+      ...{ 'taken-again': 1, 'taken-ipv6': 1 },
     });
   });
 });

@@ -72,11 +72,11 @@ describe('node fault contract', function () {
 
   for (const { name } of kinds) {
     describe(name, () => {
-      for (const [promise, about] of Object.entries(NODE_FAULT_CHECKS)) {
+      for (const [check, about] of Object.entries(NODE_FAULT_CHECKS)) {
         it(about, () => {
           const result = results.get(name);
           assert.equal(result?.failed, undefined, name);
-          assert.equal(result?.[promise as NodeFaultCheckName], 'yes', name);
+          assert.equal(result?.[check as NodeFaultCheckName], 'yes', name);
         });
       }
     });

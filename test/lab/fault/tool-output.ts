@@ -45,12 +45,12 @@ export function assertRatio(count: number, total: number, ratio: number): void {
   const deviation = Math.sqrt((ratio * (1 - ratio)) / total);
   assert.ok(
     Math.abs(count / total - ratio) < 5 * deviation,
-    `${count} of ${total}, asked ${ratio}`,
+    `${count} of ${total}, expected ${ratio}`,
   );
 }
 
 export const assertNear = (measured: number, expected: number, relative: number): void => {
-  assert.ok(Math.abs(measured / expected - 1) < relative, `${measured}, asked ${expected}`);
+  assert.ok(Math.abs(measured / expected - 1) < relative, `${measured}, expected ${expected}`);
 };
 
 /** Returns the number of frames that tcpdump captured. */

@@ -186,7 +186,7 @@ describe('a killed run outside a sandbox', function () {
       await sleep(whenMs);
       const victims = (['runner', 'engine', 'both', 'all'] as const)[n % 4] ?? 'both';
       killVictims(run.pids, victims, random() < 0.5);
-      const since = isStarting ? 'its start' : 'its first act';
+      const since = isStarting ? 'its start' : 'its first change';
       const when = `${victims} killed ${whenMs} ms after ${since}; seed ${SEED}, instant ${n}`;
       if (victims === 'all') cleanUp(run, when);
       await assertNothingLeft(run.group, when);

@@ -21,7 +21,7 @@ describe('tearDownLab', () => {
     });
     const messages: EngineMessage[] = [];
     const runner = {
-      tell: (message: EngineMessage) => messages.push(message),
+      send: (message: EngineMessage) => messages.push(message),
     } as unknown as RunnerChannel;
     const lab = { stop: () => Promise.reject(new Error('no daemon')) } as unknown as StartedLab;
     const linkNamespace = {

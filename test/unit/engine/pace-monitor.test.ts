@@ -19,7 +19,7 @@ describe('PaceMonitor', () => {
     pace = new PaceMonitor({
       now: () => clock.ns,
       busyMs: () => clock.busyMs,
-      tell: (message) => messages.push(message),
+      send: (message) => messages.push(message),
     });
   });
   afterEach(() => pace.end());

@@ -15,14 +15,14 @@ export async function createReactionFixture(
   params: unknown,
   direction: WireDirection = { link: 'fw-b~sw-b', direction: 'a>b' },
   topology: Topology = lab,
-): Promise<{ heeding: ReactionMonitor; heeded: (toS?: number) => ReactionCounts | null }> {
+): Promise<{ monitor: ReactionMonitor; measure: (toS?: number) => ReactionCounts | null }> {
   const fault = { kind, params, target: { directions: [direction], endpoints: [] } };
   const steps = [{ id: 'step', faults: [fault] }] as unknown as readonly PlannedStep[];
   const monitor = new ReactionMonitor();
   await monitor.prepare({ steps, topology });
   const measure = (toS = 16): ReactionCounts | null =>
     monitor.measure('step', direction, { fromNs: 10 * S, toNs: toS * S });
-  return { heeding: monitor, heeded: measure };
+  return { monitor, measure };
 }
 
 /** Returns a fake lab whose nodes report each of these neighbor updates once. */

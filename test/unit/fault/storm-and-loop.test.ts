@@ -31,16 +31,13 @@ function resolveFault(
 }
 
 const getError = (found: ResolvedFaultParams<unknown> | ParamRejection): string =>
-  'message' in found ? found.message : 'not refused';
+  'message' in found ? found.message : 'accepted';
 
 describe('storms and loops', () => {
   it('rejects a fault only if frames could loop on a fast link', () => {
     const storm = { rate: '100/s' };
-    assert.equal(getError(resolveFault('storm', storm, ring)), 'not refused');
-    assert.equal(
-      getError(resolveFault('storm', storm, withFastLink(ring, 'h1~sw1'))),
-      'not refused',
-    );
+    assert.equal(getError(resolveFault('storm', storm, ring)), 'accepted');
+    assert.equal(getError(resolveFault('storm', storm, withFastLink(ring, 'h1~sw1'))), 'accepted');
     assert.match(getError(resolveFault('storm', storm, withFastLink(ring, 'sw1~sw3'))), /may loop on link sw1~sw3, and its rate of 100mbit/); // prettier-ignore
     assert.match(
       getError(resolveFault('loop', { deaf: 'sw3:eth1' }, withFastLink(ring, 'sw1~sw3'))),
@@ -48,7 +45,7 @@ describe('storms and loops', () => {
     );
     const tree = createFaultTopology(['sw1', 'sw2', 'h1', 'h2'], ['h1 sw1', 'sw1 sw2', 'sw2 h2']);
     const cable = { join: ['sw1:eth1', 'sw2:eth2'] };
-    assert.equal(getError(resolveFault('loop', cable, tree)), 'not refused');
+    assert.equal(getError(resolveFault('loop', cable, tree)), 'accepted');
     assert.match(
       getError(resolveFault('loop', cable, withFastLink(tree, 'sw2~h2'))),
       /sw2~h2, and its rate of 100mbit/,

@@ -41,9 +41,9 @@ describe('executeUndo', () => {
 
   it('skips the command if the snapshot is unchanged', async () => {
     const look = { argv: ['cat', at('state')], said: 'b\n\na\n' };
-    const action = sh(`echo ran >${at('ran')}`, { look, shown: 'as it was' });
+    const action = sh(`echo ran >${at('ran')}`, { look, shown: 'restored' });
     writeFileSync(at('state'), 'a\nb\n');
-    assert.equal(await executeUndo(action, localContext), 'as it was');
+    assert.equal(await executeUndo(action, localContext), 'restored');
     assert.equal(existsSync(at('ran')), false);
     writeFileSync(at('state'), 'a\nb\nc\n');
     await executeUndo(action, localContext);
@@ -51,37 +51,40 @@ describe('executeUndo', () => {
   });
 
   it('runs the fallback command if the snapshot still differs', async () => {
-    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
+    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'the state' };
     writeFileSync(at('state'), 'b\n');
     const otherwise = ['sh', '-c', `echo a >${at('state')}`];
-    const action = sh('echo stopped; false', { look, otherwise, shown: 'back' });
-    assert.equal(await executeUndo(action, localContext), 'back');
+    const action = sh('echo stopped; false', { look, otherwise, shown: 'restored' });
+    assert.equal(await executeUndo(action, localContext), 'restored');
   });
 
   it('decides by the snapshot, not by the exit code', async () => {
-    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'its state' };
+    const look = { argv: ['cat', at('state')], said: 'a\n', of: 'the state' };
     writeFileSync(at('state'), 'b\n');
-    const back = sh(`echo a >${at('state')}; false`, { look, shown: 'back' });
-    assert.equal(await executeUndo(back, localContext), 'back');
+    const back = sh(`echo a >${at('state')}; false`, { look, shown: 'restored' });
+    assert.equal(await executeUndo(back, localContext), 'restored');
     writeFileSync(at('state'), 'b\n');
     await assert.rejects(executeUndo(sh('echo done', { look }), localContext), {
-      message: 'its state was not restored: + b, - a (done)',
+      message: 'the state was not restored: + b, - a (done)',
     });
   });
 
   it('notices a line that has moved to another block', async () => {
     const output = 'interface a\n cost 5\ninterface b\n';
-    const look = { argv: ['cat', at('state')], said: output, of: 'its state' };
+    const look = { argv: ['cat', at('state')], said: output, of: 'the state' };
     writeFileSync(at('state'), 'interface a\ninterface b\n cost 5\n');
     await assert.rejects(executeUndo(sh('true', { look }), localContext), {
-      message: 'its state was not restored: + interface b > cost 5, - interface a > cost 5',
+      message: 'the state was not restored: + interface b > cost 5, - interface a > cost 5',
     });
   });
 
   it('compares only the lines with the given words', async () => {
-    const look = { argv: ['cat', at('state')], said: 'net a\n', of: 'its state', only: ['a'] };
+    const look = { argv: ['cat', at('state')], said: 'net a\n', of: 'the state', only: ['a'] };
     writeFileSync(at('state'), 'net a\nnet ab\n');
-    assert.equal(await executeUndo(sh('false', { look, shown: 'back' }), localContext), 'back');
+    assert.equal(
+      await executeUndo(sh('false', { look, shown: 'restored' }), localContext),
+      'restored',
+    );
     writeFileSync(at('state'), 'net ab\n');
     await assert.rejects(
       executeUndo(sh('true', { look }), localContext),

@@ -35,7 +35,7 @@ class RecordingJournal {
     const other = this.undoOverrides.get(name);
     if (other !== undefined) return other();
     this.lines.push(`undo ${name}`);
-    return Promise.resolve(`${name} is as it was`);
+    return Promise.resolve(`${name} is restored`);
   }
 
   step(name: string, more: Partial<UndoStep> = {}): UndoStep {
@@ -65,12 +65,12 @@ describe('undo journal', () => {
     const scope = recorder.journal.scope('cut', neverAborted);
     await scope.step(recorder.step('a'));
     await scope.step(recorder.step('b'));
-    const { shown, failures } = await recorder.journal.undo('cut');
+    const { messages, failures } = await recorder.journal.undo('cut');
     assert.deepEqual(recorder.lines, [
       ...['1 planned', 'do a', '1 done', '2 planned', 'do b', '2 done'],
       ...['2 undoing', 'undo b', '2 undone', '1 undoing', 'undo a', '1 undone'],
     ]);
-    assert.deepEqual(shown, ['b is as it was', 'a is as it was']);
+    assert.deepEqual(messages, ['b is restored', 'a is restored']);
     assert.deepEqual(failures, []);
   });
 
@@ -90,7 +90,7 @@ describe('undo journal', () => {
         apply: () =>
           new Promise<void>((resolve) => {
             end = () => {
-              recorder.lines.push('did a');
+              recorder.lines.push('applied a');
               resolve();
             };
           }),
@@ -99,24 +99,24 @@ describe('undo journal', () => {
     const undoing = recorder.journal.undoAll();
     setImmediate(end);
     await Promise.all([applying, undoing]);
-    assert.deepEqual(recorder.lines.indexOf('undo a') > recorder.lines.indexOf('did a'), true);
+    assert.deepEqual(recorder.lines.indexOf('undo a') > recorder.lines.indexOf('applied a'), true);
   });
 
   it('undoes a change that never finishes', async () => {
     const scope = recorder.journal.scope('cut', neverAborted);
     void scope.step(recorder.step('b', { apply: () => new Promise<void>(() => undefined) }));
-    assert.deepEqual((await recorder.journal.undoAll()).shown, ['b is as it was']);
+    assert.deepEqual((await recorder.journal.undoAll()).messages, ['b is restored']);
   });
 
   it('continues after a failure, and retries it at the end', async () => {
     const scope = recorder.journal.scope('cut', neverAborted);
     await scope.step(recorder.step('a'));
-    recorder.undoOverrides.set('b', () => Promise.reject(new Error('no way back')));
+    recorder.undoOverrides.set('b', () => Promise.reject(new Error('cannot undo')));
     await scope.step(recorder.step('b'));
     const first = await recorder.journal.undo('cut');
-    assert.deepEqual(first.failures, ['undo b: no way back']);
-    assert.deepEqual(first.shown, ['a is as it was']);
-    assert.deepEqual((await recorder.journal.undoAll()).failures, ['undo b: no way back']);
+    assert.deepEqual(first.failures, ['undo b: cannot undo']);
+    assert.deepEqual(first.messages, ['a is restored']);
+    assert.deepEqual((await recorder.journal.undoAll()).failures, ['undo b: cannot undo']);
   });
 
   it('abandons a step that times out, and undoes the others', async () => {
@@ -124,9 +124,9 @@ describe('undo journal', () => {
     await scope.step(recorder.step('a'));
     recorder.undoOverrides.set('b', () => new Promise(() => undefined));
     await scope.step(recorder.step('b'));
-    const { shown, failures } = await recorder.journal.undoAll();
+    const { messages, failures } = await recorder.journal.undoAll();
     assert.deepEqual(failures, ['undo b: the undo timed out after 0.05 s']);
-    assert.deepEqual(shown, ['a is as it was']);
+    assert.deepEqual(messages, ['a is restored']);
   });
 
   it('distinguishes restart failures from undo failures', async () => {
@@ -136,9 +136,9 @@ describe('undo journal', () => {
     await scope.step(recorder.step('b', { undo: starts('b') }));
     recorder.undoOverrides.set('a', () => Promise.reject(new Error('exit code 1')));
     recorder.undoOverrides.set('b', () => new Promise(() => undefined));
-    const { failures, notRecovered: notBack, notReady } = await recorder.journal.undo('cut');
+    const { failures, notRecovered, notReady } = await recorder.journal.undo('cut');
     assert.deepEqual(failures, []);
-    assert.deepEqual(notBack, ['undo a: exit code 1']);
+    assert.deepEqual(notRecovered, ['undo a: exit code 1']);
     assert.deepEqual(notReady, ['undo b: the undo timed out after 0.05 s']);
   });
 
@@ -159,31 +159,31 @@ describe('undo journal', () => {
     const abort = new AbortController();
     const scope = recorder.journal.scope('cut', abort.signal);
     await scope.step(recorder.step('a'));
-    abort.abort(new Error('enough'));
-    await assert.rejects(scope.step(recorder.step('b')), /enough/);
+    abort.abort(new Error('aborted'));
+    await assert.rejects(scope.step(recorder.step('b')), /aborted/);
     assert.deepEqual(recorder.lines, ['1 planned', 'do a', '1 done']);
-    assert.deepEqual((await recorder.journal.undo('cut')).shown, ['a is as it was']);
+    assert.deepEqual((await recorder.journal.undo('cut')).messages, ['a is restored']);
   });
 
   it('releases resources before the undo, and builds the message after it', async () => {
     await recorder.journal.scope('cut', neverAborted).step(
       recorder.step('a', {
         release: () => {
-          recorder.lines.push('let go');
+          recorder.lines.push('release');
         },
-        describeUndo: () => `told after ${recorder.lines.at(-1) ?? ''}`,
+        describeUndo: () => `described after ${recorder.lines.at(-1) ?? ''}`,
       }),
     );
-    const { shown } = await recorder.journal.undo('cut');
-    assert.deepEqual(shown, ['told after undo a']);
-    assert.deepEqual(recorder.lines.slice(-4), ['1 undoing', 'let go', 'undo a', '1 undone']);
+    const { messages } = await recorder.journal.undo('cut');
+    assert.deepEqual(messages, ['described after undo a']);
+    assert.deepEqual(recorder.lines.slice(-4), ['1 undoing', 'release', 'undo a', '1 undone']);
   });
 
   it('undoes each owner separately', async () => {
     await recorder.journal.scope('cut', neverAborted).step(recorder.step('a'));
     await recorder.journal.scope('kill', neverAborted).step(recorder.step('b'));
-    assert.deepEqual((await recorder.journal.undo('cut')).shown, ['a is as it was']);
-    assert.deepEqual((await recorder.journal.undoAll()).shown, ['b is as it was']);
+    assert.deepEqual((await recorder.journal.undo('cut')).messages, ['a is restored']);
+    assert.deepEqual((await recorder.journal.undoAll()).messages, ['b is restored']);
   });
 
   it('undoes owners concurrently, and waits for all of them at the end', async () => {
@@ -196,8 +196,8 @@ describe('undo journal', () => {
     const all = recorder.journal.undoAll();
     assert.deepEqual(recorder.lines.slice(-3), ['2 undoing', 'undo b', '2 undone']);
     end?.('at last');
-    assert.deepEqual((await slow).shown, ['at last']);
-    assert.deepEqual((await all).shown, []);
+    assert.deepEqual((await slow).messages, ['at last']);
+    assert.deepEqual((await all).messages, []);
   });
 
   it('writes one JSON object per line', async () => {
@@ -206,12 +206,12 @@ describe('undo journal', () => {
       const path = join(directory, 'undo.ndjson');
       const journal = new UndoJournal(createJournalFile(path), () => Promise.resolve(''));
       await journal.scope('cut', neverAborted).step({
-        about: 'raise eth1',
+        about: 'bring eth1 up',
         undo: { do: 'nothing' },
         apply: () => {
           const planned = JSON.parse(readFileSync(path, 'utf8')) as JournalEntry;
           assert.deepEqual(planned, {
-            ...{ id: 1, owner: 'cut', state: 'planned', about: 'raise eth1' },
+            ...{ id: 1, owner: 'cut', state: 'planned', about: 'bring eth1 up' },
             undo: { do: 'nothing' },
           });
         },

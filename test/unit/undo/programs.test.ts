@@ -27,8 +27,8 @@ describe('startPrograms', () => {
     const argv = ['sleep', `98.${process.pid}`];
     const child = spawn(argv[0], argv.slice(1), { env, cwd: '/usr' });
     while (readArgv(child.pid)[0] !== 'sleep') await wait(5);
-    const mark = saveProgram(readProcess(child.pid), null);
-    const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [mark] };
+    const saved = saveProgram(readProcess(child.pid), null);
+    const action = { do: 'start-programs', node: { name: 'srv', init: null }, programs: [saved] };
     assert.match(
       await startPrograms(action, node),
       new RegExp(`sleep \\(pid ${child.pid}\\) is running`),
@@ -78,8 +78,8 @@ describe('startPrograms', () => {
       env: [],
       directory: '/',
     };
-    const mark = { name: 'srv', init: null };
-    const action = { do: 'start-programs', node: mark, programs: [program] };
+    const nodeRef = { name: 'srv', init: null };
+    const action = { do: 'start-programs', node: nodeRef, programs: [program] };
     const context = { engine: null, node: () => Promise.resolve(node) };
 
     /** Restarts the program with an undo action, and then kills it. */

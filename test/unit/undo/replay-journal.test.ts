@@ -143,7 +143,7 @@ describe('replayJournal', () => {
   it('applies a timeout per step and a total timeout', async function () {
     if (!canEnterNamespaces) this.skip();
     const slow = await spawnProcess('sh', ['-c', 'trap "" TERM; while :; do sleep 1; done']);
-    const node = { name: 'r1', init: slow.mark };
+    const node = { name: 'r1', init: slow.ref };
     try {
       await leaveJournal(async (scope) => {
         await createDirectoryStep(scope, 'chaos-a');
@@ -189,18 +189,18 @@ describe('replayJournal', () => {
     const run = (init: ProcessRef): UndoAction => {
       return { do: 'run', node: { name: 'r1', init }, argv: touch, rc: 0 };
     };
-    const other = { ...sleeper.mark, startTicks: `${sleeper.mark.startTicks}0` };
+    const other = { ...sleeper.ref, startTicks: `${sleeper.ref.startTicks}0` };
     try {
       await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', run(other)));
       assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
       assert.equal(existsSync(at('ran')), false);
-      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b', run(sleeper.mark)));
+      await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-b', run(sleeper.ref)));
       assert.deepEqual((await replayJournal(path)).undone, [`r1: ${touch.join(' ')}`]);
       assert.equal(existsSync(at('ran')), true);
     } finally {
       sleeper.child.kill('SIGKILL');
     }
-    await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-c', run(sleeper.mark)));
+    await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-c', run(sleeper.ref)));
     await once(sleeper.child, 'exit');
     assert.deepEqual((await replayJournal(path)).undone, ['r1: no longer exists']);
   });
@@ -209,7 +209,7 @@ describe('replayJournal', () => {
     if (!canEnterNamespaces) this.skip();
     const sleeper = await spawnProcess('sleep', ['60']);
     const undo: UndoAction = {
-      ...{ do: 'run', node: { name: 'r1', init: sleeper.mark }, argv: ['false'], rc: 0 },
+      ...{ do: 'run', node: { name: 'r1', init: sleeper.ref }, argv: ['false'], rc: 0 },
     };
     try {
       await leaveJournal((scope) => createDirectoryStep(scope, 'chaos-a', undo));
@@ -250,7 +250,7 @@ describe('replayJournal', () => {
           apply: () => undefined,
           undo: {
             do: 'start-programs',
-            node: { name: 'r1', init: sleeper.mark },
+            node: { name: 'r1', init: sleeper.ref },
             programs: [{ command: 'sleep', argv, env: [], directory: '/' }],
           },
         });
@@ -270,8 +270,8 @@ describe('replayJournal', () => {
 
   it('unregisters a run once it is fully undone, and records the cleanup in its host log', async () => {
     const runs = new ActiveRunRegistry(at('runs'));
-    const { mark, child } = await spawnProcess('sleep', ['60']);
-    const run = { runDirectory: directory, runner: mark, engine: null };
+    const { ref, child } = await spawnProcess('sleep', ['60']);
+    const run = { runDirectory: directory, runner: ref, engine: null };
     const file = runs.add(run);
     assert.deepEqual(
       runs.list().map((each) => each.run),
@@ -321,7 +321,9 @@ describe('replayJournal', () => {
   });
 
   it('registers a run while another process removes its last one', async () => {
-    const program = fileURLToPath(new URL('./programs/register-and-forget.ts', import.meta.url));
+    const program = fileURLToPath(
+      new URL('./programs/register-and-unregister.ts', import.meta.url),
+    );
     const argv = ['--import', 'tsx', program, at('runs')];
     const both = [1, 2].map(() => spawn(process.execPath, argv, { stdio: 'inherit' }));
     const codes = await Promise.all(both.map((child) => once(child, 'exit')));
@@ -368,11 +370,11 @@ function kill(pid: number): void {
 async function spawnProcess(
   program: string,
   args: readonly string[],
-): Promise<{ readonly child: ChildProcess; readonly mark: ProcessRef }> {
+): Promise<{ readonly child: ChildProcess; readonly ref: ProcessRef }> {
   const child = spawn(program, args, { stdio: 'ignore' });
   await once(child, 'spawn');
   const processInfo = readProcess(child.pid ?? 0);
   assert(processInfo !== undefined);
   const { pid, startTicks, command } = processInfo;
-  return { child, mark: { pid, startTicks, command } };
+  return { child, ref: { pid, startTicks, command } };
 }

@@ -28,7 +28,7 @@ const CASES: readonly HealingCase[] = [
   { name: 'admin-down of a VLAN trunk', faults: [{ 'admin-down': { end: 'router:eth1' } }] },
   { name: 'admin-down of both ends of the trunk, a bond member and a bridge port', nodes: BOTH, faults: LINKS.map((link) => ({ 'admin-down': { link } })) },
   { name: 'carrier-loss', faults: LINKS.map((link) => ({ 'carrier-loss': { link } })) },
-  { name: 'faults that take frames', faults: [
+  { name: 'faults that drop frames', faults: [
     { impair: { ...trunk, loss: '10%', delay: '20ms' } },
     { drop: { ...trunk, protocol: 'udp' } },
     { refuse: { ...trunk, protocol: 'tcp', connections: 'new' } },
@@ -57,7 +57,7 @@ const CASES: readonly HealingCase[] = [
     { dns: { ...router, answer: 'servfail' } },
     { 'bgp-reset': router },
   ] },
-  { name: 'a wrong clock and lack of resources', faults: [
+  { name: 'clock skew and resource pressure', faults: [
     { 'clock-skew': { ...bird, ahead: '1h' } },
     { 'disk-full': { ...router, path: '/run', free: '64KiB' } },
     { 'disk-slow': { ...bird, delay: '1ms' } },

@@ -1,5 +1,5 @@
 name: two-tags
-about: Are frames behind two VLAN tags in their class, once, and in no other?
+about: Does a frame with two VLAN tags match only its own class, exactly once?
 lab: two-tags.clab.yml
 probes:
   ping: { icmp: { from: left, to: 10.0.0.2, rate: 100/s } }

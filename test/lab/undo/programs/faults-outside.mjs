@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { outsideLab } from '../../../contract/programs/outside-lab.mjs';
+import { wrapExistingRouter } from '../../../contract/programs/existing-router.mjs';
 
 const [, , role, dist, runDirectory, registry, pid, seed] = process.argv;
 const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
@@ -38,11 +38,11 @@ await (role === 'runner' ? runRunner() : runEngine());
 
 async function runRunner() {
   const { startWatchdog } = await load('runner/engine/start-watchdog');
-  const { ActiveRunRegistry: ActingRuns } = await load('undo/active-runs');
-  const { dieWithParent: dieWithUs } = await load('linux/process/die-with-parent');
-  const watchdog = await startWatchdog({ runDirectory, runs: new ActingRuns(registry) });
+  const { ActiveRunRegistry } = await load('undo/active-runs');
+  const { dieWithParent } = await load('linux/process/die-with-parent');
+  const watchdog = await startWatchdog({ runDirectory, runs: new ActiveRunRegistry(registry) });
   const rest = process.argv.slice(3);
-  const [program, ...argv] = dieWithUs([
+  const [program, ...argv] = dieWithParent([
     process.execPath,
     fileURLToPath(import.meta.url),
     'engine',
@@ -61,8 +61,8 @@ async function runEngine() {
   process.stdin.on('close', () => process.exit(143)).resume();
   const { faultKinds } = await load('fault/registry');
   const { startNodeFault } = await load('fault/start-node-fault-runtime');
-  const { lab, journal: journalIn } = await outsideLab(dist, Number(pid));
-  const journal = journalIn(`${runDirectory}/undo.ndjson`);
+  const { lab, openJournal } = await wrapExistingRouter(dist, Number(pid));
+  const journal = openJournal(`${runDirectory}/undo.ndjson`);
   const random = xoroshiro128plus(Number(seed));
   const signal = new AbortController().signal;
   const shuffled = (list) =>
@@ -93,7 +93,7 @@ async function runEngine() {
         await journal.undo(name);
       }
     }
-    console.log(JSON.stringify({ round, inForce: names.length }));
+    console.log(JSON.stringify({ round, active: names.length }));
     for (const name of names) {
       const { failures } = await journal.undo(name);
       for (const problem of failures) console.log(JSON.stringify({ problem }));

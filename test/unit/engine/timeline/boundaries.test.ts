@@ -44,12 +44,12 @@ const bursts = fault(
 
 /** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
-  return computeBoundaries(steps, seed).map(({ atNs, wants, changes, node }) =>
+  return computeBoundaries(steps, seed).map(({ atNs, wants, changes, nodeChanges }) =>
     [
       `${String(atNs / 1e9)}s`,
       wants.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
       ...changes.map((change) => `${change.step}.${change.edge}`),
-      ...node.map((change) => `${change.id}:${change.on ? 'inject' : 'heal'}`),
+      ...nodeChanges.map((change) => `${change.id}:${change.on ? 'inject' : 'heal'}`),
     ].join(' '),
   );
 }

@@ -19,7 +19,7 @@ describe('warmUpDesiredStates', () => {
         atNs: k,
         wants,
         changes: [],
-        node: [],
+        nodeChanges: [],
       }),
     );
     warmUpDesiredStates(linkNamespace as LinkNamespace, boundaries);

@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import type { TimelineBoundary } from '../../../../src/engine/timeline/boundaries.ts';
 import { toPlannedNs, shiftByPause, toActualNs } from '../../../../src/engine/timeline/pause.ts';
 
-const boundary = (atNs: number): TimelineBoundary => ({ atNs, wants: [], changes: [], node: [] });
+const boundary = (atNs: number): TimelineBoundary => ({
+  atNs,
+  wants: [],
+  changes: [],
+  nodeChanges: [],
+});
 const times = (...boundaries: readonly (readonly TimelineBoundary[])[]): readonly number[] =>
   boundaries.flat().map(({ atNs }) => atNs);
 

@@ -125,7 +125,7 @@ describe('StepTracker', () => {
       const placed = steps.place(nowS * S).get('a');
       assert.ok(placed?.type === 'placed');
       const [first] = placed.step.faults;
-      return placed.step.nothing ?? first?.target.directions[0]?.link;
+      return placed.step.skipReason ?? first?.target.directions[0]?.link;
     };
     assert.equal(links(0), 'x.name was unknown, which does not name a target in the lab');
     set(signals, steps, 'r1', 1);

@@ -11,21 +11,21 @@ type VtyshResponse = Partial<Pick<CommandResult, 'code' | 'stdout' | 'stderr'>>;
  */
 async function applyConfig(
   vtysh: readonly string[],
-  answers: { readonly check?: VtyshResponse; readonly give?: VtyshResponse },
-): Promise<{ readonly given: number; readonly refused: string }> {
-  let given = 0;
-  const answer = (argv: readonly string[]): VtyshResponse => {
-    if (argv.some((word) => word.includes('--dryrun'))) return answers.check ?? {};
+  responses: { readonly dryRun?: VtyshResponse; readonly apply?: VtyshResponse },
+): Promise<{ readonly applyCount: number; readonly errorMessage: string }> {
+  let applyCount = 0;
+  const respond = (argv: readonly string[]): VtyshResponse => {
+    if (argv.some((word) => word.includes('--dryrun'))) return responses.dryRun ?? {};
     if (!argv.includes('configure terminal')) return { stdout: 'interface eth1\n' };
-    given++;
-    return answers.give ?? {};
+    applyCount++;
+    return responses.apply ?? {};
   };
   const node = {
     name: 'r1',
     initPid: null,
     services: [],
     exec: (argv: readonly string[]): Promise<CommandResult> =>
-      Promise.resolve({ argv, code: 0, signal: null, stdout: '', stderr: '', ...answer(argv) }),
+      Promise.resolve({ argv, code: 0, signal: null, stdout: '', stderr: '', ...respond(argv) }),
   };
   const params = { vtysh, undo: ['interface eth1', 'no bandwidth'] };
   const context = {
@@ -35,9 +35,9 @@ async function applyConfig(
   } as unknown as NodeFaultContext;
   try {
     await injectConfig(context);
-    return { given, refused: '' };
+    return { applyCount, errorMessage: '' };
   } catch (error) {
-    return { given, refused: (error as Error).message };
+    return { applyCount, errorMessage: (error as Error).message };
   }
 }
 
@@ -45,16 +45,16 @@ describe('config fault with FRR commands', () => {
   it('applies nothing if vtysh does not recognize a command', async () => {
     const stderr = 'line 3: % Unknown command[17]: bandwidht 8\n';
     const lines = ['interface eth1', 'bandwidth 7', 'bandwidht 8'];
-    assert.deepEqual(await applyConfig(lines, { check: { code: 2, stderr } }), {
-      given: 0,
-      refused: "r1: vtysh rejected 'bandwidht 8': Unknown command",
+    assert.deepEqual(await applyConfig(lines, { dryRun: { code: 2, stderr } }), {
+      applyCount: 0,
+      errorMessage: "r1: vtysh rejected 'bandwidht 8': Unknown command",
     });
   });
 
   it('accepts commands that are valid only interactively', async () => {
     const stderr = 'line 1: % Unknown command[4]: do clear bgp *\n';
-    const { given } = await applyConfig(['do clear bgp *'], { check: { code: 2, stderr } });
-    assert.equal(given, 1);
+    const { applyCount } = await applyConfig(['do clear bgp *'], { dryRun: { code: 2, stderr } });
+    assert.equal(applyCount, 1);
   });
 
   it('names the command that a daemon rejects', async () => {
@@ -66,17 +66,17 @@ describe('config fault with FRR commands', () => {
       '',
     ].join('\n');
     const lines = ['router bgp 65001', 'neighbor 10.9.9.9 shutdown'];
-    const { refused } = await applyConfig(lines, { give: { code: 1, stdout } });
+    const { errorMessage } = await applyConfig(lines, { apply: { code: 1, stdout } });
     assert.equal(
-      refused,
+      errorMessage,
       "r1: vtysh rejected 'neighbor 10.9.9.9 shutdown': Specify remote-as or peer-group commands first",
     );
   });
 
   it('names the command whose daemon is not running', async () => {
     const stdout = 'r1# configure terminal\nr1(config)# router ospf\n';
-    const answer = { code: 1, stdout, stderr: 'ospfd is not running\n' };
-    const { refused } = await applyConfig(['router ospf'], { give: answer });
-    assert.equal(refused, "r1: vtysh rejected 'router ospf': ospfd is not running");
+    const response = { code: 1, stdout, stderr: 'ospfd is not running\n' };
+    const { errorMessage } = await applyConfig(['router ospf'], { apply: response });
+    assert.equal(errorMessage, "r1: vtysh rejected 'router ospf': ospfd is not running");
   });
 });

@@ -7,10 +7,7 @@ describe('duplicate-ip verification', () => {
   const entry = (mac) => ({ index: 2, address: 'fd00::12', mac, vlan: 0, present: true });
 
   it('detects the rogue MAC address in a neighbor cache', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture(
-      'duplicate-ip',
-      params,
-    );
+    const { monitor, measure } = await createReactionFixture('duplicate-ip', params);
     assert.equal(measure(), null);
     const updates = { r1: [entry('aa:c1:ab:00:00:01')] };
     monitor.onReady(createNeighborLab(updates), () => 11 * S);

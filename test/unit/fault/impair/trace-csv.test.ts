@@ -10,7 +10,7 @@ function getProblems(text: string): readonly string[] {
 describe('readTraceCsv', () => {
   it('parses a header with units and rows of plain numbers', () => {
     const text = [
-      '# somebody',
+      '# a comment',
       'time in s, delay in ms,jitter in us,loss in %,rate in mbit',
       '0,20,500,0.5,10',
       '',
@@ -37,7 +37,7 @@ describe('readTraceCsv', () => {
     { atNs: 0, delayNs: 40e6, lossRatio: 0.005, rateBitPerSec: 9e6 },
     { atNs: 1e9, delayNs: 1042.5e6, lossRatio: 0.01, rateBitPerSec: 8.75e6 },
   ];
-  const forms: readonly [what: string, text: string][] = [
+  const forms: readonly [label: string, text: string][] = [
     [
       'semicolons and decimal commas',
       'time in s;delay in ms;loss in %;rate in mbit\n0;40;0,5;9\n1;1042,5;1;8,75\n',
@@ -47,7 +47,7 @@ describe('readTraceCsv', () => {
       'time in s\tdelay in ms\tloss in %\trate in mbit\n0\t40\t0.5\t9\n1\t1042.5\t1\t8.75\n',
     ],
     [
-      'the line that Excel writes',
+      'a sep= line from Excel',
       'sep=;\r\ntime in s;delay in ms;loss in %;rate in mbit\r\n0;40;0,5;9\r\n1;1042,5;1;8,75\r\n',
     ],
     [
@@ -68,7 +68,7 @@ describe('readTraceCsv', () => {
       'Drive test,,,\n,,,\ntime in s,delay in ms,loss in %,rate in mbit\n0,40,0.5,9\n1,1042.5,1,8.75\n,,,\n',
     ],
     [
-      'groups of digits',
+      'thousands separators',
       'time in s;delay in us;loss in %;rate in bit\n0;40.000,0;0,5;9.000.000\n1;1.042.500;1,0;8.750.000\n',
     ],
     [
@@ -76,11 +76,11 @@ describe('readTraceCsv', () => {
       'time in s,delay in ms,loss in %,rate in mbit\n0E+00,4.0E+01,5E-1,9\n1,1.0425e3,1,8.75\n',
     ],
     [
-      'a clock',
+      'clock times',
       'time,delay in ms,loss in %,rate in mbit\n0:00:00,40,0.5,9\n0:00:01,1042.5,1,8.75\n',
     ],
     [
-      'another order',
+      'a different column order',
       'rate in mbit,loss in %,delay in ms,time in s\n9,0.5,40,0\n8.75,1,1042.5,1\n',
     ],
     [
@@ -104,18 +104,18 @@ describe('readTraceCsv', () => {
     assert.deepEqual(unused, ['Remarks', 'RSRP in dBm']);
   });
 
-  const invalidCases: readonly [what: string, text: string, ...said: RegExp[]][] = [
-    ['nothing', '', /^1:1 the trace is empty/],
-    ['comments alone', '# a\n# b\n', /^1:1 the trace is empty/],
-    ['no row', 'time in s,delay in ms\n', /^1:1 the trace has no data rows/],
-    ['no time', 'delay in ms\n20\n', /^1:1 the trace has no 'time' column/],
-    ['nothing but the time', 'time in s\n0\n', /^1:1 the trace has only a 'time' column/],
+  const invalidCases: readonly [label: string, text: string, ...patterns: RegExp[]][] = [
+    ['an empty file', '', /^1:1 the trace is empty/],
+    ['only comments', '# a\n# b\n', /^1:1 the trace is empty/],
+    ['a header without rows', 'time in s,delay in ms\n', /^1:1 the trace has no data rows/],
+    ['a missing time column', 'delay in ms\n20\n', /^1:1 the trace has no 'time' column/],
+    ['only a time column', 'time in s\n0\n', /^1:1 the trace has only a 'time' column/],
     [
       'a misspelled name',
       'time in s,dealy in ms\n0,1\n',
       /^1:11 unknown trace column 'dealy in ms'/,
     ],
-    ['a name without unit', 'time in s,delay\n0,1\n', /^1:11 'delay' has no unit/],
+    ['a column without a unit', 'time in s,delay\n0,1\n', /^1:11 'delay' has no unit/],
     [
       'a unit of the wrong dimension',
       'time in s,delay in mbit\n0,1\n',
@@ -157,14 +157,18 @@ describe('readTraceCsv', () => {
       /^6:1 '#####' is not a valid number/,
       /^8:3 '#WERT!' is not a valid number/,
     ],
-    ['an invalid first time only once', 'time in s,loss in %\nx,1\n1,1\n', /^2:1 'x' is no/],
-    ['a sign', 'time in s,loss in %\n0,-1\n', /^2:3 '-1' is not a valid number/],
+    [
+      'an invalid first time with a single error',
+      'time in s,loss in %\nx,1\n1,1\n',
+      /^2:1 'x' is no/,
+    ],
+    ['a negative number', 'time in s,loss in %\n0,-1\n', /^2:3 '-1' is not a valid number/],
     ['too much loss', 'time in s,loss in %\n0,101\n', /^2:3 101% is too large/],
     ['a rate of zero', 'time in s,rate in mbit\n0,0\n', /^2:3 0mbit is too small/],
     ['half a nanosecond', 'time in s,delay in ns\n0,0.5\n', /^2:3 .*whole multiple of 1ns/],
     ['a late start', 'time in s,loss in %\n1,1\n', /^2:1 the first row is at 1s/],
     [
-      'time that goes back',
+      'decreasing times',
       'time in s,loss in %\n0,1\n2,1\n1,1\n',
       /^4:1 this row is at 1s, but the previous row is at 2s/,
     ],
@@ -179,7 +183,7 @@ describe('readTraceCsv', () => {
       /^2:5 the jitter is larger than the delay/,
     ],
     [
-      'several at once',
+      'several invalid cells',
       'time in s,loss in %\n0,x\n1,200\n',
       /^2:3 'x' is not a valid number/,
       /^3:3 200% is too large/,

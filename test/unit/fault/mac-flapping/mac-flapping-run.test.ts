@@ -6,7 +6,7 @@ describe('mac-flapping verification', () => {
   const mac = 'aa:c1:ab:00:00:07';
   const learned = (index) => ({ index, address: null, mac, vlan: 0, present: true });
   const measureAfter = async (...entries) => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture('mac-flapping', {
+    const { monitor, measure } = await createReactionFixture('mac-flapping', {
       of: mac,
       everyNs: 1e8,
     });

@@ -33,7 +33,7 @@ function formatCuts(found: ResolveResult): readonly string[] {
 }
 
 const getError = (found: ResolveResult): string =>
-  found !== undefined && 'message' in found ? found.message : 'not refused';
+  found !== undefined && 'message' in found ? found.message : 'accepted';
 
 describe('partition', () => {
   const mesh = createFaultTopology(
@@ -101,12 +101,12 @@ describe('partition', () => {
     ]);
   });
 
-  for (const [what, exec] of [
+  for (const [label, exec] of [
     ['VLANs', ['ip link add link eth1 name eth1.10 type vlan id 10']],
     ['two networks', ['ip address add 10.0.1.1/24 dev eth1', 'ip address add 10.0.2.1/24 dev eth1']],
-    ['two networks, by a shell', ["sh -c 'ip addr add 10.0.1.1/24 dev eth1; ip addr add 10.0.2.1/24 dev eth1'"]],
+    ['two networks added in a shell command', ["sh -c 'ip addr add 10.0.1.1/24 dev eth1; ip addr add 10.0.2.1/24 dev eth1'"]],
   ] as const) {
-    it(`treats a router with ${what} on its only link as a bypass`, () => {
+    it(`treats a router with ${label} on its only link as a bypass`, () => {
       const nodes = lan.nodes.map((node) =>
         node.name === 'c' ? { ...node, exec: exec.map((line) => line.split(' ')) } : node,
       );
@@ -157,10 +157,10 @@ describe('partition', () => {
 
   for (const [label, input] of [
     ['neither groups nor of', {}],
-    ['both', { groups: ['a', 'b'], of: 'a', into: 'halves' }],
+    ['both groups and of', { groups: ['a', 'b'], of: 'a', into: 'halves' }],
     ['of without into', { of: ['a', 'b'] }],
     ['one side', { groups: ['a'] }],
-    ['a middle of halves', { of: ['a', 'b'], into: 'halves', middle: 'a' }],
+    ['middle with into: halves', { of: ['a', 'b'], into: 'halves', middle: 'a' }],
     ['shuffled groups', { groups: ['a', 'b'], shuffle: true }],
   ] as const) {
     it(`rejects ${label} in the schema`, () => {

@@ -10,8 +10,8 @@ describe('rogue-vrrp verification', () => {
   });
   const withMaster = async (priority = 150) => {
     const fixture = await createReactionFixture('rogue-vrrp', params);
-    fixture.heeding.onFrame(frame(1, ['fw-a~sw-a', 'a>b', 'in'], advert(priority)));
-    fixture.heeding.onReport({
+    fixture.monitor.onFrame(frame(1, ['fw-a~sw-a', 'a>b', 'in'], advert(priority)));
+    fixture.monitor.onReport({
       type: 'address',
       ...addressObservation(1, 'fw-a:eth1', '10.0.0.1/24'),
     });
@@ -19,7 +19,7 @@ describe('rogue-vrrp verification', () => {
   };
 
   it('requires the master to release the address, not just to fall silent', async () => {
-    const { heeding: monitor, heeded: measure } = await withMaster();
+    const { monitor, measure } = await withMaster();
     assert.deepEqual(measure(), { seen: 1, hit: 0 });
     const released = addressObservation(10.1, 'fw-a:eth1', '10.0.0.1/24', false);
     monitor.onReport({ type: 'address', ...released });
@@ -29,22 +29,22 @@ describe('rogue-vrrp verification', () => {
   it('reports no receiver if no router of the group was seen on that LAN', async () => {
     const noReceiver = { seen: 0, hit: 0 };
     const elsewhere = await createReactionFixture('rogue-vrrp', params);
-    assert.deepEqual(elsewhere.heeded(), noReceiver);
-    elsewhere.heeding.onFrame(frame(1, ['core', 'a>b', 'in'], advert(255)));
-    assert.deepEqual(elsewhere.heeded(), noReceiver);
+    assert.deepEqual(elsewhere.measure(), noReceiver);
+    elsewhere.monitor.onFrame(frame(1, ['core', 'a>b', 'in'], advert(255)));
+    assert.deepEqual(elsewhere.measure(), noReceiver);
     const attached = await createReactionFixture('rogue-vrrp', params, undefined, {
       ...lab,
       attached: {},
     });
-    assert.equal(attached.heeded(), null);
+    assert.equal(attached.measure(), null);
     // A router with equal priority on another LAN does not affect the result.
     const both = await withMaster();
-    both.heeding.onFrame(frame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
-    assert.deepEqual(both.heeded(), { seen: 1, hit: 0 });
+    both.monitor.onFrame(frame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
+    assert.deepEqual(both.measure(), { seen: 1, hit: 0 });
   });
 
   it('returns null for a master with equal priority or a very short fault', async () => {
-    assert.equal((await withMaster(255)).heeded(), null);
-    assert.equal((await withMaster()).heeded(10.2), null);
+    assert.equal((await withMaster(255)).measure(), null);
+    assert.equal((await withMaster()).measure(10.2), null);
   });
 });

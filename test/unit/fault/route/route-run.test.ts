@@ -11,7 +11,7 @@ import type { UndoStep } from '../../../../src/undo/journal.ts';
 async function inject(
   params: object,
   respond: (argv: readonly string[]) => string,
-): Promise<readonly [told: readonly (readonly string[])[], undo: readonly string[]]> {
+): Promise<readonly [commands: readonly (readonly string[])[], undo: readonly string[]]> {
   const commands: (readonly string[])[] = [];
   const steps: UndoStep[] = [];
   const node = {
@@ -33,7 +33,7 @@ async function inject(
     fault: { kind: 'route', params, target: { nodes: ['r1'] } },
     lab: { node: () => node },
     undo,
-    heeded: () => undefined,
+    verifyEffect: () => undefined,
   } as unknown as NodeFaultContext);
   const [step, ...others] = steps;
   assert.ok(step?.undo.do === 'run');

@@ -9,7 +9,7 @@ describe('storm verification', () => {
   });
 
   it('reports no reaction if spanning tree blocked the port throughout', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture('storm', {});
+    const { monitor, measure } = await createReactionFixture('storm', {});
     assert.equal(measure(), null);
     monitor.onReport(port(1, 4));
     monitor.onReport(port(11, 4));
@@ -17,7 +17,7 @@ describe('storm verification', () => {
   });
 
   it('returns null if the port was forwarding for part of the time', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture('storm', {});
+    const { monitor, measure } = await createReactionFixture('storm', {});
     monitor.onReport(port(1, 3));
     assert.equal(measure(), null);
     monitor.onReport(port(11, 4));

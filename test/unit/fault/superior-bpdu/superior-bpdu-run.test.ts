@@ -6,19 +6,13 @@ describe('superior-bpdu verification', () => {
   const params = { priority: 0, mac: '02:ca:06:00:00:01' };
 
   it('reports no receiver if only the rogue runs spanning tree', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture(
-      'superior-bpdu',
-      params,
-    );
+    const { monitor, measure } = await createReactionFixture('superior-bpdu', params);
     monitor.onFrame(bpdu(11, { bridgeId: '0000.02ca06000001' }));
     assert.deepEqual(measure(), { seen: 0, hit: 0 });
   });
 
   it('detects the new root port by its silence', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture(
-      'superior-bpdu',
-      params,
-    );
+    const { monitor, measure } = await createReactionFixture('superior-bpdu', params);
     monitor.onFrame(bpdu(9.8));
     assert.deepEqual(measure(), { seen: 1, hit: 1 });
     monitor.onFrame(bpdu(15.8));

@@ -6,10 +6,7 @@ describe('topology-change verification', () => {
   const params = { everyNs: 1e9 };
 
   it('detects the acknowledgment', async () => {
-    const { heeding: monitor, heeded: measure } = await createReactionFixture(
-      'topology-change',
-      params,
-    );
+    const { monitor, measure } = await createReactionFixture('topology-change', params);
     monitor.onFrame(bpdu(11));
     assert.deepEqual(measure(), { seen: 1, hit: 0 });
     monitor.onFrame(bpdu(12, { topologyChangeAck: true }));
@@ -19,7 +16,7 @@ describe('topology-change verification', () => {
   });
 
   it('reports no receiver if no switch runs spanning tree', async () => {
-    const { heeded: measure } = await createReactionFixture('topology-change', params);
+    const { measure } = await createReactionFixture('topology-change', params);
     assert.deepEqual(measure(), { seen: 0, hit: 0 });
   });
 });

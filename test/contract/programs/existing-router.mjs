@@ -4,14 +4,14 @@ import { openSync } from 'node:fs';
  * Wraps an existing router as a one-node lab, given the PID of its init process. `services` lists the name and PID of
  * its daemons, which this process cannot start. Returns the lab and a function that opens a journal for it.
  */
-export async function outsideLab(dist, pid, services = []) {
+export async function wrapExistingRouter(dist, pid, services = []) {
   const load = (path) => import(`${dist}/${path}.js`);
   const { readProcess } = await load('linux/process/processes');
-  const { EngineUndoContext: UndoInEngine } = await load('engine/engine-undo-context');
-  const { ExternalUndoContext: FoundNodes } = await load('undo/external-undo-context');
-  const { createJournalFile: journalFile } = await load('undo/journal-file');
+  const { EngineUndoContext } = await load('engine/engine-undo-context');
+  const { ExternalUndoContext } = await load('undo/external-undo-context');
+  const { createJournalFile } = await load('undo/journal-file');
   const { UndoJournal } = await load('undo/journal');
-  const found = await new FoundNodes().node({ name: 'r1', init: readProcess(pid) });
+  const found = await new ExternalUndoContext().node({ name: 'r1', init: readProcess(pid) });
   if (found.absent) throw new Error('the router is gone');
   const node = {
     ...{ name: 'r1', initPid: found.initPid, level: 'pid', services, power: null },
@@ -19,13 +19,13 @@ export async function outsideLab(dist, pid, services = []) {
     inNet: (body) => found.inNet(body),
     exec: (argv, options) => found.exec(argv, { timeoutMs: 30_000, ...options }),
   };
-  const undoContext = new UndoInEngine();
+  const undoContext = new EngineUndoContext();
   undoContext.lab = {
     topology: { nodes: [], links: [] },
     node: () => node,
     stop: () => Promise.resolve(),
   };
-  const journal = (path) =>
-    new UndoJournal(journalFile(path), (action) => undoContext.execute(action));
-  return { lab: undoContext.lab, journal };
+  const openJournal = (path) =>
+    new UndoJournal(createJournalFile(path), (action) => undoContext.execute(action));
+  return { lab: undoContext.lab, openJournal };
 }

@@ -1,5 +1,5 @@
 # Node faults that are injected and read back correctly, but have no effect.
-name: in-vain
+name: no-effect-in-node
 lab: { file: routing/routing.clab.yml }
 
 probes: { there: { icmp: { from: client, to: ns, rate: 2/s } } }
@@ -9,15 +9,15 @@ ready: { within: 60s, hold: 2s, that: [there.ok] }
 timeline:
   - { id: unread, at: 1s, for: 1s, config: { node: r1, file: /etc/frr/frr.conf, text: x } }
   - {
-      id: deaf,
+      id: not-reloaded,
       at: 3s,
       for: 1s,
       config: { node: r1, file: /etc/frr/frr.conf, text: x, reload: bgpd },
     }
-  - { id: unasked, at: 5s, for: 1s, dns: { node: ns, answer: servfail } }
+  - { id: no-query, at: 5s, for: 1s, dns: { node: ns, answer: servfail } }
   - { id: idle, at: 7s, for: 1s, disk-slow: { node: r1, service: zebra, delay: 10ms } }
   - { id: alone, at: 9s, for: 12s, carrier-loss: { link: core } }
-  - { id: unheard, at: 18s, for: 1s, route: { node: r2, leak: 10.9.0.0/16 } }
+  - { id: not-announced, at: 18s, for: 1s, route: { node: r2, leak: 10.9.0.0/16 } }
   - {
       id: sleeper,
       at: 21500ms,

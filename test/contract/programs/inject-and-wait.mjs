@@ -2,14 +2,14 @@
 //
 // Arguments: the directory of the compiled modules, the journal path, the PID of the router's init process, and JSON
 // with the fault and the router's daemons.
-import { outsideLab } from './outside-lab.mjs';
+import { wrapExistingRouter } from './existing-router.mjs';
 
 const [, , dist, path, pid, json] = process.argv;
 const { fault, services } = JSON.parse(json);
 const { startNodeFault } = await import(`${dist}/fault/start-node-fault-runtime.js`);
-const { lab, journal } = await outsideLab(dist, Number(pid), services);
+const { lab, openJournal } = await wrapExistingRouter(dist, Number(pid), services);
 const { signal } = new AbortController();
-const undo = journal(path).scope('x', signal);
+const undo = openJournal(path).scope('x', signal);
 await startNodeFault({ fault, lab, undo, signal, now: () => performance.now() * 1e6 });
-console.log('in force');
+console.log('injected');
 setInterval(() => undefined, 1000);

@@ -1,5 +1,5 @@
 # Spoofed frames, sent to nodes that ignore them and to nodes that accept them.
-name: not-believed
+name: no-effect-on-link
 lab: { file: switched/switched.clab.yml }
 
 observe: { wires: { link: {} } }
@@ -17,20 +17,20 @@ timeline:
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.12 },
     }
   - {
-      id: nobodys,
+      id: unused,
       at: 5s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.99 },
     }
   - { id: moved, at: 9s, for: 2s, mac-flapping: { end: 'r1:eth1', direction: out, of: 'h2:eth1' } }
   - {
-      id: at-home,
+      id: same-port,
       at: 13s,
       for: 2s,
       mac-flapping: { end: 'h2:eth1', direction: out, of: 'h2:eth1' },
     }
   - {
-      id: at-a-host,
+      id: not-a-switch,
       at: 17s,
       for: 2s,
       mac-flapping: { end: 'h1:eth1', direction: in, of: 'h2:eth1' },
@@ -43,7 +43,7 @@ timeline:
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 10.0.0.12 },
     }
   - {
-      id: taken-by-six,
+      id: taken-ipv6,
       at: 28s,
       for: 2s,
       duplicate-ip: { end: 'r1:eth1', direction: out, address: 'FD00::12', mac: 02-CA-06-00-00-02 },

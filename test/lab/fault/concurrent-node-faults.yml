@@ -1,5 +1,5 @@
-name: at-once
-about: Faults in several nodes, some of which take long.
+name: concurrent-node-faults
+about: Faults in several nodes, some of which are slow.
 lab: ../../../labs/two-nodes/two-nodes.clab.yml
 probes:
   ping: { icmp: { from: left, to: right, rate: 10/s } }
@@ -10,7 +10,7 @@ timeline:
     at: 1s
     for: 3s
     exec: { node: left, argv: [sleep, '2'], undo: [sleep, '2'] }
-  - { id: still, at: 2s, for: 3s, node-pause: { node: right } }
+  - { id: paused, at: 2s, for: 3s, node-pause: { node: right } }
   # This fault waits for the busy node until 3 s.
   - { id: after, at: 2s, for: 1ms, exec: { node: left, argv: ['true'], undo: [] } }
   # Both faults start at the same time and take one second each.
@@ -33,7 +33,7 @@ timeline:
       argv: [sh, -c, 'ip address add 10.0.0.77/32 dev lo; ! ip address | grep -q 10.0.0.2/']
       undo: [ip, address, del, 10.0.0.77/32, dev, lo]
   - {
-      id: look,
+      id: show-addresses,
       at: 20s,
       for: 1ms,
       exec: { node: left, argv: [ip, -br, address, show, lo], undo: [] },
