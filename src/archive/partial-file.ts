@@ -52,7 +52,7 @@ export class PartialFile implements Disposable {
     this.#fd = this.#withFileErrors(() =>
       openOwnedFile(this.path, constants.O_WRONLY | constants.O_CREAT),
     );
-    if (tryLock(this.#fd) === 'taken') {
+    if (tryLock(this.#fd) === 'busy') {
       closeSync(this.#fd);
       throw new ChaosError('usage', `another export is writing ${target}`);
     }

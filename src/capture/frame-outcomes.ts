@@ -99,20 +99,20 @@ export class FrameOutcomes {
       index,
       tNs,
       key: hashFrame(bytes),
-      acting: this.#faults.at(link, direction, tNs),
+      faults: this.#faults.at(link, direction, tNs),
     };
     if (leaves) this.#handleDeparture(tracker, frame, bytes);
     else tracker.inFlight.add(frame, bytes);
   }
 
   /** Records that the capture dropped frames since the last added frame. */
-  lost(tNs: number): void {
+  addGap(tNs: number): void {
     this.#gaps.push({ fromNs: this.#lastNs, toNs: tNs });
   }
 
   #handleDeparture(
     tracker: DirectionTracker,
-    { index, tNs, key, acting: faults }: EnteredFrame,
+    { index, tNs, key, faults }: EnteredFrame,
     bytes: Uint8Array,
   ): void {
     const { inFlight } = tracker;
@@ -123,7 +123,7 @@ export class FrameOutcomes {
     const same = inFlight.nearest(key, likelyNs);
     const original = tracker.takeOriginal(key);
     if (original !== undefined && distanceNs(original) < distanceNs(same)) {
-      this.#comments.set(index, `duplicated by ${joinWithOr(original.acting.duplicating)}`);
+      this.#comments.set(index, `duplicated by ${joinWithOr(original.faults.duplicating)}`);
       return;
     }
     const entered = same ?? inFlight.findCorruptedOriginal(bytes, likelyNs);
@@ -133,13 +133,13 @@ export class FrameOutcomes {
       return;
     }
     inFlight.remove(entered);
-    const { delaying, duplicating, corrupting } = entered.acting;
+    const { delaying, duplicating, corrupting } = entered.faults;
     const delayNs = tNs - entered.tNs;
-    if (!inFlight.has(entered.key)) tracker.recordDelay(entered.acting, delayNs);
+    if (!inFlight.has(entered.key)) tracker.recordDelay(entered.faults, delayNs);
     if (duplicating.length > 0) tracker.rememberOriginal(entered);
     if (same === undefined) this.#comments.set(index, `corrupted by ${joinWithOr(corrupting)}`);
     else if (delaying.length > 0 && delayNs >= MIN_FAULT_DELAY_NS) {
-      const isKnown = tracker.typicalDelayNs(entered.acting) !== undefined;
+      const isKnown = tracker.typicalDelayNs(entered.faults) !== undefined;
       this.#comments.set(index, `delayed by ${joinWithOr(delaying)}`, isKnown ? delayNs : 0);
     }
   }
@@ -147,7 +147,7 @@ export class FrameOutcomes {
   /** Declares the frames lost that should have left by `byNs`. */
   #expireLost(byNs: number): void {
     for (const tracker of this.#trackers.values()) {
-      for (const { index, tNs, acting: faults } of tracker.inFlight.takeBefore(
+      for (const { index, tNs, faults } of tracker.inFlight.takeBefore(
         byNs - tracker.lossTimeoutNs,
       )) {
         const isSlow = faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;

@@ -6,7 +6,7 @@ export interface EnteredFrame {
   readonly index: number;
   readonly tNs: number;
   readonly key: number;
-  readonly acting: ActiveWireFaults;
+  readonly faults: ActiveWireFaults;
 }
 
 /** A frame that a fault may corrupt. Its bytes are kept so that the corrupted version can be matched. */
@@ -27,7 +27,7 @@ export class InFlightFrames {
     const identical = this.#byKey.get(entered.key);
     if (identical === undefined) this.#byKey.set(entered.key, [entered]);
     else identical.push(entered);
-    if (entered.acting.corrupting.length > 0)
+    if (entered.faults.corrupting.length > 0)
       this.#corruptible.push({ ...entered, bytes: Uint8Array.from(bytes) });
   }
 

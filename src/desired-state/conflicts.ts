@@ -12,20 +12,20 @@ export interface FaultConflict {
 
 /** Impairments that a netem supports only once, with the error for two faults that apply one to the same frames. */
 const EXCLUSIVE_IMPAIRMENTS: readonly {
-  readonly asks: (impairment: Impairment) => boolean;
+  readonly isUsedBy: (impairment: Impairment) => boolean;
   readonly message: string;
 }[] = [
   {
-    asks: ({ gemodel, fourState }) => gemodel !== undefined || fourState !== undefined,
+    isUsedBy: ({ gemodel, fourState }) => gemodel !== undefined || fourState !== undefined,
     message:
       'only one loss model (gemodel or state) can be active for the same packets at a time; random loss and burst loss can be combined',
   },
   {
-    asks: ({ reorderRatio }) => reorderRatio !== undefined,
+    isUsedBy: ({ reorderRatio }) => reorderRatio !== undefined,
     message: "only one 'reorder' can be active for the same packets at a time",
   },
   {
-    asks: ({ slotMaxNs }) => slotMaxNs !== undefined,
+    isUsedBy: ({ slotMaxNs }) => slotMaxNs !== undefined,
     message: "only one 'slot' can be active for the same packets at a time",
   },
 ];
@@ -69,8 +69,8 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
 function findNetemConflict(
   sharing: readonly { readonly fault: string; readonly impairment: Impairment }[],
 ): FaultConflict | undefined {
-  for (const { asks, message } of EXCLUSIVE_IMPAIRMENTS) {
-    const [first, second] = sharing.filter(({ impairment }) => asks(impairment));
+  for (const { isUsedBy, message } of EXCLUSIVE_IMPAIRMENTS) {
+    const [first, second] = sharing.filter(({ impairment }) => isUsedBy(impairment));
     if (first !== undefined && second !== undefined) {
       return { message, faults: [first.fault, second.fault] };
     }

@@ -16,7 +16,7 @@ export function holdLayers(directories: readonly string[]): Disposable {
   for (const directory of directories) {
     const fd = openIfExists(directory);
     if (fd !== undefined) fds.push(fd);
-    if (fd !== undefined && trySharedLock(fd) !== 'taken' && isSameDirectory(directory, fd))
+    if (fd !== undefined && trySharedLock(fd) !== 'busy' && isSameDirectory(directory, fd))
       continue;
     release();
     throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
@@ -62,7 +62,7 @@ export function lockUnusedLayers(
   const free = (): void => {
     for (const { fd } of opened) closeSync(fd);
   };
-  const used = opened.filter(({ fd }) => tryLock(fd) === 'taken').map((each) => each.directory);
+  const used = opened.filter(({ fd }) => tryLock(fd) === 'busy').map((each) => each.directory);
   const users = new Set(
     used.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
   );

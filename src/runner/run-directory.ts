@@ -143,6 +143,13 @@ export function openUndoRegistry(environment: Environment): ActiveRunRegistry {
   return new ActiveRunRegistry(userRuntimePath(environment, 'chaos-runs'));
 }
 
+/** Returns the absolute paths of the run directories whose journals are still needed to undo changes. */
+export function listPendingUndoDirectories(environment: Environment): readonly string[] {
+  return openUndoRegistry(environment)
+    .list()
+    .map(({ run }) => run.runDirectory);
+}
+
 /**
  * Creates and locks a run directory. The directory of an earlier run is rejected while its journal is needed to undo
  * changes.
@@ -155,10 +162,7 @@ export function acquireRunDirectory(
   environment: Environment,
 ): Disposable & { readonly path: string } {
   const path = out ?? createUniqueDirectory('reports', id);
-  const hasPendingUndo = openUndoRegistry(environment)
-    .list()
-    .some(({ run }) => run.runDirectory === resolve(path));
-  if (hasPendingUndo) {
+  if (listPendingUndoDirectories(environment).includes(resolve(path))) {
     throw new ChaosError('usage', `${path} contains a run whose changes have not been undone yet`, {
       hint: 'chaos cleanup, or choose another directory with --out',
     });

@@ -53,9 +53,9 @@ export function readJournal(path: string): string {
 
 function lockJournal(fd: number, path: string): void {
   const lock = tryLock(fd);
-  if (lock === 'ours') return;
+  if (lock === 'acquired') return;
   closeSync(fd);
-  if (lock !== 'taken') throw new Error(`flock ${path}: ${lock}`);
+  if (lock !== 'busy') throw new Error(`flock ${path}: ${lock}`);
   throw new JournalBusyError(`${path} is locked by another process`);
 }
 

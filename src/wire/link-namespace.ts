@@ -92,7 +92,7 @@ export interface LinkNamespaceOptions {
    * frames, and only the runner knows whether they are written. Capturing therefore does not change the run.
    */
   readonly frames?:
-    { readonly by: 'kernel' } | { readonly by: 'room'; readonly path: string } | undefined;
+    { readonly by: 'kernel' } | { readonly by: 'worker'; readonly path: string } | undefined;
 }
 
 /**
@@ -136,7 +136,7 @@ export interface ScheduledBoundary {
   /** Only one boundary per key is applied. Defaults to `id`. */
   readonly key?: string;
   readonly atNs: number;
-  readonly wants: readonly DesiredEffect[];
+  readonly effects: readonly DesiredEffect[];
 }
 
 /**
@@ -189,18 +189,20 @@ export interface StreamTrace {
   readonly blindToNs: number;
 }
 
+export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
 export type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 
 export type LinkNamespaceReport =
   | {
-      readonly type: 'edge';
+      readonly type: 'boundary';
       readonly id: string;
       readonly scheduledNs: number;
       readonly fromNs: number;
       readonly toNs: number;
       /** Every direction that loses or copies frames after this boundary. */
       readonly obstacles: readonly Obstacle[];
-      readonly inForce: readonly {
+      /** The state that the kernel reports for each direction whose set of faults has changed. */
+      readonly readBacks: readonly {
         readonly link: string;
         readonly direction: Direction;
         readonly readBack: string;
@@ -293,6 +295,7 @@ export type LinkNamespaceReport =
       /** The segment with the highest amplification, which is the number of passes per frame sent. */
       readonly segment: WireDirection;
       readonly amplification: number;
+      /** The configured amplification limit. */
       readonly most: number;
     })
   | {
@@ -317,7 +320,7 @@ export interface NetlinkReport {
   /** The concatenated netlink messages. */
   readonly bytes: Uint8Array;
   /** False if messages were lost since the last report. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 export interface SegmentTraffic extends WireDirection {

@@ -1,11 +1,7 @@
 import type { TimelineBoundary } from './boundaries.ts';
-import type {
-  LinkNamespace,
-  ScheduledBoundary,
-  LinkNamespaceReport,
-} from '../../wire/link-namespace.ts';
+import type { BoundaryReport, LinkNamespace, ScheduledBoundary } from '../../wire/link-namespace.ts';
 
-type BoundaryAppliedReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
+type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /**
  * The number of boundaries that the link namespace holds at a time. It keeps rescheduling cheap, and keeps their
@@ -60,7 +56,7 @@ export class BoundarySender {
 
   /** Returns the applied boundary and whether it is in the current list, or undefined if it was already reported. */
   report(
-    report: BoundaryAppliedReport,
+    report: BoundaryReport,
   ): { readonly boundary: TimelineBoundary; readonly isExpected: boolean } | undefined {
     const found = this.#sent.get(report.id);
     if (found === undefined || this.#appliedKeys.has(found.key)) return undefined;

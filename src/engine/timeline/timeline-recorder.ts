@@ -1,13 +1,13 @@
 import { parseFaultName } from '../../fault/fault-name.ts';
 import type { TimelineBoundary } from './boundaries.ts';
 import type { FaultSpan } from '../../fault/fault.ts';
-import type { LinkNamespaceReport } from '../../wire/link-namespace.ts';
+import type { BoundaryReport, LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { VerificationCollector } from './verification-collector.ts';
 import type { EventLog } from '../event-log.ts';
 import type { GuardTrip, StepTracker } from './step-tracker.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
-type AppliedBoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
+type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /** Logs the progress of the timeline as events. */
 export class TimelineRecorder {
@@ -27,7 +27,7 @@ export class TimelineRecorder {
   /** @param getActivePeriods returns the periods in which a step's faults were active */
   logBoundary(
     boundary: TimelineBoundary,
-    report: AppliedBoundaryReport,
+    report: BoundaryReport,
     getActivePeriods: (step: string) => readonly FaultSpan[],
   ): void {
     const { fromNs, toNs, scheduledNs: scheduled } = report;

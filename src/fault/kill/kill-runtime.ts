@@ -70,7 +70,7 @@ function findTerminating(
     if (effect === 'ignores') {
       throw new Error(`${node.name}: ${formatProcessName(target)} ignores SIG${signal}`);
     }
-    return effect === 'ends' || TERMINATING_SIGNALS.includes(signal);
+    return effect === 'terminates' || TERMINATING_SIGNALS.includes(signal);
   });
 }
 

@@ -76,8 +76,8 @@ export class NeighborTracker implements ReactionListener {
   #read(): void {
     this.#readNs = this.#now();
     for (const [node, listener] of this.#listeners) {
-      const { news: updates, isWhole } = listener.read();
-      this.#isComplete &&= isWhole;
+      const { updates, isComplete } = listener.read();
+      this.#isComplete &&= isComplete;
       for (const each of updates) {
         const { address, mac, vlan, index } = each;
         const key = `${node} ${String(vlan)} ${address === null ? mac : `${String(index)} ${address}`}`;

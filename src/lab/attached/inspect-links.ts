@@ -48,7 +48,7 @@ function findEndLimits(
     }
     const root = node.rootQdisc(end.interface);
     if (root === undefined) return [];
-    const handle = (root.place.handle >>> 16).toString(16);
+    const handle = (root.location.handle >>> 16).toString(16);
     const reason = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
     return [{ end: endpointName(end), bars: 'queue', why: reason }];
   });
@@ -116,7 +116,8 @@ class ContainerNetwork {
   rootQdisc(name: string): QdiscState | undefined {
     const index = this.link(name)?.index;
     return this.snapshot.qdiscs.find(
-      ({ place }) => place.device === index && place.parent === TC_ROOT && place.handle !== 0,
+      ({ location }) =>
+        location.device === index && location.parent === TC_ROOT && location.handle !== 0,
     );
   }
 

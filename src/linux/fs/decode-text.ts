@@ -123,29 +123,33 @@ function findFirstInvalidByte(
 }
 
 const BINARY_FORMATS: readonly {
-  readonly starts: string;
-  readonly what: string;
+  readonly signature: string;
+  readonly description: string;
   readonly hint: string;
 }[] = [
   {
-    starts: 'PK\x03\x04',
-    what: 'a ZIP archive (such as .xlsx or .ods)',
+    signature: 'PK\x03\x04',
+    description: 'a ZIP archive (such as .xlsx or .ods)',
     hint: 'save the table as CSV',
   },
-  { starts: '\xD0\xCF\x11\xE0', what: 'an old Excel workbook', hint: 'save the table as CSV' },
-  { starts: '\x1F\x8B', what: 'a gzip file', hint: 'decompress it first with gunzip' },
-  { starts: '%PDF', what: 'a PDF', hint: 'pass a text file' },
-  { starts: '\x89PNG', what: 'a PNG image', hint: 'pass a text file' },
-  { starts: '\x7FELF', what: 'an executable', hint: 'pass a text file' },
+  {
+    signature: '\xD0\xCF\x11\xE0',
+    description: 'an old Excel workbook',
+    hint: 'save the table as CSV',
+  },
+  { signature: '\x1F\x8B', description: 'a gzip file', hint: 'decompress it first with gunzip' },
+  { signature: '%PDF', description: 'a PDF', hint: 'pass a text file' },
+  { signature: '\x89PNG', description: 'a PNG image', hint: 'pass a text file' },
+  { signature: '\x7FELF', description: 'an executable', hint: 'pass a text file' },
 ];
 
 function detectBinaryFormat(
   bytes: Uint8Array,
 ): { readonly message: string; readonly hint: string } | undefined {
-  const found = BINARY_FORMATS.find(({ starts }) =>
-    Buffer.from(starts, 'latin1').every((byte, index) => bytes[index] === byte),
+  const found = BINARY_FORMATS.find(({ signature }) =>
+    Buffer.from(signature, 'latin1').every((byte, index) => bytes[index] === byte),
   );
-  return found && { message: `this is ${found.what}, not a text file`, hint: found.hint };
+  return found && { message: `this is ${found.description}, not a text file`, hint: found.hint };
 }
 
 function iconvCommand(encoding: string, file: string): string {

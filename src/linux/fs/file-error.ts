@@ -2,7 +2,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import type { ErrorCode } from '../../errors/chaos-error.ts';
 
 interface FileErrorReason {
-  readonly says: string;
+  readonly description: string;
   /** The error codes for a failed read and a failed write. */
   readonly read: ErrorCode;
   readonly write: ErrorCode;
@@ -10,7 +10,7 @@ interface FileErrorReason {
 }
 
 const sameCode = (code: ErrorCode, description: string, hint?: string): FileErrorReason => ({
-  says: description,
+  description,
   read: code,
   write: code,
   ...(hint !== undefined && { hint }),
@@ -26,12 +26,12 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
   ENXIO: sameCode('not-found', 'is a socket or an unavailable device'),
   ENODEV: sameCode('not-found', 'refers to a device that does not exist'),
   EACCES: {
-    says: 'is not accessible: permission denied',
+    description: 'is not accessible: permission denied',
     read: 'not-found',
     write: 'cannot-run-here',
   },
   EPERM: {
-    says: 'is not accessible: permission denied',
+    description: 'is not accessible: permission denied',
     read: 'not-found',
     write: 'cannot-run-here',
   },
@@ -68,7 +68,7 @@ const SYSTEM_LIMIT_CODES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM'];
 export interface FileErrorContext {
   readonly operation: 'read' | 'write';
   /** A description of the file, such as 'the lab file'. */
-  readonly what?: string | undefined;
+  readonly label?: string | undefined;
   /** Used if the error has no path, as with reads and writes of an open file. */
   readonly path?: string | undefined;
 }
@@ -82,11 +82,11 @@ export function toFileError(cause: unknown, context: FileErrorContext): ChaosErr
   const { code = '', path = context.path } = cause as NodeJS.ErrnoException;
   const reason = Object.hasOwn(REASONS, code) ? REASONS[code] : undefined;
   if (reason === undefined) return toGenericFileError(cause);
-  const name = [context.what, path].filter((part) => part !== undefined).join(' ');
+  const name = [context.label, path].filter((part) => part !== undefined).join(' ');
   const file = name === '' ? 'a file' : name;
   const message = SYSTEM_LIMIT_CODES.includes(code)
-    ? `${reason.says}${name === '' ? '' : `: ${name}`}`
-    : `${file} ${reason.says}`;
+    ? `${reason.description}${name === '' ? '' : `: ${name}`}`
+    : `${file} ${reason.description}`;
   return new ChaosError(reason[context.operation], message, { hint: reason.hint, cause });
 }
 

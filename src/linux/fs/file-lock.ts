@@ -6,7 +6,7 @@ const LOCK = { SHARED: 1, EXCLUSIVE: 2, NO_WAIT: 4 } as const;
 
 /**
  * Takes an exclusive lock on an open file without blocking. The kernel releases it when the last copy of the descriptor
- * is closed. Returns 'ours' on success, 'taken' if the lock is held elsewhere, or an errno name such as 'EOPNOTSUPP'.
+ * is closed. Returns 'acquired' on success, 'busy' if the lock is held elsewhere, or an errno name such as 'EOPNOTSUPP'.
  */
 export function tryLock(fd: number): string {
   return lock(fd, LOCK.EXCLUSIVE);
@@ -18,16 +18,16 @@ export function trySharedLock(fd: number): string {
 }
 
 function lock(fd: number, kind: number): string {
-  if (libcUnchecked.flock(fd, kind | LOCK.NO_WAIT) >= 0) return 'ours';
+  if (libcUnchecked.flock(fd, kind | LOCK.NO_WAIT) >= 0) return 'acquired';
   const code = errnoName(lastErrno());
-  return code === 'EWOULDBLOCK' || code === 'EAGAIN' ? 'taken' : code;
+  return code === 'EWOULDBLOCK' || code === 'EAGAIN' ? 'busy' : code;
 }
 
 /** Creates a file and locks it. Returns the descriptor, or undefined if the lock is held elsewhere. */
 export function acquireLockFile(path: string): number | undefined {
   for (;;) {
     const fd = openSync(path, 'a');
-    if (tryLock(fd) === 'taken') {
+    if (tryLock(fd) === 'busy') {
       closeSync(fd);
       return undefined;
     }
@@ -41,7 +41,7 @@ export function isLocked(path: string): boolean {
   if (!existsSync(path)) return false;
   const fd = openSync(path, 'r');
   try {
-    return tryLock(fd) === 'taken';
+    return tryLock(fd) === 'busy';
   } finally {
     closeSync(fd);
   }

@@ -9,7 +9,7 @@ export const MAX_TEXT_BYTES = 16 * 2 ** 20;
 
 export interface TextFileOptions {
   /** A description of the file for error messages, such as 'the lab file'. */
-  readonly what?: string;
+  readonly label?: string;
   readonly maxBytes?: number;
 }
 
@@ -23,12 +23,12 @@ const INHERITED_DESCRIPTOR = /^(?:\/dev\/stdin|\/dev\/fd\/\d+|\/proc\/self\/fd\/
  * @throws ChaosError 'not-found' | 'invalid' | 'cannot-run-here'
  */
 export function readTextFile(path: string, options: TextFileOptions = {}): string {
-  const { what, maxBytes = MAX_TEXT_BYTES } = options;
-  const name = [what, path].filter((part) => part !== undefined).join(' ');
+  const { label, maxBytes = MAX_TEXT_BYTES } = options;
+  const name = [label, path].filter((part) => part !== undefined).join(' ');
   try {
     return decodeText(readBytes(path, name, maxBytes), path);
   } catch (cause) {
-    throw toFileError(cause, { operation: 'read', path, what }) ?? cause;
+    throw toFileError(cause, { operation: 'read', path, label }) ?? cause;
   }
 }
 
@@ -37,14 +37,14 @@ export function readTextFileIfExists(
   path: string,
   options: TextFileOptions = {},
 ): string | undefined {
-  return fileExists(path, options.what) ? readTextFile(path, options) : undefined;
+  return fileExists(path, options.label) ? readTextFile(path, options) : undefined;
 }
 
-function fileExists(path: string, what: string | undefined): boolean {
+function fileExists(path: string, label: string | undefined): boolean {
   try {
     return exists(path);
   } catch (cause) {
-    throw toFileError(cause, { operation: 'read', path, what }) ?? cause;
+    throw toFileError(cause, { operation: 'read', path, label }) ?? cause;
   }
 }
 

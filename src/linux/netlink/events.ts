@@ -11,7 +11,7 @@ export interface NetlinkEvents {
   /** The concatenated netlink messages. */
   readonly bytes: Buffer;
   /** False if messages were lost because the socket buffer overflowed. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Opens a socket that receives multicast groups of the calling thread's network namespace. */
@@ -29,12 +29,12 @@ export function subscribeToNetlinkGroups(family: number, groups: readonly number
 /** Reads the messages that are queued in a subscribed socket. */
 export function readNetlinkEvents(fd: number): NetlinkEvents {
   const datagrams: Buffer[] = [];
-  let isWhole = true;
+  let isComplete = true;
   while (datagrams.length < MAX_DATAGRAMS_PER_READ) {
     const length = libcUnchecked.recv(fd, receiveBuffer, receiveBuffer.length, MSG.DONTWAIT);
     if (length >= 0) datagrams.push(Buffer.from(receiveBuffer.subarray(0, length)));
-    else if (lastErrno() === ERRNO.ENOBUFS) isWhole = false;
-    else return { bytes: Buffer.concat(datagrams), isWhole };
+    else if (lastErrno() === ERRNO.ENOBUFS) isComplete = false;
+    else return { bytes: Buffer.concat(datagrams), isComplete };
   }
-  return { bytes: Buffer.concat(datagrams), isWhole: false };
+  return { bytes: Buffer.concat(datagrams), isComplete: false };
 }

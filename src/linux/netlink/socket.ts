@@ -65,12 +65,15 @@ export function setNetlinkOption(fd: number, option: number, value: number): voi
  * Returns the positive errno and the kernel's error text from an NLMSG_ERROR message or from the NLMSG_DONE of a dump.
  * An errno of 0 means success.
  */
-export function decodeNetlinkError(message: NetlinkMessage): { errno: number; kernelSays: string } {
+export function decodeNetlinkError(message: NetlinkMessage): {
+  errno: number;
+  kernelMessage: string;
+} {
   const errno = -message.body.readInt32LE(0);
-  if (errno === 0 || message.type === NLMSG.DONE) return { errno, kernelSays: '' };
+  if (errno === 0 || message.type === NLMSG.DONE) return { errno, kernelMessage: '' };
   const inner = message.flags & NLM_F_CAPPED ? 16 : message.body.readUInt32LE(4);
   const text = decodeAttributes(message.body, 4 + inner).get(NLMSGERR_ATTR_MSG);
-  return { errno, kernelSays: text === undefined ? '' : decodeCString(text) };
+  return { errno, kernelMessage: text === undefined ? '' : decodeCString(text) };
 }
 
 /** Runs the synchronous `body` with a temporary socket in the calling thread's network namespace. */
@@ -161,7 +164,7 @@ export class NetlinkSocket {
       for (const message of this.#receive()) {
         if (message.type !== NLMSG.ERROR || message.sequence < first) continue;
         waiting--;
-        const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
+        const { errno, kernelMessage } = decodeNetlinkError(message);
         const about = requests[message.sequence - first]?.about ?? 'netlink';
         if (errno !== 0) failed ??= new NetlinkError(about, errno, kernelMessage);
       }
@@ -211,7 +214,7 @@ export class NetlinkSocket {
   }
 
   #toError(request: NetlinkRequest | undefined, message: NetlinkMessage): NetlinkError {
-    const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
+    const { errno, kernelMessage } = decodeNetlinkError(message);
     return new NetlinkError(request?.about ?? 'netlink', errno, kernelMessage);
   }
 

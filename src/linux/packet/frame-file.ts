@@ -47,14 +47,14 @@ export class FrameFileWriter {
     this.#maxBytes = maxBytes;
   }
 
-  lost(tNs: number, frames: number): void {
+  writeLost(tNs: number, frames: number): void {
     const count = Buffer.alloc(4);
     count.writeUInt32LE(frames);
     this.#add(tNs, 0, FLAG.LOST, count);
   }
 
   /** Writes a frame, or only counts it once the size limit is reached. */
-  frame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
+  writeFrame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
     const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
     if (this.#omitted > 0 || endBytes > this.#maxBytes) {
       this.#omitted += 1;
@@ -84,7 +84,7 @@ export class FrameFileWriter {
   }
 
   close(tNs: number): void {
-    if (this.#omitted > 0) this.lost(tNs, this.#omitted);
+    if (this.#omitted > 0) this.writeLost(tNs, this.#omitted);
     this.#add(tNs, 0, FLAG.END, Buffer.alloc(0));
     this.#flush();
     closeSync(this.#file);

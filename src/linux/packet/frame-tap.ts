@@ -117,7 +117,7 @@ function tryEnableMarks(fd: number): boolean {
 
 function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[] {
   const matchAny = (indexes: readonly number[]): readonly BpfStep[] =>
-    indexes.map((k) => jumpIf(k, 'take'));
+    indexes.map((k) => jumpIf(k, 'accept'));
   return [
     { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.PACKET_TYPE },
     jumpIf(PACKET_OUTGOING, 'leaving'),
@@ -128,7 +128,7 @@ function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[
     { code: BPF.LOAD_WORD, k: BPF_ANCILLARY.INTERFACE },
     ...matchAny(leaving),
     { code: BPF.RETURN, k: 0 },
-    { label: 'take' },
+    { label: 'accept' },
     { code: BPF.RETURN, k: WHOLE_FRAME },
   ];
 }

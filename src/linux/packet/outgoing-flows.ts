@@ -31,11 +31,11 @@ const BUFFER_BYTES = 2 ** 21;
 /** Outgoing TCP, and outgoing packets that may hide it. Offsets are from the IP header, and X is its usual length. */
 const FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
-  jumpIf(PACKET_OUTGOING, '', 'leave'),
+  jumpIf(PACKET_OUTGOING, '', 'ignore'),
   instruction(BPF.LOAD_WORD, SKF_AD_PROTOCOL),
-  jumpIf(ETHERTYPE.MPLS, 'take'),
+  jumpIf(ETHERTYPE.MPLS, 'accept'),
   jumpIf(ETHERTYPE.IPV6, 'ipv6'),
-  jumpIf(ETHERTYPE.IPV4, '', 'leave'),
+  jumpIf(ETHERTYPE.IPV4, '', 'ignore'),
   instruction(BPF.SET_INDEX, 20),
   instruction(BPF.LOAD_BYTE, 9),
   jumpIf(0, 'protocol', 'protocol'),
@@ -43,13 +43,13 @@ const FILTER: readonly BpfStep[] = [
   instruction(BPF.SET_INDEX, 40),
   instruction(BPF.LOAD_BYTE, 6),
   { label: 'protocol' },
-  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'take')),
-  jumpIf(IP_PROTOCOL.UDP, '', 'leave'),
+  ...[IP_PROTOCOL.TCP, ...ENCAPSULATIONS].map((protocol) => jumpIf(protocol, 'accept')),
+  jumpIf(IP_PROTOCOL.UDP, '', 'ignore'),
   instruction(BPF.LOAD_HALF_INDEXED, 0),
-  jumpIf(IPSEC_NAT_PORT, 'take'),
-  { label: 'leave' },
+  jumpIf(IPSEC_NAT_PORT, 'accept'),
+  { label: 'ignore' },
   instruction(BPF.RETURN, 0),
-  { label: 'take' },
+  { label: 'accept' },
   instruction(BPF.RETURN, SNAP_BYTES),
 ];
 

@@ -8,10 +8,14 @@ export type CgroupController = 'memory' | 'pids';
 /** Names from cgroups(7): the usage file, the limit file, and the memory.stat key for reclaimable memory. */
 const FILES = {
   memory: [
-    { used: 'memory.usage_in_bytes', most: 'memory.limit_in_bytes', spare: 'total_inactive_file' },
-    { used: 'memory.current', most: 'memory.max', spare: 'inactive_file' },
+    {
+      usageFile: 'memory.usage_in_bytes',
+      limitFile: 'memory.limit_in_bytes',
+      reclaimableKey: 'total_inactive_file',
+    },
+    { usageFile: 'memory.current', limitFile: 'memory.max', reclaimableKey: 'inactive_file' },
   ],
-  pids: [{ used: 'pids.current', most: 'pids.max', spare: undefined }],
+  pids: [{ usageFile: 'pids.current', limitFile: 'pids.max', reclaimableKey: undefined }],
 } as const;
 
 /** Returns how many more bytes or processes the cgroups of this process allow, or Infinity if none has a limit. */
@@ -24,14 +28,14 @@ export function remainingCgroupCapacity(controller: CgroupController): number {
 }
 
 function remainingInCgroup(controller: CgroupController, directory: string): number {
-  const remaining = FILES[controller].map(({ used, most, spare }) => {
-    const limit = Number(readTrimmed(join(directory, most)) || NaN);
+  const remaining = FILES[controller].map(({ usageFile, limitFile, reclaimableKey }) => {
+    const limit = Number(readTrimmed(join(directory, limitFile)) || NaN);
     // The limit is 'max', or the file belongs to the other cgroup version.
     if (Number.isNaN(limit)) return Infinity;
-    const reclaimable = new RegExp(`^${String(spare)} (\\d+)$`, 'm').exec(
+    const reclaimable = new RegExp(`^${String(reclaimableKey)} (\\d+)$`, 'm').exec(
       readTrimmed(join(directory, 'memory.stat')),
     );
-    return limit - Number(readTrimmed(join(directory, used))) + Number(reclaimable?.[1] ?? 0);
+    return limit - Number(readTrimmed(join(directory, usageFile))) + Number(reclaimable?.[1] ?? 0);
   });
   return Math.max(0, Math.min(...remaining));
 }

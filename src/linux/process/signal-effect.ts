@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { readProcFile } from './process-details.ts';
 
-/** How a process reacts to a signal. `takes` means that it uses a handler or a signalfd, so the outcome is unknown. */
-export type SignalEffect = 'ends' | 'ignores' | 'takes';
+/** How a process reacts to a signal. `handles` means that it uses a handler or a signalfd, so the outcome is unknown. */
+export type SignalEffect = 'terminates' | 'ignores' | 'handles';
 
 /**
  * Predicts the effect from /proc/<pid>/status (proc(5)). Valid only for signals whose default action terminates the
@@ -10,7 +10,7 @@ export type SignalEffect = 'ends' | 'ignores' | 'takes';
  * @param name for example 'SIGHUP'
  */
 export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEffect {
-  if (name === 'SIGKILL') return 'ends';
+  if (name === 'SIGKILL') return 'terminates';
   const status = readProcFile(pid, 'status');
   const bit = 1n << BigInt(constants.signals[name] - 1);
   const has = (mask: string): boolean => {
@@ -19,7 +19,7 @@ export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEf
   };
   if (has('SigIgn')) return 'ignores';
   // A blocked signal is usually read with signalfd(2).
-  if (has('SigCgt') || has('SigBlk')) return 'takes';
+  if (has('SigCgt') || has('SigBlk')) return 'handles';
   // The init process of a PID namespace has no default actions. See pid_namespaces(7).
-  return /^NSpid:(?:\s+\d+)+\s+1$/mu.test(status) ? 'ignores' : 'ends';
+  return /^NSpid:(?:\s+\d+)+\s+1$/mu.test(status) ? 'ignores' : 'terminates';
 }

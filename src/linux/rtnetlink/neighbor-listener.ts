@@ -20,12 +20,12 @@ export class NeighborListener {
    * Returns the changes since the last call. The first call also returns the initial entries. The flag is false if the
    * socket buffer overflowed.
    */
-  read(): { readonly news: readonly NeighborMessage[]; readonly isWhole: boolean } {
-    const { bytes, isWhole } = readNetlinkEvents(this.#fd);
+  read(): { readonly updates: readonly NeighborMessage[]; readonly isComplete: boolean } {
+    const { bytes, isComplete } = readNetlinkEvents(this.#fd);
     const received = [...decodeMessages(bytes, bytes.length)].flatMap(decodeNeighbor);
-    const news = [...this.#initialEntries, ...received].filter(({ mac }) => mac !== '');
+    const updates = [...this.#initialEntries, ...received].filter(({ mac }) => mac !== '');
     this.#initialEntries = [];
-    return { news, isWhole };
+    return { updates, isComplete };
   }
 
   close(): void {

@@ -39,52 +39,52 @@ export interface QdiscSpec {
 }
 
 /** Encodes a struct tcmsg. */
-function tcHeader(place: QdiscLocation): Buffer {
+function tcHeader(location: QdiscLocation): Buffer {
   const out = Buffer.alloc(20);
-  out.writeInt32LE(place.device, 4);
-  out.writeUInt32LE(place.handle >>> 0, 8);
-  out.writeUInt32LE(place.parent >>> 0, 12);
+  out.writeInt32LE(location.device, 4);
+  out.writeUInt32LE(location.handle >>> 0, 8);
+  out.writeUInt32LE(location.parent >>> 0, 12);
   return out;
 }
 
-function formatLocation(place: QdiscLocation): string {
-  return `${(place.handle >>> 16).toString(16)}: on interface ${String(place.device)}`;
+function formatLocation(location: QdiscLocation): string {
+  return `${(location.handle >>> 16).toString(16)}: on interface ${String(location.device)}`;
 }
 
 function encode(
   verb: string,
   flags: number,
-  place: QdiscLocation,
+  location: QdiscLocation,
   qdisc: QdiscSpec,
 ): NetlinkRequest {
   return {
-    about: `${verb} ${qdisc.kind} ${formatLocation(place)}`,
+    about: `${verb} ${qdisc.kind} ${formatLocation(location)}`,
     type: RTM_QDISC.NEW,
     flags,
     body: Buffer.concat([
-      tcHeader(place),
+      tcHeader(location),
       attribute(TCA.KIND, encodeCString(qdisc.kind)),
       attribute(TCA.OPTIONS, qdisc.options),
     ]),
   };
 }
 
-export function addQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
-  return encode('add', NLM_F.CREATE | NLM_F.EXCL, place, qdisc);
+export function addQdisc(location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
+  return encode('add', NLM_F.CREATE | NLM_F.EXCL, location, qdisc);
 }
 
 /** Changes a qdisc and keeps its queue. Pass all options, because omitted ones may keep their old values. */
-export function changeQdisc(place: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
-  return encode('change', 0, place, qdisc);
+export function changeQdisc(location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
+  return encode('change', 0, location, qdisc);
 }
 
 /**
  * Deletes a qdisc and its children. The request fails with ENOENT if it is missing, and with EINVAL if the qdisc at
  * that position has another handle.
  */
-export function deleteQdisc(place: QdiscLocation): NetlinkRequest {
-  const about = `delete ${formatLocation(place)}`;
-  return { about, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(place) };
+export function deleteQdisc(location: QdiscLocation): NetlinkRequest {
+  const about = `delete ${formatLocation(location)}`;
+  return { about, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(location) };
 }
 
 /** Lists the namespace's qdiscs, except hidden ones. */
@@ -94,9 +94,9 @@ export function dumpQdiscs(): NetlinkRequest {
 }
 
 /** Without NLM_F_ECHO, the kernel sends the reply to the group RTNLGRP_TC instead of to the requester. */
-export function getQdisc(place: QdiscLocation): NetlinkRequest {
-  const about = `read ${formatLocation(place)}`;
-  return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(place) };
+export function getQdisc(location: QdiscLocation): NetlinkRequest {
+  const about = `read ${formatLocation(location)}`;
+  return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(location) };
 }
 
 /**
@@ -156,7 +156,7 @@ export function packetFifo(limitPackets: number): QdiscSpec {
 
 /** A qdisc as the kernel reports it. Counters start at its creation, and a parent's drops include its children's. */
 export interface QdiscState {
-  readonly place: QdiscLocation;
+  readonly location: QdiscLocation;
   readonly kind: string;
   /** A copy, so it stays valid after the next receive. */
   readonly options: Buffer;
@@ -168,8 +168,8 @@ export interface QdiscState {
 }
 
 /** Returns the number of packets queued in a qdisc and its children, or 0 if there is no qdisc. */
-export function queuedPackets(socket: NetlinkSocket, place: QdiscLocation): number {
-  return socket.get([getQdisc(place)], decodeQdisc)[0]?.queuePackets ?? 0;
+export function queuedPackets(socket: NetlinkSocket, location: QdiscLocation): number {
+  return socket.get([getQdisc(location)], decodeQdisc)[0]?.queuePackets ?? 0;
 }
 
 export function decodeQdisc(message: NetlinkMessage): QdiscState {
@@ -180,7 +180,7 @@ export function decodeQdisc(message: NetlinkMessage): QdiscState {
   const packets64 = stats.get(TCA_STATS.PKT64);
   const queue = stats.get(TCA_STATS.QUEUE);
   return {
-    place: {
+    location: {
       device: body.readInt32LE(4),
       handle: body.readUInt32LE(8),
       parent: body.readUInt32LE(12),

@@ -36,7 +36,7 @@ export interface UnixReceiveResult {
 /** Receives one batch of the data queued in a socket. */
 export function receiveUnix(fd: number): UnixReceiveResult {
   const count = receiver.receive(fd, MSG.CMSG_CLOEXEC);
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   const descriptors: number[] = [];
   for (let k = 0; k < count; k++) {
     const at = receiver.controlOffset(k, SOL.SOCKET, SCM_RIGHTS);
@@ -44,10 +44,10 @@ export function receiveUnix(fd: number): UnixReceiveResult {
     const end = at < 0 ? at : header + receiver.control.readUInt32LE(header);
     for (let next = at; next < end; next += 4) descriptors.push(receiver.control.readInt32LE(next));
     const [start, length] = [receiver.dataOffset(k), receiver.length(k)];
-    if (length > 0) pieces.push(Buffer.from(receiver.data.subarray(start, start + length)));
+    if (length > 0) chunks.push(Buffer.from(receiver.data.subarray(start, start + length)));
   }
-  const isEnded = count < 0 ? lastErrno() !== ERRNO.EAGAIN : pieces.length < count;
-  return { chunks: pieces, descriptors, isEnded };
+  const isEnded = count < 0 ? lastErrno() !== ERRNO.EAGAIN : chunks.length < count;
+  return { chunks, descriptors, isEnded };
 }
 
 export function sendUnix(fd: number, text: string): boolean {
@@ -109,10 +109,10 @@ export class SeqpacketReader {
 
   #readRemaining(packets: Buffer[]): void {
     for (let batch = 0; batch < MAX_BATCHES; batch++) {
-      const { chunks: pieces, descriptors } = receiveUnix(this.#fd);
+      const { chunks, descriptors } = receiveUnix(this.#fd);
       for (const unwanted of descriptors) libc.close(unwanted);
-      packets.push(...pieces);
-      if (pieces.length < SIZES.batch) break;
+      packets.push(...chunks);
+      if (chunks.length < SIZES.batch) break;
     }
     if (packets.length > 0) this.#onPackets(packets);
   }

@@ -1,9 +1,8 @@
 import { decodeMessages, type NetlinkMessage } from '../../linux/netlink/message.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
 import type { NetlinkReport, LinkNamespaceReport } from '../../wire/link-namespace.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { TableMirror, type TableEntry, type TableReducer } from './table-mirror.ts';
-
-const SECOND_NS = 1e9;
 
 /** A table that the kernel keeps per network namespace. `subscribe` and `dump` are called inside a node's namespace. */
 export interface KernelTable<E> {
@@ -42,7 +41,7 @@ export function watchTables<E extends TableEntry>(
       // Start at the first report. Reports are buffered until every watch has started, and a dump needs the events that
       // preceded it.
       if (!hasStarted)
-        context.every(table.pollNs ?? SECOND_NS, refresh, context.linkNamespace.now());
+        context.every(table.pollNs ?? NS_PER_S, refresh, context.linkNamespace.now());
       hasStarted = true;
       if (report.type === 'netlink') bySubscription.get(report.id)?.onEvents(report);
     },
@@ -91,14 +90,14 @@ class NodeTable<E extends TableEntry> {
     });
   }
 
-  onEvents({ bytes, isWhole, tNs }: NetlinkReport): void {
+  onEvents({ bytes, isComplete, tNs }: NetlinkReport): void {
     const { table, reducer } = this.#shared;
     const events = [...decodeMessages(Buffer.from(bytes), bytes.length)];
-    if (tNs >= this.#window.fromNs + SECOND_NS) this.#window = { fromNs: tNs, events: 0 };
+    if (tNs >= this.#window.fromNs + NS_PER_S) this.#window = { fromNs: tNs, events: 0 };
     this.#window.events += events.length;
-    if (!isWhole || this.#window.events > table.maxEventsPerSecond) {
+    if (!isComplete || this.#window.events > table.maxEventsPerSecond) {
       this.#unsubscribe();
-      if (isWhole) this.#reportFlood(tNs);
+      if (isComplete) this.#reportFlood(tNs);
       else this.#reportGap(1, this.#completeUntilNs, tNs);
       reducer.onLost(this.#node, tNs);
       return;

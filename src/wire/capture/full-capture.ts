@@ -46,10 +46,10 @@ export class FullCapture {
       if (point === undefined) return;
       const { wire, direction } = point;
       const frameDirection = outgoing ? oppositeDirection(direction) : direction;
-      this.#file.frame({ tNs, wire, direction: frameDirection, leaves: outgoing, bytes });
+      this.#file.writeFrame({ tNs, wire, direction: frameDirection, leaves: outgoing, bytes });
     });
     const lost = this.#capture.takeDrops();
-    if (lost > 0) this.#file.lost(nowNs, lost);
+    if (lost > 0) this.#file.writeLost(nowNs, lost);
   }
 
   close(nowNs: number): void {

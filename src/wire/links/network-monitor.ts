@@ -95,7 +95,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     this.drain();
   }
 
-  message(nsid: number, message: NetlinkMessage): void {
+  onMessage(nsid: number, message: NetlinkMessage): void {
     const node = this.nodes.byNsid(nsid);
     if (node !== undefined) this.#routes?.handleMessage(node, message);
   }
@@ -105,7 +105,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     this.#filters?.close();
   }
 
-  link(nsid: number, message: LinkMessage): void {
+  onLink(nsid: number, message: LinkMessage): void {
     const change = this.interfaces.apply(nsid, message);
     if (change !== undefined) this.#reportInterface(nsid, change);
   }
@@ -126,7 +126,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     }
   }
 
-  address(nsid: number, message: AddressMessage): void {
+  onAddress(nsid: number, message: AddressMessage): void {
     if (this.nodes.byNsid(nsid) === undefined) return;
     const name = this.interfaces.get(nsid, message.index)?.name ?? `if${String(message.index)}`;
     const state = this.#addresses.apply(nsid, message, name);
@@ -139,7 +139,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
     this.#context.report({ type: 'address', tNs: this.#receivedNs, node, ...state, present });
   }
 
-  lost(): void {
+  onOverflow(): void {
     const { now, report } = this.#context;
     report({ type: 'gap', source: 'netlink', lost: 1, sinceNs: this.#receivedNs, tNs: now() });
   }

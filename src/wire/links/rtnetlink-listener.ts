@@ -35,15 +35,15 @@ const BATCH = 8;
 const MESSAGE_BYTES = 32768;
 
 export interface RtnetlinkHandler {
-  link(nsid: number, link: LinkMessage): void;
-  address(nsid: number, address: AddressMessage): void;
+  onLink(nsid: number, link: LinkMessage): void;
+  onAddress(nsid: number, address: AddressMessage): void;
   /** Called for every message, regardless of its type. */
-  message?(nsid: number, message: NetlinkMessage): void;
+  onMessage?(nsid: number, message: NetlinkMessage): void;
   /** A dump of this namespace starts. Any object that it has not listed by `dumpEnded` is gone. */
   dumpBegan(nsid: number, kind: DumpKind): void;
   dumpEnded(nsid: number, kind: DumpKind): void;
   /** The socket buffer overflowed and an unknown number of events was lost. New dumps follow. */
-  lost(): void;
+  onOverflow(): void;
 }
 
 export type DumpKind = 'links' | 'addresses';
@@ -132,11 +132,11 @@ export class RtnetlinkListener {
 
   #dispatch(nsid: number, message: NetlinkMessage): void {
     if (!this.#watched.has(nsid)) return;
-    this.#handler.message?.(nsid, message);
+    this.#handler.onMessage?.(nsid, message);
     if (message.type === RTM_LINK.NEW || message.type === RTM_LINK.DEL) {
-      this.#handler.link(nsid, decodeLink(message));
+      this.#handler.onLink(nsid, decodeLink(message));
     } else if (message.type === RTM_ADDRESS.NEW || message.type === RTM_ADDRESS.DEL) {
-      this.#handler.address(nsid, decodeAddress(message));
+      this.#handler.onAddress(nsid, decodeAddress(message));
     }
   }
 
@@ -156,7 +156,7 @@ export class RtnetlinkListener {
   }
 
   #dumpEnded(dump: PendingDump, message: NetlinkMessage): void {
-    const { errno, kernelSays: kernelMessage } = decodeNetlinkError(message);
+    const { errno, kernelMessage } = decodeNetlinkError(message);
     if (errno === 0 && this.#interrupted) {
       this.#sendDump(dump);
       return;
@@ -180,7 +180,7 @@ export class RtnetlinkListener {
   }
 
   #resynchronize(): void {
-    this.#handler.lost();
+    this.#handler.onOverflow();
     // Only events are lost, because the kernel pauses a dump until there is space. Dump everything again.
     for (const nsid of this.#watched) this.watch(nsid, () => undefined);
   }

@@ -37,10 +37,10 @@ export class NetlinkSubscriptions {
     if (id === undefined) return;
     const { now, report } = this.#context;
     const tNs = now();
-    const { bytes, isWhole } = readNetlinkEvents(fd);
-    if (bytes.length === 0 && isWhole) return;
+    const { bytes, isComplete } = readNetlinkEvents(fd);
+    if (bytes.length === 0 && isComplete) return;
     // Copy the bytes. A small Buffer is a view of Node's pool, and the whole pool would be sent to the main thread.
-    report({ type: 'netlink', id, tNs, bytes: new Uint8Array(bytes), isWhole });
+    report({ type: 'netlink', id, tNs, bytes: new Uint8Array(bytes), isComplete });
   }
 
   remove(fd: number): void {

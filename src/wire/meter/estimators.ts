@@ -3,7 +3,7 @@ import type { FaultTiming } from './expected-transit.ts';
 
 /** A measured value with its 99.9% confidence interval, in nanoseconds or bit/s. */
 export interface TimingEstimate {
-  readonly asked: number;
+  readonly configured: number;
   /** Null if too few frames were usable. */
   readonly measured: number | null;
   readonly interval: readonly [low: number, high: number] | null;
@@ -32,7 +32,7 @@ export class DelayEstimator {
   #residualWeightProducts = 0;
   #weightSquares = 0;
   /** The sums for frames with configured jitter that no earlier frame held up. */
-  readonly #jittered: ResidualSums = { n: 0, asked: 0, variance: 0, powers: [0, 0, 0, 0] };
+  readonly #jittered: ResidualSums = { n: 0, configured: 0, variance: 0, powers: [0, 0, 0, 0] };
   #ownVariance = 0;
 
   /** Counts a frame of this fault that left the wire. */
@@ -62,8 +62,8 @@ export class DelayEstimator {
 
   delay(): TimingEstimate {
     const [n, seen] = [this.#used, this.#seen];
-    if (n === 0) return { asked: 0, measured: null, interval: null, seen, used: 0 };
-    const asked = this.#configuredNs / n;
+    if (n === 0) return { configured: 0, measured: null, interval: null, seen, used: 0 };
+    const configured = this.#configuredNs / n;
     const residual = this.#residualSum / this.#weightSum;
     const squaredError =
       this.#residualSquares -
@@ -72,9 +72,9 @@ export class DelayEstimator {
     // Use at least the configured variance, because a few frames that happen to agree prove little.
     const halfWidth =
       (Z_99_9 * Math.sqrt(Math.max(squaredError, this.#variance))) / this.#weightSum;
-    const measured = asked + residual;
+    const measured = configured + residual;
     return {
-      asked,
+      configured,
       measured,
       interval: [measured - halfWidth, measured + halfWidth],
       seen,
@@ -84,10 +84,11 @@ export class DelayEstimator {
 
   /** Assumes that other faults on the same frames add exactly their configured jitter. */
   jitter(): TimingEstimate {
-    const { n, asked: sum, variance: expectedVariance, powers } = this.#jittered;
+    const { n, configured: sum, variance: expectedVariance, powers } = this.#jittered;
     const seen = this.#seen;
-    if (n < MIN_JITTER_SAMPLES) return { asked: 0, measured: null, interval: null, seen, used: 0 };
-    const asked = sum / n;
+    if (n < MIN_JITTER_SAMPLES)
+      return { configured: 0, measured: null, interval: null, seen, used: 0 };
+    const configured = sum / n;
     const ownVariance = this.#ownVariance / n;
     const otherVariance = expectedVariance / n - ownVariance;
     const [mean, second, third, fourth] = powers.map((power) => power / n) as typeof powers;
@@ -96,9 +97,9 @@ export class DelayEstimator {
     // This confidence interval of a sample variance holds for any distribution.
     const halfWidth = Z_99_9 * Math.sqrt(Math.max(0, fourthMoment - variance ** 2) / n);
     const scaled = (value: number): number =>
-      asked * Math.sqrt(Math.max(0, value - otherVariance) / ownVariance);
+      configured * Math.sqrt(Math.max(0, value - otherVariance) / ownVariance);
     return {
-      ...{ asked, seen, used: n },
+      ...{ configured, seen, used: n },
       measured: scaled(variance),
       interval: [scaled(variance - halfWidth), scaled(variance + halfWidth)],
     };
@@ -108,14 +109,19 @@ export class DelayEstimator {
 /** Sums over all samples of the configured jitter, the expected variance, and the first four powers of the residual. */
 interface ResidualSums {
   n: number;
-  asked: number;
+  configured: number;
   variance: number;
   readonly powers: [number, number, number, number];
 }
 
-function addResidual(sums: ResidualSums, asked: number, residual: number, variance: number): void {
+function addResidual(
+  sums: ResidualSums,
+  configured: number,
+  residual: number,
+  variance: number,
+): void {
   sums.n++;
-  sums.asked += asked;
+  sums.configured += configured;
   sums.variance += variance;
   for (let k = 0; k < 4; k++) sums.powers[k] = (sums.powers[k] ?? 0) + residual ** (k + 1);
 }
@@ -163,12 +169,12 @@ export class RateEstimator {
 
   rate(): TimingEstimate {
     const [seen, used] = [this.#seen, this.#used];
-    if (used === 0) return { asked: 0, measured: null, interval: null, seen, used };
-    const asked = (this.#expectedBits / this.#ns) * 1e9;
+    if (used === 0) return { configured: 0, measured: null, interval: null, seen, used };
+    const configured = (this.#expectedBits / this.#ns) * 1e9;
     const measured = (this.#bits / this.#ns) * 1e9;
     const halfWidth = measured * Math.max(this.#relativeError(), MAX_FRAME_BITS / this.#bits);
     return {
-      asked,
+      configured,
       measured,
       interval: [Math.max(0, measured - halfWidth), measured + halfWidth],
       seen,

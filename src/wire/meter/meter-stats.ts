@@ -82,13 +82,13 @@ export class MeterStats {
 function toReport(
   { at, fault }: FaultMeterStats,
   quantity: ExpectedEffect['quantity'],
-  { asked, measured, interval, seen, used }: TimingEstimate,
+  { configured, measured, interval, seen, used }: TimingEstimate,
 ): VerificationReport {
   return {
     type: 'dose',
     ...at,
     ...{ fault, quantity, seen, hit: used, measured },
-    ...(used > 0 && { asked }),
+    ...(used > 0 && { asked: configured }),
     ...(interval !== null && { interval }),
   };
 }

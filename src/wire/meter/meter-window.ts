@@ -161,8 +161,8 @@ class SampleExtractor {
     transit: TransitModel,
   ): void {
     const mark = frame.mark & BAND_MASK;
-    const { delay, isMeasurable: isReadable, rateBitPerSec } = transit;
-    if (!isReadable) return;
+    const { delay, isMeasurable, rateBitPerSec } = transit;
+    if (!isMeasurable) return;
     const previousLeftNs =
       mark === 0 ? this.#lastLeftNs : (this.#lastByMark.get(mark) ?? -Infinity);
     if (mark === 0 && previousLeftNs > enteredNs + delay.minNs) {
@@ -182,18 +182,17 @@ class SampleExtractor {
     frame: FrameDeparture,
     enteredNs: number,
     { wholeNetem, parts }: ExpectedTransit,
-    heldNs: number,
+    blockedNs: number,
   ): void {
-    const {
-      meanNs,
-      varianceNs2,
-      unblockedProbability: free,
-    } = expectedBlockedDelay(wholeNetem, heldNs);
-    if (free < MIN_UNBLOCKED_PROBABILITY) return;
+    const { meanNs, varianceNs2, unblockedProbability } = expectedBlockedDelay(
+      wholeNetem,
+      blockedNs,
+    );
+    if (unblockedProbability < MIN_UNBLOCKED_PROBABILITY) return;
     const residualNs = frame.tNs - enteredNs - meanNs;
     for (const part of parts) {
       if (part.bit === null && part.delayNs > 0)
-        this.#sink.delay(part, residualNs, varianceNs2, free);
+        this.#sink.delay(part, residualNs, varianceNs2, unblockedProbability);
     }
   }
 

@@ -75,8 +75,8 @@ export function expectedBlockedDelay(
   const [a, b] = [delayNs - blockedNs, jitterNs / TABLE_SCALE];
   const first = partitionPoint(table, (quantile) => a + b * quantile > 0);
   const free = n - first;
-  const { values: ofValues, squares: ofSquares } = suffixSums(table);
-  const [values, squares] = [ofValues[first] ?? 0, ofSquares[first] ?? 0];
+  const sums = suffixSums(table);
+  const [values, squares] = [sums.values[first] ?? 0, sums.squares[first] ?? 0];
   const mean = (free * a + b * values) / n;
   const meanOfSquares = (free * a ** 2 + 2 * a * b * values + b ** 2 * squares) / n;
   return {

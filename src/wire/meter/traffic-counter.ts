@@ -163,17 +163,17 @@ export class TrafficCounter {
     const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();
     const all = [...this.#segments()].map(({ at, end }) => {
       const { netns, deviceIndex } = queueEnd(wires.get(at.link), at.direction);
-      return { end, station: netns, place: queueLocation(deviceIndex, qdiscSupport) };
+      return { end, netns, location: queueLocation(deviceIndex, qdiscSupport) };
     });
-    for (const [netns, group] of groupBy(all, (each) => each.station)) {
+    for (const [netns, group] of groupBy(all, (each) => each.netns)) {
       const states =
         netns.node === null
           ? netns.socket.get(
-              group.map(({ place: location }) => getQdisc(location)),
+              group.map(({ location }) => getQdisc(location)),
               decodeQdisc,
             )
           : netns.socket.dump(dumpQdiscs(), decodeQdisc);
-      for (const { end, place: location } of group) {
+      for (const { end, location } of group) {
         const state = states.find((each) => isAt(each, location));
         if (state !== undefined)
           found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
@@ -185,7 +185,7 @@ export class TrafficCounter {
 
 const NO_QUEUE = { overflowed: 0, waiting: 0 } as const;
 
-function isAt({ place: location }: QdiscState, { device, handle }: QdiscState['place']): boolean {
+function isAt({ location }: QdiscState, { device, handle }: QdiscState['location']): boolean {
   return location.device === device && location.handle === handle;
 }
 

@@ -24,7 +24,7 @@ export class BoundaryQueue {
     this.#pending = boundaries
       .filter((boundary) => !this.#appliedKeys.has(boundaryKey(boundary)))
       .map((boundary) =>
-        boundary.atNs <= nowNs && latest ? { ...boundary, wants: latest.wants } : boundary,
+        boundary.atNs <= nowNs && latest ? { ...boundary, effects: latest.effects } : boundary,
       );
   }
 

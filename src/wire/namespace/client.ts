@@ -98,15 +98,15 @@ class LinkNamespaceClient implements LinkNamespace {
   }
 
   schedule(boundary: ScheduledBoundary): void {
-    this.#send({ type: 'schedule', edge: boundary });
+    this.#send({ type: 'schedule', boundary });
   }
 
   replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void {
-    this.#send({ type: 'replace-edges', edges: boundaries });
+    this.#send({ type: 'replace-boundaries', boundaries });
   }
 
   warmUp(effects: readonly DesiredEffect[]): void {
-    this.#send({ type: 'warm-up', wants: effects });
+    this.#send({ type: 'warm-up', effects });
   }
 
   startStream(stream: StreamSpec): void {
@@ -181,7 +181,7 @@ class LinkNamespaceClient implements LinkNamespace {
   #receive(message: LinkWorkerMessage): void {
     switch (message.type) {
       case 'started':
-        this.#resolveStarted(message.abilities);
+        this.#resolveStarted(message.qdiscSupport);
         return;
       case 'reports':
         for (const listener of this.#listeners) listener(message.reports);

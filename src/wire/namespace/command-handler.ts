@@ -48,16 +48,15 @@ export class LinkCommandHandler {
         parts.wires.nodeChanged(command.node);
         return;
       case 'schedule':
-        parts.applier.warmUp(command.edge.wants);
-        parts.boundaries.add(command.edge);
+        parts.applier.warmUp(command.boundary.effects);
+        parts.boundaries.add(command.boundary);
         return;
-      case 'replace-edges':
-        parts.boundaries.replace(command.edges, now());
-        for (const { wants: effects } of parts.boundaries.peek(WARM_AHEAD))
-          parts.applier.warmUp(effects);
+      case 'replace-boundaries':
+        parts.boundaries.replace(command.boundaries, now());
+        for (const { effects } of parts.boundaries.peek(WARM_AHEAD)) parts.applier.warmUp(effects);
         return;
       case 'warm-up':
-        parts.applier.warmUp(command.wants);
+        parts.applier.warmUp(command.effects);
         return;
       case 'start-stream':
         parts.streams.start(command.stream, now());

@@ -94,7 +94,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   const capture = new ControlCapture(clock, context.epoll);
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
-  const fullCapture = frames?.by === 'room' ? new FullCapture(clock, frames.path) : undefined;
+  const fullCapture = frames?.by === 'worker' ? new FullCapture(clock, frames.path) : undefined;
   const tracer = new PacketTracer(clock, now, (frame) => capture.locateFrame(frame));
   const streams = new StreamScheduler({ ...context, tracer });
   const logTimes = new LogTimeRecorder(now);

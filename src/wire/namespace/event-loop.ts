@@ -60,7 +60,7 @@ export class LinkNamespaceLoop {
       },
     });
     raiseThreadPriority();
-    this.#post({ type: 'started', abilities: this.#parts.qdiscSupport });
+    this.#post({ type: 'started', qdiscSupport: this.#parts.qdiscSupport });
   }
 
   /** Runs until the link namespace is closed or the process exits. */

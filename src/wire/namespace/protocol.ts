@@ -34,9 +34,9 @@ export type LinkWorkerCommand =
     }
   | { readonly type: 'add-wires'; readonly call: number; readonly wires: readonly WireSpec[] }
   | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
-  | { readonly type: 'schedule'; readonly edge: ScheduledBoundary }
-  | { readonly type: 'replace-edges'; readonly edges: readonly ScheduledBoundary[] }
-  | { readonly type: 'warm-up'; readonly wants: readonly DesiredEffect[] }
+  | { readonly type: 'schedule'; readonly boundary: ScheduledBoundary }
+  | { readonly type: 'replace-boundaries'; readonly boundaries: readonly ScheduledBoundary[] }
+  | { readonly type: 'warm-up'; readonly effects: readonly DesiredEffect[] }
   | { readonly type: 'start-stream'; readonly stream: StreamSpec }
   | { readonly type: 'watch-traffic'; readonly everyNs: number }
   | { readonly type: 'watch-routes'; readonly call: number }
@@ -51,7 +51,7 @@ export type LinkWorkerCall = Extract<LinkWorkerCommand, { call: number }>;
 
 /** A message from the worker. */
 export type LinkWorkerMessage =
-  | { readonly type: 'started'; readonly abilities: QdiscSupport }
+  | { readonly type: 'started'; readonly qdiscSupport: QdiscSupport }
   | { readonly type: 'reports'; readonly reports: readonly LinkNamespaceReport[] }
   | { readonly type: 'returned'; readonly call: number }
   | {

@@ -43,7 +43,7 @@ export interface StateApplierContext {
   readonly meter: TimingMeter;
 }
 
-type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
 const MAX_WARM_STATES = 100;
@@ -105,7 +105,7 @@ export class StateApplier {
    */
   apply(boundary: ScheduledBoundary): readonly (VerificationReport | BoundaryReport)[] {
     const { now, wires } = this.#context;
-    this.#desired = composeStates(boundary.wants);
+    this.#desired = composeStates(boundary.effects);
     const transition = this.#prepare(this.#desired);
     const fromNs = now();
     this.#context.rejecter.prepare(transition.states.values());
@@ -118,7 +118,7 @@ export class StateApplier {
     this.#states = transition.states;
     this.#scheduleDrainPoll(toNs);
     this.#context.meter.update(transition.touched, this.#states, fromNs, toNs);
-    const inForce = transition.touched
+    const readBacks = transition.touched
       .filter(
         (at) => !hasSameFaults(before.get(directionKey(at)), this.#states.get(directionKey(at))),
       )
@@ -133,7 +133,7 @@ export class StateApplier {
     const { id, atNs: scheduledNs } = boundary;
     return [
       ...this.#reportEndedFaults(before, transition),
-      { type: 'edge', id, scheduledNs, fromNs, toNs, obstacles, inForce },
+      { type: 'boundary', id, scheduledNs, fromNs, toNs, obstacles, readBacks },
     ];
   }
 

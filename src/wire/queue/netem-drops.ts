@@ -6,7 +6,7 @@ export interface NetemLocations {
   readonly whole: QdiscLocation;
   /** The child of the netem for all frames. */
   readonly below: QdiscLocation;
-  readonly bands: readonly (readonly [band: number, place: QdiscLocation])[];
+  readonly bands: readonly (readonly [band: number, location: QdiscLocation])[];
 }
 
 /** The drop counts so far. `bands` is keyed by the mark that steers frames to the band. */

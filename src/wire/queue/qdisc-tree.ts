@@ -25,7 +25,7 @@ export const TREE_HANDLE = {
   WHOLE: 0xca10,
   BANDS: 0xca05,
   QUEUE: 0xca20,
-  HELLOS: 0xca21,
+  BPDU_PRIORITY: 0xca21,
 } as const;
 
 /** The minimum MTU of link namespace devices. The token bucket always holds at least one frame of this size. */
@@ -74,7 +74,7 @@ export function bandNetemLocation(device: number, band: number): QdiscLocation {
 /** Returns the location of the link's queue: in band 1, or higher up if the kernel lacks prio or netem. */
 export function queueLocation(device: number, qdiscSupport: QdiscSupport): QdiscLocation {
   const parent = qdiscSupport.bands
-    ? classId(TREE_HANDLE.HELLOS, 2)
+    ? classId(TREE_HANDLE.BPDU_PRIORITY, 2)
     : qdiscSupport.netem
       ? classId(TREE_HANDLE.WHOLE, 1)
       : classId(TREE_HANDLE.RATE, 1);
@@ -108,7 +108,7 @@ export function installQdiscTree(
       ? [
           addQdisc(bandsLocation(device), priorityBands(16)),
           addQdisc(
-            toLocation(device, TREE_HANDLE.HELLOS, classId(TREE_HANDLE.BANDS, 1)),
+            toLocation(device, TREE_HANDLE.BPDU_PRIORITY, classId(TREE_HANDLE.BANDS, 1)),
             BPDUS_FIRST,
           ),
         ]

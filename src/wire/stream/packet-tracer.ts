@@ -18,9 +18,9 @@ const TRACED_PACKETS_FILTER: readonly BpfStep[] = [
   { code: BPF.SUBTRACT, k: TRAILER.magic },
   { code: BPF.MOVE_TO_INDEX, k: 0 },
   { code: BPF.LOAD_WORD_INDEXED, k: 0 },
-  { code: BPF.JUMP_EQUAL, k: MAGIC, no: 'leave' },
+  { code: BPF.JUMP_EQUAL, k: MAGIC, no: 'ignore' },
   { code: BPF.RETURN, k: SNAP_BYTES },
-  { label: 'leave' },
+  { label: 'ignore' },
   { code: BPF.RETURN, k: 0 },
 ];
 

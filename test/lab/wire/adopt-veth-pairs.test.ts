@@ -74,10 +74,10 @@ describe('the link namespace with externally created veth pairs', function () {
     assert.equal(lab.link('n1', 'eth2')?.carrier, true);
     lab.ip('n2', 'link', 'set', 'eth1', 'up');
     await lab.carrier('n1', true);
-    const { inForce } = await lab.edge('gone', [
+    const { readBacks } = await lab.applyBoundary('gone', [
       { link: 'l2', direction: 'a>b', fault: 'f', kind: 'carrier' },
     ]);
     await lab.carrier('n1', false, 'eth2');
-    assert.deepEqual(inForce, [{ link: 'l2', direction: 'a>b', readBack: 'w2a down' }]);
+    assert.deepEqual(readBacks, [{ link: 'l2', direction: 'a>b', readBack: 'w2a down' }]);
   });
 });

@@ -74,7 +74,7 @@ describe('direct wires', function () {
   /** Ends all active faults and returns their verification reports. */
   async function clearFaults(): Promise<readonly VerificationReport[]> {
     const from = lab.reports.length;
-    await lab.edge('healed', []);
+    await lab.applyBoundary('healed', []);
     return lab.reports.slice(from).filter((each) => each.type === 'dose');
   }
 
@@ -89,8 +89,8 @@ describe('direct wires', function () {
 
   it('drop and count frames in one direction', async () => {
     assert.match(ping(), /3 received/);
-    const boundary = await lab.edge('1', [{ ...AB, kind: 'cut' }]);
-    assert.deepEqual(boundary.inForce, [
+    const boundary = await lab.applyBoundary('1', [{ ...AB, kind: 'cut' }]);
+    assert.deepEqual(boundary.readBacks, [
       { link: 'l1', direction: 'a>b', readBack: 'counter name "c_w1a_f"; fwd to 2147483647' },
     ]);
     assert.match(ping(), / 0 received/);
@@ -101,7 +101,7 @@ describe('direct wires', function () {
   });
 
   it('drop frames without notifying the sender', async () => {
-    await lab.edge('1', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
+    await lab.applyBoundary('1', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 }]);
     // With IP_RECVERR, the kernel would report a full queue.
     const send = `import socket
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -114,7 +114,7 @@ print([s.sendto(b"x" * 600, ("10.0.0.2", 9)) for _ in range(3)])`;
   it('deliver a reject reply even if the reverse direction is cut', async () => {
     assert.match(ping(), /3 received/);
     const match = { protocol: 'tcp', opens: true } as const;
-    await lab.edge('1', [
+    await lab.applyBoundary('1', [
       { ...AB, kind: 'drop', match, ratio: 1, answer: 'reset' },
       // The cut blocks any reply from the real host.
       { link: 'l1', direction: 'b>a', fault: 'g', kind: 'cut' },
@@ -151,7 +151,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     for (const frame of frames) lab.sendFrame('n1', 'eth1', frame);
     assert.deepEqual(await seen('in', 3, from), control);
     assert.deepEqual(await seen('out', 3, from), control);
-    await lab.edge('1', [{ ...AB, kind: 'drop', match: { protocol: 'vrrp' }, ratio: 1 }]);
+    await lab.applyBoundary('1', [{ ...AB, kind: 'drop', match: { protocol: 'vrrp' }, ratio: 1 }]);
     from = lab.reports.length;
     for (const frame of frames) lab.sendFrame('n1', 'eth1', frame);
     assert.deepEqual(await seen('in', 3, from), control);
@@ -160,7 +160,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
 
   it('duplicate frames without duplicating the copies', async () => {
     const copy: DesiredEffect = { ...AB, kind: 'impair', match: { protocol: 'icmp' }, impairment: { duplicateRatio: 1 } }; // prettier-ignore
-    await lab.edge('1', [copy]);
+    await lab.applyBoundary('1', [copy]);
     assert.match(ping(), /3 received, \+2 duplicates|3 received, \+3 duplicates/);
     const [report] = (await clearFaults()).filter(({ quantity }) => quantity === 'duplicate');
     assert.deepEqual([report?.seen, report?.hit], [3, 3]);
@@ -168,16 +168,16 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
 
   it('keep faults active when a node flushes its ruleset', async () => {
     assert.match(ping(), /3 received/);
-    await lab.edge('1', [{ ...AB, kind: 'cut' }]);
+    await lab.applyBoundary('1', [{ ...AB, kind: 'cut' }]);
     runIn('n1', 'nft', 'flush', 'ruleset');
     assert.match(ping(), / 0 received/);
-    await lab.edge('2', []);
+    await lab.applyBoundary('2', []);
     assert.match(ping(), /3 received/);
     runIn('n1', 'nft', '-f', '-');
   });
 
   it("restore the nodes' configuration exactly", async () => {
-    await lab.edge('1', [
+    await lab.applyBoundary('1', [
       { ...AB, kind: 'cut' },
       { ...AB, direction: 'b>a', kind: 'drop', match: {}, ratio: 0.5 },
     ]);

@@ -49,9 +49,9 @@ describe('frame injection', function () {
   ): Promise<[number, number]> {
     const atNs = lab.linkNamespace.now() + 50e6;
     const from = lab.reports.length;
-    lab.linkNamespace.schedule({ id: 'on', atNs, wants: effects });
-    lab.linkNamespace.schedule({ id: 'off', atNs: atNs + forNs, wants: [] });
-    await lab.until('off', (r) => (r.type === 'edge' && r.id === 'off' ? r : undefined), from);
+    lab.linkNamespace.schedule({ id: 'on', atNs, effects });
+    lab.linkNamespace.schedule({ id: 'off', atNs: atNs + forNs, effects: [] });
+    await lab.until('off', (r) => (r.type === 'boundary' && r.id === 'off' ? r : undefined), from);
     const verification = lab.reports
       .slice(from)
       .find((r) => r.type === 'dose' && (r.quantity === 'sent' || r.quantity === 'joined'));
@@ -68,11 +68,11 @@ describe('frame injection', function () {
   });
 
   it('appears in the read-back and accumulates counts across activations', async () => {
-    const boundary = await lab.edge('on', [send({ perSecond: 0.5 })]);
-    assert.deepEqual(boundary.inForce, [
+    const boundary = await lab.applyBoundary('on', [send({ perSecond: 0.5 })]);
+    assert.deepEqual(boundary.readBacks, [
       { link: 'l1', direction: 'a>b', readBack: 'no faults; sends 0.5/s of 100 bytes' },
     ]);
-    await lab.edge('off', []);
+    await lab.applyBoundary('off', []);
     await storm([send()], 100e6);
     // The total is 1 frame from the slow phase, then 200, then 100.
     assert.deepEqual(await storm([send()], 50e6), [301, 301]);
@@ -91,12 +91,12 @@ describe('frame injection', function () {
   it('also delivers frames at a joined port', async () => {
     const from = received('n2', 'eth2').packets;
     const join: DesiredEffect = { ...AB, fault: 'cable', kind: 'join', to: { link: 'l2', direction: 'a>b' } }; // prettier-ignore
-    await lab.edge('on', [join]);
+    await lab.applyBoundary('on', [join]);
     for (let k = 0; k < 3; k++) lab.sendFrame('n1', 'eth1', Buffer.from(hex('02:00:00:00:00:0a') + '00'.repeat(46), 'hex')); // prettier-ignore
     const reports = lab.reports.length;
-    await lab.edge('off', []);
+    await lab.applyBoundary('off', []);
     const verification = await lab.until(
-      'dose',
+      'a verification report',
       (r) => (r.type === 'dose' ? r : undefined),
       reports,
     );
@@ -128,7 +128,7 @@ describe('frame injection', function () {
     const frames = [{ hex: hex(`${STORM_SOURCE}:00:00:01`).replace(/^.{12}/, 'f'.repeat(12)), bytes: 100 }]; // prettier-ignore
     lab.linkNamespace.watchTraffic(100e6);
     const from = lab.reports.length;
-    await lab.edge('storm', [...slow, send({ perSecond: 20, frames })]);
+    await lab.applyBoundary('storm', [...slow, send({ perSecond: 20, frames })]);
     const aborted = await lab.until('abort', (r) => (r.type === 'storm-aborted' ? r : undefined), from); // prettier-ignore
     assert.deepEqual([aborted.fault, aborted.link, aborted.most], ['f', 'l1', 10]);
     assert.ok(aborted.amplification > 10);
@@ -147,6 +147,6 @@ describe('frame injection', function () {
     const total = (report: typeof counts): number => report.segments.reduce((sum, { stormFrames }) => sum + stormFrames, 0); // prettier-ignore
     assert.ok(total(counts) > 100);
     assert.equal(total(later), total(counts));
-    await lab.edge('over', []);
+    await lab.applyBoundary('over', []);
   });
 });

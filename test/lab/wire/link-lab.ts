@@ -18,7 +18,7 @@ import type {
 
 type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 export type LinkReport = Extract<LinkNamespaceReport, { type: 'link' }>;
-export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 export type VerificationReport = Extract<LinkNamespaceReport, { type: 'dose' }>;
 
 /** Generous, so that it catches hangs but not a busy machine. */
@@ -151,15 +151,15 @@ export class LinkLab {
   }
 
   /** Applies these effects immediately. */
-  async edge(
+  async applyBoundary(
     id: string,
-    effects: Parameters<LinkNamespace['schedule']>[0]['wants'],
+    effects: Parameters<LinkNamespace['schedule']>[0]['effects'],
   ): Promise<BoundaryReport> {
     const from = this.reports.length;
-    this.linkNamespace.schedule({ id, atNs: 0, wants: effects });
+    this.linkNamespace.schedule({ id, atNs: 0, effects });
     return this.until(
-      `edge ${id}`,
-      (report) => (report.type === 'edge' && report.id === id ? report : undefined),
+      `boundary ${id}`,
+      (report) => (report.type === 'boundary' && report.id === id ? report : undefined),
       from,
     );
   }
@@ -183,7 +183,7 @@ export class LinkLab {
   }
 
   /** Stops a stream and waits for its final report. Packets still in flight are missing from it, but are not lost. */
-  async endOfStream(id: string): Promise<void> {
+  async stopStream(id: string): Promise<void> {
     this.linkNamespace.stopStream(id);
     await this.until(`the end of ${id}`, (report) =>
       report.type === 'stream' && report.id === id && report.isLast ? true : undefined,

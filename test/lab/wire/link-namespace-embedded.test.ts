@@ -7,18 +7,18 @@ import { assertDelays, assertLosses, JITTERS, JITTERS_NS } from './statistics.ts
 interface StreamResult {
   readonly sent: number;
   readonly lost: number;
-  readonly doubled: number;
+  readonly duplicated: number;
   readonly reordered: number;
   readonly minNs: number;
   readonly medianNs: number;
   readonly maxNs: number;
   readonly readBack?: string;
-  readonly doses: readonly VerificationReport[];
+  readonly verifications: readonly VerificationReport[];
   readonly wrong: number;
-  readonly within: number;
-  readonly edges: number;
+  readonly duringBoundary: number;
+  readonly boundaryCount: number;
   /** One character per packet: 'x' if it was lost and '.' if it arrived. */
-  readonly fates: string;
+  readonly outcomes: string;
   readonly delaysNs: readonly number[];
 }
 
@@ -27,18 +27,18 @@ describe('the link namespace with netem in the embedded kernel', function () {
   this.timeout(600_000);
   let results: ReadonlyMap<string, unknown>;
   before(async () => {
-    results = await runInEmbeddedKernel('room-figures.ts');
+    results = await runInEmbeddedKernel('measure-streams.ts');
   });
 
   const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
 
   it('detects netem and prio', () => {
-    assert.deepEqual(results.get('abilities'), { netem: true, bands: true });
+    assert.deepEqual(results.get('qdiscSupport'), { netem: true, bands: true });
   });
 
   it('passes all frames without delay when no fault is active', () => {
-    const { lost, doubled, reordered, maxNs } = resultFor('neutral');
-    assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
+    const { lost, duplicated, reordered, maxNs } = resultFor('neutral');
+    assert.deepEqual([lost, duplicated, reordered], [0, 0, 0]);
     assert.ok(maxNs < 1e6, String(maxNs));
   });
 
@@ -50,15 +50,15 @@ describe('the link namespace with netem in the embedded kernel', function () {
   });
 
   it('counts each frame that a drop rule hits', () => {
-    const { lost, doses } = resultFor('loss');
-    const report = doses.findLast(({ quantity }) => quantity === 'loss');
+    const { lost, verifications } = resultFor('loss');
+    const report = verifications.findLast(({ quantity }) => quantity === 'loss');
     assert.equal(report?.hit, lost);
   });
 
   it('counts the frames that a loss model drops', () => {
     for (const name of ['gemodel', 'four-state']) {
-      const { lost, doses } = resultFor(name);
-      const report = doses.findLast(({ quantity }) => quantity === 'impair');
+      const { lost, verifications } = resultFor(name);
+      const report = verifications.findLast(({ quantity }) => quantity === 'impair');
       assert.equal(report?.hit, lost);
     }
   });
@@ -70,8 +70,8 @@ describe('the link namespace with netem in the embedded kernel', function () {
   };
   for (const [name, chain] of Object.entries(chains)) {
     it(`matches the theoretical loss ratio and run lengths over 10,000 packets: ${name}`, () => {
-      assert.ok(resultFor(name).fates.length >= 10_000);
-      assertLosses(resultFor(name).fates, chain);
+      assert.ok(resultFor(name).outcomes.length >= 10_000);
+      assertLosses(resultFor(name).outcomes, chain);
     });
   }
 
@@ -96,23 +96,23 @@ describe('the link namespace with netem in the embedded kernel', function () {
   const hitless = ['a delay', 'a jitter', 'the delay of a class', 'a rate', 'a loss of none'];
   for (const name of hitless) {
     it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
-      const { sent, lost, doubled, reordered, edges } = resultFor(`${name} in and out`);
+      const { sent, lost, duplicated, reordered, boundaryCount } = resultFor(`${name} in and out`);
       assert.ok(sent > 12_000);
-      assert.deepEqual([lost, doubled, reordered, edges], [0, 0, 0, 600]);
+      assert.deepEqual([lost, duplicated, reordered, boundaryCount], [0, 0, 0, 600]);
     });
   }
 
   it('loses and reorders nothing when a class delay drains completely between cycles', () => {
-    const { sent, lost, doubled, reordered } = resultFor('class, each to its end');
+    const { sent, lost, duplicated, reordered } = resultFor('class, each to its end');
     assert.ok(sent > 10_000);
-    assert.deepEqual([lost, doubled, reordered], [0, 0, 0]);
+    assert.deepEqual([lost, duplicated, reordered], [0, 0, 0]);
   });
 
   for (const name of ['cuts', 'fast cuts']) {
     it(`loses exactly the packets sent during a cut: ${name}`, () => {
-      const { lost, wrong, within } = resultFor(name);
+      const { lost, wrong, duringBoundary } = resultFor(name);
       assert.ok(lost > 300, String(lost));
-      assert.deepEqual([wrong, within], [0, 0]);
+      assert.deepEqual([wrong, duringBoundary], [0, 0]);
     });
   }
 });

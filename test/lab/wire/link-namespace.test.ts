@@ -55,7 +55,7 @@ describe('the link namespace', function () {
         ? true
         : undefined,
     );
-    await lab.endOfStream(id);
+    await lab.stopStream(id);
   }
 
   it('forwards in both directions, and sets the MAC, MTU and a unique index', () => {
@@ -101,19 +101,19 @@ describe('the link namespace', function () {
   });
 
   it('removes the carrier of one end without affecting the other', async () => {
-    const boundary = await lab.edge('gone', [CARRIER]);
+    const boundary = await lab.applyBoundary('gone', [CARRIER]);
     await lab.carrier('n1', false);
     assert.equal(lab.link('n2')?.carrier, true);
-    assert.deepEqual(boundary.inForce, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
-    await lab.edge('back', []);
+    assert.deepEqual(boundary.readBacks, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
+    await lab.applyBoundary('back', []);
     await lab.carrier('n1', true);
   });
 
   it('removes the carrier of both ends at one boundary, like a cut cable', async () => {
-    await lab.edge('both gone', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
+    await lab.applyBoundary('both gone', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
     await lab.carrier('n1', false);
     await lab.carrier('n2', false);
-    await lab.edge('both back', []);
+    await lab.applyBoundary('both back', []);
     await lab.carrier('n1', true);
     await lab.carrier('n2', true);
   });
@@ -128,15 +128,19 @@ describe('the link namespace', function () {
   it('cuts one direction and counts exactly the dropped packets', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
-    const closed = await lab.edge('cut', [CUT]);
-    assert.match(closed.inForce[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
-    await lab.until('some that were cut', (r) =>
+    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
+    const closed = await lab.applyBoundary('cut', [CUT]);
+    assert.match(closed.readBacks[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
+    await lab.until('packets sent during the cut', (r) =>
       r.type === 'stream' && r.sentNs.some((ns) => ns > closed.toNs + 50e6) ? true : undefined,
     );
     const from = lab.reports.length;
-    await lab.edge('heal', []);
-    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    await lab.applyBoundary('heal', []);
+    const verification = await lab.until(
+      'a verification report',
+      (r) => (r.type === 'dose' ? r : undefined),
+      from,
+    );
     await streamUntil('b', 300);
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
@@ -149,13 +153,19 @@ describe('the link namespace', function () {
 
   it('drops a fraction of the frames and counts each one', async () => {
     addAddresses();
-    await lab.edge('on', [{ ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 }]);
+    await lab.applyBoundary('on', [
+      { ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0.3 },
+    ]);
     startStream('b', 1e6);
     await streamUntil('b', 500);
     const { sent, received } = lab.stream('b');
     const from = lab.reports.length;
-    await lab.edge('heal', []);
-    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
+    await lab.applyBoundary('heal', []);
+    const verification = await lab.until(
+      'a verification report',
+      (r) => (r.type === 'dose' ? r : undefined),
+      from,
+    );
     assert.equal(verification.seen, sent.length);
     assert.equal(verification.hit, sent.length - received.size);
     // Allow five standard deviations.
@@ -168,19 +178,21 @@ describe('the link namespace', function () {
   it('applies 200 boundaries without a packet on the wrong side of any', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
+    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
     const t0 = lab.linkNamespace.now() + 20e6;
     for (let k = 0; k < 200; k++) {
       lab.linkNamespace.schedule({
         id: `e${String(k)}`,
         atNs: t0 + k * 10e6,
-        wants: k % 2 === 0 ? [CUT] : [],
+        effects: k % 2 === 0 ? [CUT] : [],
       });
     }
-    await lab.until('the last edge', (r) => (r.type === 'edge' && r.id === 'e199' ? r : undefined));
+    await lab.until('the last boundary', (r) =>
+      r.type === 'boundary' && r.id === 'e199' ? r : undefined,
+    );
     const seen = lab.stream('b').sent.length;
     await streamUntil('b', seen + 100);
-    const boundaries = lab.reports.filter((r): r is BoundaryReport => r.type === 'edge');
+    const boundaries = lab.reports.filter((r): r is BoundaryReport => r.type === 'boundary');
     assert.deepEqual(
       boundaries.map(({ id }) => id),
       Array.from({ length: 200 }, (_, k) => `e${String(k)}`),
@@ -195,7 +207,7 @@ describe('the link namespace', function () {
       r.type === 'link' && r.node === 'n1' && r.gone ? true : undefined,
     );
     await lab.carrier('n2', false);
-    await lab.edge('cut', [CUT]);
+    await lab.applyBoundary('cut', [CUT]);
     await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
     addAddresses();
@@ -204,7 +216,7 @@ describe('the link namespace', function () {
       lab.in('n1', () => runPing('10.0.0.2')),
       /0 received/,
     );
-    await lab.edge('heal', []);
+    await lab.applyBoundary('heal', []);
     assert.match(
       lab.in('n1', () => runPing('10.0.0.2')),
       /3 received/,
@@ -230,7 +242,7 @@ describe('the link namespace', function () {
   it('captures only control frames, at both ends of the wire', async () => {
     addAddresses();
     lab.in('n1', () => runPing('10.0.0.2'));
-    await lab.until('the reply, leaving', (r) =>
+    await lab.until('the reply leaving the wire', (r) =>
       r.type === 'frame' && r.direction === 'b>a' && r.stage === 'out' ? true : undefined,
     );
     const frames = lab.reports.filter((r) => r.type === 'frame');
@@ -276,7 +288,7 @@ describe('the link namespace', function () {
       lab.linkNamespace.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
       /EEXIST/,
     );
-    await lab.edge('still there', [CUT]);
+    await lab.applyBoundary('still there', [CUT]);
   });
 });
 

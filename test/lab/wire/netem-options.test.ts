@@ -6,13 +6,13 @@ interface NetemResult {
   readonly received: number;
   readonly damaged: number;
   readonly meanNs: number;
-  readonly neighbours: number;
+  readonly autocorrelation: number;
 }
 
 describe('netem with the encoded options', () => {
   let results: ReadonlyMap<string, unknown>;
   before(async () => {
-    results = await runInEmbeddedKernel('netem-figures.ts');
+    results = await runInEmbeddedKernel('measure-netem.ts');
   });
   const resultFor = (name: string): NetemResult => results.get(name) as NetemResult;
 
@@ -80,6 +80,6 @@ describe('netem with the encoded options', () => {
   });
 
   it('ignores delay correlation, which is why impair rejects it', () => {
-    assert.ok(Math.abs(resultFor('correlation 90%').neighbours) < 5 / Math.sqrt(4000));
+    assert.ok(Math.abs(resultFor('correlation 90%').autocorrelation) < 5 / Math.sqrt(4000));
   });
 });

@@ -14,7 +14,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
  * name.
  */
 export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<string, unknown>> {
-  const runDirectory = mkdtempSync(join(tmpdir(), 'room-'));
+  const runDirectory = mkdtempSync(join(tmpdir(), 'link-namespace-'));
   try {
     writeFileSync(join(runDirectory, 'package.json'), '{"type":"module"}');
     await build({

@@ -27,7 +27,7 @@ describe('the link namespace with io_uring send chains', function () {
       id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
       packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
     }); // prettier-ignore
-    await lab.until('a first', (r) => (r.type === 'stream' ? true : undefined));
+    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
   }
 
   it('never reports a reception before the corresponding send', async () => {
@@ -35,7 +35,7 @@ describe('the link namespace with io_uring send chains', function () {
     await lab.until('300', (r) =>
       r.type === 'stream' && r.firstSequence >= 300 ? true : undefined,
     );
-    await lab.endOfStream('b');
+    await lab.stopStream('b');
     let sent = 0;
     for (const report of lab.reports) {
       if (report.type !== 'stream') continue;
@@ -49,12 +49,16 @@ describe('the link namespace with io_uring send chains', function () {
 
   it('counts exactly the packets that a cut drops', async () => {
     await start();
-    await lab.edge('cut', [CUT]);
+    await lab.applyBoundary('cut', [CUT]);
     await new Promise((resolve) => setTimeout(resolve, 100));
     const from = lab.reports.length;
-    await lab.edge('heal', []);
-    const verification = await lab.until('dose', (r) => (r.type === 'dose' ? r : undefined), from);
-    await lab.endOfStream('b');
+    await lab.applyBoundary('heal', []);
+    const verification = await lab.until(
+      'a verification report',
+      (r) => (r.type === 'dose' ? r : undefined),
+      from,
+    );
+    await lab.stopStream('b');
     const { sent, received } = lab.stream('b');
     const lost = sent.length - received.size;
     assert.ok(lost > 0);

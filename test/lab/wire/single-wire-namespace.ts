@@ -30,7 +30,7 @@ export class SingleWireNamespace {
       ['n1', 'n2']
         .map(
           (device) =>
-            `add table netdev far\nadd counter netdev far ${device}\nadd chain netdev far ${device} { type filter hook ingress device "${device}" priority 0 ; }\nadd rule netdev far ${device} counter name "${device}"\n`,
+            `add table netdev nodes\nadd counter netdev nodes ${device}\nadd chain netdev nodes ${device} { type filter hook ingress device "${device}" priority 0 ; }\nadd rule netdev nodes ${device} counter name "${device}"\n`,
         )
         .join(''),
     );

@@ -3,7 +3,7 @@ import type { VerificationReport } from './link-lab.ts';
 import { runInEmbeddedKernel } from './run-in-embedded-kernel.ts';
 
 interface StreamResult {
-  readonly doses: readonly VerificationReport[];
+  readonly verifications: readonly VerificationReport[];
   readonly sent: number;
   /** Measured with the receiving node's timestamps. */
   readonly delays: readonly number[];
@@ -24,13 +24,13 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   this.timeout(600_000);
   let results: ReadonlyMap<string, unknown>;
   before(async () => {
-    results = await runInEmbeddedKernel('dose-figures.ts');
+    results = await runInEmbeddedKernel('measure-timing.ts');
   });
 
   const resultFor = (name: string): StreamResult => results.get(name) as StreamResult;
 
   function findReport(name: string, quantity: string, fault = 'f'): VerificationReport {
-    const found = resultFor(name).doses.find(
+    const found = resultFor(name).verifications.find(
       (r) => r.quantity === quantity && r.fault === `${name} ${fault}`,
     );
     assert.ok(found, `${name}: no ${quantity} of ${fault}`);

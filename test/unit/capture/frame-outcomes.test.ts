@@ -17,7 +17,7 @@ function comments(events, frames, mtu = 1500) {
   for (const frame of [...frames, 'in 60000 end']) {
     const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;
-    if (stage === 'lost') outcomes.lost(tNs);
+    if (stage === 'lost') outcomes.addGap(tNs);
     else outcomes.add({ ...at, tNs, leaves: stage === 'out', bytes: Buffer.from(text) });
   }
   outcomes.end();

@@ -14,7 +14,7 @@ describe('updateStore', () => {
     const store = userStorePath(environment);
     mkdirSync(store, { recursive: true });
     const other = openSync(join(store, 'lock'), 'a+', 0o600);
-    assert.equal(tryLock(other), 'ours');
+    assert.equal(tryLock(other), 'acquired');
     const messages: string[] = [];
     let polls = 0;
     await updateStore(

@@ -98,7 +98,7 @@ describe('readTextFile', () => {
     ] as const;
     for (const [path, message] of cases) {
       assert.throws(
-        () => readTextFile(path, { what: 'the lab' }),
+        () => readTextFile(path, { label: 'the lab' }),
         (error) => {
           assert(['not-found', 'usage'].includes(error.code), error.code);
           return message.test(error.message);
@@ -119,7 +119,7 @@ describe('readTextFile', () => {
 
   it('reports a permission error with different codes for reading and writing', () => {
     const cause = Object.assign(new Error('EACCES'), { code: 'EACCES', path: '/x' });
-    const read = toFileError(cause, { operation: 'read', what: 'the lab' });
+    const read = toFileError(cause, { operation: 'read', label: 'the lab' });
     assert.deepEqual(
       [read?.code, read?.message],
       ['not-found', 'the lab /x is not accessible: permission denied'],

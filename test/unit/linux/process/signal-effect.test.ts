@@ -16,12 +16,12 @@ async function predictForShell(setUp, signal) {
 
 describe('predictSignalEffect', () => {
   for (const [setUp, signal, effect] of [
-    [':', 'SIGHUP', 'ends'],
+    [':', 'SIGHUP', 'terminates'],
     ["trap '' HUP", 'SIGHUP', 'ignores'],
-    ["trap '' HUP", 'SIGUSR1', 'ends'],
-    ["trap 'echo x' USR1", 'SIGUSR1', 'takes'],
+    ["trap '' HUP", 'SIGUSR1', 'terminates'],
+    ["trap 'echo x' USR1", 'SIGUSR1', 'handles'],
     ["trap '' TERM", 'SIGTERM', 'ignores'],
-    ["trap '' TERM", 'SIGKILL', 'ends'],
+    ["trap '' TERM", 'SIGKILL', 'terminates'],
   ]) {
     it(`returns '${effect}' for ${signal} after ${setUp}`, async () => {
       assert.equal(await predictForShell(setUp, signal), effect);

@@ -167,7 +167,7 @@ describe('rtnetlink messages from the kernel', () => {
 
   it('decodes a qdisc and its counters', () => {
     const state = decodeQdisc(decodeSingle(captured.qdiscTbf));
-    assert.deepEqual(state.place, LOCATION);
+    assert.deepEqual(state.location, LOCATION);
     assert.equal(state.kind, 'tbf');
     assert.deepEqual([state.drops, state.queuePackets], [0, 0]);
   });

@@ -13,7 +13,7 @@ function boundary(
   effects: DesiredEffect[] = [],
   key?: string,
 ): ScheduledBoundary {
-  return { id, atNs, wants: effects, ...(key !== undefined && { key }) };
+  return { id, atNs, effects, ...(key !== undefined && { key }) };
 }
 
 /** Takes all due boundaries, formatted as 'id: faults'. */
@@ -22,7 +22,7 @@ function takeAllDue(queue: BoundaryQueue, nowNs: number): string[] {
   for (;;) {
     const next = queue.takeDue(nowNs);
     if (next === undefined) return found;
-    found.push(`${next.id}: ${next.wants.map(({ fault }) => fault).join(' ')}`);
+    found.push(`${next.id}: ${next.effects.map(({ fault }) => fault).join(' ')}`);
   }
 }
 

@@ -57,10 +57,10 @@ class NetemPath {
     this.#out = packetSocket(this.#device);
     this.#in = packetSocket(index('n2'));
     const options = encodeNetemOptions(composeNetem([]), { seed: 1n });
-    this.#socket.request([addQdisc(this.#place, { kind: 'netem', options })]);
+    this.#socket.request([addQdisc(this.#location, { kind: 'netem', options })]);
   }
 
-  get #place(): { device: number; handle: number; parent: number } {
+  get #location(): { device: number; handle: number; parent: number } {
     return { device: this.#device, handle: classId(1, 0), parent: TC_ROOT };
   }
 
@@ -69,7 +69,7 @@ class NetemPath {
   }
 
   change(options: Buffer): void {
-    this.#socket.request([changeQdisc(this.#place, { kind: 'netem', options })]);
+    this.#socket.request([changeQdisc(this.#location, { kind: 'netem', options })]);
   }
 
   send(): void {
@@ -115,7 +115,7 @@ class NetemPath {
       await sleep(1);
       this.drain();
     }
-    return this.figures(tailMs);
+    return this.collectResults(tailMs);
   }
 
   /** Sends `count` frames as fast as possible, for effects that do not depend on timing. */
@@ -127,10 +127,10 @@ class NetemPath {
         this.drain();
       }
     }
-    return this.figures(100);
+    return this.collectResults(100);
   }
 
-  async figures(tailMs: number): Promise<NetemResult> {
+  async collectResults(tailMs: number): Promise<NetemResult> {
     await sleep(tailMs);
     this.drain();
     const found = summarize(this.#sentNs.length, this.#arrivals);
@@ -150,7 +150,7 @@ interface NetemResult {
   readonly damaged: number;
   readonly meanNs: number;
   /** The correlation between consecutive delays. */
-  readonly neighbours: number;
+  readonly autocorrelation: number;
   readonly minNs: number;
   readonly maxNs: number;
 }
@@ -168,7 +168,7 @@ function summarize(sent: number, arrivals: readonly Arrival[]): NetemResult {
     received: receivedSequences.size,
     damaged: arrivals.filter(({ intact }) => !intact).length,
     meanNs: Math.round(mean),
-    neighbours: variance === 0 ? 0 : covariance / delays.length / variance,
+    autocorrelation: variance === 0 ? 0 : covariance / delays.length / variance,
     minNs: Math.round(Math.min(...delays)),
     maxNs: Math.round(Math.max(...delays)),
   };

@@ -27,7 +27,7 @@ lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? ''
 let port = 7000;
 
 interface StreamCase {
-  readonly wants: readonly DesiredEffect[];
+  readonly effects: readonly DesiredEffect[];
   readonly seconds?: number;
   readonly perSecond?: number;
   readonly bytes?: number;
@@ -42,14 +42,14 @@ function receivedFrames(): number {
   return link?.stats64.rx.packets ?? NaN;
 }
 
-async function stream(name: string, { wants, ...options }: StreamCase): Promise<void> {
+async function stream(name: string, { effects, ...options }: StreamCase): Promise<void> {
   const { seconds = 20, perSecond = 50, bytes = 64, tampered } = options;
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
   const from = lab.reports.length;
   const before = receivedFrames();
   // Measurements accumulate per fault name, so each case needs unique names.
-  const namedEffects = wants.map((effect) => ({ ...effect, fault: `${name} ${effect.fault}` }));
-  const boundary = await lab.edge(name, namedEffects);
+  const namedEffects = effects.map((effect) => ({ ...effect, fault: `${name} ${effect.fault}` }));
+  const boundary = await lab.applyBoundary(name, namedEffects);
   if (tampered !== undefined)
     lab.runInLinkNamespace('tc', 'qdisc', 'change', 'dev', 'w1b', ...tampered);
   const firstAtNs = Math.ceil(boundary.toNs / 1e6 + 20) * 1e6;
@@ -62,47 +62,49 @@ async function stream(name: string, { wants, ...options }: StreamCase): Promise<
   await lab.until(`the end of ${name}`, (report) =>
     report.type === 'stream' && report.id === name && report.isLast ? true : undefined,
   );
-  await lab.edge(`${name} healed`, []);
+  await lab.applyBoundary(`${name} healed`, []);
   // A full queue needs time to drain.
   await sleep(15_000);
   const { sent, received } = lab.stream(name);
   const delays = [...received].map(([k, atNs]) => atNs - (sent[k] ?? NaN));
-  const doses = lab.reports.slice(from).filter((r): r is VerificationReport => r.type === 'dose');
-  const value = { doses, sent: sent.length, delays, arrived: receivedFrames() - before };
+  const verifications = lab.reports
+    .slice(from)
+    .filter((r): r is VerificationReport => r.type === 'dose');
+  const value = { verifications, sent: sent.length, delays, arrived: receivedFrames() - before };
   console.log(JSON.stringify({ name, value }));
 }
 
-await stream('delay', { wants: [impair({ delayNs: 20e6 })] });
-await stream('jitter', { wants: [impair(JITTERED)], seconds: 100 });
+await stream('delay', { effects: [impair({ delayNs: 20e6 })] });
+await stream('jitter', { effects: [impair(JITTERED)], seconds: 100 });
 const uniform = impair({ delayNs: 20e6, jitterNs: 5e6 });
-await stream('in a crowd', { wants: [uniform], seconds: 100, perSecond: 200 });
-await stream('in a throng', { wants: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
+await stream('in a crowd', { effects: [uniform], seconds: 100, perSecond: 200 });
+await stream('in a throng', { effects: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
 await stream('two faults', {
-  wants: [impair({ delayNs: 20e6 }), impair({ delayNs: 10e6 }, { protocol: 'udp' }, 'g')],
+  effects: [impair({ delayNs: 20e6 }), impair({ delayNs: 10e6 }, { protocol: 'udp' }, 'g')],
 });
-await stream('nobody of the class', { wants: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
-await stream('seldom', { wants: [impair({ delayNs: 400e6 })], perSecond: 1, seconds: 60 });
+await stream('nobody of the class', { effects: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
+await stream('seldom', { effects: [impair({ delayNs: 400e6 })], perSecond: 1, seconds: 60 });
 const whole = ['parent', 'ca01:1', 'handle', 'ca10:', 'netem', 'limit', '100000', 'rate', '10gbit'];
 await stream('tampered delay', {
-  wants: [impair({ delayNs: 20e6 })],
+  effects: [impair({ delayNs: 20e6 })],
   tampered: [...whole, 'delay', '23ms'],
 });
 await stream('tampered jitter', {
-  wants: [impair(JITTERED)],
+  effects: [impair(JITTERED)],
   tampered: [...whole, 'delay', '20ms', '2ms'],
   seconds: 100,
 });
 const full = { perSecond: 2000, bytes: 1000, seconds: 10 };
-await stream('rate', { ...full, wants: [impair({ rateBitPerSec: 4e6 })] });
+await stream('rate', { ...full, effects: [impair({ rateBitPerSec: 4e6 })] });
 await stream('rate of a class', {
   ...full,
-  wants: [impair({ rateBitPerSec: 4e6 }, { protocol: 'udp' })],
+  effects: [impair({ rateBitPerSec: 4e6 }, { protocol: 'udp' })],
   seconds: 3,
 });
-await stream('rate with room', { wants: [impair({ rateBitPerSec: 4e6 })] });
+await stream('rate with room', { effects: [impair({ rateBitPerSec: 4e6 })] });
 await stream('tampered rate', {
   ...full,
-  wants: [impair({ rateBitPerSec: 4e6 })],
+  effects: [impair({ rateBitPerSec: 4e6 })],
   tampered: [
     'root',
     'handle',

@@ -31,7 +31,7 @@ async function stream(
   seconds: number,
   plan: (
     startNs: number,
-  ) => readonly { readonly atNs: number; readonly wants: readonly DesiredEffect[] }[],
+  ) => readonly { readonly atNs: number; readonly effects: readonly DesiredEffect[] }[],
   raw = false,
 ): Promise<void> {
   const { send, receive } = lab.udp('n1', 'n2', '10.0.0.2', ++port);
@@ -46,20 +46,20 @@ async function stream(
     lab.linkNamespace.schedule({ id: `${name} ${String(k)}`, ...boundary });
   }
   await sleep(100 + seconds * 1000);
-  await lab.edge(`${name} healed`, []);
+  await lab.applyBoundary(`${name} healed`, []);
   await sleep(500);
-  await lab.endOfStream(name);
+  await lab.stopStream(name);
   const streamReports = lab.reports.slice(from);
-  const all = streamReports.filter((r): r is BoundaryReport => r.type === 'edge');
+  const all = streamReports.filter((r): r is BoundaryReport => r.type === 'boundary');
   const boundaries = all.slice(0, -1);
   console.log(
     JSON.stringify({
       name,
       value: {
         ...summarize(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity),
-        edges: boundaries.length,
-        readBack: boundaries[0]?.inForce[0]?.readBack,
-        doses: streamReports.filter((r) => r.type === 'dose'),
+        boundaryCount: boundaries.length,
+        readBack: boundaries[0]?.readBacks[0]?.readBack,
+        verifications: streamReports.filter((r) => r.type === 'dose'),
         ...countWrongSide(lab.stream(name), boundaries),
         ...(raw &&
           packetOutcomes(lab.stream(name), boundaries[0]?.toNs ?? 0, all[1]?.fromNs ?? Infinity)),
@@ -76,7 +76,7 @@ function packetOutcomes(
 ): object {
   const sent = [...stream.sent.entries()].filter(([, ns]) => ns >= fromNs && ns < toNs);
   return {
-    fates: sent.map(([k]) => (stream.received.has(k) ? '.' : 'x')).join(''),
+    outcomes: sent.map(([k]) => (stream.received.has(k) ? '.' : 'x')).join(''),
     delaysNs: sent.flatMap(([k, ns]) =>
       stream.received.has(k) ? stream.received.get(k)! - ns : [],
     ),
@@ -102,7 +102,7 @@ function summarize(stream: ReturnType<LinkLab['stream']>, fromNs: number, toNs: 
   return {
     sent: stream.sent.length,
     lost: stream.sent.length - stream.received.size,
-    doubled: stream.order.length - stream.received.size,
+    duplicated: stream.order.length - stream.received.size,
     reordered,
     minNs: delays[0],
     medianNs: delays[delays.length >> 1],
@@ -116,22 +116,22 @@ function countWrongSide(
   boundaries: readonly BoundaryReport[],
 ): object {
   let wrong = 0;
-  let within = 0;
+  let duringBoundary = 0;
   for (const [sequence, sentNs] of stream.sent.entries()) {
     const next = boundaries.findIndex(({ toNs }) => toNs > sentNs);
     const passed = next < 0 ? boundaries.length : next;
-    if ((boundaries[next]?.fromNs ?? Infinity) <= sentNs) within++;
+    if ((boundaries[next]?.fromNs ?? Infinity) <= sentNs) duringBoundary++;
     else if ((passed % 2 === 0) !== stream.received.has(sequence)) wrong++;
   }
-  return { wrong, within };
+  return { wrong, duringBoundary };
 }
 
-const once = (wants: readonly DesiredEffect[]) => (atNs: number) => [{ atNs, wants }];
+const once = (effects: readonly DesiredEffect[]) => (atNs: number) => [{ atNs, effects }];
 const alternate =
-  (count: number, everyNs: number, wants: readonly DesiredEffect[]) => (t0: number) =>
+  (count: number, everyNs: number, effects: readonly DesiredEffect[]) => (t0: number) =>
     Array.from({ length: count }, (_, k) => ({
       atNs: t0 + k * everyNs,
-      wants: k % 2 === 0 ? wants : [],
+      effects: k % 2 === 0 ? effects : [],
     }));
 
 /** Repeatedly injects, changes and removes a fault. */
@@ -139,20 +139,20 @@ const cycles =
   (count: number, everyNs: number, a: DesiredEffect, b: DesiredEffect) => (t0: number) =>
     Array.from({ length: 3 * count }, (_, k) => ({
       atNs: t0 + k * everyNs,
-      wants: [[a], [b], []][k % 3] ?? [],
+      effects: [[a], [b], []][k % 3] ?? [],
     }));
 
-console.log(JSON.stringify({ name: 'abilities', value: await lab.linkNamespace.started }));
+console.log(JSON.stringify({ name: 'qdiscSupport', value: await lab.linkNamespace.started }));
 await stream('neutral', 1, () => []);
 await stream('delay', 2, once([impair({ delayNs: DELAY })]));
 
 // Reports each packet separately, for statistical tests.
-const statistics = (name: string, wants: readonly DesiredEffect[]): Promise<void> =>
+const statistics = (name: string, effects: readonly DesiredEffect[]): Promise<void> =>
   // Counters accumulate per fault name, so each case needs unique names.
   stream(
     name,
     10.2,
-    once(wants.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))),
+    once(effects.map((effect) => ({ ...effect, fault: `${name}-${effect.fault}` }))),
     true,
   );
 await statistics('loss', [{ ...AB, kind: 'drop', match: {}, ratio: 0.3 }]);
