@@ -46,7 +46,7 @@ describe('chaos serve in a browser', function () {
     });
     page.on('pageerror', (error) => problems.push(error.message));
     await page.goto(serving.url.href);
-    await page.waitForSelector('h1:not(:text("Reading"))');
+    await page.waitForSelector('h1:not(:text("Loading runs"))');
 
     const run = flakyWanRun(1);
     const lines = run.events.split('\n').filter((line) => line !== '');
