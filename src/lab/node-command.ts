@@ -16,7 +16,6 @@ const shellWarnings: WarningPatterns = {
     [/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab'],
   ],
 };
-const SHELLS = new Set(['sh', 'bash', 'ash', 'zsh']);
 
 /**
  * Replaces the image's services with the node's `cmd` or `entrypoint`, if it has one. The program may exist only in the
@@ -46,9 +45,9 @@ export function applyNodeCommand(
   return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
 }
 
-/** A bare shell only waits for input, which keeps a container alive. */
-function isInteractiveShell([program = '', ...rest]: readonly string[]): boolean {
-  return rest.length === 0 && SHELLS.has(program.replace(/^.*\//, ''));
+/** Checks for a shell without arguments, which only keeps a container alive. A node does not need that. */
+export function isInteractiveShell([program = '', ...rest]: readonly string[]): boolean {
+  return rest.length === 0 && /(?:^|\/)(?:ba|a|da|z)?sh$/.test(program);
 }
 
 /** Checks whether a node runs its `cmd`, or the command of its foreign image, as a service. */

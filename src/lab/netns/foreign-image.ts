@@ -2,7 +2,7 @@ import type { ImageConfig } from '../../image/manifest.ts';
 import { foreignImage } from '../../service/registry.ts';
 import type { ImageDefinition } from '../../service/service.ts';
 import { splitCommand } from '../clab/shlex.ts';
-import { COMMAND_SERVICE } from '../node-command.ts';
+import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 import type { ForeignImageSettings } from '../topology.ts';
 
 /** Defines a foreign image. As in Docker, its node runs the image's command unless the lab file overrides it. */
@@ -21,7 +21,7 @@ export function createForeignImage(
     ...foreignImage,
     start: () => ({
       ...{ files: {}, setUp: [], configure: [] },
-      services: isInteractiveShell(argv) ? [] : [service],
+      services: argv.length === 0 || isInteractiveShell(argv) ? [] : [service],
     }),
   };
 }
@@ -32,9 +32,4 @@ function resolveCommand(foreign: ForeignImageSettings, config: ImageConfig): rea
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
   if (entrypoint) return [...entrypoint, ...(cmd || [])];
   return [...(config.entrypoint ?? []), ...(cmd || (config.cmd ?? []))];
-}
-
-/** A bare shell only keeps a container alive. A node does not need that. */
-function isInteractiveShell([program, ...rest]: readonly string[]): boolean {
-  return program === undefined || (rest.length === 0 && /(?:^|\/)(?:ba|a|da|z)?sh$/.test(program));
 }
