@@ -12,13 +12,13 @@ function analyze(spec) {
   // The flow's values at the start and the end of the cut, then those of the tables.
   const values = evaluateRun(run, events, healthyHostEvents).measures.map(({ value }) => value);
   const [{ flows: [flow], tables: [tables] }] = convergence.events; // prettier-ignore
-  return { convergence, figures: values, flow, tables };
+  return { convergence, values, flow, tables };
 }
 
 // prettier-ignore
 describe('convergence', () => {
   it("reports loss and convergence time separately, for the failure and for the healing", () => {
-    const { convergence, figures: values } = analyze();
+    const { convergence, values } = analyze();
     assert.deepEqual(values, [4, 2, 3.75, 1.5]);
     assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
       ['cut starts at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, traffic restored +250 ms'],
@@ -41,9 +41,9 @@ describe('convergence', () => {
   });
 
   it("has no value without five stable seconds before the next event or the end", () => {
-    assert.deepEqual(analyze({ steps: { cut: [10, 30], other: [18, 20] } }).figures, [null, 2, null, 1.5]);
-    assert.deepEqual(analyze({ endS: 36 }).figures, [4, null, 3.75, null]);
-    assert.equal(analyze({ reason: 'interrupted' }).figures[1], null);
+    assert.deepEqual(analyze({ steps: { cut: [10, 30], other: [18, 20] } }).values, [null, 2, null, 1.5]);
+    assert.deepEqual(analyze({ endS: 36 }).values, [4, null, 3.75, null]);
+    assert.equal(analyze({ reason: 'interrupted' }).values[1], null);
   });
 
   it("does not count the end of a fault as a convergence", () => {
@@ -65,7 +65,7 @@ describe('convergence', () => {
     const scattered = [[11, 11.01], [17, 17.02], [28, 28.01]];
 
     it("reports \"no reroute\" for scattered loss, with no first route and no convergence time", () => {
-      const { convergence, figures: values } = lossy(scattered);
+      const { convergence, values } = lossy(scattered);
       assert.deepEqual(convergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
       assert.equal(values[0], null);
       for (const periods of [scattered.slice(0, 2), [[28, 28.01]], [...scattered, [29.98, 30]], [[12, 14], [26, 28]]]) {
@@ -83,17 +83,17 @@ describe('convergence', () => {
     });
 
     it('keeps the time of an outage that ended on the same route', () => {
-      assert.deepEqual([[[10, 10.25]], [[10, 13], [14, 16]]].map((periods) => lossy(periods).figures[0]), [0.25, 6]);
+      assert.deepEqual([[[10, 10.25]], [[10, 13], [14, 16]]].map((periods) => lossy(periods).values[0]), [0.25, 6]);
     });
 
     it('claims "no reroute" only with evidence', () => {
-      const blind = { 'users.way': undefined };
-      assert.equal(lossy(scattered, { signals: blind }).flow.outcome, 'no-reroute');
+      const withoutPath = { 'users.way': undefined };
+      assert.equal(lossy(scattered, { signals: withoutPath }).flow.outcome, 'no-reroute');
       for (const change of [
         { more: [routeChange(17, 'r1')] },
         { signals: { 'users.way': [[-1, 'core'], [17, 'spare']] } },
-        { signals: blind, more: [routeChange(17, 'r2', '10.0.9.0/24')] },
-        { signals: { ...blind, 'fib.changes': [[-1, 0], [20, null]] } },
+        { signals: withoutPath, more: [routeChange(17, 'r2', '10.0.9.0/24')] },
+        { signals: { ...withoutPath, 'fib.changes': [[-1, 0], [20, null]] } },
       ]) {
         assert.notEqual(lossy(scattered, change).flow.outcome, 'no-reroute', JSON.stringify(change));
       }
@@ -140,7 +140,7 @@ describe('convergence', () => {
   });
 
   it("does not count tables as healed if they lack routes from before the fault", () => {
-    assert.deepEqual(analyze({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).figures.slice(2), [3.75, null]);
+    assert.deepEqual(analyze({ signals: { 'fib.complete': [[-1, true], [10, false]] } }).values.slice(2), [3.75, null]);
   });
 
   it("attributes the end of an outage to the fault", () => {
@@ -159,18 +159,18 @@ describe('convergence', () => {
   });
 
   it("does not report 0 s for a flow that has not returned to its path", () => {
-    assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).figures[1], null);
+    assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, 'spare']] } }).values[1], null);
   });
 
   it("has no value when records were lost", () => {
     const gap = (source) => ({ more: [{ t: 21 * S, type: 'gap', source, lost: 1, since: 20 * S }] });
-    assert.deepEqual(analyze(gap('netlink')).figures, [4, 2, null, 1.5]);
+    assert.deepEqual(analyze(gap('netlink')).values, [4, 2, null, 1.5]);
     assert.equal(analyze(gap('users')).flow.loss, null);
     assert.equal(analyze({ signals: { 'users.way': [[-1, 'core'], [14, null], [15, 'spare']] } }).flow.outcome, 'unknown');
   });
 
   it("attributes packets in flight to the event that hits them", () => {
-    const { figures: values, convergence } = analyze({ signals: {
+    const { values, convergence } = analyze({ signals: {
       'users.delay-max': [[-1, 0.25 * S]],
       'users.answered': [[-1, true], [10, false], [14, true], [29.75, false], [30, true]],
     } });

@@ -33,20 +33,20 @@ describe('the check "no crashes"', () => {
     );
   });
 
-  for (const [what, events, outcome] of [
+  for (const [name, events, outcome] of [
     ['a crash signal', [exitEvent(5, 'SIGSEGV')], 'fail'],
-    ['a SIGKILL that no step has sent', [exitEvent(5, 'SIGKILL')], 'fail'],
-    ['a SIGKILL during an act on the node', [actionEvent(5), exitEvent(5.5, 'SIGKILL')], 'pass'],
-    ['a SIGKILL long after an act', [actionEvent(5), exitEvent(9, 'SIGKILL')], 'fail'],
-    ['a SIGKILL before an act', [exitEvent(4, 'SIGKILL'), actionEvent(5)], 'fail'],
+    ['a SIGKILL that no step sent', [exitEvent(5, 'SIGKILL')], 'fail'],
+    ['a SIGKILL during an action on the node', [actionEvent(5), exitEvent(5.5, 'SIGKILL')], 'pass'],
+    ['a SIGKILL long after an action', [actionEvent(5), exitEvent(9, 'SIGKILL')], 'fail'],
+    ['a SIGKILL before an action', [exitEvent(4, 'SIGKILL'), actionEvent(5)], 'fail'],
     [
-      'a SIGKILL during an act on another node',
+      'a SIGKILL during an action on another node',
       [actionEvent(5, 'b'), exitEvent(5, 'SIGKILL')],
       'fail',
     ],
-    ['a slow shutdown of a shell after an act', [actionEvent(5), exitEvent(12, 143)], 'pass'],
+    ['a slow shutdown of a shell after an action', [actionEvent(5), exitEvent(12, 143)], 'pass'],
     [
-      'a SIGTERM during a read-only act',
+      'a SIGTERM during a read-only action',
       [actionEvent(5, 'a', ['ip', 'route']), exitEvent(5, 'SIGTERM')],
       'fail',
     ],
@@ -65,15 +65,19 @@ describe('the check "no crashes"', () => {
       [actionEvent(5, 'a', ['/etc/init.d/x', 'stop']), exitEvent(9, 143)],
       'pass',
     ],
-    ['a crash that an act has caused', [actionEvent(5), exitEvent(5, 'SIGABRT')], 'fail'],
-    ['an error that an act has caused', [actionEvent(5), exitEvent(5, 1)], 'fail'],
+    ['a crash caused by an action', [actionEvent(5), exitEvent(5, 'SIGABRT')], 'fail'],
+    ['an error caused by an action', [actionEvent(5), exitEvent(5, 1)], 'fail'],
     ['an unknown exit status', [exitEvent(5, null)], 'inconclusive'],
-    ['an unknown exit status after an act', [actionEvent(5), exitEvent(5, null)], 'inconclusive'],
+    [
+      'an unknown exit status after an action',
+      [actionEvent(5), exitEvent(5, null)],
+      'inconclusive',
+    ],
     ['an error before the lab was ready', [exitEvent(-0.5, 1)], 'inconclusive'],
     ['a SIGKILL before the lab was ready', [exitEvent(-0.5, 'SIGKILL')], 'inconclusive'],
-    ['a daemon that the set-up has stopped', [exitEvent(-0.5, 'SIGTERM')], 'pass'],
+    ['a daemon that was stopped during setup', [exitEvent(-0.5, 'SIGTERM')], 'pass'],
   ]) {
-    it(`returns ${outcome} for ${what}`, () => {
+    it(`returns ${outcome} for ${name}`, () => {
       assert.equal(evaluate(events).verdict.outcome, outcome);
     });
   }
@@ -88,7 +92,7 @@ describe('the check "no crashes"', () => {
   });
 
   const longName = { program: 'a-long-program-', role: 'background' };
-  for (const [what, rule, event, outcome] of [
+  for (const [name, rule, event, outcome] of [
     ['any status', {}, exitEvent(5, 'SIGSEGV'), 'pass'],
     ['an unknown status', {}, exitEvent(5, null), 'pass'],
     ['the given code', { code: 3 }, exitEvent(5, 3), 'pass'],
@@ -106,7 +110,7 @@ describe('the check "no crashes"', () => {
     ['another program', { program: 'bgpd' }, exitEvent(5, 3), 'fail'],
     ['an exit after the window', { during: during('cut') }, exitEvent(21, 3), 'fail'],
   ]) {
-    it(`returns ${outcome} with may-exit for ${what}`, () => {
+    it(`returns ${outcome} with may-exit for ${name}`, () => {
       const [check] = evaluate([event], [{ nodes: ['a'], program: 'cmd', ...rule }]).checks;
       assert.equal(check.outcome, outcome);
     });

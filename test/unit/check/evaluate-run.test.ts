@@ -77,46 +77,46 @@ describe('the combined outcome of a run', () => {
   const missed = withMeasurement({ measured: 0, hit: 0 });
 
   const cases: readonly [string, RunSpec, readonly HostEvent[], RunResult['outcome'], RegExp][] = [
-    ['held', good, healthyHostEvents, 'pass', /1 check passed/],
-    ['violated', bad, healthyHostEvents, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
-    ['violated, but the dose was not delivered', { ...missed, ...bad }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
-    ['held, but the delay was another one', withMeasurement(timedMeasurement('delay', 20e6, 23e6, 0.5e6)), healthyHostEvents, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
-    ['violated, but lab time stood still', bad, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
-    ['violated, and left dirty', bad, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
-    ['held, and left dirty', good, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
-    ['not known', { signals: {} }, healthyHostEvents, 'inconclusive', /had no value/],
-    ['late, but far from any limit', good, [...healthyHostEvents, late(300)], 'pass', /passed/],
-    ['late enough to make an outage', good, [...healthyHostEvents, late(1500)], 'inconclusive', /3 packets were sent late/],
-    ['late in the warp clock means nothing', { ...good, clock: 'warp' }, [...healthyHostEvents, late(1500)], 'pass', /passed/],
-    ['late by more than a margin', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
-    ['late by more than what broke a check that allows nothing', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
-    ['late by less than that', bad, [...healthyHostEvents, late(300)], 'fail', /was false/],
-    ['killed', good, [...healthyHostEvents, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
-    ['interrupted', { ...good, reason: 'interrupted' }, healthyHostEvents, 'inconclusive', /interrupted/],
-    ['interrupted after a violation', { ...bad, reason: 'interrupted' }, healthyHostEvents, 'fail', /was false/],
+    ['a passed check', good, healthyHostEvents, 'pass', /1 check passed/],
+    ['a failed check', bad, healthyHostEvents, 'fail', /^Failed: "it"\. x <= 1 was false for 1 s in 1 episode/],
+    ['a failed check when the fault had no effect', { ...missed, ...bad }, healthyHostEvents, 'inconclusive', /configured effect.*measured loss 0 %, configured 30 %/],
+    ['a passed check when the measured delay was wrong', withMeasurement(timedMeasurement('delay', 20e6, 23e6, 0.5e6)), healthyHostEvents, 'inconclusive', /measured delay 23 ms, configured 20 ms/],
+    ['a failed check when lab time stalled', bad, [...healthyHostEvents, stall], 'inconclusive', /^lab time stalled.*mariadbd/],
+    ['a failed check with a failed cleanup', bad, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['a passed check with a failed cleanup', good, [...healthyHostEvents, leftover], 'not-clean', /veth w1a/],
+    ['a signal without a value', { signals: {} }, healthyHostEvents, 'inconclusive', /had no value/],
+    ['a host delay far below every limit', good, [...healthyHostEvents, late(300)], 'pass', /passed/],
+    ['a host delay long enough to cause an outage', good, [...healthyHostEvents, late(1500)], 'inconclusive', /3 packets were sent late/],
+    ['a host delay with the warp clock', { ...good, clock: 'warp' }, [...healthyHostEvents, late(1500)], 'pass', /passed/],
+    ['a host delay above the margin of a check', { ...bad, checks: [always('x <= 1', { longest: 1.2 })] }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['a host delay longer than the violation of a check without a budget', { signals: { x: [[-1, 1], [30, 2], [30.2, 1]] } }, [...healthyHostEvents, late(300)], 'inconclusive', /exceeds the margin of "it"/],
+    ['a host delay shorter than the violation of a check without a budget', bad, [...healthyHostEvents, late(300)], 'fail', /was false/],
+    ['a killed run', good, [...healthyHostEvents, { wall: 1, type: 'killed', reason: 'wall limit' }], 'inconclusive', /wall limit/],
+    ['an interrupted run', { ...good, reason: 'interrupted' }, healthyHostEvents, 'inconclusive', /interrupted/],
+    ['a run that was interrupted after a violation', { ...bad, reason: 'interrupted' }, healthyHostEvents, 'fail', /was false/],
     ['a truncated log', { ...good, reason: 'truncated' }, healthyHostEvents, 'inconclusive', /killed/],
-    ['a lab that could not be raised', { ...good, ready: false, reason: 'lab-failed' }, healthyHostEvents, 'inconclusive', /could not be started/],
-    ['a command of the lab failed', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete.*r1: ip link add x/],
-    ['a sysctl that the lab asks for is not there', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete: r1: net.ipv4.ip_foward/],
-    ['a sysctl of an image is not there', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, healthyHostEvents, 'pass', /passed/],
-    ['a command of the lab found nothing to take away', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, healthyHostEvents, 'pass', /passed/],
-    ['a command of the lab failed, and what it says looks like taking away', { ...good, more: [failed('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, healthyHostEvents, 'inconclusive', /r1: ip route add/],
-    ['of several commands one failed', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: Error: Nexthop has invalid gateway.; ip route add/],
-    ['a command took away what is not there, and did not go on', { ...good, more: [failed("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, healthyHostEvents, 'inconclusive', /sh -c/],
-    ['what was to be taken away stays', { ...good, more: [failed('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, healthyHostEvents, 'inconclusive', /ip link del/],
-    ['several commands found nothing to do', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, healthyHostEvents, 'pass', /passed/],
-    ['a daemon goes without a part of its configuration', { ...good, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
-    ['violated where a daemon goes without a part', { ...bad, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
-    ['violated where a command of the lab failed', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
-    ['a daemon says so when it is started again', { ...good, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
-    ['a daemon says what it would say anywhere', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
-    ['never ready where a daemon goes without a part', { ...good, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
-    ['nothing expected', { ...good, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
-    ['a known failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, healthyHostEvents, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
+    ['a lab that could not be started', { ...good, ready: false, reason: 'lab-failed' }, healthyHostEvents, 'inconclusive', /could not be started/],
+    ['a failed setup command', { ...good, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete.*r1: ip link add x/],
+    ['a missing sysctl from the lab file', { ...good, more: [failed('net.ipv4.ip_foward = 1: the kernel has no such sysctl', 'sysctl')] }, healthyHostEvents, 'inconclusive', /the lab setup was incomplete: r1: net.ipv4.ip_foward/],
+    ['a missing sysctl from an image', { ...good, more: [failed('net.ipv6.conf.all.forwarding = 1: none', 'sysctls')] }, healthyHostEvents, 'pass', /passed/],
+    ['a removal command whose target does not exist', { ...good, more: [failed('ip route del default: exit code 2: No such process')] }, healthyHostEvents, 'pass', /passed/],
+    ['a failed command whose error text contains a removal keyword', { ...good, more: [failed('ip route add 10.9.0.0/16 dev eth1: exit code 2: RTNETLINK answers: Network is down')] }, healthyHostEvents, 'inconclusive', /r1: ip route add/],
+    ['one failed command in a batch', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nError: Nexthop has invalid gateway.\nip route add 10.9.0.0/16 via 10.0.9.1\nCannot find device "eth9"\nip link del eth9')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: Error: Nexthop has invalid gateway.; ip route add/],
+    ['a failed removal that skipped the rest of a shell line', { ...good, more: [failed("sh -c ip link del br0 && ip link add br0 type bridge: exit code 1: Cannot find device \"br0\"")] }, healthyHostEvents, 'inconclusive', /sh -c/],
+    ['a removal that was not permitted', { ...good, more: [failed('ip link del eth1: exit code 2: RTNETLINK answers: Operation not permitted')] }, healthyHostEvents, 'inconclusive', /ip link del/],
+    ['a batch with only harmless failures', { ...good, more: [failed('RTNETLINK answers: File exists\nip addr add 10.0.0.1/24 dev eth1\nCannot find device "eth9"\nip link set eth9 down')] }, healthyHostEvents, 'pass', /passed/],
+    ['a daemon that ignored part of its configuration', { ...good, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['a failed check when a daemon ignored part of its configuration', { ...bad, more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: keepalived: Disabling/],
+    ['a failed check after a failed setup command', { ...bad, more: [failed('ip link add x type gre: exit code 2: no key')] }, healthyHostEvents, 'inconclusive', /setup was incomplete: r1: ip link add/],
+    ['a configuration warning when a daemon restarts', { ...good, more: [{ ...ignoredConfig, t: S }] }, healthyHostEvents, 'pass', /passed/],
+    ['a configuration warning that is not specific to this lab', { ...good, more: [failed('nginx: conflicting server name', 'configuration')] }, healthyHostEvents, 'pass', /passed/],
+    ['a lab that never became ready after a daemon ignored part of its configuration', { ...good, ready: false, reason: 'never-ready', more: [ignoredConfig] }, healthyHostEvents, 'inconclusive', /; the lab setup was incomplete: r1: keepalived/],
+    ['a scenario without checks', { ...good, checks: [] }, healthyHostEvents, 'pass', /has no checks/],
+    ['an expected failure', { ...bad, checks: [always('x <= 1', {}, undefined, 'bug 7')] }, healthyHostEvents, 'pass', /^0 of 1 check passed, 1 expected failure: "it"$/],
   ]; // prettier-ignore
 
   for (const [name, spec, host, outcome, reason] of cases) {
-    it(`${name}: ${outcome}`, () => {
+    it(`returns ${outcome} for ${name}`, () => {
       const result = evaluate(spec, host);
       assert.equal(result.outcome, outcome, result.reason);
       assert.match(result.reason, reason);
@@ -234,31 +234,31 @@ describe('a fault with a frame filter', () => {
 
 describe('fault verification', () => {
   const cases: readonly [string, Partial<FaultVerificationEvent>, RunResult['dose']['outcome'], string][] = [
-    ['as asked', {}, 'delivered', 'as-asked'],
-    ['within the spread of chance', { measured: 0.34, hit: 340 }, 'delivered', 'as-asked'],
-    ['beyond the spread of chance', { measured: 0.42, hit: 420 }, 'not-delivered', 'off'],
-    ['few packets say little', { measured: 0.5, seen: 10, hit: 5 }, 'delivered', 'as-asked'],
-    ['bursts spread wider in time', { measured: 0.42, hit: 420, dependence: { per: 'time', correlationNs: 0.5e9 } }, 'delivered', 'as-asked'],
-    ['bursts spread wider by frame', { measured: 0.42, hit: 420, dependence: { per: 'frame', correlation: 0.9 } }, 'delivered', 'as-asked'],
-    ['long bursts are no excuse for none', { measured: 0, hit: 0, dependence: { per: 'time', correlationNs: 0.1e9 } }, 'not-delivered', 'off'],
+    ['the configured loss', {}, 'delivered', 'as-asked'],
+    ['a loss within the sampling error', { measured: 0.34, hit: 340 }, 'delivered', 'as-asked'],
+    ['a loss outside the sampling error', { measured: 0.42, hit: 420 }, 'not-delivered', 'off'],
+    ['a large deviation in a small sample', { measured: 0.5, seen: 10, hit: 5 }, 'delivered', 'as-asked'],
+    ['a larger deviation with time-correlated bursts', { measured: 0.42, hit: 420, dependence: { per: 'time', correlationNs: 0.5e9 } }, 'delivered', 'as-asked'],
+    ['a larger deviation with frame-correlated bursts', { measured: 0.42, hit: 420, dependence: { per: 'frame', correlation: 0.9 } }, 'delivered', 'as-asked'],
+    ['no loss at all although bursts were configured', { measured: 0, hit: 0, dependence: { per: 'time', correlationNs: 0.1e9 } }, 'not-delivered', 'off'],
     ['a cut that lets frames through', { quantity: 'cut', asked: 1, measured: 0.9, hit: 900 }, 'not-delivered', 'off'],
-    ['a cut', { quantity: 'cut', asked: 1, measured: 1, hit: 1000 }, 'delivered', 'as-asked'],
-    ['nothing came by', { measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
-    ['a delay as asked', timedMeasurement('delay', 20e6, 20.1e6, 0.1e6), 'delivered', 'as-asked'],
-    ['a delay that is off, and surely so', timedMeasurement('delay', 20e6, 23e6, 0.5e6), 'not-delivered', 'off'],
-    ['a delay of which too little is known to say so', timedMeasurement('delay', 20e6, 23e6, 3e6), 'delivered', 'as-asked'],
-    ['a jitter that is off', timedMeasurement('jitter', 5e6, 2e6, 0.3e6), 'not-delivered', 'off'],
-    ['a rate as asked', timedMeasurement('rate', 4e6, 4.05e6, 1e3), 'delivered', 'as-asked'],
-    ['a rate that is off', timedMeasurement('rate', 4e6, 6e6, 1e3), 'not-delivered', 'off'],
-    ['a rate that nobody needed', { quantity: 'rate', asked: 4e6, measured: null, hit: 0 }, 'delivered', 'not-reached'],
-    ['a carrier, whatever went with it', { quantity: 'carrier', asked: null, measured: null, seen: 0, hit: 0 }, 'delivered', 'not-counted'],
-    ['a delay that no frame met', { quantity: 'delay', asked: 20e6, measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
-    ['a delay that cannot be read', { quantity: 'delay', asked: 20e6, measured: null, hit: 0 }, 'delivered', 'not-counted'],
-    ['nothing to count', { asked: null, measured: null }, 'delivered', 'not-counted'],
+    ['a complete cut', { quantity: 'cut', asked: 1, measured: 1, hit: 1000 }, 'delivered', 'as-asked'],
+    ['a link without traffic', { measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
+    ['the configured delay', timedMeasurement('delay', 20e6, 20.1e6, 0.1e6), 'delivered', 'as-asked'],
+    ['a significantly different delay', timedMeasurement('delay', 20e6, 23e6, 0.5e6), 'not-delivered', 'off'],
+    ['a different delay with a wide confidence interval', timedMeasurement('delay', 20e6, 23e6, 3e6), 'delivered', 'as-asked'],
+    ['a different jitter', timedMeasurement('jitter', 5e6, 2e6, 0.3e6), 'not-delivered', 'off'],
+    ['the configured rate', timedMeasurement('rate', 4e6, 4.05e6, 1e3), 'delivered', 'as-asked'],
+    ['a different rate', timedMeasurement('rate', 4e6, 6e6, 1e3), 'not-delivered', 'off'],
+    ['a rate limit that the traffic never reached', { quantity: 'rate', asked: 4e6, measured: null, hit: 0 }, 'delivered', 'not-reached'],
+    ['a carrier fault', { quantity: 'carrier', asked: null, measured: null, seen: 0, hit: 0 }, 'delivered', 'not-counted'],
+    ['a delay without traffic', { quantity: 'delay', asked: 20e6, measured: null, seen: 0, hit: 0 }, 'delivered', 'nothing-met-it'],
+    ['a delay that could not be measured', { quantity: 'delay', asked: 20e6, measured: null, hit: 0 }, 'delivered', 'not-counted'],
+    ['a quantity without a configured value', { asked: null, measured: null }, 'delivered', 'not-counted'],
   ]; // prettier-ignore
 
   for (const [name, dose, outcome, judged] of cases) {
-    it(`${name}: ${judged}`, () => {
+    it(`returns ${judged} for ${name}`, () => {
       const result = evaluate(withMeasurement(dose));
       assert.equal(result.dose.outcome, outcome, result.dose.problems.join());
       assert.equal(result.dose.faults[0]?.doses[0]?.judged, judged);
@@ -356,7 +356,7 @@ describe('node faults', () => {
     const t = 20 * S;
     const event: RunEvent = {
       ...{ t, type: 'node-fault', step: 'cut', fault: 0, edge: 'on' },
-      ...{ scheduled: t, from: t, to: t, readBack: 'r1: zebra ended', problems: [] },
+      ...{ scheduled: t, from: t, to: t, readBack: 'r1: zebra exited', problems: [] },
       ...act,
     };
     const plan = { steps: [node] };
@@ -366,37 +366,37 @@ describe('node faults', () => {
   it('reports the state that was read back from the nodes', () => {
     const { outcome, dose } = evaluateNodeFault({});
     assert.equal(outcome, 'pass');
-    assert.deepEqual(dose.faults[0]?.acted, ['r1: zebra ended']);
+    assert.deepEqual(dose.faults[0]?.acted, ['r1: zebra exited']);
     assert.equal(dose.faults[0].target, 'r1');
   });
 
   it('is inconclusive when the fault could not be applied', () => {
     const { outcome, reason } = evaluateNodeFault({
       readBack: '',
-      problems: ['r1: zebra does not run'],
+      problems: ['r1: zebra is not running'],
     });
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /cut: r1: zebra does not run/);
+    assert.match(reason, /cut: r1: zebra is not running/);
   });
 
   it('is inconclusive when the fault could not be undone', () => {
-    const what = ['remove lies: nft: Permission denied'];
+    const what = ['remove the DNS rules: nft: Permission denied'];
     const { outcome, reason, clean } = evaluateNodeFault(
       {},
       { t: 99 * S, type: 'not-undone', what },
     );
     assert.equal(outcome, 'inconclusive');
-    assert.match(reason, /could not be undone: remove lies/);
+    assert.match(reason, /could not be undone: remove the DNS rules/);
     assert.equal(clean.outcome, 'clean');
   });
 
-  const gone = 'r1: zebra was started again, and does not run any more';
+  const gone = 'r1: zebra was restarted, but is no longer running';
   const ended: RunEvent = { t: 99 * S, type: 'not-back', what: [gone] };
 
   it('fails when a program does not restart, even if the other checks pass', () => {
     const { outcome, reason, clean, checks } = evaluateNodeFault({}, ended);
     assert.equal(outcome, 'fail');
-    assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was started again/);
+    assert.match(reason, /^Failed: "stopped programs restart"\. r1: zebra was restarted/);
     assert.deepEqual(
       checks.map(({ name, outcome: of }) => [name, of]),
       [['it', 'pass'], ['stopped programs restart', 'fail']],

@@ -13,11 +13,11 @@ function pings(rate: number, delayMsAt: (sentS: number, i: number) => number | n
   const set = (signal, value, t, since) => events.push({ t, type: 'signal', signal, value, since });
   const emit = (t, event) => events.push({ t, ...event });
   const options = { timeoutNs: S, lossBelow: 1, windowNs: 0 };
-  const account = new PacketTracker(options, createTrackerSink({ id: 'ping', set, emit }, 'rtt'));
+  const tracker = new PacketTracker(options, createTrackerSink({ id: 'ping', set, emit }, 'rtt'));
   const sentNs = Float64Array.from({ length: 10 * rate }, (_, i) => (i * S) / rate);
   const delays = Array.from(sentNs, (ns, i) => delayMsAt(ns / S, i));
   const received = [...delays.keys()].filter((i) => delays[i] !== null);
-  account.add({
+  tracker.add({
     firstSequence: 0,
     sentNs,
     sendErrors: [],

@@ -27,22 +27,22 @@ const rtt: RunSpec = {
 
 describe('evaluateMeasure', () => {
   const cases: readonly [string, PlannedMeasure, RunSpec, Partial<MeasureResult>][] = [
-    ['time', makeMeasure('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
-    ['longest', makeMeasure('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
-    ['count of a condition', makeMeasure('count', 'x > 1'), masters, { value: 3, unit: '', n: 3, resolution: 0 }],
-    ['count of changes', makeMeasure('count', 'x'), masters, { value: 6 }],
-    ['nothing', makeMeasure('time', 'x > 5'), masters, { value: 0, n: 0 }],
-    ['value at a moment', makeMeasure('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), masters, { value: 2, n: 1 }],
-    ['value of a condition', makeMeasure('value', 'x == 1'), masters, { value: true, unit: '' }],
-    ['median by time', makeMeasure('p50', 'd'), rtt, { value: 10, unit: 'ms', n: 3 }],
-    ['p99 by time', makeMeasure('p99', 'd'), rtt, { value: 70, unit: 'ms' }],
-    ['a time is exact when the whole window was observed', makeMeasure('time', 'x > 1'), masters, { status: 'exact' }],
-    ['a time is partial when the signal was unknown for a while', makeMeasure('time', 'd > 15ms'), rtt, { status: 'partial' }],
-    ['a maximum is partial then too', makeMeasure('max', 'd'), rtt, { status: 'partial' }],
-    ['min', makeMeasure('min', 'd'), rtt, { value: 10 }],
-    ['max', makeMeasure('max', 'd'), rtt, { value: 70 }],
-    ['a difference keeps the unit', makeMeasure('max', 'd - 5ms'), rtt, { value: 65, unit: 'ms' }],
-    ['a ratio in percent', makeMeasure('max', 'l'), { signals: { l: [[-1, 0.25]] }, types: { l: 'ratio' } }, { value: 25, unit: '%' }],
+    ['sums the time in which a condition is true', makeMeasure('time', 'x > 1', during('cut')), masters, { value: 5, unit: 's', n: 2, resolution: (0.01 * Math.sqrt(2)) }],
+    ['finds the longest episode', makeMeasure('longest', 'x > 1'), masters, { value: 3, unit: 's', n: 3, resolution: 0.01 }],
+    ['counts the episodes of a condition', makeMeasure('count', 'x > 1'), masters, { value: 3, unit: '', n: 3, resolution: 0 }],
+    ['counts the changes of a value', makeMeasure('count', 'x'), masters, { value: 6 }],
+    ['returns 0 for a condition that is never true', makeMeasure('time', 'x > 5'), masters, { value: 0, n: 0 }],
+    ['reads a value at a point in time', makeMeasure('value', 'x', { text: 'cut.start + 11s', from: edge('cut', 'start', 11), to: edge('cut', 'start', 11) }), masters, { value: 2, n: 1 }],
+    ['reads a condition as a boolean', makeMeasure('value', 'x == 1'), masters, { value: true, unit: '' }],
+    ['computes a time-weighted median', makeMeasure('p50', 'd'), rtt, { value: 10, unit: 'ms', n: 3 }],
+    ['computes a time-weighted 99th percentile', makeMeasure('p99', 'd'), rtt, { value: 70, unit: 'ms' }],
+    ['marks a time as exact when the whole window was observed', makeMeasure('time', 'x > 1'), masters, { status: 'exact' }],
+    ['marks a time as partial when data is missing', makeMeasure('time', 'd > 15ms'), rtt, { status: 'partial' }],
+    ['marks a maximum as partial when data is missing', makeMeasure('max', 'd'), rtt, { status: 'partial' }],
+    ['finds the minimum', makeMeasure('min', 'd'), rtt, { value: 10 }],
+    ['finds the maximum', makeMeasure('max', 'd'), rtt, { value: 70 }],
+    ['keeps the unit of a difference', makeMeasure('max', 'd - 5ms'), rtt, { value: 65, unit: 'ms' }],
+    ['reports a ratio in percent', makeMeasure('max', 'l'), { signals: { l: [[-1, 0.25]] }, types: { l: 'ratio' } }, { value: 25, unit: '%' }],
   ]; // prettier-ignore
 
   for (const [name, planned, spec, expected] of cases) {
@@ -56,12 +56,12 @@ describe('evaluateMeasure', () => {
   }
 
   const unknown: readonly [string, PlannedMeasure, RunSpec, RegExp][] = [
-    ['a signal that was never known', makeMeasure('time', 'y > 1'), masters, /y had no value in this window/],
+    ['a signal that never had a value', makeMeasure('time', 'y > 1'), masters, /y had no value in this window/],
     ['a step that was not injected', makeMeasure('time', 'x > 1', during('other')), masters, /not injected/],
     ['an empty window', makeMeasure('time', 'x > 1', { text: 'e', from: edge('cut', 'end'), to: edge('cut', 'end') }), masters, /empty/],
-    ['a value that is not known then', makeMeasure('value', 'd'), rtt, /d had no value at this time/],
-    ['a range without numbers', makeMeasure('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
-    ['a measure that crashes', makeMeasure('time', 'x > $y'), masters, /internal error/],
+    ['a signal that is unknown at the given time', makeMeasure('value', 'd'), rtt, /d had no value at this time/],
+    ['the maximum of a state signal', makeMeasure('max', 's'), { signals: { s: [[-1, 'full']] }, types: { s: 'state' } }, /no numeric value/],
+    ['a measure whose evaluation throws', makeMeasure('time', 'x > $y'), masters, /internal error/],
   ]; // prettier-ignore
 
   for (const [name, planned, spec, note] of unknown) {

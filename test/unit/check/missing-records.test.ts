@@ -7,9 +7,8 @@ import { flakyWanRun } from '../../golden/flaky-wan-run.ts';
 /** Creates a run whose checks all pass, with logs in the current format. */
 function makeCompleteRun(clock = 'real') {
   const old = flakyWanRun(1);
-  const checks = old.run.plan.checks.filter(({ name }) => /^adjacency|never loops/.test(name));
+  const checks = old.run.plan.checks.filter(({ name }) => name.startsWith('adjacency'));
   const run = { ...old.run, clock, records: PROMISED_RECORDS, plan: { ...old.run.plan, checks } };
-  run.plan.checks = checks.filter(({ name }) => name.startsWith('adjacency'));
   const lines = old.host.trimEnd().split('\n');
   const { wall, wallMs } = JSON.parse(lines.pop());
   lines.splice(3, 0, JSON.stringify({ wall, type: 'late', count: 0, maxMs: 0 }));
@@ -129,7 +128,7 @@ describe('a run from an older version with fewer records', () => {
   const { records: _, ...oldRun } = run;
   const ended = `${JSON.stringify({ wall: 1, type: 'ended', wallMs: 1 })}\n`;
 
-  it('passes without the records that this version did not write', () => {
+  it('passes without the records that its version did not write', () => {
     const { outcome, reason } = getResult({ ...old, run: oldRun, host: old.host + ended });
     assert.equal(outcome, 'pass', reason);
   });

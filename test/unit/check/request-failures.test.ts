@@ -22,7 +22,7 @@ function runCheck(check: PlannedCheck, problem: 'exit' | 'crashed') {
         probe: 'db',
         since: 30 * S,
         problem,
-        detail: 'why',
+        detail: 'detail',
         output: 'a\nb',
       },
     ],
@@ -34,7 +34,7 @@ describe('checks of a probe with failed requests', () => {
   it('show the cause and the last output under a failed check', () => {
     const { outcome, notes } = runCheck(always('db.ok'), 'exit');
     assert.equal(outcome, 'fail');
-    assert.deepEqual(notes, ['a request of probe db failed: why; last output: "a\\nb"']);
+    assert.deepEqual(notes, ['a request of probe db failed: detail; last output: "a\\nb"']);
   });
 
   it('are inconclusive when a single request has no result', () => {
@@ -46,7 +46,7 @@ describe('checks of a probe with failed requests', () => {
     for (const check of checks) {
       const { outcome, notes } = runCheck(check, 'crashed');
       assert.equal(outcome, 'inconclusive', check.text);
-      assert.match(notes[0], /^a request of probe db has no result: why/);
+      assert.match(notes[0], /^a request of probe db has no result: detail/);
     }
   });
 

@@ -18,7 +18,7 @@ describe('resolveWindow', () => {
     [{ text: 'baseline', from: edge('ready', 'start'), to: edge('cut', 'start') }, 0, 20],
     [{ text: 'a .. b', from: edge('cut', 'start', 5), to: edge('run', 'end', -1) }, 25, 89],
   ] as const) {
-    it(`${window.text} is ${String(from)}..${String(to)} s`, () => {
+    it(`resolves ${window.text} to ${String(from)}..${String(to)} s`, () => {
       assert.deepEqual(resolveWindow(window, defaultTimes), {
         found: true,
         fromNs: from * S,
@@ -34,9 +34,9 @@ describe('resolveWindow', () => {
 
   for (const [name, window, why] of [
     ['a step that was not injected', during('other'), /'other' was not injected/],
-    ['a window without length', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'end') }, /empty/],
-    ['a window turned round', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'start') }, /empty/],
-    ['a window after the run', { text: 'x', from: edge('run', 'end', 5), to: edge('run', 'end', 9) }, /5 s before the window/],
+    ['an empty window', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'end') }, /empty/],
+    ['a window that ends before it starts', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'start') }, /empty/],
+    ['a window after the end of the run', { text: 'x', from: edge('run', 'end', 5), to: edge('run', 'end', 9) }, /5 s before the window/],
   ] as const) {
     it(`does not resolve ${name}`, () => {
       const resolved = resolveWindow(window, defaultTimes);

@@ -82,7 +82,7 @@ interface Impair {
 const impair: FaultKind<Impair> = {
   name: 'impair',
   acts: 'wire',
-  about: 'late and lost',
+  about: 'delays and drops packets',
   schema: z.strictObject({
     delay: duration().optional(),
     loss: ratio().optional(),
@@ -92,7 +92,7 @@ const impair: FaultKind<Impair> = {
   describe: ({ delay = 0, loss = 0 }) => `delay ${String(delay)} loss ${String(loss)}`,
   refuse: ({ delay, loss, model }) =>
     delay === undefined && loss === undefined && model === undefined
-      ? { message: 'impairs nothing' }
+      ? { message: 'needs an impairment' }
       : undefined,
   asks: ({ loss }) => (loss === undefined ? [] : [{ quantity: 'loss', ratio: loss }]),
   wants: ({ delay, model }, direction, fault) => [
@@ -112,10 +112,10 @@ const impair: FaultKind<Impair> = {
 const blackHole: FaultKind<object> = {
   name: 'black-hole',
   acts: 'wire',
-  about: 'nothing passes',
+  about: 'drops all packets',
   schema: z.strictObject({}),
   example: 'black-hole: { link: dci }',
-  describe: () => 'every frame vanishes',
+  describe: () => 'all packets dropped',
   asks: () => [{ quantity: 'cut' }],
   wants: (_, direction, fault) => [{ ...direction, fault, kind: 'cut' }],
 };
@@ -150,7 +150,7 @@ const vrrp: ObserverKind<{
   readonly nodes?: readonly string[] | undefined;
 }> = {
   name: 'vrrp',
-  about: 'who is master',
+  about: 'tracks the VRRP master',
   schema: z.strictObject({
     group: count({ min: 1, max: 255 }),
     nodes: z.array(z.string()).optional(),

@@ -74,7 +74,7 @@ describe('formerly', () => {
       /name of another check/,
     ],
     [
-      'the name of a check that is left out',
+      'the name of an excluded check',
       ['name: a, formerly: ¶b', 'name: b, only: $n > 5'],
       /name of another check/,
     ],
@@ -83,7 +83,11 @@ describe('formerly', () => {
       ['name: a, formerly: ¶"b[deaf]"', 'name: b, during: each step'],
       /name of another check/,
     ],
-    ['its own name', ['name: a, formerly: [x, ¶a]'], /current name of this check/],
+    [
+      'the current name of the same check',
+      ['name: a, formerly: [x, ¶a]'],
+      /current name of this check/,
+    ],
     [
       'a name that another check claims',
       ['name: a, formerly: x', 'name: b, formerly: [y, ¶x]'],

@@ -123,8 +123,8 @@ describe('values that a signal can never have', () => {
     'an answer about a maximum': `${timeline}measure: { m: { max: web.loss } }\nanswer: [{ when: m > ¶101%, say: x }]`,
     'an answer about a count': `${timeline}measure: { m: { count: web.ok } }\nanswer: [{ when: m == ¶0.5, say: x }]`,
   };
-  for (const [place, text] of Object.entries(sections)) {
-    it(`checks ${place}`, () => {
+  for (const [section, text] of Object.entries(sections)) {
+    it(`checks ${section}`, () => {
       const { message } = getProblemAtMark(`${head}${text}\n`, 'invalid', options);
       assert.match(message, /not a possible path|can never be/);
     });

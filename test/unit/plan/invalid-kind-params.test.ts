@@ -294,7 +294,7 @@ const faults: readonly Case[] = [
   ],
 ];
 
-const HEAD = 'name: refused\nlab: lab.clab.yml\n';
+const HEAD = 'name: invalid\nlab: lab.clab.yml\n';
 const sections: readonly (readonly [readonly Case[], (entry: string) => string])[] = [
   [observers, (entry) => `${HEAD}observe: { it: { ${entry} } }\n`],
   [probes, (entry) => `${HEAD}probes: { it: { ${entry} } }\n`],
@@ -303,10 +303,10 @@ const sections: readonly (readonly [readonly Case[], (entry: string) => string])
 
 describe('the position of a parameter that a kind rejects', () => {
   for (const [cases, toScenario] of sections) {
-    for (const [kind, written, message, where = lab] of cases) {
-      it(`${kind}: ${written}`, () => {
+    for (const [kind, written, message, topology = lab] of cases) {
+      it(`points at the marked value in ${kind}: ${written}`, () => {
         const text = toScenario(`${kind}: ${written}`);
-        const problem = getProblemAtMark(text, 'invalid', { kinds: allKinds, topology: where });
+        const problem = getProblemAtMark(text, 'invalid', { kinds: allKinds, topology });
         assert.match(problem.message, message);
       });
     }

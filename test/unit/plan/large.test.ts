@@ -46,7 +46,7 @@ describe('large inputs', () => {
     assert.equal(steps.at(-1)?.startNs, N * 2e9);
   });
 
-  for (const [what, text, value] of [
+  for (const [operator, text, value] of [
     [
       'and',
       numbers(5000)
@@ -69,7 +69,7 @@ describe('large inputs', () => {
       true,
     ],
   ] as const) {
-    it(`evaluates an expression of 5000 terms: ${what}`, () => {
+    it(`evaluates an expression of 5000 terms: ${operator}`, () => {
       const [condition] = planTimeline(['id: a, at: 1s, for: 1s'], text).ready.that;
       assert(condition !== undefined);
       assert.equal(

@@ -106,7 +106,7 @@ describe('makePlan', () => {
       ['deaf .. recovery', 'deaf.start', 'recovery.end'],
     ];
     for (const [text, from, to] of cases) {
-      it(text, () => {
+      it(`resolves ${text}`, () => {
         const [check] = plan(replaceInBase('during: bursts + 10s', `during: ${text}`)).checks;
         assert.ok(check?.form === 'always');
         assert.deepEqual(
@@ -314,7 +314,8 @@ describe('labEnvironment', () => {
     ['N: $n + 1, MODE: $mode, PLAIN: 010', {}, { N: '4', MODE: 'fast', PLAIN: '10' }],
   ];
   for (const [env, set, expected] of cases) {
-    it(`${env} ${JSON.stringify(set)}`, () => assert.deepEqual(getEnvironment(env, set), expected));
+    it(`resolves ${env} with ${JSON.stringify(set)}`, () =>
+      assert.deepEqual(getEnvironment(env, set), expected));
   }
 });
 

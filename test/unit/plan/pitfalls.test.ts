@@ -7,11 +7,11 @@ const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
 
 describe('conditions that ready already makes true', () => {
   const cases = [
-    ['a recovery from the start of a fault on', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
-    ['a part of it', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
-    ['the moment of the fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
-    ['a fault until all is well', replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
-    ['a trigger from the start of a fault on', replaceInBase('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
+    ['an eventually check from the start of a fault', expecting('eventually: users-a.ok, of: deaf.start, within: 5s'), /'eventually' tests users-a.ok at deaf.start/],
+    ['a conjunction of ready conditions', expecting('eventually: gw.masters == 1 and users-a.ok, of: bursts.start, within: 5s'), /tests .* already makes it true/],
+    ['a that check at the start of a fault', expecting('that: users-a.ok, at: deaf.start'), /'that' tests/],
+    ['a step that lasts until a ready condition', replaceInBase('for: 5m', 'until: { that: users-a.ok, at-most: 5m }'), /'bursts' lasts until users-a.ok/],
+    ['a trigger that is armed at the start of a fault', replaceInBase('after: bursts + 20s', 'when: { that: users-a.ok, after: bursts.start }'), /'flapping' waits for users-a.ok/],
   ]; // prettier-ignore
   for (const [name, text, message] of cases) {
     it(`warns about ${name}`, () => {

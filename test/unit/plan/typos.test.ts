@@ -11,8 +11,8 @@ topology:
   links: [{endpoints: ['a:eth1', 'b:eth1']}]
 `;
 
-const SCENARIO = `name: slips
-about: what people type
+const SCENARIO = `name: typos
+about: common typing mistakes
 lab: l.clab.yml
 probes: { p: { icmp: { from: a, to: b, rate: 20/s } } }
 ready: { within: 20s, that: [p.ok] }
@@ -46,7 +46,7 @@ describe('typos in a scenario', () => {
     ['for: 2s', 'for: .5s', '7:30', /write 0\.5s$/],
     ['for: 2s', 'for: “2s”', '7:30', /straight quotes/],
     ['at: 2s,', 'at: 2s', '7:24', /add a comma/],
-    ['name: slips', 'name:slips', '1:1', /write name: slips$/],
+    ['name: typos', 'name:typos', '1:1', /write name: typos$/],
     ['{ within: 20s, that: [p.ok] }', '[p.ok]', '5:8', /ready: \{.*that: …\}$/],
     ['{ within: 20s, that: [p.ok] }', 'p.ok', '5:8', /ready: \{.*that: …\}$/],
     ['[p.ok]', '[p.okk]', '5:30', /did you mean: p\.ok\?$/],
@@ -69,7 +69,7 @@ describe('typos in a scenario', () => {
 
   it('notes in the step description that a rate exceeds the rate of the link', () => {
     const lab = readTopology(LAB, 'l.clab.yml', { environment: {}, directory: '/' });
-    const describe = (rate: string): string => {
+    const describeStep = (rate: string): string => {
       const text = SCENARIO.replace(
         'black-hole: { link: a~b }',
         `impair: { link: a~b, rate: ${rate} }`,
@@ -77,9 +77,9 @@ describe('typos in a scenario', () => {
       return makePlan(readScenario(text, 's.yml'), lab, { seed: 1 }).steps[0]?.describe ?? '';
     };
     assert.match(
-      describe('1gbit'),
+      describeStep('1gbit'),
       /rate 1gbit \(a~b is already limited to 100mbit by vars\.chaos\.rate in the lab\)$/,
     );
-    assert.doesNotMatch(describe('10mbit'), /already limited/);
+    assert.doesNotMatch(describeStep('10mbit'), /already limited/);
   });
 });

@@ -19,7 +19,7 @@ describe('messages for values that a schema rejects', () => {
     [z.enum(['warp', 'real']), 'x', 'expected one of warp, real'],
     [z.strictObject({}), { a: 1 }, "unknown key 'a'"],
     [z.string().regex(/a/u), 'b', 'the value is not valid'],
-    [z.string().min(1, 'its own message'), '', 'its own message'],
+    [z.string().min(1, 'a custom message'), '', 'a custom message'],
   ];
   for (const [schema, input, message] of cases) {
     it(`reports: ${message}`, () => {

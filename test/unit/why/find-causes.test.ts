@@ -20,52 +20,68 @@ async function find(fails, tries = 3) {
     return { outcome, observed: '', directory: '' };
   });
   assert.equal(new Set(runs).size, runs.length, 'a run was executed twice');
-  return { ...finding, made: runs, text: describeFinding(finding, { steps }).join(' ') };
+  return { ...finding, runs, text: describeFinding(finding, { steps }).join(' ') };
 }
 
 describe('findCauses', () => {
   const cases = {
-    'one step': [
+    'one needed step': [
       (has) => has('a'),
       'needed a',
       /^The failure is caused by step a \(kill\): the check passes without it\.$/,
     ],
-    'one fault of a step': [(has) => has('b#1'), 'needed b#1', /b#1 \(drop\)/],
-    'either fault of a step': [(has) => has('b#0') || has('b#1'), 'needed b', /b \(impair, drop\)/],
-    'two steps together': [(has) => has('a') && has('c'), 'needed a c', /c \(action\) together/],
-    'either of two': [
+    'one needed fault of a step': [(has) => has('b#1'), 'needed b#1', /b#1 \(drop\)/],
+    'a step in which either fault causes the failure': [
+      (has) => has('b#0') || has('b#1'),
+      'needed b',
+      /b \(impair, drop\)/,
+    ],
+    'two steps that are both needed': [
+      (has) => has('a') && has('c'),
+      'needed a c',
+      /c \(action\) together/,
+    ],
+    'two steps that are each sufficient': [
       (has) => has('a') || has('c'),
       'sufficient a c',
       /^Each of the steps a .* is enough/,
     ],
-    'any two of three': [
+    'a combination of any two of three steps': [
       (has) => ['a', 'b', 'c'].filter(has).length >= 2,
       'combined',
       /combination of steps/,
     ],
-    'no step': [() => true, 'no-fault', /also fails without any step/],
-    'a step, beside a lucky escape': [
+    'no cause if the check fails without any step': [
+      () => true,
+      'no-fault',
+      /also fails without any step/,
+    ],
+    'the needed step if a trial without another step passes by chance': [
       (has, draw) => has('a') && (has('c') || draw > 0),
       'needed a',
       /passes without it/,
     ],
-    'luck alone': [(has, draw) => has('a') && draw === 0, 'luck', /only 1 of 3 runs/],
-    'nothing where runs are inconclusive': [
+    'no cause if the failure is too rare': [
+      (has, draw) => has('a') && draw === 0,
+      'luck',
+      /only 1 of 3 runs/,
+    ],
+    'no cause if the trials are inconclusive': [
       (has) => has('a') || null,
       'unknown',
       /without a was inconclusive/,
     ],
-    'nothing where the last try is inconclusive': [
+    'no cause if the last try is inconclusive': [
       (has, draw) => has('a') || (draw === 2 ? null : false),
       'unknown',
       /^No cause/,
     ],
-    'nothing where the control is inconclusive': [
+    'no cause if the control is inconclusive': [
       (has) => ['a', 'b', 'c'].every(has) && null,
       'unknown',
       /every step was inconclusive/,
     ],
-    'nothing where a step may yet be needed': [
+    'no cause if a step may still be needed': [
       (has) => has('a') || (has('b') && null),
       'unknown',
       /^No cause/,
@@ -86,6 +102,6 @@ describe('findCauses', () => {
   });
 
   it('spends one run on a step that is not needed', async () => {
-    assert.equal((await find((has) => has('a'))).made.length, 3 + 1 + 1 + 3);
+    assert.equal((await find((has) => has('a'))).runs.length, 3 + 1 + 1 + 3);
   });
 });

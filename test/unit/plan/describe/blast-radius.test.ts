@@ -86,8 +86,8 @@ describe('the blast radius of a plan', () => {
     const first = step('first', 1, 5, blackHole(bothDirections('sw1~sw2')));
     const second = blackHole(bothDirections('sw3~sw1'));
     assert.deepEqual(describeWorstCase(ring, first, step('after', 6, 9, second)), []);
-    assert.deepEqual(describeWorstCase(ring, first, step('beside', 3, 9, second)), [
-      'first beside',
+    assert.deepEqual(describeWorstCase(ring, first, step('overlapping', 3, 9, second)), [
+      'first overlapping',
       'h1 sw1 | h2 h3 sw2 sw3',
     ]);
     // A step that is timed at run time may start at any time.

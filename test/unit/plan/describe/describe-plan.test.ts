@@ -15,10 +15,10 @@ probes    users-a (udp)
 ready     t = 0 when this is true for 5s (timeout 1m): gw.masters == 1, users-a.ok
 timeline  +20s .. +5m20s    bursts    impair dci (sw-a ↔ sw-b): delay 20000000 loss 0.3
                                       round trip over dci: +40ms, 51% lost
-          +5m40s .. +6m40s  flapping  black-hole dci (sw-a ↔ sw-b): every frame vanishes
+          +5m40s .. +6m40s  flapping  black-hole dci (sw-a ↔ sw-b): all packets dropped
                                       flapping: 10 times, 2s on, 4s off
                                       round trip over dci: 100% lost
-          +7m10s .. +7m55s  deaf      black-hole dci (sw-a → sw-b): every frame vanishes
+          +7m10s .. +7m55s  deaf      black-hole dci (sw-a → sw-b): all packets dropped
                                       round trip over dci: 100% lost (only one direction is affected)
 impact    faults affect 1 of 6 links (2 of 12 directions)
           dci: sw-a → sw-b cut or impaired by steps 'bursts', 'flapping', 'deaf'; sw-b → sw-a cut or impaired by steps 'bursts', 'flapping'

@@ -97,9 +97,9 @@ describe('steps that are timed at run time', () => {
           'impair: { link: dci, model: { p: 5% } }',
         );
     assert.doesNotThrow(() => plan(model(triggered)));
-    const beside = model(triggered).replace('after: bursts + 20s', 'at: 20s');
+    const overlapping = model(triggered).replace('after: bursts + 20s', 'at: 20s');
     assert.match(
-      getPlanError(beside).problems[0]?.message ?? '',
+      getPlanError(overlapping).problems[0]?.message ?? '',
       /cannot be active at the same time/,
     );
   });

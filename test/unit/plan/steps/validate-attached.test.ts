@@ -9,7 +9,7 @@ import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 
 const LAB = `name: pair
 topology:
-  defaults: { kind: linux, image: somebody/router:1 }
+  defaults: { kind: linux, image: example/router:1 }
   nodes: { a: {}, b: {}, sw: { kind: bridge } }
   links:
     - endpoints: [a:eth1, b:eth1]
@@ -20,10 +20,10 @@ const LIMITS: readonly EndLimit[] = [
   {
     end: 'b:eth1',
     bars: 'queue',
-    why: 'b:eth1 has a root qdisc of its own (htb 1:), which is kept',
+    why: 'b:eth1 already has a root qdisc (htb 1:), which chaos does not replace',
   },
-  { end: 'a:eth2', bars: 'all', why: 'sw is no container of the lab' },
-  { end: 'sw:eth1', bars: 'all', why: 'sw is no container of the lab' },
+  { end: 'a:eth2', bars: 'all', why: 'sw is not a container of the lab' },
+  { end: 'sw:eth1', bars: 'all', why: 'sw is not a container of the lab' },
 ];
 
 function attached(): Topology {
@@ -56,7 +56,7 @@ function getErrors(fault: string): string {
     planFault(fault);
   } catch (error) {
     assert.ok(error instanceof ChaosError && error.code === 'invalid', String(error));
-    return error.problems.map(({ message }) => message).join('\\n');
+    return error.problems.map(({ message }) => message).join('\n');
   }
   return '';
 }
@@ -108,7 +108,7 @@ describe('a plan for an existing lab', () => {
   it('keeps an existing root qdisc, and rejects only faults that need to replace it', () => {
     assert.equal(
       getErrors('impair: { link: a~b, toward: a, delay: 20ms }'),
-      "step 'one': in lab 'pair', impair needs a qdisc on b:eth1 (link a~b): b:eth1 has a root qdisc of its own (htb 1:), which is kept",
+      "step 'one': in lab 'pair', impair needs a qdisc on b:eth1 (link a~b): b:eth1 already has a root qdisc (htb 1:), which chaos does not replace",
     );
     assert.equal(getErrors('impair: { link: a~b, toward: a, loss: 20% }'), '');
   });
@@ -116,7 +116,7 @@ describe('a plan for an existing lab', () => {
   it('rejects faults on a link to a node that is not a container', () => {
     assert.match(
       getErrors('black-hole: { link: a~sw }'),
-      /cannot be applied to link a~sw: sw is no container/,
+      /cannot be applied to link a~sw: sw is not a container/,
     );
   });
 
@@ -126,7 +126,10 @@ describe('a plan for an existing lab', () => {
       text,
       /^attached {2}lab pair is already running: chaos does not deploy or destroy it/mu,
     );
-    assert.match(text, /a:eth2, sw:eth1: faults are not supported: sw is no container of the lab/);
+    assert.match(
+      text,
+      /a:eth2, sw:eth1: faults are not supported: sw is not a container of the lab/,
+    );
     assert.match(text, /b:eth1: delay, jitter and rate are not supported/);
   });
 });

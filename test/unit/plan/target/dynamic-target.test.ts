@@ -41,8 +41,8 @@ describe('signal-selected targets', () => {
 
   it("can select only the direction", () => {
     const { live } = faultWith('link: dci, toward: { now: gw.master }');
-    const ways = Object.values(live?.choices ?? {}).map(({ directions }) => directions[0]?.direction);
-    assert.deepEqual(ways, ['b>a', 'a>b']);
+    const selected = Object.values(live?.choices ?? {}).map(({ directions }) => directions[0]?.direction);
+    assert.deepEqual(selected, ['b>a', 'a>b']);
   }); // prettier-ignore
 });
 

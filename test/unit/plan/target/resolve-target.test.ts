@@ -42,7 +42,8 @@ describe('resolveTarget', () => {
     ['end: [fw-a, fw-b], direction: in', ['fw-a~sw-a b>a', 'fw-b~sw-b b>a']],
   ];
   for (const [written, expected] of cases) {
-    it(written, () => assert.deepEqual([...target(written)].sort(), [...expected].sort()));
+    it(`resolves ${written}`, () =>
+      assert.deepEqual([...target(written)].sort(), [...expected].sort()));
   }
 
   it('maps a carrier fault on an end to the direction that enters there', () => {

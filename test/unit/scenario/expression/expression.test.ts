@@ -70,7 +70,7 @@ describe('expressions', () => {
       ['4 * $advert-long', '4 * $advert-long'],
     ];
     for (const [source, printed] of cases) {
-      it(source, () => assert.equal(printExpression(parseExpression(source)), printed));
+      it(`prints ${source}`, () => assert.equal(printExpression(parseExpression(source)), printed));
     }
   });
 
@@ -105,7 +105,7 @@ describe('expressions', () => {
       ['-gw.masters < 0', true, values],
     ];
     for (const [source, expected, given] of cases) {
-      it(source, () => assert.equal(run(source, given), expected));
+      it(`evaluates ${source}`, () => assert.equal(run(source, given), expected));
     }
   });
 
@@ -128,7 +128,7 @@ describe('expressions', () => {
     assert.deepEqual(getSignalPaths(expression), ['b.x', 'a.y', 'c.z', 'd.w']);
   });
 
-  describe('mistakes', () => {
+  describe('invalid expressions', () => {
     const cases: readonly (readonly [string, number, RegExp, RegExp?])[] = [
       ['', 0, /end of the expression/],
       ['gw.masters <=', 13, /end of the expression/],
@@ -173,7 +173,7 @@ describe('expressions', () => {
       ['-'.repeat(150), 99, /nested too deeply/],
     ];
     for (const [source, offset, message, more] of cases) {
-      it(source.slice(0, 40) || '(nothing)', () => {
+      it(`rejects ${source.slice(0, 40) || 'an empty expression'}`, () => {
         const error = catchError(() => run(source));
         assert.match(error.message, message);
         assert.equal(error.offset, offset);
@@ -205,7 +205,8 @@ describe('expressions', () => {
       ['ready + 5s', { type: 'edge', of: 'ready', edge: 'start', offsetNs: 5e9 }],
     ];
     for (const [source, expected] of cases) {
-      it(source, () => assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
+      it(`evaluates ${source}`, () =>
+        assert.deepEqual(evaluateTime(parseExpression(source), scope), expected));
     }
     const mistakes: readonly (readonly [string, number, RegExp])[] = [
       ['burst + 20s', 0, /unknown step 'burst'/],
