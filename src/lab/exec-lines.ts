@@ -2,6 +2,7 @@ import { errorMessage } from '../errors/chaos-error.ts';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { adviseOnMissingProgram } from '../service/missing-program.ts';
+import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 
@@ -9,6 +10,42 @@ import { diagnoseStartFailure } from './diagnose-start-failure.ts';
 const EXEC_TIMEOUT_MIN = 6;
 
 type ExecNode = Pick<StartedNode, 'name' | 'topology' | 'initPid' | 'exec'>;
+
+interface LaunchableService {
+  readonly spec: ServiceSpec;
+  launch(signal: AbortSignal): Promise<void>;
+}
+
+/** Runs a node's `exec` lines and starts each `afterExec` service: before the first line that uses it, or after the last line. */
+export async function runExecLinesWithServices(
+  node: ExecNode,
+  services: readonly LaunchableService[],
+  context: LabContext,
+): Promise<void> {
+  const { exec } = node.topology;
+  const startPosition = ({ spec }: LaunchableService): number => spec.beforeExecLine ?? exec.length;
+  let nextLine = 0;
+  const runUpTo = async (end: number): Promise<void> => {
+    if (end === nextLine) return;
+    const partialNode = {
+      name: node.name,
+      topology: { ...node.topology, exec: exec.slice(nextLine, end) },
+      // A node without services gets its init process with the first command.
+      get initPid() {
+        return node.initPid;
+      },
+      exec: node.exec.bind(node),
+    };
+    nextLine = end;
+    await runExecLines(partialNode, context);
+  };
+  const lateServices = services.filter(({ spec }) => spec.afterExec === true);
+  for (const service of lateServices.sort((a, b) => startPosition(a) - startPosition(b))) {
+    await runUpTo(startPosition(service));
+    await service.launch(context.signal);
+  }
+  await runUpTo(exec.length);
+}
 
 /**
  * Runs a node's `exec` lines in order. Consecutive ip(8) lines share one process (`ip -batch`), because most lines

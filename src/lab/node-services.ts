@@ -20,8 +20,7 @@ import {
 } from '../linux/process/processes.ts';
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
-import { formatCommandFailure } from './exec-lines.ts';
-import { runExecLinesWithServices } from './exec-order.ts';
+import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
 import { createFaketimeMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';

@@ -1,5 +1,25 @@
-import { linkTypeDescriptions } from './link-uses.ts';
 import { nodeKeys, LAB_FILE_DRIVERS, type KeySupport } from './node-keys.ts';
+import type { LinkType } from './shape.ts';
+
+const NO_PEER_DESCRIPTION =
+  'the node gets a dummy interface that is up and has no peer. chaos prints a note that suggests adding a node';
+
+const linkTypeDescriptions: Readonly<Record<LinkType, string>> = {
+  brief:
+    'a link that you can inject faults into; if one endpoint is `host:`, `macvlan:` or `mgmt-net:`, see that type below',
+  veth: 'a link that you can inject faults into',
+  'veth-stitch': 'a link that you can inject faults into',
+  dummy: 'a dummy interface that is up',
+  macvlan:
+    'in bridge mode, nodes with the same parent interface are connected through a switch (`macvlan-<parent>`), and you can inject faults into its links. Hosts outside the lab are unreachable, and chaos prints a note. In other modes, or with only one node, ' +
+    NO_PEER_DESCRIPTION,
+  'mgmt-net':
+    'the nodes are connected through a switch (`mgmt-lan`), and you can inject faults into its links. Hosts outside the lab are unreachable, and chaos prints a note. With only one node, ' +
+    NO_PEER_DESCRIPTION,
+  host: NO_PEER_DESCRIPTION,
+  vxlan: NO_PEER_DESCRIPTION,
+  'vxlan-stitch': NO_PEER_DESCRIPTION,
+};
 
 /** Generates docs/reference/lab-keys.md from the tables of node keys and link types. */
 export function renderLabKeyDocs(): string {
@@ -16,7 +36,7 @@ export function renderLabKeyDocs(): string {
     'key behaves with `--driver netns` and `--driver containerlab`. If your lab uses a key that is marked **ignored**,',
     '`chaos validate` prints a note with the node and the key, and every run records the note in its event log.',
     '',
-    'This page is generated from `src/lab/clab/node-keys.ts` and `link-uses.ts`. The tests in `test/lab/containerlab/keys.test.ts`',
+    'This page is generated from `src/lab/clab/node-keys.ts` and `key-docs.ts`. The tests in `test/lab/containerlab/keys.test.ts`',
     'and `links.test.ts` verify it on running nodes.',
     '',
     '## Node keys',
