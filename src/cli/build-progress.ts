@@ -1,6 +1,6 @@
 import { formatBuildProgress } from '../kernel/build-estimator.ts';
 import type { BuildListener } from '../kernel/build-progress.ts';
-import type { Io } from './io.ts';
+import { isLiveTerminal, type Io } from './io.ts';
 
 const BAR_WIDTH = 30;
 
@@ -9,8 +9,7 @@ const BAR_WIDTH = 30;
  * shown, print other messages through `progress`.
  */
 export async function createBuildProgress(io: Io): Promise<BuildListener & Disposable> {
-  const isInteractive = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
-  return isInteractive ? await createProgressBar(io) : createProgressLog(io);
+  return isLiveTerminal(io) ? await createProgressBar(io) : createProgressLog(io);
 }
 
 async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {

@@ -48,11 +48,7 @@ export function formatCommandHelp(path: string, command: Command): string {
   }
   lines.push('', 'Options:', ...formatColumns(options));
   if (command.examples.length > 0) {
-    lines.push(
-      '',
-      'Examples:',
-      ...formatColumns(command.examples.map(([line, description]) => [line, description])),
-    );
+    lines.push('', 'Examples:', ...formatColumns(command.examples));
   }
   return `${lines.join('\n')}\n`;
 }

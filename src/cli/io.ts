@@ -18,6 +18,11 @@ export interface Io {
   readonly cwd: string;
 }
 
+/** Returns true if standard error is a terminal on which progress can be redrawn. */
+export function isLiveTerminal({ errIsTty, env }: Io): boolean {
+  return errIsTty && env['CI'] === undefined && env['TERM'] !== 'dumb';
+}
+
 export function createProcessIo(): Io {
   return {
     out: (text) =>

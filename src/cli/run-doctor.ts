@@ -16,6 +16,7 @@ import {
   namesToBuild,
 } from '../lab/containerlab/image-sets.ts';
 import { alignColumns } from '../report/columns.ts';
+import { formatShellCommand } from '../report/format-values.ts';
 import { findContainerImages } from '../runner/docker/container-images.ts';
 import { checkCache, checkPrograms, checkChaosOnPath } from '../kernel/doctor-checks.ts';
 import { findProgram } from '../kernel/find-program.ts';
@@ -176,20 +177,13 @@ function printDoctorReport(
     `\nTo install the missing requirements${commandSuffix === '' ? '' : ' on the lab host'}, run chaos doctor --fix${commandSuffix}, or:\n`,
   );
   for (const argv of commands)
-    io.out(`  ${formatCommandLine(argv)}${argv[0] === 'chaos' ? commandSuffix : ''}\n`);
-}
-
-/** Quotes the arguments, because the path of Node.js or of this installation may contain spaces. */
-function formatCommandLine(argv: readonly string[]): string {
-  const quote = (word: string): string =>
-    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-  return argv.map(quote).join(' ');
+    io.out(`  ${formatShellCommand(argv)}${argv[0] === 'chaos' ? commandSuffix : ''}\n`);
 }
 
 /** Runs the commands until one fails. Returns true if there was at least one command. */
 function runFixes(commands: readonly (readonly string[])[], io: Io): boolean {
   for (const argv of commands) {
-    io.err(`running: ${formatCommandLine(argv)}\n`);
+    io.err(`running: ${formatShellCommand(argv)}\n`);
     const [program = '', ...rest] = resolveChaosProgram(argv);
     const { status } = spawnSync(program, rest, { stdio: ['inherit', 2, 2] });
     if (status !== 0) {

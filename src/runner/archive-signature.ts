@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { constants, gunzipSync } from 'node:zlib';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 
 /** The only top-level directory of an archive that `chaos export` writes. */
@@ -21,7 +22,7 @@ export function isFile(path: string): boolean {
  */
 export function detectArchiveEncoding(path: string): 'gzip' | 'tar' | undefined {
   if (!isFile(path)) return undefined;
-  const head = readHead(path);
+  const head = readFileStart(path, SIGNATURE_BYTES);
   if (startsWithManifest(head)) return 'tar';
   try {
     const tar = gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH });
@@ -33,14 +34,4 @@ export function detectArchiveEncoding(path: string): 'gzip' | 'tar' | undefined 
 
 function startsWithManifest(tar: Buffer): boolean {
   return tar.toString('latin1', 0, MANIFEST_MEMBER.length + 1) === `${MANIFEST_MEMBER}\0`;
-}
-
-function readHead(path: string): Buffer {
-  const file = openSync(path, 'r');
-  try {
-    const head = Buffer.alloc(SIGNATURE_BYTES);
-    return head.subarray(0, readSync(file, head));
-  } finally {
-    closeSync(file);
-  }
 }

@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
@@ -11,6 +10,7 @@ import { guestDigest, rootDigest } from '../kernel/root-digest.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
+import { tryRun } from '../linux/process/try-run.ts';
 import type { ClientContext } from './caller.ts';
 import { containerImagesDigest, containerPackageVersions } from './docker/container-images.ts';
 import { findEngineNodeDirectory, layerDirectories } from './images/lab-images.ts';
@@ -107,19 +107,12 @@ function packageVersions({ trees }: LabImages): Record<string, string> {
 }
 
 export async function readGitState(directory: string): Promise<RunFile['git']> {
+  const git = (...args: readonly string[]): Promise<string | undefined> =>
+    tryRun(['git', '-C', directory, ...args], { timeout: 5000 });
   const [head, status] = await Promise.all([
-    tryRun('git', ['-C', directory, 'rev-parse', 'HEAD']),
-    tryRun('git', ['-C', directory, 'status', '--porcelain', '--untracked-files=no']),
+    git('rev-parse', 'HEAD'),
+    git('status', '--porcelain', '--untracked-files=no'),
   ]);
   if (head === undefined || status === undefined) return null;
   return { head: head.trim(), dirty: status.trim() !== '' };
-}
-
-/** Returns a program's output, or undefined if it is missing or fails. */
-function tryRun(program: string, argv: readonly string[]): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    execFile(program, argv, { timeout: 5000 }, (error, stdout) => {
-      resolve(error === null ? stdout : undefined);
-    });
-  });
 }

@@ -10,10 +10,10 @@ import { isRunDirectory } from './bound/bound-entries.ts';
 import { toLiveHistory } from './live-history.ts';
 import { findHistory } from './read-history.ts';
 import {
-  openUndoRegistry,
   isRunDirectoryLocked,
   removeIfEmpty,
   removeRun,
+  listPendingUndoDirectories,
 } from './run-directory.ts';
 import { retainInHistory } from './write-dashboard.ts';
 
@@ -54,11 +54,7 @@ export function pruneBatches(
   const unresolved = new Set(
     selectLatestResults(data).runs.filter(({ outcome }) => outcome !== 'pass'),
   );
-  const activeDirectories = new Set(
-    openUndoRegistry(environment)
-      .list()
-      .map(({ run }) => run.runDirectory),
-  );
+  const activeDirectories = new Set(listPendingUndoDirectories(environment));
   const retained: { directory: string; reason: string }[] = [];
   const toRemove = expired.filter((run) => {
     const { directory, scenario, seed } = run;

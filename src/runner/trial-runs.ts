@@ -8,10 +8,10 @@ import { removeFaults } from '../why/remove-faults.ts';
 import { silentProgress, type Caller } from './caller.ts';
 import type { StoredFailure } from './read/failure.ts';
 import {
-  openUndoRegistry,
   isRunDirectoryLocked,
   lockRunDirectory,
   TRIALS_DIRECTORY,
+  listPendingUndoDirectories,
 } from './run-directory.ts';
 import type { FinishedRun, Runner } from './run.ts';
 
@@ -46,8 +46,8 @@ export class TrialRuns implements Disposable {
         hint: 'wait for it to finish',
       });
     }
-    const activeRuns = openUndoRegistry(caller.environment).list();
-    if (activeRuns.some(({ run }) => dirname(run.runDirectory) === resolve(directory))) {
+    const pending = listPendingUndoDirectories(caller.environment);
+    if (pending.some((path) => dirname(path) === resolve(directory))) {
       throw new ChaosError(
         'usage',
         `${directory} contains a run whose changes have not been undone yet`,

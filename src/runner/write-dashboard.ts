@@ -1,8 +1,8 @@
-import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { renderDashboardHtml } from '../history/dashboard-html.ts';
 import type { NotRun } from '../history/history-data.ts';
+import { readFileStart } from '../linux/fs/read-file-start.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import {
   appendHistoryLines,
@@ -97,19 +97,9 @@ function isWritten(line: HistoryRunLine, before: HistoryRunLine | undefined): bo
 
 /** With `--out .`, index.html may belong to the user's website. */
 function checkNotForeignFile(path: string): void {
-  const start = readOrDefault(undefined, () => readFileStart(path));
+  const start = readOrDefault(undefined, () => readFileStart(path, 2048).toString());
   if (start === undefined || start === '' || start.includes('content="chaos"')) return;
   throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`, {
     hint: 'to get a dashboard, choose another directory with --out',
   });
-}
-
-function readFileStart(path: string): string {
-  const file = openSync(path, 'r');
-  try {
-    const start = Buffer.alloc(2048);
-    return start.toString('utf8', 0, readSync(file, start));
-  } finally {
-    closeSync(file);
-  }
 }

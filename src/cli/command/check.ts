@@ -1,5 +1,6 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { renderTerminalHeader } from '../../report/terminal-summary.ts';
+import { allowInconclusiveOption } from '../common-arguments.ts';
 import { combineExitCodes } from '../exit-code.ts';
 import { defineCommand } from '../command.ts';
 import { evaluateRunDirectory } from '../../runner/evaluate-run-directory.ts';
@@ -14,7 +15,7 @@ export const command = defineCommand({
   options: {
     json: { type: 'boolean', about: 'print report.json to standard output' },
     verbose: { type: 'boolean', about: 'also print margins, measures and fault verification' },
-    'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
+    'allow-inconclusive': allowInconclusiveOption,
   },
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
   run(args, io) {

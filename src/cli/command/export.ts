@@ -3,13 +3,14 @@ import { exportRun } from '../../archive/export-run.ts';
 import { formatArchiveSize } from '../../archive/format.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import { defineCommand } from '../command.ts';
+import { runArgument } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
   name: 'export',
   about: 'write a run and its kernel, engine and images to one archive, to replay it anywhere',
-  positionals: [{ name: 'run', about: 'a run directory', required: true, file: true }],
+  positionals: [runArgument],
   options: {
     out: {
       type: 'string',

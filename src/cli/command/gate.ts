@@ -2,6 +2,7 @@ import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { evaluateGate, type GateResult } from '../../history/gate.ts';
 import { formatComparedSets, renderGateText } from '../../history/format-gate.ts';
 import { defineCommand } from '../command.ts';
+import { allowInconclusiveOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { selectRuns, parseTolerance } from '../select-runs.ts';
 
@@ -19,7 +20,7 @@ export const command = defineCommand({
       about: 'accept smaller regressions in a measure (default: 10%)',
       default: '10%',
     },
-    'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
+    'allow-inconclusive': allowInconclusiveOption,
     json: { type: 'boolean', about: 'print the findings as JSON' },
   },
   examples: [

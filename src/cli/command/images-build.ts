@@ -23,6 +23,7 @@ export const command = defineCommand({
       value: 'RELEASE',
       about: `the Debian release to take packages from (default: ${DEFAULT_RELEASE})`,
       choices: RELEASES,
+      default: DEFAULT_RELEASE,
     },
   },
   examples: [
@@ -33,7 +34,7 @@ export const command = defineCommand({
     ],
   ],
   onLabHost: 'whole',
-  async run({ names = [], release = DEFAULT_RELEASE }, io) {
+  async run({ names, release }, io) {
     const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
     const imageNames = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
     const images = await withImages(io, (options) => ensureBuiltInImages(imageNames, options));

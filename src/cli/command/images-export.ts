@@ -20,7 +20,7 @@ export const command = defineCommand({
       'export two images; shared layers are stored once',
     ],
   ],
-  async run({ file, names = [] }, io) {
+  async run({ file, names }, io) {
     const { exportImages } = await import('../../image/manage-images.ts');
     await withImages(io, (options) => exportImages(file, names, options));
     return 0;

@@ -1,13 +1,14 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
+import { labNameOption, nodeArgument } from '../common-arguments.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 
 export const command = defineCommand({
   name: 'exec',
   about: "run a command in a node of a running lab, and exit with the command's exit code",
-  positionals: [{ name: 'node', about: 'a node of the lab', required: true }],
+  positionals: [nodeArgument],
   options: {
-    lab: { type: 'string', value: 'NAME', about: 'the lab name (default: the only running lab)' },
+    lab: labNameOption,
   },
   rest: 'COMMAND [ARGUMENTS]',
   examples: [['chaos lab exec fw-a -- ip -br address', 'show the addresses of the node fw-a']],

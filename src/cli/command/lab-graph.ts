@@ -1,11 +1,12 @@
 import { defineCommand } from '../command.ts';
+import { labFileArgument } from '../common-arguments.ts';
 import { GRAPH_FORMATS, formatGraph } from '../lab/format-graph.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 
 export const command = defineCommand({
   name: 'graph',
   about: "print the topology of a lab file, or of a scenario's lab",
-  positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
+  positionals: [labFileArgument],
   options: {
     format: {
       type: 'string',

@@ -1,12 +1,13 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
+import { labFileArgument } from '../common-arguments.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withImages } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'lock',
   about: "update a lab's extra packages to their newest versions, and write its lock file",
-  positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
+  positionals: [labFileArgument],
   options: {},
   examples: [['chaos lab lock LAB.clab.yml', 'write LAB.clab.lock.json']],
   async run({ file }, io) {

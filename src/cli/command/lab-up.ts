@@ -1,24 +1,25 @@
 import { z } from 'zod';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
+import {
+  dockerOption,
+  driverOption,
+  imageOption,
+  kernelOption,
+  labFileArgument,
+  parseAssignments,
+} from '../common-arguments.ts';
 import { runRemoteCommand } from '../remote-command.ts';
 import { checkDriver } from '../../runner/driver.ts';
 import { createLabRunRequest } from '../../runner/held-lab/prepare-lab.ts';
 import { runLabUp } from '../lab/run-lab-up.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 import { withCaller } from '../process-signals.ts';
-import {
-  dockerOption,
-  driverOption,
-  imageOption,
-  kernelOption,
-  parseAssignments,
-} from '../run/run-settings.ts';
 
 export const command = defineCommand({
   name: 'up',
   about: 'start a lab and keep it running until Ctrl-C, or in the background with -d',
-  positionals: [{ name: 'file', about: 'a lab file or a scenario', required: true, file: true }],
+  positionals: [labFileArgument],
   options: {
     d: { type: 'boolean', about: 'run in the background; stop the lab with chaos lab down' },
     hold: { type: 'boolean', about: 'stay in the foreground (the default)' },

@@ -5,8 +5,14 @@ import type { Io } from '../io.ts';
 import type { ListItem } from '../list/list-item.ts';
 
 const CATEGORIES = [
-  ...(['faults', 'observers', 'probes', 'services', 'drivers', 'profiles'] as const),
-  ...(['scenarios', 'signals'] as const),
+  'faults',
+  'observers',
+  'probes',
+  'services',
+  'drivers',
+  'profiles',
+  'scenarios',
+  'signals',
 ] as const;
 type ListCategory = (typeof CATEGORIES)[number];
 

@@ -11,6 +11,7 @@ import { didYouMean } from '../../scenario/suggest-name.ts';
 import { parseQuantity } from '../../scenario/units.ts';
 import type { OptionSpecs, OptionValues } from '../arguments.ts';
 import { defineCommand } from '../command.ts';
+import { quietOption, runArgument } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
@@ -35,7 +36,7 @@ const options = {
     value: 'NAME',
     about: 'include only the time around this step or failed check',
   },
-  quiet: { type: 'boolean', about: 'do not show progress' },
+  quiet: quietOption,
 } as const satisfies OptionSpecs;
 
 type PcapArgs = OptionValues<typeof options> & { readonly run: string };
@@ -44,7 +45,7 @@ export const command = defineCommand({
   name: 'pcap',
   about:
     "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
-  positionals: [{ name: 'run', about: 'a run directory', required: true, file: true }],
+  positionals: [runArgument],
   options,
   examples: [
     ['chaos pcap fw', 'write all packets of the run in the directory fw'],

@@ -1,16 +1,16 @@
 import { toSafeJson } from '../../errors/chaos-error.ts';
 import { describePlan } from '../../plan/describe/describe-plan.ts';
+import {
+  driverOption,
+  imageOption,
+  parseAssignments,
+  seedOption,
+  setOption,
+} from '../common-arguments.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
 import { defineCommand } from '../command.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
-import {
-  setOption,
-  seedOption,
-  driverOption,
-  imageOption,
-  parseAssignments,
-} from '../run/run-settings.ts';
 
 function formatSweepLine(sweptParams: readonly string[]): string {
   if (sweptParams.length === 0) return '';

@@ -8,6 +8,7 @@ import { describeReplayDifferences } from '../../runner/compare-logs.ts';
 import { readReplay } from '../../runner/read/replay.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
+import { quietOption } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
@@ -36,7 +37,7 @@ export const command = defineCommand({
       type: 'boolean',
       about: "required for an archive: run the archive's programs with your privileges",
     },
-    quiet: { type: 'boolean', about: 'do not show progress' },
+    quiet: quietOption,
     verbose: { type: 'boolean', about: 'also print the plan and signal changes' },
   },
   examples: [

@@ -48,7 +48,7 @@ export const command = defineCommand({
     const needsToken = token || address.isPublic || !isWorldReadableDirectory(dir);
     await using server = await serveRuns({
       directory: dir,
-      at: address,
+      address,
       token: needsToken ? generateServeToken() : undefined,
     });
     io.out(`${server.url}\n`);

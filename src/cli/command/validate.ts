@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { defineCommand } from '../command.ts';
+import { driverOption, imageOption, parseAssignments, setOption } from '../common-arguments.ts';
 import { combineExitCodes, EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { isLabFile } from '../lab/lab-or-scenario.ts';
@@ -13,7 +14,6 @@ import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
 import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
-import { setOption, driverOption, imageOption, parseAssignments } from '../run/run-settings.ts';
 import { printError } from '../print-error.ts';
 
 export const command = defineCommand({

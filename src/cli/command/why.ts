@@ -14,9 +14,9 @@ import {
 } from '../../why/format-finding.ts';
 import { findWorstSample, type TrialSample } from '../../why/trial.ts';
 import { defineCommand } from '../command.ts';
+import { quietOption, runArgument, wholeNumber } from '../common-arguments.ts';
 import { EXIT } from '../exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
-import { wholeNumber } from '../run/run-settings.ts';
 
 const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
   needed: EXIT.pass,
@@ -32,7 +32,7 @@ export const command = defineCommand({
   name: 'why',
   about: 'find the fault that caused a check to fail, by rerunning without one step at a time',
   positionals: [
-    { name: 'run', about: 'a run directory', required: true, file: true },
+    runArgument,
     {
       name: 'check',
       about: 'the check name (default: the only failed check)',
@@ -53,7 +53,7 @@ export const command = defineCommand({
       default: 3,
     },
     json: { type: 'boolean', about: 'print the answer and all runs as JSON' },
-    quiet: { type: 'boolean', about: 'do not show progress' },
+    quiet: quietOption,
   },
   examples: [
     [

@@ -60,9 +60,9 @@ export function findReport(target: string | undefined): FoundReport {
  * path unchanged.
  */
 export function findRun(target: string | undefined): string {
-  if (target === undefined) return dirname(findReport(target).path);
-  if (!exists(target) || isRunDirectory(target)) return target;
-  if (statSync(target).isDirectory()) return dirname(findReport(target).path);
+  if (target !== undefined && (!exists(target) || isRunDirectory(target))) return target;
+  if (target === undefined || statSync(target).isDirectory())
+    return dirname(findReport(target).path);
   return basename(target) === REPORT_FILE ? dirname(target) : target;
 }
 

@@ -1,65 +1,16 @@
 import { z } from 'zod';
-import { ChaosError } from '../../errors/chaos-error.ts';
-import type { OptionSpec, OptionSpecs, OptionValues } from '../arguments.ts';
-
-export const wholeNumber = z
-  .string()
-  .regex(/^\d{1,15}$/, {
-    error: ({ input }) => `expected a whole number, not ${JSON.stringify(input)}`,
-  })
-  .transform(Number);
-
-const assignment = z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE');
-
-const DOCKERS = ['own', 'host', 'auto'] as const;
-const KERNELS = ['host', 'embedded', 'auto'] as const;
-const CLOCKS = ['real', 'warp', 'auto'] as const;
-
-export const dockerOption = {
-  type: 'string',
-  value: 'DOCKER',
-  about: "with --driver containerlab: use a private Docker daemon, or the host's daemon",
-  choices: DOCKERS,
-  default: 'auto',
-} as const satisfies OptionSpec;
-
-/** The `--driver` option, shared by the commands that read labs like `chaos run`. */
-export const driverOption = {
-  type: 'string',
-  value: 'NAME',
-  about: 'the lab driver; see chaos list drivers (default: netns)',
-  default: 'netns',
-} as const satisfies OptionSpec;
-
-export const kernelOption = {
-  type: 'string',
-  value: 'KERNEL',
-  about: 'the kernel that runs the lab',
-  choices: KERNELS,
-  default: 'auto',
-} as const satisfies OptionSpec;
-
-/** The `--image` option, shared by the commands that read labs. */
-export const imageOption = {
-  type: 'list',
-  value: 'OLD=NEW',
-  about: 'replace a node image, such as frr-ssh=frr or frrouting/frr=frr@trixie',
-  schema: assignment,
-} as const satisfies OptionSpec;
-
-export const seedOption = {
-  type: 'string',
-  value: 'N',
-  about: 'the random seed (default: 1)',
-  schema: wholeNumber,
-} as const satisfies OptionSpec;
-
-export const setOption = {
-  type: 'list',
-  value: 'NAME=VALUE',
-  about: 'set a scenario parameter',
-  schema: assignment,
-} as const satisfies OptionSpec;
+import type { OptionSpecs, OptionValues } from '../arguments.ts';
+import {
+  allowInconclusiveOption,
+  dockerOption,
+  driverOption,
+  imageOption,
+  kernelOption,
+  quietOption,
+  seedOption,
+  setOption,
+  wholeNumber,
+} from '../common-arguments.ts';
 
 export const runOptions = {
   seed: seedOption,
@@ -78,7 +29,7 @@ export const runOptions = {
     type: 'string',
     value: 'CLOCK',
     about: 'run in real time, or skip idle time in the embedded kernel',
-    choices: CLOCKS,
+    choices: ['real', 'warp', 'auto'],
     default: 'auto',
   },
   tag: { type: 'list', value: 'TAG', about: 'run only scenarios with this tag' },
@@ -114,12 +65,12 @@ export const runOptions = {
     type: 'boolean',
     about: 'print report.json to standard output (an array for several runs)',
   },
-  quiet: { type: 'boolean', about: 'do not show progress' },
+  quiet: quietOption,
   verbose: {
     type: 'boolean',
     about: 'also print the plan, signal changes, margins, measures and fault verification',
   },
-  'allow-inconclusive': { type: 'boolean', about: 'exit with 0 if the result is inconclusive' },
+  'allow-inconclusive': allowInconclusiveOption,
   'retry-stalled': {
     type: 'string',
     value: 'N',
@@ -142,19 +93,3 @@ export const runOptions = {
 
 /** The parsed arguments of `chaos run`. */
 export type RunSettings = OptionValues<typeof runOptions> & { readonly file: readonly string[] };
-
-/** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
-export function parseAssignments(
-  assignments: readonly string[],
-  option = '--set',
-): Readonly<Record<string, string>> {
-  const values: Record<string, string> = {};
-  for (const text of assignments) {
-    const separator = text.indexOf('=');
-    const name = text.slice(0, separator);
-    if (Object.hasOwn(values, name))
-      throw new ChaosError('usage', `${option} ${name} is given twice`);
-    values[name] = text.slice(separator + 1);
-  }
-  return values;
-}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { distDirectory } from '../../kernel/package-paths.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { openUndoRegistry } from '../run-directory.ts';
+import { listPendingUndoDirectories } from '../run-directory.ts';
 
 /**
  * Creates a temporary run directory that is removed on disposal. If this process is killed, a shell that waits for a
@@ -41,8 +41,7 @@ export function createScratchDirectory(
  * Removes the directory. Keeps it and returns false while its journal is needed to undo changes outside the sandbox.
  */
 export function removeScratch(path: string, environment: Environment): boolean {
-  const activeRuns = openUndoRegistry(environment).list();
-  if (activeRuns.some(({ run }) => run.runDirectory === path)) return false;
+  if (listPendingUndoDirectories(environment).includes(path)) return false;
   removeTree(path);
   return true;
 }

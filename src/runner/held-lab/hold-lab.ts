@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import type { Sandbox } from '../../kernel/sandbox.ts';
@@ -6,7 +5,7 @@ import type { EngineMessage } from '../../events/engine-message.ts';
 import type { Caller } from '../caller.ts';
 import { startEngine } from '../engine/start-engine.ts';
 import { readRunFile } from '../run-directory.ts';
-import { removeLab, type LabHolder } from './lab-directory.ts';
+import { removeLab, writeHolder } from './lab-directory.ts';
 import { LabSocketRelay } from './relay.ts';
 
 /** Each container takes about a second to stop. */
@@ -18,23 +17,15 @@ export async function holdLab(
   caller: Caller,
   onReady: () => void,
 ): Promise<void> {
-  const holder: LabHolder = {
-    pid: process.pid,
-    startedAt: new Date().toISOString(),
-    failure: null,
-  };
-  writeHolder(directory, holder);
+  const startedAt = new Date().toISOString();
+  writeHolder(directory, startedAt);
   try {
     await hold(directory, caller, onReady);
   } catch (error) {
     // The directory stays, so that `chaos lab list` can show the failure.
-    writeHolder(directory, { ...holder, failure: errorMessage(error) });
+    writeHolder(directory, startedAt, errorMessage(error));
     throw error;
   }
-}
-
-function writeHolder(directory: string, holder: LabHolder): void {
-  writeFileSync(join(directory, 'holder.json'), JSON.stringify(holder));
 }
 
 async function hold(directory: string, caller: Caller, onReady: () => void): Promise<void> {

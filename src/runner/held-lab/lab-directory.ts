@@ -1,4 +1,4 @@
-import { closeSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
@@ -25,7 +25,8 @@ export interface HeldLab {
   readonly failure: string | null;
 }
 
-export interface LabHolder {
+/** The content of holder.json. */
+interface LabHolder {
   readonly pid: number;
   readonly startedAt: string;
   readonly failure: string | null;
@@ -48,6 +49,16 @@ export function listHeldLabs(environment: Environment): HeldLab[] {
   return listOwnedEntries(parent)
     .filter((name) => !name.startsWith('.'))
     .flatMap((name) => readHeldLab(join(parent, name), name));
+}
+
+/** Records this process as the holder of a lab. */
+export function writeHolder(
+  directory: string,
+  startedAt: string,
+  failure: string | null = null,
+): void {
+  const holder: LabHolder = { pid: process.pid, startedAt, failure };
+  writeFileSync(join(directory, 'holder.json'), JSON.stringify(holder));
 }
 
 function readHeldLab(directory: string, name: string): HeldLab[] {

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import type { Caller } from '../caller.ts';
@@ -8,7 +8,7 @@ import {
   makeLabsDirectory,
   removeLab,
   tryLockLab,
-  type LabHolder,
+  writeHolder,
 } from './lab-directory.ts';
 
 export interface RegisteredRun extends Disposable {
@@ -42,12 +42,7 @@ export function registerHeldRun(
     removeTree(path);
     mkdirSync(path);
     symlinkSync(join(runDirectory, 'run.json'), join(path, 'run.json'));
-    const holder: LabHolder = {
-      pid: process.pid,
-      startedAt: new Date().toISOString(),
-      failure: null,
-    };
-    writeFileSync(join(path, 'holder.json'), JSON.stringify(holder));
+    writeHolder(path, new Date().toISOString());
     return {
       name,
       socket: join(path, 'control.sock'),

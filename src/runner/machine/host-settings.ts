@@ -1,8 +1,9 @@
-import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOrDefault, isResourceExhausted } from '../../linux/fs/read-or-default.ts';
+import { listDirectory } from '../../linux/fs/list-directory.ts';
+import { isResourceExhausted } from '../../linux/fs/read-or-default.ts';
 import { withSystemPath } from '../../linux/paths/system-path.ts';
+import { tryRun } from '../../linux/process/try-run.ts';
 
 /**
  * The host's network and kernel settings, as text lines by category. A line that belongs to a device starts with the
@@ -27,8 +28,9 @@ let latest: { readonly facts: HostSettings; readonly atMs: number } | undefined;
 
 /** Returns the settings that were read a moment ago, or reads them now. */
 export async function readRecentHostSettings(): Promise<HostSettings> {
-  const isRecent = latest !== undefined && performance.now() < latest.atMs + RECENT_MS;
-  return isRecent && latest !== undefined ? latest.facts : readHostSettings();
+  return latest !== undefined && performance.now() < latest.atMs + RECENT_MS
+    ? latest.facts
+    : readHostSettings();
 }
 
 async function collectSettings(): Promise<HostSettings> {
@@ -98,7 +100,7 @@ async function runForJson(
   argv: readonly string[],
   member?: string,
 ): Promise<readonly CommandJsonObject[] | undefined> {
-  const text = await tryRun(argv);
+  const text = await runTool(argv);
   const value = text === undefined ? undefined : parse(text);
   return (member === undefined ? value : (value as CommandJsonObject | undefined)?.[member]) as
     readonly CommandJsonObject[] | undefined;
@@ -112,7 +114,7 @@ interface RoutesAndRules {
 /** Sends two commands to one ip(8) process, which prints one line for each. */
 async function readRouting(family: '-4' | '-6'): Promise<RoutesAndRules | undefined> {
   const commands = 'route show table all\nrule show\n';
-  const text = await tryRun(['ip', family, '-j', '-batch', '-'], commands);
+  const text = await runTool(['ip', family, '-j', '-batch', '-'], commands);
   const [routes, rules] = (text ?? '').trim().split('\n').map(parse);
   return Array.isArray(routes) && Array.isArray(rules) ? { routes, rules } : undefined;
 }
@@ -125,17 +127,8 @@ function parse(text: string): unknown {
   }
 }
 
-/** Returns a program's output, or undefined if it is missing or fails. */
-function tryRun(argv: readonly string[], input: string = ''): Promise<string | undefined> {
-  const [program = '', ...args] = argv;
-  return new Promise((resolve) => {
-    const options = { maxBuffer: 1 << 27, env: withSystemPath() };
-    const child = execFile(program, args, options, (error, stdout) => {
-      resolve(error === null ? stdout : undefined);
-    });
-    // A program that is missing or reads no input has closed the pipe.
-    child.stdin?.on('error', () => undefined).end(input);
-  });
+function runTool(argv: readonly string[], input?: string): Promise<string | undefined> {
+  return tryRun(argv, { maxBuffer: 1 << 27, env: withSystemPath() }, input);
 }
 
 /** Omits the carrier, the operational state and the counters, which change by themselves. */
@@ -260,10 +253,6 @@ function sysctlLines(directory: string): readonly string[] {
       return []; // The entry is a directory, is write-only, or is not set yet.
     }
   });
-}
-
-function listDirectory(path: string): readonly string[] {
-  return readOrDefault([], () => readdirSync(path));
 }
 
 function mountLines(): readonly string[] {

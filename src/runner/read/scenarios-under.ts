@@ -49,7 +49,7 @@ const ANY_SCENARIO_KEY = new RegExp(`\\b(?:${SCENARIO_KEYS.join('|')})["']?\\s*:
 function isScenario(path: string): boolean {
   try {
     const text = readTextFile(path);
-    if (isForeignFile(text, path) && !ANY_SCENARIO_KEY.test(text)) return false;
+    if (!ANY_SCENARIO_KEY.test(text) && isForeignFile(text, path)) return false;
     const { value } = readYaml(text, path);
     return isMap(value) && SCENARIO_KEYS.some((key) => Object.hasOwn(value, key));
   } catch {

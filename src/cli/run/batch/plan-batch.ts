@@ -1,11 +1,12 @@
 import { ChaosError } from '../../../errors/chaos-error.ts';
 import { planRuns, type PlannedRun } from '../../../runner/read/planned-runs.ts';
 import type { TargetMachine } from '../../../runner/read/read-lab.ts';
+import { parseAssignments } from '../../common-arguments.ts';
 import type { Io } from '../../io.ts';
 import { findScenarios } from './find-scenarios.ts';
 import { checkHold } from '../hold-options.ts';
 import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
-import { parseAssignments, type RunSettings } from '../run-settings.ts';
+import type { RunSettings } from '../run-settings.ts';
 
 export interface PlannedBatch {
   readonly plannedRuns: readonly PlannedRun[];

@@ -10,11 +10,11 @@ import type { RunFile } from '../../../events/run-file.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { evaluateRunDirectory, writeReports } from '../../../runner/evaluate-run-directory.ts';
 import {
-  openUndoRegistry,
   isRunDirectoryLocked,
   readRunFile,
   removeIfEmpty,
   UNFINISHED_BATCH_MARKER,
+  listPendingUndoDirectories,
 } from '../../../runner/run-directory.ts';
 import type { FinishedRun, RunSetup } from '../../../runner/run.ts';
 import { matchesPlan } from '../../../runner/fill-run-directory.ts';
@@ -103,9 +103,7 @@ export function movePreviousBatch(
   parent: string,
   io: Io,
 ): string | undefined {
-  const activeDirectories = openUndoRegistry(io.env)
-    .list()
-    .map(({ run }) => run.runDirectory);
+  const activeDirectories = listPendingUndoDirectories(io.env);
   let previousDirectory: string | undefined;
   for (const plannedRun of plannedRuns) {
     const directory = resolve(io.cwd, parent, plannedRun.name);

@@ -18,7 +18,9 @@ export function removeOldBatches(
   io: Io,
 ): void {
   if (keep === undefined) return;
-  const wasInterrupted = outcomes.some(({ code }) => [EXIT.interrupted, EXIT.terminated].some((interruptCode) => interruptCode === code)); // prettier-ignore
+  const wasInterrupted = outcomes.some(
+    ({ code }) => code === EXIT.interrupted || code === EXIT.terminated,
+  );
   const root = findReportsRoot(out, outcomes.length > 1, io.cwd);
   if (root === undefined) {
     io.err(`--keep: nothing was removed, because ${out ?? ''} contains only this run\n`);

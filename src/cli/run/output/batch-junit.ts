@@ -32,12 +32,12 @@ export function formatBatchJunit(
         const { report, directory } = finished;
         const path = shortenPath(findReportPath(directory), cwd);
         const isBelow = !isAbsolute(path) && !path.startsWith('..');
-        const place = {
+        const location = {
           directory: shortenPath(directory, cwd),
           report: path,
           artifact: isBelow ? path : undefined,
         };
-        return { report, namesSeed, place, kept: outcome.reuseNote };
+        return { report, namesSeed, location, kept: outcome.reuseNote };
       }
       const { name: scenario, file, seed } = plannedRun.inputs.plan;
       return {

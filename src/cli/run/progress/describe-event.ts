@@ -1,7 +1,8 @@
 import { formatProgramExit } from '../../../events/exit-events.ts';
 import type { NodeInitExit } from '../../../events/lab-events.ts';
 import type { ConditionState, RunEvent } from '../../../events/events.ts';
-import { formatLabTimestamp } from '../../format-time.ts';
+import { formatLabTimestamp, formatElapsedMs } from '../../format-time.ts';
+import type { SignalEvent } from './unusual-signals.ts';
 
 /** Describes an event in one line, without its time. Returns undefined for events that are not shown. */
 export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
@@ -77,8 +78,13 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
   }
 }
 
+/** Describes a stall of the engine. A stall of less than a second is not shown, and appears in the result if it matters. */
+export function describeStall(ms: number): string | undefined {
+  return ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(ms)}`;
+}
+
 /** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
-function formatSince({ t, since = t }: Extract<RunEvent, { type: 'signal' }>): string {
+function formatSince({ t, since = t }: SignalEvent): string {
   const changed = formatLabTimestamp(since / 1e6);
   return changed === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changed})`;
 }

@@ -1,9 +1,8 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunFile } from '../../../events/run-file.ts';
 import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
-import { formatElapsedMs } from '../../format-time.ts';
 import type { Io } from '../../io.ts';
-import { describeEvent } from './describe-event.ts';
+import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
 import { formatIntroduction } from './introduction.ts';
 import { RunTracker } from './run-tracker.ts';
@@ -140,10 +139,7 @@ function createWallClock(tracker: RunTracker, nowMs: () => number): () => WallTi
  */
 export function formatUrgentMessage(message: EngineMessage): string | undefined {
   if (message.type === 'lab-open') return formatHoldMessage(message);
-  if (message.type === 'stood-still') {
-    // A stall of less than a second appears in the result if it matters.
-    return message.ms < 1000 ? undefined : `the engine stalled for ${formatElapsedMs(message.ms)}`;
-  }
+  if (message.type === 'stood-still') return describeStall(message.ms);
   if (message.type !== 'event') return undefined;
   const { event } = message;
   switch (event.type) {

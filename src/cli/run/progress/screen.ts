@@ -1,5 +1,5 @@
 import { replaceControlCharacters } from '../../../errors/chaos-error.ts';
-import type { Io } from '../../io.ts';
+import { isLiveTerminal, type Io } from '../../io.ts';
 
 /** The output area for progress. It has permanent lines and, in a terminal, a block below them that is redrawn. */
 export interface Screen extends Disposable {
@@ -14,8 +14,7 @@ export interface Screen extends Disposable {
 const DEFAULT_COLUMNS = 80;
 
 export async function openScreen(io: Io): Promise<Screen> {
-  const live = io.errIsTty && io.env['CI'] === undefined && io.env['TERM'] !== 'dumb';
-  return live ? await createLiveScreen(io) : createPlainScreen(io);
+  return isLiveTerminal(io) ? await createLiveScreen(io) : createPlainScreen(io);
 }
 
 function createPlainScreen(io: Io): Screen {

@@ -1,7 +1,5 @@
-import type { RunEvent } from '../../../events/events.ts';
 import { formatNs } from '../../../check/format.ts';
-
-type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
+import type { SignalEvent } from './unusual-signals.ts';
 
 /**
  * A signal that changes more often than this within `QUIET_PERIOD_NS` is summarized. For example, a probe's signal changes with

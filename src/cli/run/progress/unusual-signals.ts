@@ -2,7 +2,7 @@ import type { RunEvent } from '../../../events/events.ts';
 import type { SignalValue } from '../../../scenario/expression/ast.ts';
 import { formatNs } from '../../../check/format.ts';
 
-type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
+export type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
 
 interface DisplayedValue {
   readonly value: SignalValue;

@@ -1,6 +1,6 @@
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import { formatElapsedMs, formatLabTimestamp } from '../../format-time.ts';
-import { describeEvent } from './describe-event.ts';
+import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
 import type { RunProgress } from '../../../runner/caller.ts';
 import { SignalThrottle } from './signal-throttle.ts';
@@ -57,10 +57,7 @@ function applyMessage(status: StatusLineState, message: EngineMessage): string |
       status.phase = message.text;
       return message.text;
     case 'stood-still':
-      // A stall of less than a second appears in the result if it matters.
-      return message.ms < 1000
-        ? undefined
-        : `the engine stalled for ${formatElapsedMs(message.ms)}`;
+      return describeStall(message.ms);
     case 'lab-open':
       return formatHoldMessage(message);
     case 'lab-closed':

@@ -1,0 +1,108 @@
+import { z } from 'zod';
+import { ChaosError } from '../errors/chaos-error.ts';
+import type { OptionSpec, PositionalSpec } from './arguments.ts';
+
+export const wholeNumber = z
+  .string()
+  .regex(/^\d{1,15}$/, {
+    error: ({ input }) => `expected a whole number, not ${JSON.stringify(input)}`,
+  })
+  .transform(Number);
+
+const assignment = z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE');
+
+export const dockerOption = {
+  type: 'string',
+  value: 'DOCKER',
+  about: "with --driver containerlab: use a private Docker daemon, or the host's daemon",
+  choices: ['own', 'host', 'auto'],
+  default: 'auto',
+} as const satisfies OptionSpec;
+
+export const driverOption = {
+  type: 'string',
+  value: 'NAME',
+  about: 'the lab driver; see chaos list drivers (default: netns)',
+  default: 'netns',
+} as const satisfies OptionSpec;
+
+export const kernelOption = {
+  type: 'string',
+  value: 'KERNEL',
+  about: 'the kernel that runs the lab',
+  choices: ['host', 'embedded', 'auto'],
+  default: 'auto',
+} as const satisfies OptionSpec;
+
+export const imageOption = {
+  type: 'list',
+  value: 'OLD=NEW',
+  about: 'replace a node image, such as frr-ssh=frr or frrouting/frr=frr@trixie',
+  schema: assignment,
+} as const satisfies OptionSpec;
+
+export const seedOption = {
+  type: 'string',
+  value: 'N',
+  about: 'the random seed (default: 1)',
+  schema: wholeNumber,
+} as const satisfies OptionSpec;
+
+export const setOption = {
+  type: 'list',
+  value: 'NAME=VALUE',
+  about: 'set a scenario parameter',
+  schema: assignment,
+} as const satisfies OptionSpec;
+
+export const quietOption = {
+  type: 'boolean',
+  about: 'do not show progress',
+} as const satisfies OptionSpec;
+
+export const allowInconclusiveOption = {
+  type: 'boolean',
+  about: 'exit with 0 if the result is inconclusive',
+} as const satisfies OptionSpec;
+
+export const labNameOption = {
+  type: 'string',
+  value: 'NAME',
+  about: 'the lab name (default: the only running lab)',
+} as const satisfies OptionSpec;
+
+export const runArgument = {
+  name: 'run',
+  about: 'a run directory',
+  required: true,
+  file: true,
+} as const satisfies PositionalSpec;
+
+export const labFileArgument = {
+  name: 'file',
+  about: 'a lab file or a scenario',
+  required: true,
+  file: true,
+} as const satisfies PositionalSpec;
+
+export const nodeArgument = {
+  name: 'node',
+  about: 'a node of the lab',
+  required: true,
+} as const satisfies PositionalSpec;
+
+/** Parses `--set a=1 --set b=2` into a map. A repeated name is an error. */
+export function parseAssignments(
+  assignments: readonly string[],
+  option = '--set',
+): Readonly<Record<string, string>> {
+  const values: Record<string, string> = {};
+  for (const text of assignments) {
+    const separator = text.indexOf('=');
+    const name = text.slice(0, separator);
+    if (Object.hasOwn(values, name))
+      throw new ChaosError('usage', `${option} ${name} is given twice`);
+    values[name] = text.slice(separator + 1);
+  }
+  return values;
+}
