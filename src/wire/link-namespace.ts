@@ -189,7 +189,7 @@ export interface StreamTrace {
   readonly blindToNs: number;
 }
 
-export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'edge' }>;
+export type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 export type StreamReport = Extract<LinkNamespaceReport, { type: 'stream' }>;
 
 export type LinkNamespaceReport =

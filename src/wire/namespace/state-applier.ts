@@ -23,7 +23,7 @@ import type {
   VerificationReport,
   QdiscSupport,
   ScheduledBoundary,
-  LinkNamespaceReport,
+  BoundaryReport,
 } from '../link-namespace.ts';
 import type {
   Direction,
@@ -43,7 +43,6 @@ export interface StateApplierContext {
   readonly meter: TimingMeter;
 }
 
-type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
 
 /** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
 const MAX_WARM_STATES = 100;

@@ -74,7 +74,7 @@ describe('the link namespace with externally created veth pairs', function () {
     assert.equal(lab.link('n1', 'eth2')?.carrier, true);
     lab.ip('n2', 'link', 'set', 'eth1', 'up');
     await lab.carrier('n1', true);
-    const { readBacks } = await lab.applyBoundary('gone', [
+    const { readBacks } = await lab.applyBoundary('carrier lost', [
       { link: 'l2', direction: 'a>b', fault: 'f', kind: 'carrier' },
     ]);
     await lab.carrier('n1', false, 'eth2');

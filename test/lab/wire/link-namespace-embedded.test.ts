@@ -93,17 +93,23 @@ describe('the link namespace with netem in the embedded kernel', function () {
     assert.ok(resultFor('other class').maxNs < 1e6);
   });
 
-  const hitless = ['a delay', 'a jitter', 'the delay of a class', 'a rate', 'a loss of none'];
+  const hitless = [
+    'a delay',
+    'jitter',
+    'a class delay',
+    'a rate limit',
+    'a drop rule that drops nothing',
+  ];
   for (const name of hitless) {
     it(`loses and reorders none of 12,000 packets while ${name} is injected, changed and removed 200 times`, () => {
-      const { sent, lost, duplicated, reordered, boundaryCount } = resultFor(`${name} in and out`);
+      const { sent, lost, duplicated, reordered, boundaryCount } = resultFor(`${name} cycles`);
       assert.ok(sent > 12_000);
       assert.deepEqual([lost, duplicated, reordered, boundaryCount], [0, 0, 0, 600]);
     });
   }
 
   it('loses and reorders nothing when a class delay drains completely between cycles', () => {
-    const { sent, lost, duplicated, reordered } = resultFor('class, each to its end');
+    const { sent, lost, duplicated, reordered } = resultFor('drained class delay');
     assert.ok(sent > 10_000);
     assert.deepEqual([lost, duplicated, reordered], [0, 0, 0]);
   });

@@ -101,19 +101,19 @@ describe('the link namespace', function () {
   });
 
   it('removes the carrier of one end without affecting the other', async () => {
-    const boundary = await lab.applyBoundary('gone', [CARRIER]);
+    const boundary = await lab.applyBoundary('carrier lost', [CARRIER]);
     await lab.carrier('n1', false);
     assert.equal(lab.link('n2')?.carrier, true);
     assert.deepEqual(boundary.readBacks, [{ link: 'l1', direction: 'a>b', readBack: 'w1a down' }]);
-    await lab.applyBoundary('back', []);
+    await lab.applyBoundary('carrier restored', []);
     await lab.carrier('n1', true);
   });
 
   it('removes the carrier of both ends at one boundary, like a cut cable', async () => {
-    await lab.applyBoundary('both gone', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
+    await lab.applyBoundary('both carriers lost', [CARRIER, { ...CARRIER, direction: 'b>a' }]);
     await lab.carrier('n1', false);
     await lab.carrier('n2', false);
-    await lab.applyBoundary('both back', []);
+    await lab.applyBoundary('both carriers restored', []);
     await lab.carrier('n1', true);
     await lab.carrier('n2', true);
   });
@@ -203,7 +203,7 @@ describe('the link namespace', function () {
 
   it('recreates a wire whose end was deleted in the node', async () => {
     lab.ip('n1', 'link', 'del', 'eth1');
-    await lab.until('gone', (r) =>
+    await lab.until('the deleted interface', (r) =>
       r.type === 'link' && r.node === 'n1' && r.gone ? true : undefined,
     );
     await lab.carrier('n2', false);
@@ -288,7 +288,7 @@ describe('the link namespace', function () {
       lab.linkNamespace.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
       /EEXIST/,
     );
-    await lab.applyBoundary('still there', [CUT]);
+    await lab.applyBoundary('after the error', [CUT]);
   });
 });
 

@@ -36,7 +36,7 @@ const llc = (header: string): Buffer =>
 /** Sample frames, each with the protocol classes that it belongs to. */
 const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly ProtocolClass[]])[] = [
   ['BPDU', bpdu(), ['bpdu', 'multicast']],
-  ['BPDU of a provider bridge', ether('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
+  ['provider bridge BPDU', ether('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
   ['PVST+', ether('01:00:0c:cc:cc:cd', 50, Buffer.from('aaaa0300000c010b', 'hex')), ['bpdu', 'multicast']],
   ['LLDP for the nearest customer bridge', ether('01:80:c2:00:00:00', 0x88cc, Buffer.alloc(46)), ['multicast']],
   ['VRRP with an authentication header', frame4(Buffer.concat([Buffer.of(112, 4), Buffer.alloc(42)]), 51), ['vrrp', 'ipv4']],
@@ -49,10 +49,10 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['BFD', frame4(udp(49152, 3784), 17), ['bfd', 'udp', 'ipv4']],
   ['BFD over IPv6', ipv6(17, udp(49152, 3784)), ['bfd', 'udp', 'ipv6']],
   ['BFD echo', frame4(udp(49152, 3785), 17), ['bfd', 'udp', 'ipv4']],
-  ['BFD over several hops', frame4(udp(49152, 4784), 17), ['bfd', 'udp', 'ipv4']],
-  ['BFD of a member of a LAG', frame4(udp(49152, 6784), 17), ['bfd', 'udp', 'ipv4']],
+  ['multihop BFD', frame4(udp(49152, 4784), 17), ['bfd', 'udp', 'ipv4']],
+  ['micro-BFD', frame4(udp(49152, 6784), 17), ['bfd', 'udp', 'ipv4']],
   ['seamless BFD', ipv6(17, udp(49152, 7784)), ['bfd', 'udp', 'ipv6']],
-  ['the answer of its reflector', ipv6(17, udp(7784, 49152)), ['bfd', 'udp', 'ipv6']],
+  ['seamless BFD reflector reply', ipv6(17, udp(7784, 49152)), ['bfd', 'udp', 'ipv6']],
   ['BGP to the server', frame4(tcp(40000, 179), 6), ['bgp', 'tcp', 'ipv4']],
   ['BGP from the server', frame4(tcp(179, 40000), 6), ['bgp', 'tcp', 'ipv4']],
   ['BGP, both ports 179', frame4(tcp(179, 179), 6), ['bgp', 'tcp', 'ipv4']],
@@ -62,26 +62,26 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['gratuitous ARP request', arp(1, '10.0.0.7', '10.0.0.7'), ['arp', 'arp-request', 'garp', 'broadcast']],
   ['gratuitous ARP reply', arp(2, '10.0.0.8', '10.0.0.8'), ['arp', 'arp-reply', 'garp', 'broadcast']],
   ['ARP probe', arp(1, '0.0.0.0', '10.0.0.8'), ['arp', 'arp-request', 'broadcast']],
-  ['ARP request for one who announced itself', arp(1, '10.0.0.1', '10.0.0.7'), ['arp', 'arp-request', 'broadcast']],
+  ['ARP request for a previously announced address', arp(1, '10.0.0.1', '10.0.0.7'), ['arp', 'arp-request', 'broadcast']],
   ['IGMP', frame4(Buffer.alloc(8), 2), ['igmp', 'ipv4']],
   ['MLDv2 report', mld(143), ['mld', 'icmp', 'ipv6']],
-  ...[133, 134, 135, 136, 137].map((type) => [`neighbour discovery ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['ndp', 'ipv6']] as const),
+  ...[133, 134, 135, 136, 137].map((type) => [`neighbor discovery ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['ndp', 'ipv6']] as const),
   ...[1, 2, 128, 129].map((type) => [`ICMPv6 ${type}`, ipv6(58, Buffer.of(type, ...Buffer.alloc(23))), ['icmp', 'ipv6']] as const),
   ['corosync', frame4(udp(5405, 5405), 17), ['corosync', 'udp', 'ipv4']],
-  ['the eighth link of knet', frame4(udp(5412, 5412), 17), ['corosync', 'udp', 'ipv4']],
+  ['corosync on the eighth knet link', frame4(udp(5412, 5412), 17), ['corosync', 'udp', 'ipv4']],
   ['corosync over udp', frame4(udp(5404, 5405), 17), ['corosync', 'udp', 'ipv4']],
-  ['a question for a name', frame4(udp(49152, 53), 17), ['dns', 'udp', 'ipv4']],
-  ['the answer', ipv6(17, udp(53, 49152)), ['dns', 'udp', 'ipv6']],
-  ['a name server asks another', frame4(udp(53, 53), 17), ['dns', 'udp', 'ipv4']],
-  ['a long answer', frame4(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
+  ['DNS query', frame4(udp(49152, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['DNS response', ipv6(17, udp(53, 49152)), ['dns', 'udp', 'ipv6']],
+  ['DNS between two servers', frame4(udp(53, 53), 17), ['dns', 'udp', 'ipv4']],
+  ['DNS response over TCP', frame4(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
   ['VXLAN', frame4(udp(49152, 4789), 17), ['vxlan', 'udp', 'ipv4']],
-  ['VXLAN, the port of Linux', frame4(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
+  ['VXLAN on the Linux default port', frame4(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
   ['LACP', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(1, 1, ...Buffer.alloc(108))), ['lacp', 'multicast']],
   ['Ethernet OAM, another slow protocol', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(3, ...Buffer.alloc(45))), ['multicast']],
   ['IS-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0383')), ['isis', 'multicast']],
   ['IS-IS in a jumbo LLC frame', ether('01:80:c2:00:00:15', 0x8870, llc('fefe0383')), ['isis', 'multicast']],
   ['ES-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0382')), ['multicast']],
-  ['the bytes of IS-IS under another type', ether('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
+  ['IS-IS payload with another EtherType', ether('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
   ['ESP', frame4(Buffer.alloc(24, 1), 50), ['esp', 'ipv4']],
   ['ESP over IPv6', ipv6(50, Buffer.alloc(24, 1)), ['esp', 'ipv6']],
   ['ESP behind an authentication header', frame4(Buffer.concat([Buffer.of(50, 4), Buffer.alloc(42)]), 51), ['esp', 'ipv4']],
@@ -105,10 +105,10 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
  */
 const TAGS = [
   ['untagged', ''],
-  ['in a VLAN', '8100000a'],
-  ['in a VLAN of a provider', '88a80064'],
-  ['in a VLAN of a VLAN of a provider', '88a800648100000a'],
-  ['in a VLAN of a VLAN', '810000648100000a'],
+  ['with an 802.1Q tag', '8100000a'],
+  ['with an 802.1ad tag', '88a80064'],
+  ['with 802.1ad and 802.1Q tags', '88a800648100000a'],
+  ['with two 802.1Q tags', '810000648100000a'],
 ] as const;
 
 function tagged(frame: Buffer, hex: string): Buffer {
@@ -119,7 +119,7 @@ const SYN = 0x02;
 const ACK = 0x10;
 
 /** The same frames must give the same counts on link namespace ingress and on node egress. */
-for (const where of ['the room', 'a node'] as const)
+for (const where of ['the link namespace', 'a node'] as const)
   describe(`nft rules in ${where}`, () => {
     let namespace: SingleWireNamespace;
     let handles: NetnsHandles;
@@ -228,19 +228,19 @@ for (const where of ['the room', 'a node'] as const)
     });
 
     const flows: readonly (readonly [string, FrameClass, Buffer, Buffer])[] = [
-    ['addresses and ports of UDP', { flow: { source: '10.0.0.1', destination: '10.0.0.0/24', ipProtocol: 'udp', destinationPort: 53 } }, ipv4(17, udp(9, 53)), ipv4(6, tcp(9, 53))],
+    ['a UDP flow by addresses and port', { flow: { source: '10.0.0.1', destination: '10.0.0.0/24', ipProtocol: 'udp', destinationPort: 53 } }, ipv4(17, udp(9, 53)), ipv4(6, tcp(9, 53))],
     ['a source address', { flow: { source: '10.0.0.1' } }, ipv4(17, udp(1, 1)), ipv4(17, udp(1, 1), '10.0.0.3')],
     ['a port of any protocol', { flow: { sourcePort: 7 } }, ipv4(6, tcp(7, 9)), ipv4(6, tcp(9, 7))],
     ['an IPv6 address', { flow: { source: 'fd00::1', ipProtocol: 'udp' } }, ipv6(17, udp(1, 2)), ipv4(17, udp(1, 2))],
-    ['the sender of ARP', { protocol: 'arp', flow: { source: '10.0.0.1' } }, arp(1, '10.0.0.1', '10.0.0.2'), arp(1, '10.0.0.2', '10.0.0.1')],
-    ['gratuitous ARP of one address', { protocol: 'garp', flow: { source: '10.0.0.7' } }, arp(1, '10.0.0.7', '10.0.0.7'), arp(1, '10.0.0.8', '10.0.0.8')],
+    ['ARP from one sender', { protocol: 'arp', flow: { source: '10.0.0.1' } }, arp(1, '10.0.0.1', '10.0.0.2'), arp(1, '10.0.0.2', '10.0.0.1')],
+    ['gratuitous ARP for one address', { protocol: 'garp', flow: { source: '10.0.0.7' } }, arp(1, '10.0.0.7', '10.0.0.7'), arp(1, '10.0.0.8', '10.0.0.8')],
     ['IP packets larger than 1400 bytes', { largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 1401 - 28)), ipv4(17, udp(1, 1, 1400 - 28))],
-    ['frames of some senders', { sourceMacs: ['02:00:00:00:00:07', '02:00:00:00:00:0a'] }, bpdu(), withSourceMac('02:00:00:00:00:0b', bpdu())],
+    ['frames from the listed MAC addresses', { sourceMacs: ['02:00:00:00:00:07', '02:00:00:00:00:0a'] }, bpdu(), withSourceMac('02:00:00:00:00:0b', bpdu())],
     ['new connections', { opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(6, tcp(53, 9, SYN + ACK))],
-    ['new connections of IPv6 to a port', { opens: true, flow: { ipProtocol: 'tcp', destinationPort: 80 } }, ipv6(6, tcp(9, 80, SYN)), ipv6(6, tcp(9, 80, ACK))],
-    ['new connections for names', { protocol: 'dns', opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(17, udp(9, 53))],
-    ['ESP in UDP only', { protocol: 'esp', flow: { ipProtocol: 'udp' } }, ipv4(17, udp(4500, 4500, 24).fill(1, 8)), ipv4(50, Buffer.alloc(24, 1))],
-    ['DHCPv6 only', { protocol: 'dhcp', flow: { source: '::/0' } }, ipv6(17, udp(546, 547)), ipv4(17, udp(68, 67))],
+    ['new IPv6 connections to a port', { opens: true, flow: { ipProtocol: 'tcp', destinationPort: 80 } }, ipv6(6, tcp(9, 80, SYN)), ipv6(6, tcp(9, 80, ACK))],
+    ['new DNS connections', { protocol: 'dns', opens: true }, ipv4(6, tcp(9, 53, SYN)), ipv4(17, udp(9, 53))],
+    ['ESP in UDP', { protocol: 'esp', flow: { ipProtocol: 'udp' } }, ipv4(17, udp(4500, 4500, 24).fill(1, 8)), ipv4(50, Buffer.alloc(24, 1))],
+    ['DHCPv6', { protocol: 'dhcp', flow: { source: '::/0' } }, ipv6(17, udp(546, 547)), ipv4(17, udp(68, 67))],
     ['large UDP', { protocol: 'udp', largerThanBytes: 1400 }, ipv4(17, udp(1, 1, 2000)), ipv4(1, Buffer.alloc(2000))],
   ]; // prettier-ignore
     for (const [name, match, inside, outside] of flows) {
@@ -341,14 +341,14 @@ for (const where of ['the room', 'a node'] as const)
     });
 
     it('keeps at most 256 chains per hook', () => {
-      const vrrpLoss = (k: number): DesiredEffect[] => [
+      const lossEffects = (k: number): DesiredEffect[] => [
         { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
       ];
-      for (let k = 0; k < 300; k++) change(vrrpLoss(k), vrrpLoss(k + 1));
+      for (let k = 0; k < 300; k++) change(lossEffects(k), lossEffects(k + 1));
       const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.rules.table]);
       assert.equal([...listed.matchAll(/chain f_w1a_/gu)].length, 256);
       assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 300000 /);
-      change(vrrpLoss(300), vrrpLoss(1));
+      change(lossEffects(300), lossEffects(1));
       assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 1000 /);
     });
 

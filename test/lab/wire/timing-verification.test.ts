@@ -65,17 +65,17 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
 
   it('corrects for frames that block each other', () => {
     // The receiver's mean is 5^3 / 600 ms higher, because a frame cannot overtake the one sent 5 ms earlier.
-    assert.ok(Math.abs(mean(resultFor('in a crowd').delays) - 20.21e6) < 0.1e6);
-    assertInInterval(findReport('in a crowd', 'delay'), 20e6);
-    assertInInterval(findReport('in a crowd', 'jitter'), 5e6);
+    assert.ok(Math.abs(mean(resultFor('dense traffic').delays) - 20.21e6) < 0.1e6);
+    assertInInterval(findReport('dense traffic', 'delay'), 20e6);
+    assertInInterval(findReport('dense traffic', 'jitter'), 5e6);
   });
 
   it('measures the delay even when every frame can be blocked', () => {
-    assert.ok(mean(resultFor('in a throng').delays) > 22e6);
-    const delay = findReport('in a throng', 'delay');
+    assert.ok(mean(resultFor('very dense traffic').delays) > 22e6);
+    const delay = findReport('very dense traffic', 'delay');
     assert.ok(delay.hit > 100, String(delay.hit));
     assertInInterval(delay, 20e6);
-    const jitter = findReport('in a throng', 'jitter');
+    const jitter = findReport('very dense traffic', 'jitter');
     assert.deepEqual([jitter.hit, jitter.measured], [0, null]);
   });
 
@@ -88,12 +88,12 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   }); // prettier-ignore
 
   it('reports no value when no frame matches the class', () => {
-    const { seen, measured } = findReport('nobody of the class', 'delay');
+    const { seen, measured } = findReport('no matching traffic', 'delay');
     assert.deepEqual([seen, measured], [0, null]);
   });
 
   it("works with one packet per second", () => {
-    const { hit, measured } = findReport('seldom', 'delay');
+    const { hit, measured } = findReport('sparse traffic', 'delay');
     assert.ok(hit >= 5 && Math.abs((measured ?? 0) - 400e6) < 40e3, `${String(hit)} ${String(measured)}`);
   }); // prettier-ignore
 
@@ -108,7 +108,7 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   });
 
   it('measures the rate of a saturated link and of a traffic class', () => {
-    for (const name of ['rate', 'rate of a class']) {
+    for (const name of ['rate', 'class rate']) {
       const { asked, measured, hit } = findReport(name, 'rate');
       assert.ok(Math.abs((asked ?? 0) - 4e6) < 1);
       assert.ok(hit > 100, `${name}: ${String(hit)}`);
@@ -117,13 +117,13 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   });
 
   it('reports no value when the rate limit is never reached', () => {
-    const { seen, hit, measured } = findReport('rate with room', 'rate');
+    const { seen, hit, measured } = findReport('unsaturated rate', 'rate');
     assert.ok(seen > 100, String(seen));
     assert.deepEqual([hit, measured], [0, null]);
   });
 
   it('sends no extra frames', () => {
-    for (const name of ['delay', 'jitter', 'in a crowd', 'two faults', 'seldom']) {
+    for (const name of ['delay', 'jitter', 'dense traffic', 'two faults', 'sparse traffic']) {
       assert.equal(resultFor(name).arrived, resultFor(name).sent, name);
     }
   });

@@ -172,19 +172,15 @@ await stream('class', 2, once([impair({ delayNs: DELAY }, 'udp')]));
 await stream('other class', 2, once([impair({ delayNs: DELAY }, 'arp')]));
 const HITLESS: readonly (readonly [name: string, injected: DesiredEffect, changed: DesiredEffect])[] = [
   ['a delay', impair({ delayNs: DELAY }), impair({ delayNs: 2 * DELAY })],
-  ['a jitter', impair(JITTERED), impair({ ...JITTERED, distribution: 'pareto' })],
-  ['the delay of a class', impair({ delayNs: DELAY }, 'udp'), impair({ delayNs: 2 * DELAY }, 'udp')],
-  ['a rate', impair({ rateBitPerSec: 10e6 }), impair({ rateBitPerSec: 5e6 })],
-  ['a loss of none', { ...AB, kind: 'drop', match: { protocol: 'tcp' }, ratio: 1 }, { ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0 }],
+  ['jitter', impair(JITTERED), impair({ ...JITTERED, distribution: 'pareto' })],
+  ['a class delay', impair({ delayNs: DELAY }, 'udp'), impair({ delayNs: 2 * DELAY }, 'udp')],
+  ['a rate limit', impair({ rateBitPerSec: 10e6 }), impair({ rateBitPerSec: 5e6 })],
+  ['a drop rule that drops nothing', { ...AB, kind: 'drop', match: { protocol: 'tcp' }, ratio: 1 }, { ...AB, kind: 'drop', match: { protocol: 'udp' }, ratio: 0 }],
 ]; // prettier-ignore
 for (const [name, injected, changed] of HITLESS) {
-  await stream(`${name} in and out`, 12.2, cycles(200, 20e6, injected, changed));
+  await stream(`${name} cycles`, 12.2, cycles(200, 20e6, injected, changed));
 }
-await stream(
-  'class, each to its end',
-  10,
-  alternate(40, 250e6, [impair({ delayNs: DELAY }, 'udp')]),
-);
+await stream('drained class delay', 10, alternate(40, 250e6, [impair({ delayNs: DELAY }, 'udp')]));
 await stream('cuts', 4, alternate(200, 20e6, [{ ...AB, kind: 'cut' }]));
 await stream('fast cuts', 1, alternate(400, 2e6, [{ ...AB, kind: 'cut' }]));
 await lab.close();

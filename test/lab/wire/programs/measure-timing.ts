@@ -77,13 +77,17 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
 await stream('delay', { effects: [impair({ delayNs: 20e6 })] });
 await stream('jitter', { effects: [impair(JITTERED)], seconds: 100 });
 const uniform = impair({ delayNs: 20e6, jitterNs: 5e6 });
-await stream('in a crowd', { effects: [uniform], seconds: 100, perSecond: 200 });
-await stream('in a throng', { effects: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
+await stream('dense traffic', { effects: [uniform], seconds: 100, perSecond: 200 });
+await stream('very dense traffic', { effects: [impair(JITTERED)], seconds: 60, perSecond: 1000 });
 await stream('two faults', {
   effects: [impair({ delayNs: 20e6 }), impair({ delayNs: 10e6 }, { protocol: 'udp' }, 'g')],
 });
-await stream('nobody of the class', { effects: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
-await stream('seldom', { effects: [impair({ delayNs: 400e6 })], perSecond: 1, seconds: 60 });
+await stream('no matching traffic', { effects: [impair({ delayNs: 20e6 }, { protocol: 'arp' })] });
+await stream('sparse traffic', {
+  effects: [impair({ delayNs: 400e6 })],
+  perSecond: 1,
+  seconds: 60,
+});
 const whole = ['parent', 'ca01:1', 'handle', 'ca10:', 'netem', 'limit', '100000', 'rate', '10gbit'];
 await stream('tampered delay', {
   effects: [impair({ delayNs: 20e6 })],
@@ -96,12 +100,12 @@ await stream('tampered jitter', {
 });
 const full = { perSecond: 2000, bytes: 1000, seconds: 10 };
 await stream('rate', { ...full, effects: [impair({ rateBitPerSec: 4e6 })] });
-await stream('rate of a class', {
+await stream('class rate', {
   ...full,
   effects: [impair({ rateBitPerSec: 4e6 }, { protocol: 'udp' })],
   seconds: 3,
 });
-await stream('rate with room', { effects: [impair({ rateBitPerSec: 4e6 })] });
+await stream('unsaturated rate', { effects: [impair({ rateBitPerSec: 4e6 })] });
 await stream('tampered rate', {
   ...full,
   effects: [impair({ rateBitPerSec: 4e6 })],

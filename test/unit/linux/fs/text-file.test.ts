@@ -26,11 +26,11 @@ const decodeProblems = (bytes) => {
 describe('decodeText', () => {
   for (const [name, bytes] of [
     ['UTF-8', Buffer.from(TEXT)],
-    ['UTF-8 with a mark', Buffer.from(`\uFEFF${TEXT}`)],
-    ['UTF-16 LE with a mark', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
-    ['UTF-16 BE with a mark', bigEndian(`\uFEFF${TEXT}`)],
-    ['UTF-16 LE without one', Buffer.from(TEXT, 'utf16le')],
-    ['UTF-16 BE without one', bigEndian(TEXT)],
+    ['UTF-8 with a byte-order mark', Buffer.from(`\uFEFF${TEXT}`)],
+    ['UTF-16 LE with a byte-order mark', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
+    ['UTF-16 BE with a byte-order mark', bigEndian(`\uFEFF${TEXT}`)],
+    ['UTF-16 LE without a byte-order mark', Buffer.from(TEXT, 'utf16le')],
+    ['UTF-16 BE without a byte-order mark', bigEndian(TEXT)],
   ] as const) {
     it(`decodes ${name}`, () => {
       assert.equal(decodeText(bytes, 'a.yml'), TEXT);
@@ -44,29 +44,33 @@ describe('decodeText', () => {
 
   for (const [what, bytes, expected] of [
     [
-      'a code page',
+      'Windows-1252',
       Buffer.from('a: b\nname: Zürich', 'latin1'),
       /^a\.yml:2:8: the file is not UTF-8: byte 0xFC, which is 'ü' in Windows-1252[^]*iconv -f WINDOWS-1252/,
     ],
     [
-      'a letter of another code page',
+      'an unknown code page',
       Buffer.from([0x61, 0x3a, 0x20, 0x8d, 0x91]),
       /^a\.yml:1:4: the file is not UTF-8: byte 0x8D\n[^]*iconv -f ITS-CODE-PAGE/,
     ],
     [
-      'a code page after a character for what is unknown',
+      'Windows-1252 after a literal replacement character',
       Buffer.concat([Buffer.from('\uFFFDé\nb'), Buffer.of(0x80)]),
       /^a\.yml:2:2: .* byte 0x80, which is '€'/,
     ],
     [
-      'UTF-16 that is cut off',
+      'truncated UTF-16',
       Buffer.from(`\uFEFFab\nc`, 'utf16le').subarray(0, 9),
       /:2:1: invalid UTF-16LE data/,
     ],
     ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0]), /:1:1: the file is encoded as UTF-32/],
-    ['a workbook', Buffer.from('PK\x03\x04\x14\0\x80', 'latin1'), /:1:1: .*\.xlsx[^]*as CSV/],
     [
-      'a NUL',
+      'an Excel workbook',
+      Buffer.from('PK\x03\x04\x14\0\x80', 'latin1'),
+      /:1:1: .*\.xlsx[^]*as CSV/,
+    ],
+    [
+      'a NUL byte',
       Buffer.from('ab\nc\0d and more'),
       /:2:2: this is not a text file: it contains a NUL byte/,
     ],

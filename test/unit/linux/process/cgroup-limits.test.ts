@@ -10,17 +10,29 @@ const V1 = [
 
 describe('cgroupAncestry', () => {
   const cases = [
-    ['of version 2', '0::/user.slice/me', V2, ['', '/user.slice', '/user.slice/me'], ''],
-    ['of version 1', '4:memory:/a/b\n0::/', V1, ['', '/a', '/a/b'], '/memory'],
-    ['of a container that sees its own alone', '0::/', V2, [''], ''],
     [
-      'of a container whose group is what is mounted',
+      'lists the ancestors with cgroup v2',
+      '0::/user.slice/me',
+      V2,
+      ['', '/user.slice', '/user.slice/me'],
+      '',
+    ],
+    [
+      'lists the ancestors with cgroup v1',
+      '4:memory:/a/b\n0::/',
+      V1,
+      ['', '/a', '/a/b'],
+      '/memory',
+    ],
+    ['returns only the root in a cgroup namespace', '0::/', V2, [''], ''],
+    [
+      'returns only the mount point if the cgroup itself is mounted',
       '4:memory:/docker/7\n0::/docker/7',
       V1.replaceAll('0:33 / ', '0:33 /docker/7 '),
       [''],
       '/memory',
     ],
-    ['of a group that is elsewhere', '0::/../other', V2, [''], ''],
+    ['returns only the mount point for a cgroup outside the mount', '0::/../other', V2, [''], ''],
   ];
   for (const [what, groups, mounts, expected, below] of cases)
     it(what, () => {

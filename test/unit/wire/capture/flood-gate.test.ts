@@ -29,7 +29,11 @@ describe('FloodGate', () => {
     const at = { link: 'dci', direction: 'a>b', stage: 'in', tNs: 1e9, sinceNs: 20 * 10e3 };
     assert.deepEqual(reports.at(-1), { type: 'frames-left-out', ...at, count: 100_000 - passed });
     gate.reportOmitted(2e9, report);
-    assert.equal(reports.at(-1)?.type === 'frames-left-out' && reports.at(-1)?.tNs, 1e9, 'once');
+    assert.equal(
+      reports.at(-1)?.type === 'frames-left-out' && reports.at(-1)?.tNs,
+      1e9,
+      'the count is reported only once',
+    );
   });
 
   it('passes new frames and frames at other stages during a flood', () => {

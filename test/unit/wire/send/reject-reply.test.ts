@@ -117,11 +117,11 @@ describe('buildRejectReply', () => {
 
   const silent: readonly (readonly [string, Buffer])[] = [
     ['a reset', ipv4(6, segment(RST))],
-    ['an error of ICMP', ipv4(1, Buffer.of(3, 1, 0, 0, 0, 0, 0, 0))],
-    ['a packet to a group', ipv4(17, Buffer.alloc(8), { to: 'e0000012' })],
+    ['an ICMP error', ipv4(1, Buffer.of(3, 1, 0, 0, 0, 0, 0, 0))],
+    ['a multicast packet', ipv4(17, Buffer.alloc(8), { to: 'e0000012' })],
     ['a later fragment', ipv4(17, Buffer.alloc(8), { at: 10 })],
     ['ARP', Buffer.concat([Buffer.from(`${B}${A}0806`, 'hex'), Buffer.alloc(46)])],
-    ['a frame that is cut short', ipv4(6, segment(SYN)).subarray(0, 40)],
+    ['a truncated frame', ipv4(6, segment(SYN)).subarray(0, 40)],
   ];
   for (const [what, frame] of silent) {
     it(`does not answer ${what}`, () => {
