@@ -16,19 +16,19 @@ done
 [ $# -gt 0 ] || while IFS='=' read -r name value; do
   case $name in action | option) action=$value ;; plug | port) plug=$value ;; nodename) nodename=$value ;; esac
 done
-ask() {
-  # a name of Node's is as long as the kernel allows
+request() {
+  # Node.js pads an abstract socket name to the full length.
   echo "$1 \${plug:-$nodename}" | socat -t 60 - ABSTRACT-CONNECT:${POWER_SOCKET},unix-tightsocklen=0
 }
 case $action in
   metadata)
     cat <<'END'
 <?xml version="1.0" ?>
-<resource-agent name="fence_lab" shortdesc="Turns nodes of the lab off and on">
-<longdesc>Turns nodes of the lab off and on, as a switched power outlet does.</longdesc>
+<resource-agent name="fence_lab" shortdesc="Powers lab nodes off and on">
+<longdesc>Powers lab nodes off and on, like a switched power outlet.</longdesc>
 <parameters>
-<parameter name="action" unique="0" required="1"><content type="string" default="reboot"/><shortdesc lang="en">what to do</shortdesc></parameter>
-<parameter name="plug" unique="0" required="0"><content type="string"/><shortdesc lang="en">the node</shortdesc></parameter>
+<parameter name="action" unique="0" required="1"><content type="string" default="reboot"/><shortdesc lang="en">The fencing action</shortdesc></parameter>
+<parameter name="plug" unique="0" required="0"><content type="string"/><shortdesc lang="en">The name of the node</shortdesc></parameter>
 </parameters>
 <actions>
 <action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="status"/><action name="monitor"/><action name="metadata"/>
@@ -38,11 +38,11 @@ END
     ;;
   monitor | validate-all | start | stop) exit 0 ;;
   status)
-    case $(ask status) in on) exit 0 ;; off) exit 2 ;; *) exit 1 ;; esac
+    case $(request status) in on) exit 0 ;; off) exit 2 ;; *) exit 1 ;; esac
     ;;
   *)
-    answer=$(ask "$action")
-    [ "$answer" = ok ] || { echo "\${answer:-nobody answers}" >&2; exit 1; }
+    response=$(request "$action")
+    [ "$response" = ok ] || { echo "\${response:-no response from the power switch}" >&2; exit 1; }
     ;;
 esac
 `;

@@ -82,15 +82,15 @@ const START_SCRIPT = `#!/bin/sh
 set -eu
 data=/var/lib/mysql
 set -- --defaults-file=${CONFIG_PATH}
-founds=
+bootstrap=
 if [ ! -d $data/mysql ]; then
   mariadb-install-db "$@" --datadir=$data --auth-root-authentication-method=normal \\
     --skip-test-db --skip-log-bin >/dev/null
-  # everybody is trusted: a lab has no strangers
+  # All clients in a lab are trusted.
   printf '%s\\n' "set sql_log_bin=0;" "create user if not exists root@'%' identified by '';" \\
     "grant all on *.* to root@'%' with grant option;" >$data/first.sql
-  founds=$FOUNDS
-elif [ -z "$ALONE" ]; then
+  bootstrap=$BOOTSTRAP_OPTION
+elif [ -z "$STANDALONE" ]; then
   log=/run/mysqld/recovery.err
   rm -f $log
   mariadbd "$@" --wsrep-recover --log-error=$log || true
@@ -103,15 +103,15 @@ elif [ -z "$ALONE" ]; then
   echo "Recovered the Galera position $position" >&2
   set -- "$@" --wsrep-start-position="$position"
 fi
-[ ! -e $data/first.sql ] || [ -z "$founds$ALONE" ] || set -- "$@" --init-file=$data/first.sql
-[ -n "$RESTART" ] || exec mariadbd "$@" $founds
-mariadbd "$@" $founds &
+[ ! -e $data/first.sql ] || [ -z "$bootstrap$STANDALONE" ] || set -- "$@" --init-file=$data/first.sql
+[ -n "$RESTART" ] || exec mariadbd "$@" $bootstrap
+mariadbd "$@" $bootstrap &
 trap 'kill $!; wait $!; exit' TERM
 code=0
 wait $! || code=$?
-# SIGABRT, its own; what a fault kills stays dead
+# Restart only after SIGABRT. A server that a fault killed must stay down.
 [ $code = 134 ] || exit $code
-echo "mariadbd has aborted, and starts again in $RESTART s" >&2
+echo "mariadbd aborted; restarting in $RESTART s" >&2
 sleep "$RESTART"
 exec /bin/sh "$0"
 `;
@@ -133,8 +133,8 @@ function startMariadb(node: TopologyNode, files: BoundFiles): ImageStartPlan {
     name: 'mariadb',
     argv: ['/bin/sh', SCRIPT_PATH],
     env: {
-      FOUNDS: isBootstrapNode ? '--wsrep-new-cluster' : '',
-      ALONE: members.length === 0 ? '1' : '',
+      BOOTSTRAP_OPTION: isBootstrapNode ? '--wsrep-new-cluster' : '',
+      STANDALONE: members.length === 0 ? '1' : '',
       RESTART: env['MARIADB_RESTART'] ?? '',
     },
     user: 'mysql',

@@ -11,10 +11,10 @@ export const SERVER_SCRIPT = `#!/bin/sh
 set -u
 PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 config=/etc/postgresql/postgresql.conf
-asked=/run/postgresql/asked
+request=/run/postgresql/request
 result=/run/postgresql/result
 
-make_new() {
+create_database() {
   initdb --pgdata=${DATA_DIRECTORY} --username=postgres --auth=trust --no-sync --no-locale --encoding=UTF8 \\
     --wal-segsize=1 >/dev/null &&
   if [ -n "\${POSTGRES_USER:-}\${POSTGRES_DB:-}" ]; then
@@ -26,32 +26,32 @@ make_new() {
   fi
 }
 
-source_of() { echo "host=\${1%:*} port=$(port_of "$1") user=postgres application_name=$NODE"; }
-port_of() { case $1 in *:*) echo "\${1##*:}" ;; *) echo 5432 ;; esac }
+conninfo() { echo "host=\${1%:*} port=$(parse_port "$1") user=postgres application_name=$NODE"; }
+parse_port() { case $1 in *:*) echo "\${1##*:}" ;; *) echo 5432 ;; esac }
 
 copy() {
   rm -rf ${DATA_DIRECTORY}
-  pg_basebackup --pgdata=${DATA_DIRECTORY} --dbname="$(source_of "$1")" --write-recovery-conf --checkpoint=fast --no-sync &&
-  keep_own_settings
+  pg_basebackup --pgdata=${DATA_DIRECTORY} --dbname="$(conninfo "$1")" --write-recovery-conf --checkpoint=fast --no-sync &&
+  drop_copied_standby_names
 }
 
 rewind() {
-  pg_rewind --target-pgdata=${DATA_DIRECTORY} --source-server="$(source_of "$1") dbname=postgres" --write-recovery-conf \\
+  pg_rewind --target-pgdata=${DATA_DIRECTORY} --source-server="$(conninfo "$1") dbname=postgres" --write-recovery-conf \\
     --config-file=$config --no-sync &&
-  keep_own_settings
+  drop_copied_standby_names
 }
 
-# whom its commits wait for is said by each server for itself
-keep_own_settings() { sed -i '/^synchronous_standby_names/d' ${DATA_DIRECTORY}/postgresql.auto.conf; }
+# Each server sets its own synchronous standbys.
+drop_copied_standby_names() { sed -i '/^synchronous_standby_names/d' ${DATA_DIRECTORY}/postgresql.auto.conf; }
 
 first_start() {
-  if [ -z "$FOLLOWS" ]; then make_new; return; fi
+  if [ -z "$FOLLOWS" ]; then create_database; return; fi
   until copy "$FOLLOWS"; do sleep 1; done
 }
 
-server= ending=
-trap 'ending=1; [ -z "$server" ] || kill -INT "$server"' TERM INT
-rm -f "$asked" "$result"
+server= stopping=
+trap 'stopping=1; [ -z "$server" ] || kill -INT "$server"' TERM INT
+rm -f "$request" "$result"
 [ -s ${DATA_DIRECTORY}/PG_VERSION ] || first_start || exit 1
 while :; do
   postgres -D ${DATA_DIRECTORY} -c config_file=$config &
@@ -60,10 +60,10 @@ while :; do
   code=$?
   while kill -0 "$server" 2>/dev/null; do wait "$server"; code=$?; done
   server=
-  if [ -n "$ending" ] || [ ! -e "$asked" ]; then exit "$code"; fi
-  read -r what from <"$asked"
-  rm -f "$asked"
-  if "$what" "$from" >"$result.part" 2>&1; then echo done; else echo failed; fi >>"$result.part"
+  if [ -n "$stopping" ] || [ ! -e "$request" ]; then exit "$code"; fi
+  read -r action source <"$request"
+  rm -f "$request"
+  if "$action" "$source" >"$result.part" 2>&1; then echo done; else echo failed; fi >>"$result.part"
   mv "$result.part" "$result"
 done
 `;
@@ -75,32 +75,32 @@ export const OPERATOR_SCRIPT = `#!/bin/sh
 # pg-node rebuild HOST        take a new base backup from HOST, then replicate from HOST
 # pg-node synchronous [NAMES] make commits wait for these standbys: 'pg-b', 'ANY 1 (pg-b, pg-c)'; omit NAMES for none
 set -eu
-asked=/run/postgresql/asked
+request=/run/postgresql/request
 result=/run/postgresql/result
 sql() { psql --host=/run/postgresql --username=postgres --no-psqlrc --quiet --tuples-only --no-align \\
   --set=ON_ERROR_STOP=1 "$@" postgres; }
 usage() { sed -n '2,5s/^# //p' "$0" >&2; exit 64; }
 state() { sed -n 8p ${POSTMASTER_FILE} 2>/dev/null | tr -d ' '; }
 
-between_runs() {
+run_while_stopped() {
   rm -f "$result"
-  echo "$1 $2" >"$asked"
+  echo "$1 $2" >"$request"
   kill -INT "$(head -n 1 ${POSTMASTER_FILE})"
   until [ -e "$result" ]; do sleep 0.1; done
   cat "$result"
   [ "$(tail -n 1 "$result")" = done ]
-  # 'standby' where nobody may read there (hot_standby = off)
+  # The state is 'standby' if the server accepts no queries (hot_standby = off).
   until [ "$(state)" = ready ] || [ "$(state)" = standby ]; do sleep 0.1; done
 }
 
 case \${1:-} in
   promote)
     [ "$(sql -c 'select pg_promote(true, 60)')" = t ]
-    # pg_rewind reads the timeline from the last checkpoint
+    # pg_rewind reads the timeline from the last checkpoint.
     sql -c checkpoint
     ;;
-  follow) [ $# = 2 ] || usage; between_runs rewind "$2" ;;
-  rebuild) [ $# = 2 ] || usage; between_runs copy "$2" ;;
+  follow) [ $# = 2 ] || usage; run_while_stopped rewind "$2" ;;
+  rebuild) [ $# = 2 ] || usage; run_while_stopped copy "$2" ;;
   synchronous)
     names=$(echo "\${2:-}" | sed -E 's/(^|[ (,])(\\w+(-\\w+)+)/\\1"\\2"/g')
     sql --set=names="$names" <<'SQL'

@@ -76,12 +76,12 @@ function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem
 
 /** Copies the generated configuration at the first start. After that, the daemon owns the copy. */
 const START_SCRIPT = `#!/bin/sh
-# redis-node NAME [--sentinel]: runs with /etc/redis/NAME.conf, or with what it has made of it
+# redis-node NAME [--sentinel]: runs with a writable copy of /etc/redis/NAME.conf.
 set -eu
-own=/var/lib/redis/$1.conf
-[ -e "$own" ] || cp "/etc/redis/$1.conf" "$own"
+config=/var/lib/redis/$1.conf
+[ -e "$config" ] || cp "/etc/redis/$1.conf" "$config"
 shift
-exec redis-server "$own" "$@"
+exec redis-server "$config" "$@"
 `;
 
 function startRedis(node: TopologyNode, files: BoundFiles): ImageStartPlan {
