@@ -54,7 +54,7 @@ export default tseslint.config(
       'src/image/store-main.ts',
       'src/lab/containerlab/build-images-main.ts',
       'src/undo/watchdog-main.ts',
-      'src/host/namespaces.ts',
+      'src/linux/syscall/namespaces.ts',
     ],
     rules: { 'no-restricted-properties': 'off' },
   },

@@ -13,7 +13,7 @@ const sources = globSync(['{src,test,scripts}/**/*.{ts,tsx,mjs}'], { cwd: root }
 function findFileNames(text: string): readonly string[] {
   const comments = text.match(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$/gm) ?? [];
   const names = comments.join('\n').match(/(?<![\w.*{}/-])[\w./-]+\.(ts|tsx|mjs)\b/g) ?? [];
-  return names.filter((file) => file !== 'x-run.ts');
+  return names.filter((file) => file !== 'x-runtime.ts');
 }
 
 describe('source comments', () => {

@@ -40,20 +40,25 @@ describe('chooseKernel', () => {
 
   const realTimeCases: readonly [string, Partial<KernelRequirements>, object, RegExp][] = [
     [
-      'there is none',
+      'no embedded kernel is installed',
       {},
       { embedded: undefined },
       /no embedded kernel is installed \(.*chaos kernel build once/,
     ],
-    ['it has no warp clock', {}, { embedded: packaged }, /no warp clock \(.*chaos kernel build/],
     [
-      'its memory has no place',
+      'the embedded kernel has no warp clock',
       {},
-      { noGuests: { what: 'no place for 2048 MB', fix: 'mount' } },
-      /^no place for 2048 MB$/,
+      { embedded: packaged },
+      /no warp clock \(.*chaos kernel build/,
     ],
     [
-      'a fault cannot be had in it',
+      'there is no space for guest memory',
+      {},
+      { guestMemoryShortage: { message: 'no space for 2048 MB', fix: 'mount' } },
+      /^no space for 2048 MB$/,
+    ],
+    [
+      'a fault does not support the warp clock',
       { findProblem: ({ clock }) => (clock === 'warp' ? 'not in warp' : undefined) },
       {},
       /^not in warp$/,
@@ -126,7 +131,7 @@ describe('chooseKernel', () => {
     object,
   ][] = [
     [
-      'the host without netem, asked for by name',
+      'a request for a host kernel without netem',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, netem: false },
       built,
@@ -137,14 +142,14 @@ describe('chooseKernel', () => {
       },
     ],
     [
-      'a missing program, named with its package',
+      'a host that lacks a program, and names its package',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, nftNetdev: false, errors: { nftNetdev: 'sh: 4: nft: not found' } },
       built,
       { code: 'cannot-run-here', hint: /apt-get install nftables/ },
     ],
     [
-      'the host without a queue of the lab, asked for by name',
+      'a request for a host kernel that lacks a qdisc of the lab',
       { kernel: 'host', clock: 'auto' },
       { ...capableHost, missing: [{ type: 'qdisc', name: 'htb' }] },
       built,
@@ -155,7 +160,7 @@ describe('chooseKernel', () => {
       },
     ],
     [
-      'warp on the host',
+      'the warp clock on the host kernel',
       { kernel: 'host', clock: 'warp' },
       capableHost,
       built,
@@ -169,21 +174,21 @@ describe('chooseKernel', () => {
       { code: 'cannot-run-here', hint: 'chaos kernel build' },
     ],
     [
-      'warp with a packaged kernel',
+      'the warp clock with a packaged kernel',
       { kernel: 'embedded', clock: 'warp' },
       capableHost,
       packaged,
       { code: 'cannot-run-here', hint: 'chaos kernel build' },
     ],
     [
-      'a packaged kernel without wires',
+      'a packaged kernel that does not support wires',
       { kernel: 'embedded', clock: 'real' },
       capableHost,
       { ...packaged, wires: false },
       { code: 'cannot-run-here', message: /which lab links need/, hint: 'chaos kernel build' },
     ],
     [
-      'no kernel that could do it, with both ways out',
+      'a run that neither kernel supports, and offers both fixes',
       auto,
       { ...capableHost, netem: false },
       undefined,

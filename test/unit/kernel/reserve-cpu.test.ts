@@ -50,9 +50,9 @@ describe('reserveCpu', function () {
   it('frees a CPU when its owner is killed', async () => {
     const name = purpose();
     const code = `
-      const { takeCpu } = await import(${JSON.stringify(module)});
-      for (let n = 0; n < ${CPUS}; n++) await takeCpu(${JSON.stringify(name)});
-      console.log('taken');
+      const { reserveCpu } = await import(${JSON.stringify(module)});
+      for (let n = 0; n < ${CPUS}; n++) await reserveCpu(${JSON.stringify(name)});
+      console.log('reserved');
       setInterval(() => 0, 1000);`;
     const argv = ['--import', 'tsx', '--input-type=module', '--eval', code];
     const owner = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -10,8 +10,8 @@ describe('the import allow-list', () => {
       check({
         'plan/make-plan.ts': "import { readScenario } from '../scenario/read-scenario.ts';",
         'scenario/read-scenario.ts':
-          "import { ChaosError } from '../errors.ts';\nimport { z } from 'zod';",
-        'errors.ts': '',
+          "import { ChaosError } from '../errors/chaos-error.ts';\nimport { z } from 'zod';",
+        'errors/chaos-error.ts': '',
       }),
       [],
     );
@@ -52,16 +52,17 @@ describe('the import allow-list', () => {
   it('lets only the runtime part of a plug-in use the lab', () => {
     const lab = { 'lab/lab.ts': '' };
     const text = "import type { StartedLab } from '../../lab/lab.ts';";
-    assert.deepEqual(check({ 'observe/vrrp/vrrp-run.ts': text, ...lab }), []);
+    assert.deepEqual(check({ 'observe/vrrp/vrrp-runtime.ts': text, ...lab }), []);
     assert.equal(check({ 'observe/vrrp/vrrp.ts': text, ...lab }).length, 1);
   });
 
   it('lets a plug-in name its runtime part in load, but not import it', () => {
-    const run = { 'observe/x/x-run.ts': "import type { X } from './x.ts';" };
-    const load = "export const x = {\n  load: async () => (await import('./x-run.ts')).startX,\n};";
-    assert.deepEqual(check({ 'observe/x/x.ts': load, ...run }), []);
-    const other = "export const x = await import('./x-run.ts');";
-    assert.equal(check({ 'observe/x/x.ts': other, ...run }).length, 2);
+    const runtime = { 'observe/x/x-runtime.ts': "import type { X } from './x.ts';" };
+    const load =
+      "export const x = {\n  load: async () => (await import('./x-runtime.ts')).startX,\n};";
+    assert.deepEqual(check({ 'observe/x/x.ts': load, ...runtime }), []);
+    const other = "export const x = await import('./x-runtime.ts');";
+    assert.equal(check({ 'observe/x/x.ts': other, ...runtime }).length, 2);
   });
 
   it('finds an import cycle', () => {

@@ -20,13 +20,13 @@ const VERDICTS = {
 function testFile(outcome) {
   const report = {
     verdict: VERDICTS[outcome],
-    host: { problems: outcome === 'slow' ? ['stood still'] : [] },
+    host: { problems: outcome === 'slow' ? ['the engine stalled'] : [] },
     dose: { outcome: 'delivered', problems: [] },
     clean: { outcome: 'clean' },
   };
   const run = { code: outcome === 'slow' ? 2 : 0, output: '' };
-  return `import { assertHeld } from './run/held.ts';
-    it('holds', () => assertHeld(${JSON.stringify(report)}, ${JSON.stringify(run)}));`;
+  return `import { assertRunPassed } from './run/assert-run-passed.ts';
+    it('passes', () => assertRunPassed(${JSON.stringify(report)}, ${JSON.stringify(run)}));`;
 }
 
 describe('tests that tolerate a slow host', () => {
