@@ -26,7 +26,7 @@ type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
 
 interface LimitResult {
   readonly use: BudgetUse;
-  readonly verdict: 'pass' | 'fail' | 'inconclusive';
+  readonly outcome: 'pass' | 'fail' | 'inconclusive';
   readonly note?: string;
 }
 
@@ -36,7 +36,7 @@ interface LimitResult {
  */
 export function evaluateAlways(check: AlwaysCheck, context: CheckContext): CheckFinding {
   const window = resolveWindow(check.during, context.times);
-  if (!window.found) return inconclusiveFinding(window.why);
+  if (!window.found) return inconclusiveFinding(window.reason);
   const span = { fromNs: window.fromNs, toNs: window.toNs };
   const observedWindow = { fromNs: span.fromNs, toNs: Math.min(span.toNs, context.times.endNs) };
   const noDataReason = explainMissingData(check.expression, context, observedWindow);
@@ -90,7 +90,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     })),
   );
   return {
-    outcome: worstOutcome(results.map(({ verdict }) => verdict)),
+    outcome: worstOutcome(results.map(({ outcome }) => outcome)),
     observed: formatObserved(check, violations, gapsNs > resolutionNs),
     margin: hasBudget(budget) ? narrowestMargin(results.map(({ use }) => use)) : null,
     notes,
@@ -130,13 +130,13 @@ function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
   const certain = violations.filter(
     (v) => v.toNs - window.fromNs >= resolutionNs && window.toNs - v.fromNs >= resolutionNs,
   );
-  if (certain.length > 0) return { use, verdict: 'fail' };
+  if (certain.length > 0) return { use, outcome: 'fail' };
   if (violations.length > 0) {
     const note = `the violation may lie outside the window: it is within the signal's resolution (${formatNs(resolutionNs)}) of the window's start or end`;
-    return { use, verdict: 'inconclusive', note };
+    return { use, outcome: 'inconclusive', note };
   }
-  if (unknownNs > resolutionNs) return { use, verdict: 'inconclusive', note: unknownNote(stats) };
-  return { use, verdict: 'pass' };
+  if (unknownNs > resolutionNs) return { use, outcome: 'inconclusive', note: unknownNote(stats) };
+  return { use, outcome: 'pass' };
 }
 
 function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly LimitResult[] {
@@ -194,13 +194,13 @@ function evaluateLimit(use: BudgetUse, worst: number, stats: ViolationStats): Li
   const isTooClose = observed > 0 && isWithinResolution(margin, use.resolution);
   if (isTooClose) {
     const note = `${use.of}: ${formatTooCloseNote(margin, use.resolution)}`;
-    return { use, verdict: 'inconclusive', note };
+    return { use, outcome: 'inconclusive', note };
   }
-  if (margin < 0) return { use, verdict: 'fail' };
+  if (margin < 0) return { use, outcome: 'fail' };
   if (worst > use.allowed + use.resolution) {
-    return { use, verdict: 'inconclusive', note: unknownNote(stats) };
+    return { use, outcome: 'inconclusive', note: unknownNote(stats) };
   }
-  return { use, verdict: 'pass' };
+  return { use, outcome: 'pass' };
 }
 
 function unknownNote({ unknownNs }: ViolationStats): string {
@@ -213,12 +213,12 @@ function unknownNote({ unknownNs }: ViolationStats): string {
  * limit.
  */
 function narrowestMargin(uses: readonly BudgetUse[]): Margin | null {
-  let nearest: { readonly margin: Margin; readonly share: number } | null = null;
+  let nearest: { readonly margin: Margin; readonly ratio: number } | null = null;
   for (const use of uses) {
     const value = use.allowed - (use.observed ?? 0);
     const ratio = use.allowed === 0 ? Math.sign(value) : value / use.allowed;
-    if (nearest === null || ratio < nearest.share) {
-      nearest = { margin: { of: use.of, unit: use.unit, value }, share: ratio };
+    if (nearest === null || ratio < nearest.ratio) {
+      nearest = { margin: { of: use.of, unit: use.unit, value }, ratio };
     }
   }
   return nearest?.margin ?? null;
@@ -240,7 +240,7 @@ function formatObserved(check: AlwaysCheck, violations: readonly Span[], hasGaps
   return `${prefix} for ${total} in ${formatCount(violations.length, 'episode')}, longest ${longest}`;
 }
 
-function worstOutcome(outcomes: readonly LimitResult['verdict'][]): LimitResult['verdict'] {
+function worstOutcome(outcomes: readonly LimitResult['outcome'][]): LimitResult['outcome'] {
   if (outcomes.includes('fail')) return 'fail';
   return outcomes.includes('inconclusive') ? 'inconclusive' : 'pass';
 }

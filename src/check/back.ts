@@ -42,7 +42,7 @@ interface RecoveryObservation {
  */
 export function evaluateBack(check: BackCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);
-  if (!boundary.found) return inconclusiveFinding(boundary.why);
+  if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { endNs } = context.times;
   if (boundary.atNs >= endNs)
     return inconclusiveFinding('the run ended before this check could start');

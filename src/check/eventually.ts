@@ -39,7 +39,7 @@ interface StaleValue {
  */
 export function evaluateEventually(check: EventuallyCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.of, context.times);
-  if (!boundary.found) return inconclusiveFinding(boundary.why);
+  if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { endNs } = context.times;
   const fromNs = boundary.atNs;
   if (fromNs >= endNs) return inconclusiveFinding('the run ended before this check could start');

@@ -84,7 +84,7 @@ function computeValue(
   if (planned.form === 'value') return measurePointValue(planned, context, clock);
   if (planned.form === 'convergence') return measureConvergence(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
-  if (!window.found) return noValue(window.why, null);
+  if (!window.found) return noValue(window.reason, null);
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
   const latency = measureLatency(planned, span, context);
@@ -225,7 +225,7 @@ function measurePointValue(
   clock: ClockName,
 ): MeasuredValue {
   const boundary = resolveBoundary(planned.window.to, context.times);
-  if (!boundary.found) return noValue(boundary.why, null);
+  if (!boundary.found) return noValue(boundary.reason, null);
   const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
   if (atNs > context.times.endNs) return noValue('the run ended before this time', null);
@@ -256,7 +256,7 @@ function measureConvergence(
   clock: ClockName,
 ): MeasuredValue {
   const boundary = resolveBoundary(window.from, context.times);
-  if (!boundary.found) return noValue(boundary.why, null);
+  if (!boundary.found) return noValue(boundary.reason, null);
   const isStart = window.from.edge === 'start';
   const event = context
     .routing()

@@ -24,8 +24,8 @@ const HOST_FILE_PROBLEMS = {
   changed: 'host.ndjson does not match its checksum',
 } as const;
 
-function findHostFileProblem({ state: { hostFile: state } }: EvidenceInput): string | undefined {
-  return state === 'whole' ? undefined : HOST_FILE_PROBLEMS[state];
+function findHostFileProblem({ state: { hostFile } }: EvidenceInput): string | undefined {
+  return hostFile === 'whole' ? undefined : HOST_FILE_PROBLEMS[hostFile];
 }
 
 /**

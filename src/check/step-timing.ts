@@ -5,7 +5,7 @@ import type { RunFile } from '../events/run-file.ts';
 import { formatNs } from './format.ts';
 
 /** A fraction of the planned duration, plus an allowance for a thread that wakes up late. */
-const DURATION_TOLERANCE = { share: 0.1, ns: 20e6 };
+const DURATION_TOLERANCE = { ratio: 0.1, ns: 20e6 };
 
 /** A delay relative to the schedule. */
 export interface Lateness {
@@ -64,7 +64,7 @@ export function findWrongDurations(events: readonly RunEvent[]): readonly string
   }
   return [...steps].flatMap(([id, { plannedNs, actualNs }]) => {
     const errorNs = Math.abs(actualNs - plannedNs);
-    if (errorNs <= plannedNs * DURATION_TOLERANCE.share + DURATION_TOLERANCE.ns) return [];
+    if (errorNs <= plannedNs * DURATION_TOLERANCE.ratio + DURATION_TOLERANCE.ns) return [];
     return [`step '${id}' was active for ${formatNs(actualNs)} instead of ${formatNs(plannedNs)}`];
   });
 }

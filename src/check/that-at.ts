@@ -21,7 +21,7 @@ type ThatCheck = Extract<PlannedCheck, { form: 'that' }>;
  */
 export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFinding {
   const boundary = resolveBoundary(check.at, context.times);
-  if (!boundary.found) return inconclusiveFinding(boundary.why);
+  if (!boundary.found) return inconclusiveFinding(boundary.reason);
   const { histories, times } = context;
   const atNs = boundary.atNs;
   if (atNs > times.endNs) return inconclusiveFinding('the run ended before this time');

@@ -29,19 +29,19 @@ export function verifyFaults(
   const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
   const faults = run.plan.steps.flatMap((step) =>
     step.faults.map((fault, index) => {
-      const faultProblems = doses.filter((dose) => dose.step === step.id && dose.fault === index);
-      const acted = nodeFaultEvents.filter(
+      const faultDoses = doses.filter((dose) => dose.step === step.id && dose.fault === index);
+      const nodeEvents = nodeFaultEvents.filter(
         (event) => event.step === step.id && event.fault === index,
       );
-      return toFaultResult({ step, fault, index, doses: faultProblems, acted, run, times });
+      return toFaultResult({ step, fault, index, doses: faultDoses, nodeEvents, run, times });
     }),
   );
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
   const faultProblems = faults.flatMap((fault) => findFaultProblems(fault, times));
-  const lengths = times.ready ? findWrongDurations(events) : [];
+  const wrongDurations = times.ready ? findWrongDurations(events) : [];
   const problems = [
     ...findInterferences(run, events),
-    ...lengths,
+    ...wrongDurations,
     ...faultProblems,
     ...findUndoFailures(run, events),
   ];
@@ -84,8 +84,8 @@ function sawNoTraffic({ doses }: FaultResult): boolean {
 }
 
 /** An intermittent fault counts as ineffective only if it had no effect each time. */
-function findNoEffectReasons(acted: readonly NodeFaultEvent[]): readonly string[] {
-  const [first, ...others] = acted.filter(({ edge }) => edge === 'off');
+function findNoEffectReasons(nodeEvents: readonly NodeFaultEvent[]): readonly string[] {
+  const [first, ...others] = nodeEvents.filter(({ edge }) => edge === 'off');
   return (first?.unheeded ?? []).filter((reason) =>
     others.every(({ unheeded = [] }) => unheeded.includes(reason)),
   );
@@ -98,7 +98,7 @@ interface FaultResultInput {
   readonly fault: PlannedStepFault;
   readonly index: number;
   readonly doses: readonly FaultVerificationEvent[];
-  readonly acted: readonly NodeFaultEvent[];
+  readonly nodeEvents: readonly NodeFaultEvent[];
   readonly run: RunFile;
   readonly times: RunTimes;
 }
@@ -108,7 +108,7 @@ function toFaultResult({
   fault,
   index,
   doses,
-  acted,
+  nodeEvents,
   run,
   times,
 }: FaultResultInput): FaultResult {
@@ -126,9 +126,9 @@ function toFaultResult({
         ? null
         : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
     doses: doses.map((dose) => verifyMeasurement(dose, activeNs, doses, run)),
-    acted: acted.map(({ readBack }) => readBack).filter((text) => text !== ''),
-    failures: acted.flatMap(({ problems }) => problems),
-    unheeded: findNoEffectReasons(acted),
+    acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
+    failures: nodeEvents.flatMap(({ problems }) => problems),
+    unheeded: findNoEffectReasons(nodeEvents),
     needsFrames:
       faultKinds[fault.kind]?.ofClass?.(fault.params) === true &&
       doses.every(({ near = 0 }) => near === 0),

@@ -27,10 +27,12 @@ export function verifyMeasurement(
  * The systematic error allowed for values derived from timestamps, which reflects the accuracy of timers and
  * timestamps. It has a part relative to the configured value, and an absolute part.
  */
-const TOLERANCES: Readonly<Record<string, { readonly share: number; readonly late: 0 | 1 }>> = {
-  delay: { share: 0.01, late: 1 },
-  jitter: { share: 0.05, late: 1 },
-  rate: { share: 0.02, late: 0 },
+const TOLERANCES: Readonly<
+  Record<string, { readonly ratio: number; readonly slackFactor: 0 | 1 }>
+> = {
+  delay: { ratio: 0.01, slackFactor: 1 },
+  jitter: { ratio: 0.05, slackFactor: 1 },
+  rate: { ratio: 0.02, slackFactor: 0 },
 };
 const TIMER_SLACK_NS = { warp: 0.3e6, real: 1e6 };
 
@@ -48,7 +50,7 @@ function verifyTimedQuantity(
     if (seen === 0 && sameDirection.every((other) => other.seen === 0)) return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
   }
-  const allowed = asked * tolerance.share + tolerance.late * TIMER_SLACK_NS[clock];
+  const allowed = asked * tolerance.ratio + tolerance.slackFactor * TIMER_SLACK_NS[clock];
   const [low, high] = interval;
   return low <= asked + allowed && high >= asked - allowed ? 'as-asked' : 'off';
 }

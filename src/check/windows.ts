@@ -4,11 +4,12 @@ import type { RunTimes } from './run-times.ts';
 
 /** A scenario time resolved to lab time. It may lie after the end of the run, where nothing was observed. */
 export type ResolvedBoundary =
-  { readonly found: true; readonly atNs: number } | { readonly found: false; readonly why: string };
+  | { readonly found: true; readonly atNs: number }
+  | { readonly found: false; readonly reason: string };
 
 export type ResolvedWindow =
   | { readonly found: true; readonly fromNs: number; readonly toNs: number }
-  | { readonly found: false; readonly why: string };
+  | { readonly found: false; readonly reason: string };
 
 /** Resolves a window to lab time, or explains why it does not exist. An empty window does not exist. */
 export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedWindow {
@@ -17,12 +18,12 @@ export function resolveWindow(window: PlannedWindow, times: RunTimes): ResolvedW
   const to = resolveBoundary(window.to, times);
   if (!to.found) return to;
   if (to.atNs <= from.atNs) {
-    return { found: false, why: `the window '${window.text}' was empty` };
+    return { found: false, reason: `the window '${window.text}' was empty` };
   }
   if (from.atNs >= times.endNs) {
     const early = formatNs(from.atNs - times.endNs);
     const gap = from.atNs > times.endNs ? `${early} before` : 'just as';
-    return { found: false, why: `the run ended ${gap} the window '${window.text}' started` };
+    return { found: false, reason: `the run ended ${gap} the window '${window.text}' started` };
   }
   return { found: true, fromNs: from.atNs, toNs: to.atNs };
 }
@@ -36,7 +37,7 @@ export function explainNotReady({ hasEnd }: RunTimes): string {
 
 /** Resolves a window boundary to lab time, or explains why it does not exist in this run. */
 export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): ResolvedBoundary {
-  if (!times.ready) return { found: false, why: explainNotReady(times) };
+  if (!times.ready) return { found: false, reason: explainNotReady(times) };
   switch (boundary.of) {
     case 'ready':
       return foundAt(0, boundary);
@@ -44,7 +45,7 @@ export function resolveBoundary(boundary: WindowBoundary, times: RunTimes): Reso
       return foundAt(boundary.edge === 'start' ? 0 : times.endNs, boundary);
     case 'recovery':
       if (times.recoveryFromNs === null) {
-        return { found: false, why: 'the run ended before the recovery phase started' };
+        return { found: false, reason: 'the run ended before the recovery phase started' };
       }
       return foundAt(boundary.edge === 'start' ? times.recoveryFromNs : times.endNs, boundary);
     case 'baseline':
@@ -59,7 +60,7 @@ function resolveBaselineEnd(boundary: WindowBoundary, times: RunTimes): Resolved
   // An action does not end the baseline.
   const faulted = [...times.steps.values()].filter(({ active }) => active.length > 0);
   const starts = faulted.map(({ startNs }) => startNs);
-  if (starts.length === 0) return { found: false, why: 'no step was injected' };
+  if (starts.length === 0) return { found: false, reason: 'no step was injected' };
   return foundAt(Math.min(...starts), boundary);
 }
 
@@ -68,7 +69,7 @@ function resolveStepBoundary(boundary: WindowBoundary, times: RunTimes): Resolve
   if (step === undefined) {
     const reason = times.skipped.get(boundary.of);
     const message = `step '${boundary.of}' was not injected${reason === undefined ? '' : `: ${reason}`}`;
-    return { found: false, why: message };
+    return { found: false, reason: message };
   }
   if (boundary.edge === 'start') return foundAt(step.startNs, boundary);
   // The window of a step that never ended extends past the end of the run, regardless of the offset.

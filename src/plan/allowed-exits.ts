@@ -18,7 +18,7 @@ export function planAllowedExits(
     };
     if (during === undefined) return [exit];
     return windows
-      .during([...path, 'during'], during)
+      .parseDuring([...path, 'during'], during)
       .map(({ window }) => ({ ...exit, during: window }));
   });
 }

@@ -50,7 +50,8 @@ function resolveMeasureWindows(
   measure: MeasureData,
   windows: WindowResolver,
 ): readonly NamedWindow[] {
-  if (measure.at === undefined) return windows.during([...path, 'during'], measure.during ?? 'run');
+  if (measure.at === undefined)
+    return windows.parseDuring([...path, 'during'], measure.during ?? 'run');
   const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
   return boundary === undefined
     ? []
@@ -130,14 +131,14 @@ function planCheck(
   switch (form) {
     case 'always': {
       const budget = planBudget(context, [...path, 'budget'], expect);
-      const during = windows.during([...path, 'during'], expect.during ?? 'run');
+      const during = windows.parseDuring([...path, 'during'], expect.during ?? 'run');
       return during.map(({ window, step }) => ({
         step,
         check: { ...base(step), form, during: window, budget },
       }));
     }
     case 'never': {
-      const during = windows.during([...path, 'during'], expect.during ?? 'run');
+      const during = windows.parseDuring([...path, 'during'], expect.during ?? 'run');
       return during.map(({ window, step }) => ({
         step,
         check: { ...base(step), form, during: window },

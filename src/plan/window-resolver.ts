@@ -32,7 +32,7 @@ export class WindowResolver {
   }
 
   /** Parses `run`, `bursts + 10s`, `a .. b` or `each step`. Returns an empty list after reporting a problem. */
-  during(path: YamlPath, text: string): readonly NamedWindow[] {
+  parseDuring(path: YamlPath, text: string): readonly NamedWindow[] {
     const { problems } = this.#context;
     const found = problems.attempt(path, () => this.#parse(text)) ?? [];
     return found.filter(({ window }) => {

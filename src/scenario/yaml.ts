@@ -132,9 +132,9 @@ class TreeDocument implements YamlDocument {
   }
 
   positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {
-    const { use, entry, found } = this.#find(path);
+    const { ref, entry, found } = this.#find(path);
     const atKey = entry !== undefined && (part === 'key' || !found);
-    return this.#lines.at(atKey ? entry.keyOffset : use.offset);
+    return this.#lines.at(atKey ? entry.keyOffset : ref.offset);
   }
 
   has(path: YamlPath): boolean {
@@ -142,48 +142,48 @@ class TreeDocument implements YamlDocument {
   }
 
   positionInside(path: YamlPath, index: number): SourcePosition {
-    const { use, found } = this.#find(path);
-    if (!found || use.node.type !== 'scalar') return this.positionOf(path);
-    const { start, end, text } = use.node;
+    const { ref, found } = this.#find(path);
+    if (!found || ref.node.type !== 'scalar') return this.positionOf(path);
+    const { start, end, text } = ref.node;
     return this.#lines.at(start + toSourceIndex(this.text.slice(start, end), text, index));
   }
 
   textOf(path: YamlPath): string | undefined {
-    const { use, found } = this.#find(path);
-    return found && use.node.type === 'scalar' ? use.node.text : undefined;
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' ? ref.node.text : undefined;
   }
 
   isPlain(path: YamlPath): boolean {
-    const { use, found } = this.#find(path);
-    return found && use.node.type === 'scalar' && use.node.plain;
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' && ref.node.plain;
   }
 
   hintFor(path: YamlPath, part: 'key' | 'value' = 'value'): string | undefined {
-    const { use, entry, found } = this.#find(path);
+    const { ref, entry, found } = this.#find(path);
     if (!found) return undefined;
-    if (part === 'value') return explainValue(this.text, use.node);
+    if (part === 'value') return explainValue(this.text, ref.node);
     return entry && explainKey(this.text, String(path.at(-1)), entry.keyOffset);
   }
 
-  /** Follows the path as far as it exists. `entry` is the map entry whose value is `use`. */
-  #find(path: YamlPath): { use: YamlNodeRef; entry: YamlEntry | undefined; found: boolean } {
-    let use = this.root;
+  /** Follows the path as far as it exists. `entry` is the map entry whose value is `ref`. */
+  #find(path: YamlPath): { ref: YamlNodeRef; entry: YamlEntry | undefined; found: boolean } {
+    let ref = this.root;
     let entry: YamlEntry | undefined;
     for (const segment of path) {
-      const { node } = use;
+      const { node } = ref;
       if (node.type !== 'sequence' && typeof segment === 'number') continue;
       if (node.type === 'mapping') {
         const next = node.entries.get(String(segment));
-        if (next === undefined) return { use, entry, found: false };
-        use = entry = next;
+        if (next === undefined) return { ref, entry, found: false };
+        ref = entry = next;
       } else if (node.type === 'sequence') {
         const next = node.items[Number(segment)];
-        if (next === undefined) return { use, entry, found: false };
-        use = next;
+        if (next === undefined) return { ref, entry, found: false };
+        ref = next;
         entry = undefined;
-      } else return { use, entry, found: false };
+      } else return { ref, entry, found: false };
     }
-    return { use, entry, found: true };
+    return { ref, entry, found: true };
   }
 }
 

@@ -48,13 +48,13 @@ async function search(
   const ids = steps.map(({ id }) => id);
   if (ids.length === 0) return { answer: 'no-fault', causes: [] };
   const needed: CandidateStep[] = [];
-  for (const step of steps) if ((await trials.without([step.id])) === 'holds') needed.push(step);
+  for (const step of steps) if ((await trials.runWithout([step.id])) === 'holds') needed.push(step);
   if (needed.length === 0) {
-    const withoutAll = await trials.without(ids);
+    const withoutAll = await trials.runWithout(ids);
     if (withoutAll !== 'holds')
       return { answer: withoutAll === 'fails' ? 'no-fault' : 'unknown', causes: [] };
   }
-  const control = await trials.control();
+  const control = await trials.runControl();
   if (control !== 'fails') return { answer: control, causes: [] };
   return needed.length > 0 ? narrowToFaults(needed, trials) : tryEachAlone(ids, trials);
 }
@@ -67,7 +67,7 @@ async function narrowToFaults(
   for (const step of needed) {
     const faults: string[] = [];
     for (const name of step.faults.map((_, index) => formatFaultName(step, index))) {
-      if ((await trials.without([name])) === 'holds') faults.push(name);
+      if ((await trials.runWithout([name])) === 'holds') faults.push(name);
     }
     causes.push(...(faults.length > 0 ? faults : [step.id]));
   }
@@ -79,7 +79,7 @@ async function tryEachAlone(ids: readonly string[], trials: TrialRunner): Promis
   if (trials.hasUnknown()) return { answer: 'unknown', causes: [] };
   const causes: string[] = [];
   for (const id of ids) {
-    if ((await trials.without(ids.filter((other) => other !== id))) === 'fails') causes.push(id);
+    if ((await trials.runWithout(ids.filter((other) => other !== id))) === 'fails') causes.push(id);
   }
   if (causes.length > 0) return { answer: 'sufficient', causes };
   return { answer: trials.hasUnknown() ? 'unknown' : 'combined', causes };
@@ -105,13 +105,13 @@ class TrialRunner {
   }
 
   /** Returns 'holds' if the check passes in every try. One failure shows that it can fail without these steps. */
-  async without(names: readonly string[]): Promise<TrialSample['outcome']> {
+  async runWithout(names: readonly string[]): Promise<TrialSample['outcome']> {
     const { samples } = await this.#getOrRun(names, ({ outcome }) => outcome !== 'holds');
     return samples.at(-1)?.outcome ?? 'unknown';
   }
 
   /** Returns 'fails' if the unchanged timeline fails often enough for the absence of the failure to be significant. */
-  async control(): Promise<'fails' | 'luck' | 'unknown'> {
+  async runControl(): Promise<'fails' | 'luck' | 'unknown'> {
     const trial = await this.#getOrRun([], () => false);
     if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#tries)) return 'fails';
     return countSamples(trial, 'holds') > 0 ? 'luck' : 'unknown';

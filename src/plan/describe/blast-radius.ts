@@ -30,7 +30,7 @@ export interface BlastRadius {
   /** The targets of node faults, in lab order. */
   readonly nodes: readonly string[];
   /** The largest set of steps that may be active at the same time. */
-  readonly atOnce: readonly string[];
+  readonly concurrentSteps: readonly string[];
   /** The concurrent steps that disconnect the most node pairs, or null if no steps disconnect any. */
   readonly worst: {
     readonly steps: readonly string[];
@@ -79,7 +79,7 @@ export function computeBlastRadius(
   return {
     directions: findAffectedDirections(steps, topology, getHits),
     nodes: findAffectedNodes(steps, topology),
-    atOnce: largestSet,
+    concurrentSteps: largestSet,
     worst,
   };
 }

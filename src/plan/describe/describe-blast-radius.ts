@@ -23,7 +23,7 @@ const EFFECT_LABELS: Readonly<Record<LinkEffect, string>> = {
 
 /** Describes the blast radius as lines of text. Returns no lines if there are no faults. */
 export function describeBlastRadius(radius: BlastRadius, topology: Topology): readonly string[] {
-  const { directions, nodes, atOnce, worst } = radius;
+  const { directions, nodes, concurrentSteps, worst } = radius;
   if (directions.length === 0 && nodes.length === 0) return [];
   const links = new Set(directions.map(({ link }) => link));
   const affected = [
@@ -39,9 +39,9 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
   return [
     `faults affect ${affected.join(' and ')}`,
     ...describeLinks([...links], directions, topology),
-    ...(atOnce.length > 1
+    ...(concurrentSteps.length > 1
       ? [
-          `at most ${String(atOnce.length)} steps are active at the same time: ${formatNames(atOnce)}`,
+          `at most ${String(concurrentSteps.length)} steps are active at the same time: ${formatNames(concurrentSteps)}`,
         ]
       : []),
     ...(worst === null
@@ -82,8 +82,8 @@ function describeSevered(
 ): readonly string[] {
   const lines = severed
     .slice(0, MAX_SEVERED)
-    .map(({ from, to, bothWays }) =>
-      bothWays
+    .map(({ from, to, isMutual }) =>
+      isMutual
         ? `${formatGroup(from)} and ${formatGroup(to)} cannot reach each other`
         : `${formatGroup(from)} cannot reach ${formatGroup(to)}`,
     );

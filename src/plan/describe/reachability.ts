@@ -9,14 +9,14 @@ export interface SeveredGroup {
   readonly from: readonly string[];
   readonly to: readonly string[];
   /** Whether the reverse direction is severed too. */
-  readonly bothWays: boolean;
+  readonly isMutual: boolean;
 }
 
 /** A link to a neighbor, with the keys of its two directions. */
 interface GraphEdge {
   readonly to: number;
-  readonly there: string;
-  readonly back: string;
+  readonly forward: string;
+  readonly reverse: string;
 }
 
 /** The nodes in `from` no longer reach the nodes in `to`, both given as indexes. */
@@ -38,14 +38,14 @@ export class Reachability {
 
   constructor({ nodes, links }: Topology) {
     this.#names = nodes.map(({ name }) => name);
-    const number = new Map(this.#names.map((name, index) => [name, index]));
+    const indexByName = new Map(this.#names.map((name, index) => [name, index]));
     const edges: GraphEdge[][] = this.#names.map(() => []);
     const macs = this.#names.map(() => new Set<string>());
     for (const { id, a, b } of links) {
-      const [from, to] = [number.get(a.node) ?? -1, number.get(b.node) ?? -1];
-      const [there, back] = [`${id} a>b`, `${id} b>a`];
-      edges[from]?.push({ to, there, back });
-      edges[to]?.push({ to: from, there: back, back: there });
+      const [from, to] = [indexByName.get(a.node) ?? -1, indexByName.get(b.node) ?? -1];
+      const [forward, reverse] = [`${id} a>b`, `${id} b>a`];
+      edges[from]?.push({ to, forward, reverse });
+      edges[to]?.push({ to: from, forward: reverse, reverse: forward });
       macs[from]?.add(a.mac);
       macs[to]?.add(b.mac);
     }
@@ -95,14 +95,14 @@ export class Reachability {
     const lost: LostReachability[] = [];
     for (const node of this.#names.keys()) {
       if (visited.has(node)) continue;
-      const own = isSilenced(node) ? [...(this.#macs[node] ?? [])] : [];
+      const silencedMacs = isSilenced(node) ? [...(this.#macs[node] ?? [])] : [];
       const isBlocked = (key: string): boolean =>
-        fullyBlocked.has(key) || own.some((mac) => bySource.get(key)?.has(mac) === true);
+        fullyBlocked.has(key) || silencedMacs.some((mac) => bySource.get(key)?.has(mac) === true);
       const reachable = this.#findReachable(node, isBlocked);
       const component =
-        own.length > 0
+        silencedMacs.length > 0
           ? [node]
-          : [...this.#findReachable(node, isBlocked, 'back')].filter(
+          : [...this.#findReachable(node, isBlocked, 'reverse')].filter(
               (other) => reachable.has(other) && !isSilenced(other),
             );
       for (const other of component) visited.add(other);
@@ -112,11 +112,11 @@ export class Reachability {
     return lost;
   }
 
-  /** With 'back', returns the nodes that reach `from` instead. */
+  /** With 'reverse', returns the nodes that reach `from` instead. */
   #findReachable(
     from: number,
     isBlocked: (key: string) => boolean,
-    direction: 'there' | 'back' = 'there',
+    direction: 'forward' | 'reverse' = 'forward',
   ): ReadonlySet<number> {
     const reached = new Set([from]);
     const pending = [from];
@@ -142,12 +142,12 @@ export class Reachability {
       numbers.map((number) => this.#names[number] ?? '');
     const reported = new Set<string>();
     return [...groups.values()].flatMap(({ from, to }): readonly SeveredGroup[] => {
-      const [own, other] = [from.join(' '), to.join(' ')];
-      if (reported.has(own)) return [];
+      const [fromKey, toKey] = [from.join(' '), to.join(' ')];
+      if (reported.has(fromKey)) return [];
       // Check whether the other group lost exactly this group.
-      const bothWays = groups.get(own)?.from.join(' ') === other;
-      if (bothWays) reported.add(other);
-      return [{ from: names(from), to: names(to), bothWays }];
+      const isMutual = groups.get(fromKey)?.from.join(' ') === toKey;
+      if (isMutual) reported.add(toKey);
+      return [{ from: names(from), to: names(to), isMutual }];
     });
   }
 }

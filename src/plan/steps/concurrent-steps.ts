@@ -15,7 +15,7 @@ export function* iterateActiveSteps<T extends WithStep>(
   if (live.length > 0) yield live;
   const spans = items
     .filter(({ step }) => step.starts === undefined)
-    .flatMap((item) => item.step.active.map(({ fromNs, toNs }) => ({ each: item, fromNs, toNs })))
+    .flatMap((item) => item.step.active.map(({ fromNs, toNs }) => ({ item, fromNs, toNs })))
     .filter(({ fromNs, toNs }) => toNs > fromNs)
     .sort((a, b) => a.fromNs - b.fromNs);
   const indexByItem = new Map(items.map((item, index) => [item, index]));
@@ -23,7 +23,7 @@ export function* iterateActiveSteps<T extends WithStep>(
   let activeSpans: typeof spans = [];
   for (const span of spans) {
     activeSpans = [...activeSpans.filter(({ toNs }) => toNs > span.fromNs), span];
-    const current = new Set([...activeSpans.map(({ each: item }) => item), ...live]);
+    const current = new Set([...activeSpans.map(({ item }) => item), ...live]);
     yield [...current].sort((a, b) => indexOfItem(a) - indexOfItem(b));
   }
 }

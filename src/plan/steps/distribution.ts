@@ -13,7 +13,7 @@ export type DurationDistribution = (random: RandomGenerator) => number;
 type DistributionArgument = 'duration' | 'number';
 
 interface DistributionDefinition {
-  readonly takes: readonly DistributionArgument[];
+  readonly argumentTypes: readonly DistributionArgument[];
   readonly example: string;
   /** Returns an error message if the arguments are invalid. */
   validate(values: readonly number[]): string | undefined;
@@ -26,13 +26,13 @@ const requirePositive = ([first = 0]: readonly number[]): string | undefined =>
 /** The distributions by their names in expressions. */
 const distributions: Readonly<Record<string, DistributionDefinition>> = {
   exp: {
-    takes: ['duration'],
+    argumentTypes: ['duration'],
     example: 'exp(2s): the mean',
     validate: requirePositive,
     draw: ([mean = 0], random) => exponential(random, mean),
   },
   uniform: {
-    takes: ['duration', 'duration'],
+    argumentTypes: ['duration', 'duration'],
     example: 'uniform(1s, 3s): the minimum and the maximum',
     validate: ([from = 0, to = 0]) =>
       from >= 0 && to > from
@@ -41,13 +41,13 @@ const distributions: Readonly<Record<string, DistributionDefinition>> = {
     draw: ([from = 0, to = 0], random) => from + uniform(random) * (to - from),
   },
   normal: {
-    takes: ['duration', 'duration'],
+    argumentTypes: ['duration', 'duration'],
     example: 'normal(2s, 500ms): the mean and the standard deviation',
     validate: requirePositive,
     draw: ([mean = 0, deviation = 0], random) => mean + deviation * standardNormal(random),
   },
   pareto: {
-    takes: ['duration', 'number'],
+    argumentTypes: ['duration', 'number'],
     example: 'pareto(1s, 1.5): the minimum and the shape',
     validate: ([shortest = 0, shape = 0]) =>
       shortest <= 0
@@ -85,12 +85,14 @@ export function parseDistributionAt(
       });
     }
     const texts = argumentList.split(',');
-    if (texts.length !== definition.takes.length) {
+    if (texts.length !== definition.argumentTypes.length) {
       throw new ExpressionError(0, `'${text}' has the wrong number of arguments`, {
         expected: definition.example,
       });
     }
-    const values = definition.takes.map((type, i) => parseArgument(context, texts[i] ?? '', type));
+    const values = definition.argumentTypes.map((type, i) =>
+      parseArgument(context, texts[i] ?? '', type),
+    );
     const problem = definition.validate(values);
     if (problem !== undefined)
       throw new ExpressionError(0, problem, { expected: definition.example });

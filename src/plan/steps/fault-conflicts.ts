@@ -15,7 +15,7 @@ interface StepImpairments extends WithStep {
 export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
   const impairing: StepImpairments[] = steps
     .map((step) => ({ step, impairments: getStepImpairments(context, step) }))
-    .filter(({ impairments: wants }) => wants.length > 0);
+    .filter(({ impairments }) => impairments.length > 0);
   const reported = new Set<string>();
   const visited = new Set<string>();
   for (const candidates of iterateActiveSteps(impairing)) {
@@ -55,7 +55,7 @@ function findMinimalConflict(concurrent: readonly StepImpairments[]): readonly S
 }
 
 function getConflictReason(concurrent: readonly StepImpairments[]): string | undefined {
-  return findFaultConflict(concurrent.flatMap(({ impairments: wants }) => wants))?.message;
+  return findFaultConflict(concurrent.flatMap(({ impairments }) => impairments))?.message;
 }
 
 function reportConflict(

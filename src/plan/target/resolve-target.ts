@@ -76,7 +76,7 @@ interface TargetResolutionInput {
   readonly path: YamlPath;
   readonly kind: FaultKind<unknown>;
   readonly params: unknown;
-  readonly text: TargetSpec;
+  readonly spec: TargetSpec;
 }
 
 /** Resolves a fault's target to link directions, or to endpoints or nodes for a node fault. */
@@ -93,28 +93,28 @@ export function resolveTarget(
     addIssues(problems, path, result.error, targetSchema);
     return undefined;
   }
-  const text = result.data;
-  const input = { context, path, kind, params, text };
+  const spec = result.data;
+  const input = { context, path, kind, params, spec };
   if (kind.acts === 'node' && kind.on === 'nodes') return resolveNodesTarget(input, kind);
-  if (text.node !== undefined) {
+  if (spec.node !== undefined) {
     const end = findNodeEnds(input);
-    return end && resolveEndsTarget({ ...input, text: { ...text, end } });
+    return end && resolveEndsTarget({ ...input, spec: { ...spec, end } });
   }
-  if (text.link === undefined && text.end === undefined) {
+  if (spec.link === undefined && spec.end === undefined) {
     const expected = "a target such as link: dci, or end: 'leaf1:eth1'";
     problems.add(path, `'${kind.name}' has no target`, { expected });
     return undefined;
   }
-  if (text.direction !== undefined && text.end === undefined) {
+  if (spec.direction !== undefined && spec.end === undefined) {
     const hint = "use 'toward' to choose a direction of a link";
     problems.addKey([...path, 'direction'], "'direction' can only be used with 'end'", { hint });
     return undefined;
   }
-  if (text.direction !== undefined && text.toward !== undefined) {
+  if (spec.direction !== undefined && spec.toward !== undefined) {
     problems.addKey([...path, 'toward'], "'direction' and 'toward' cannot be used together");
     return undefined;
   }
-  return text.end === undefined ? resolveLinksTarget(input) : resolveEndsTarget(input);
+  return spec.end === undefined ? resolveLinksTarget(input) : resolveEndsTarget(input);
 }
 
 /**
@@ -122,22 +122,22 @@ export function resolveTarget(
  * included.
  */
 function resolveNodesTarget(
-  { context: { topology, problems, groups }, path, text }: TargetResolutionInput,
+  { context: { topology, problems, groups }, path, spec }: TargetResolutionInput,
   kind: NodeFaultKind<unknown>,
 ): FaultTarget | undefined {
   for (const key of ['link', 'end', 'toward', 'direction'] as const) {
-    if (text[key] === undefined) continue;
+    if (spec[key] === undefined) continue;
     problems.addKey([...path, key], `'${kind.name}' is a node fault and does not take '${key}'`, {
       expected: 'node: r1',
     });
     return undefined;
   }
-  if (text.node === undefined) {
+  if (spec.node === undefined) {
     const expected = 'a target such as node: r1, or a group of nodes';
     problems.add(path, `'${kind.name}' has no target`, { expected });
     return undefined;
   }
-  const nodes = groups.findAll(text.node, problems, [...path, 'node']);
+  const nodes = groups.findAll(spec.node, problems, [...path, 'node']);
   if (nodes === undefined) return undefined;
   const links = topology.links.filter(({ a, b }) => nodes.has(a.node) || nodes.has(b.node));
   const directions = kind.wants === undefined ? [] : links.flatMap(bothDirections);
@@ -149,56 +149,56 @@ function findNodeEnds({
   context,
   path,
   kind,
-  text,
+  spec,
 }: TargetResolutionInput): readonly string[] | undefined {
   const { topology, problems, groups } = context;
   for (const key of ['link', 'end', 'toward'] as const) {
-    if (text[key] === undefined) continue;
+    if (spec[key] === undefined) continue;
     const hint = `'node' already selects all link ends of the node; remove one of the two keys`;
     problems.addKey([...path, key], `'${kind.name}' has both 'node' and '${key}'`, { hint });
     return undefined;
   }
-  const nodes = groups.findAll(text.node ?? [], problems, [...path, 'node']);
+  const nodes = groups.findAll(spec.node ?? [], problems, [...path, 'node']);
   if (nodes === undefined) return undefined;
   const ends = topology.links.flatMap(({ a, b }) => [a, b]).filter(({ node }) => nodes.has(node));
   if (ends.length > 0) return ends.map(endpointName);
-  problems.addKey([...path, 'node'], `'${asList(text.node).join(', ')}' has no links`);
+  problems.addKey([...path, 'node'], `'${asList(spec.node).join(', ')}' has no links`);
   return undefined;
 }
 
 function resolveLinksTarget(input: TargetResolutionInput): FaultTarget | undefined {
-  const { context, path, kind, text } = input;
+  const { context, path, kind, spec } = input;
   const links = resolveLinks(input);
   if (links === undefined) return undefined;
-  if (text.toward === undefined) {
+  if (spec.toward === undefined) {
     const ends = links.flatMap((link) => [endpointName(link.a), endpointName(link.b)]);
     if (kind.acts === 'node') return { directions: [], endpoints: ends };
     return { directions: links.flatMap(bothDirections), endpoints: [] };
   }
   if (rejectsDirection(input, 'toward')) return undefined;
   const directions = links.map((link) =>
-    resolveDirectionToward(context, [...path, 'toward'], link, text.toward ?? ''),
+    resolveDirectionToward(context, [...path, 'toward'], link, spec.toward ?? ''),
   );
   const resolved = directions.filter((direction) => direction !== undefined);
   return resolved.length === links.length ? { directions: resolved, endpoints: [] } : undefined;
 }
 
 function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefined {
-  const { context, path, kind, params, text } = input;
+  const { context, path, kind, params, spec } = input;
   const { topology, problems } = context;
-  if (text.toward !== undefined) {
+  if (spec.toward !== undefined) {
     const hint = "with 'end', use 'direction: in' or 'direction: out'";
     problems.addKey([...path, 'toward'], "'toward' can only be used with 'link'", { hint });
     return undefined;
   }
-  const candidateLinks = text.link === undefined ? topology.links : resolveLinks(input);
+  const candidateLinks = spec.link === undefined ? topology.links : resolveLinks(input);
   if (candidateLinks === undefined) return undefined;
-  const ends = asList(text.end).map((name, index) =>
+  const ends = asList(spec.end).map((name, index) =>
     findLinkEnd(name, candidateLinks, problems, [...path, 'end', index]),
   );
   const found = ends.filter((end) => end !== undefined);
   if (found.length < ends.length) return undefined;
-  if (text.direction !== undefined && rejectsDirection(input, 'direction')) return undefined;
+  if (spec.direction !== undefined && rejectsDirection(input, 'direction')) return undefined;
   if (kind.acts === 'node') {
     const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
     return { directions: [], endpoints: [...endpoints] };
@@ -206,8 +206,8 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   const directions = found.flatMap(({ link, side }): readonly WireDirection[] => {
     const [forward, backward] = bothDirections(link);
     const [out, into] = side === 'a' ? [forward, backward] : [backward, forward];
-    if (text.direction === 'out') return [out];
-    if (text.direction === 'in') return [into];
+    if (spec.direction === 'out') return [out];
+    if (spec.direction === 'in') return [into];
     // Carrier belongs to the end at which a direction enters the link, so one end maps to one direction.
     return isCarrierFault(kind, params) ? [out] : [out, into];
   });
@@ -221,11 +221,11 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
 function resolveLinks({
   context,
   path,
-  text,
+  spec,
 }: TargetResolutionInput): readonly TopologyLink[] | undefined {
   const { topology, problems } = context;
   const problemCount = problems.count;
-  const links = asList(text.link).flatMap((name, index) => {
+  const links = asList(spec.link).flatMap((name, index) => {
     const problem = validateLinkNames(name, topology, ['link', index]);
     if (problem !== undefined) problems.addRejection(path, problem);
     return findLinksByName(name, topology);
@@ -258,7 +258,6 @@ function bothDirections({ id: link }: TopologyLink): readonly [WireDirection, Wi
   ];
 }
 
-function asList(text: string | readonly string[] | undefined): readonly string[] {
-  if (text === undefined) return [];
-  return typeof text === 'string' ? [text] : text;
+function asList(names: string | readonly string[] = []): readonly string[] {
+  return typeof names === 'string' ? [names] : names;
 }

@@ -17,7 +17,7 @@ export type ParsedWindow =
 export function parseExpression(source: string): Expression {
   const parser = new ExpressionParser(source);
   const expression = parser.expression();
-  parser.end();
+  parser.expectEnd();
   return expression;
 }
 
@@ -30,16 +30,16 @@ export function parseWindow(source: string): ParsedWindow {
   if (parser.takeWord('each')) {
     parser.expectWord('step', "after 'each'");
     const offset = parser.optionalOffset();
-    parser.end();
+    parser.expectEnd();
     return { type: 'each-step', offset };
   }
   const from = parser.expression();
   if (!parser.takeSymbol('..')) {
-    parser.end();
+    parser.expectEnd();
     return { type: 'single', of: from };
   }
   const to = parser.expression();
-  parser.end();
+  parser.expectEnd();
   return { type: 'range', from, to };
 }
 
@@ -86,7 +86,7 @@ class ExpressionParser {
     return this.#chain('or', terms);
   }
 
-  end(): void {
+  expectEnd(): void {
     if (this.#token.type === 'end') return;
     throw (
       this.#diagnoseTypo() ??
@@ -143,7 +143,7 @@ class ExpressionParser {
   optionalOffset(): Expression | null {
     if (this.#token.type === 'end') return null;
     const sign = this.takeSymbol('+') ? '+' : this.takeSymbol('-') ? '-' : undefined;
-    if (sign === undefined) return (this.end(), null);
+    if (sign === undefined) return (this.expectEnd(), null);
     const value = this.#product();
     if (sign === '+') return value;
     return { type: 'negative', of: value, offset: value.offset, length: value.length };

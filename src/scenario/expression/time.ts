@@ -87,12 +87,12 @@ export function evaluateDuration(
 
 function resolveTimeName(
   { path, offset }: Extract<Expression, { type: 'signal' }>,
-  { spanNames: spans }: TimeScope,
+  { spanNames }: TimeScope,
 ): TimeValue {
   if (path === 'ready') return { type: 'edge', of: 'ready', edge: 'start', offsetNs: 0 };
-  if (spans.has(path)) return { type: 'span', of: path, offsetNs: 0 };
+  if (spanNames.has(path)) return { type: 'span', of: path, offsetNs: 0 };
   const match = /^(.*)\.(start|end)$/.exec(path);
-  if (match?.[1] !== undefined && spans.has(match[1])) {
+  if (match?.[1] !== undefined && spanNames.has(match[1])) {
     return {
       type: 'edge',
       of: match[1],
@@ -102,17 +102,17 @@ function resolveTimeName(
   }
   const hyphenIndex = path.lastIndexOf('-');
   const hint =
-    hyphenIndex > 0 && spans.has(path.slice(0, hyphenIndex))
+    hyphenIndex > 0 && spanNames.has(path.slice(0, hyphenIndex))
       ? `a hyphen is read as part of the name; to subtract, add spaces: ${path.slice(0, hyphenIndex)} - ${path.slice(hyphenIndex + 1)}`
       : undefined;
   const base = match?.[1] ?? path;
-  if (match === null && path.includes('.') && spans.has(path.slice(0, path.indexOf('.')))) {
+  if (match === null && path.includes('.') && spanNames.has(path.slice(0, path.indexOf('.')))) {
     throw new ExpressionError(offset, `'${path}' is not the start or end of a step`, {
       expected: '.start or .end',
     });
   }
   throw new ExpressionError(offset, `unknown step '${base}'`, {
-    near: suggestName(base, spans),
+    near: suggestName(base, spanNames),
     hint,
   });
 }

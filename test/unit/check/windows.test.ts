@@ -32,7 +32,7 @@ describe('resolveWindow', () => {
     assert.deepEqual(window, { found: true, fromNs: 20 * S, toNs: 110 * S });
   });
 
-  for (const [name, window, why] of [
+  for (const [name, window, reason] of [
     ['a step that was not injected', during('other'), /'other' was not injected/],
     ['an empty window', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'end') }, /empty/],
     ['a window that ends before it starts', { text: 'x', from: edge('cut', 'end'), to: edge('cut', 'start') }, /empty/],
@@ -41,14 +41,14 @@ describe('resolveWindow', () => {
     it(`does not resolve ${name}`, () => {
       const resolved = resolveWindow(window, defaultTimes);
       assert.equal(resolved.found, false);
-      assert.match(resolved.why, why);
+      assert.match(resolved.reason, reason);
     });
   } // prettier-ignore
 
   it('resolves nothing when the lab never became ready', () => {
     const never = times({ ready: false, reason: 'never-ready' });
     assert.match(
-      (resolveWindow(during('run'), never) as { why: string }).why,
+      (resolveWindow(during('run'), never) as { reason: string }).reason,
       /never became ready/,
     );
   });
@@ -65,7 +65,7 @@ describe('resolveWindow', () => {
   it('has no recovery window when the run ended before it', () => {
     const cut = times({ steps: { cut: [20, null] }, endS: 30, reason: 'interrupted' });
     assert.match(
-      (resolveBoundary(edge('recovery', 'start'), cut) as { why: string }).why,
+      (resolveBoundary(edge('recovery', 'start'), cut) as { reason: string }).reason,
       /before the recovery phase/,
     );
   });

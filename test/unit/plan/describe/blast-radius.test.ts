@@ -57,7 +57,7 @@ function describeWorstCase(
   return [
     found.steps.join(' '),
     ...found.severed.map(
-      ({ from, to, bothWays }) => `${from.join(' ')} ${bothWays ? '|' : '>'} ${to.join(' ')}`,
+      ({ from, to, isMutual }) => `${from.join(' ')} ${isMutual ? '|' : '>'} ${to.join(' ')}`,
     ),
   ];
 }
@@ -142,7 +142,7 @@ describe('the blast radius of a plan', () => {
       },
     } as unknown as typeof allKinds;
     const found = computeBlastRadius([step('s', 1, 2, silenced)], line, kinds).worst;
-    assert.deepEqual(found?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], bothWays: false }]);
+    assert.deepEqual(found?.severed, [{ from: ['a'], to: ['sw2', 'b', 'c'], isMutual: false }]);
   });
 
   it("summarizes links, directions, nodes and concurrent steps", () => {

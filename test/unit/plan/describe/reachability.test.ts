@@ -80,9 +80,9 @@ describe('Reachability', () => {
           const before = [...findReachable(from, { ...lab, blocked: [] })];
           return before.filter((to) => !now.has(to)).map((to) => `${String(from)} ${String(to)}`);
         });
-        const actual = severed.flatMap(({ from, to, bothWays }) =>
+        const actual = severed.flatMap(({ from, to, isMutual }) =>
           from.flatMap((one) =>
-            to.flatMap((other) => [`${one} ${other}`, ...(bothWays ? [`${other} ${one}`] : [])]),
+            to.flatMap((other) => [`${one} ${other}`, ...(isMutual ? [`${other} ${one}`] : [])]),
           ),
         );
         assert.deepEqual(actual.sort(), expected.sort());
