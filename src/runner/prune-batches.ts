@@ -7,8 +7,7 @@ import { groupIntoBatches } from '../history/batches.ts';
 import type { RunEntry } from '../history/run-entry.ts';
 import type { Environment } from '../linux/process/environment.ts';
 import { isRunDirectory } from './bound/bound-entries.ts';
-import { toLiveHistory } from './live-history.ts';
-import { findHistory } from './read-history.ts';
+import { findHistory, toLiveHistory } from './read-history.ts';
 import {
   isRunDirectoryLocked,
   removeIfEmpty,

@@ -1,5 +1,6 @@
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { LiveHistory } from '../history/latest-results.ts';
 import { inferMeasureDirection } from '../plan/measure-direction.ts';
 import { errorMessage } from '../errors/chaos-error.ts';
 import type { HistoryData } from '../history/history-data.ts';
@@ -238,4 +239,10 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
   } catch (cause) {
     throw toFileError(cause, { operation: 'read', path }) ?? cause;
   }
+}
+
+/** Adds the runs in progress to a history. Their lines have no stamp. */
+export function toLiveHistory({ data, lines }: FoundHistory): LiveHistory {
+  const running = lines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
+  return { ...data, running: running.map(({ run }) => run.directory) };
 }

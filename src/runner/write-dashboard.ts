@@ -15,8 +15,7 @@ import {
   type HistoryRunLine,
 } from './history-file.ts';
 import { readPageAssets } from './evaluate-run-directory.ts';
-import { toLiveHistory } from './live-history.ts';
-import { findHistory, type FoundHistory } from './read-history.ts';
+import { findHistory, toLiveHistory, type FoundHistory } from './read-history.ts';
 import { writeMetrics } from './write-metrics.ts';
 
 export const DASHBOARD_FILE = 'index.html';

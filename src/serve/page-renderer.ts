@@ -16,8 +16,7 @@ import {
   type HistoryRunLine,
 } from '../runner/history-file.ts';
 import { evaluateRunDirectory, readPageAssets } from '../runner/evaluate-run-directory.ts';
-import { toLiveHistory } from '../runner/live-history.ts';
-import { findHistory } from '../runner/read-history.ts';
+import { findHistory, toLiveHistory } from '../runner/read-history.ts';
 import { isRunDirectoryLocked } from '../runner/run-directory.ts';
 import type { ServedPage, RunningRunLink } from './served-page.ts';
 import { extractEmbeddedData } from './embedded-data.ts';
@@ -33,7 +32,7 @@ const NO_RUNS = 'No runs yet. Start one with chaos run SCENARIO, which writes to
 /** Renders the pages for a directory of runs. */
 export class ServedPageRenderer {
   readonly #root: string;
-  readonly #live = new Map<string, { readonly renderRun: LiveRun; readonly seenMs: number }>();
+  readonly #live = new Map<string, { readonly run: LiveRun; readonly seenMs: number }>();
   #lines: readonly HistoryRunLine[] = [];
   #historyCache: { readonly lines: HistoryLines; readonly stamp: string } | undefined;
 
@@ -62,8 +61,8 @@ export class ServedPageRenderer {
     const runs = data.runs.map((run) => withRenderedReport(run, isRunning.has(run)));
     return createServedPage(renderDashboardHtml({ ...data, runs }, loadLiveAssets('history')), {
       version: next,
-      isGoingOn: true,
-      said: isRunning.size > 0 ? 'Running now:' : runs.length === 0 ? NO_RUNS : '',
+      isLive: true,
+      status: isRunning.size > 0 ? 'Running now:' : runs.length === 0 ? NO_RUNS : '',
       running: [...isRunning].map(toRunningLink),
     });
   }
@@ -77,7 +76,7 @@ export class ServedPageRenderer {
     this.#evictIdleRuns();
     if (!isRunDirectory(directory) || !isRunDirectoryLocked(directory)) {
       this.#live.delete(relativePath);
-      const ended = { version: 'ended', isGoingOn: false, said: '' };
+      const ended = { version: 'ended', isLive: false, status: '' };
       return version === 'ended'
         ? undefined
         : createServedPage(renderRunPage(evaluateRunDirectory(directory)), ended);
@@ -94,7 +93,7 @@ export class ServedPageRenderer {
     const status = source.context.times.ready
       ? `Running: ${formatMs(report.run.durationMs)} of lab time so far`
       : 'Running: starting the lab';
-    return createServedPage(html, { version: next, isGoingOn: true, said: status });
+    return createServedPage(html, { version: next, isLive: true, status });
   }
 
   /** Returns the history file, which is read again only if it has changed. */
@@ -109,10 +108,8 @@ export class ServedPageRenderer {
   #liveRun(relativePath: string): LiveRun {
     const known = this.#live.get(relativePath);
     const run =
-      known?.renderRun.isSameRun() === true
-        ? known.renderRun
-        : new LiveRun(join(this.#root, relativePath));
-    this.#live.set(relativePath, { renderRun: run, seenMs: performance.now() });
+      known?.run.isSameRun() === true ? known.run : new LiveRun(join(this.#root, relativePath));
+    this.#live.set(relativePath, { run, seenMs: performance.now() });
     return run;
   }
 
@@ -139,8 +136,8 @@ function readPreviousDashboard(root: string): ServedPage | undefined {
   const html = renderHtmlPage({ title: 'chaos', data, plain: '' }, loadLiveAssets('history'));
   return createServedPage(html, {
     version: 'earlier',
-    isGoingOn: true,
-    said: 'Loading new runs ...',
+    isLive: true,
+    status: 'Loading new runs ...',
   });
 }
 

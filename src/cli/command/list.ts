@@ -2,7 +2,7 @@ import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
-import type { ListItem } from '../list/list-item.ts';
+import type { ListItem } from '../list/kinds.ts';
 
 const CATEGORIES = [
   'faults',

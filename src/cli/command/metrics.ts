@@ -2,8 +2,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import type { LiveHistory } from '../../history/latest-results.ts';
 import { renderOpenMetrics } from '../../history/open-metrics.ts';
 import { replaceFile } from '../../runner/history-file.ts';
-import { toLiveHistory } from '../../runner/live-history.ts';
-import { findHistory } from '../../runner/read-history.ts';
+import { findHistory, toLiveHistory } from '../../runner/read-history.ts';
 import { defineCommand } from '../command.ts';
 import { parseRunSelector, selectRuns } from '../select-runs.ts';
 

@@ -1,9 +1,9 @@
+import { z } from 'zod';
 import { impairProfiles } from '../../fault/impair/profiles.ts';
 import { faultKinds } from '../../fault/registry.ts';
 import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
-import { parameterSchema, type ListItem } from './list-item.ts';
 
 /** The lists come directly from the registries, so they always match the implementation. */
 export function listFaults(): ListItem[] {
@@ -60,4 +60,16 @@ export function listServices(): ListItem[] {
 export async function listDrivers(): Promise<ListItem[]> {
   const { drivers } = await import('../../lab/registry.ts'); // Imported lazily because it loads FFI.
   return Object.values(drivers).map(({ name, about }) => ({ name, description: about }));
+}
+
+/** An item in the output of `chaos list`. Each category adds its own fields. */
+export interface ListItem {
+  readonly name: string;
+  readonly description: string;
+  readonly [member: string]: unknown;
+}
+
+/** Returns the JSON Schema of a kind's parameters in their YAML form. */
+function parameterSchema(schema: z.ZodType): unknown {
+  return z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
 }

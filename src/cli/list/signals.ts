@@ -3,7 +3,7 @@ import { formatElapsedMs } from '../format-time.ts';
 import { readPlan } from '../../runner/read/read-plan.ts';
 import type { Io } from '../io.ts';
 import { resolveScenario } from '../resolve-scenario.ts';
-import type { ListItem } from './list-item.ts';
+import type { ListItem } from './kinds.ts';
 
 /** Lists the signals that a scenario's checks and measures can use. */
 export async function listScenarioSignals(file: string, io: Io): Promise<ListItem[]> {

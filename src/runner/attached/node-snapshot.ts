@@ -2,6 +2,7 @@ import { execFile, type ExecFileException } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { readArgv, processesSharingNetns } from '../../linux/process/processes.ts';
@@ -289,4 +290,27 @@ function findFloatingAddresses(
     lines.filter((line) => line.startsWith(sign)).map(addressIn),
   );
   return new Set(removed?.filter((address) => added?.includes(address)));
+}
+
+const GRACE_MS = 3000;
+const POLL_INTERVAL_MS = 200;
+
+/**
+ * Takes snapshots of a lab's nodes. The returned function lists the changes since then, after giving the daemons time
+ * to settle.
+ */
+export async function watchNodes(lab: AttachedLab): Promise<() => Promise<readonly string[]>> {
+  const before = [await readLabSnapshot(lab)];
+  await sleep(POLL_INTERVAL_MS);
+  before.push(await readLabSnapshot(lab));
+  return async () => {
+    const deadline = performance.now() + GRACE_MS;
+    const after: LabSnapshot[] = [];
+    for (;;) {
+      after.push(await readLabSnapshot(lab));
+      const changes = diffLabSnapshots(before, after);
+      if (changes.length === 0 || performance.now() > deadline) return changes;
+      await sleep(POLL_INTERVAL_MS);
+    }
+  };
 }

@@ -3,8 +3,9 @@ import { relative } from 'node:path';
 import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { images } from '../../service/registry.ts';
+import { findIgnoredByBuiltIn, type BoundTexts } from '../../service/replacement.ts';
 import { findBoundFile } from './bound-entries.ts';
-import { createBoundFileReader } from './bound-files.ts';
+import { createBoundFileReader, readBoundContents } from './bound-files.ts';
 
 const ANY_EXECUTE = 0o111;
 /** Matches the directories in which images install their programs. */
@@ -51,4 +52,21 @@ function checkHostProgram(node: TopologyNode, program: string): readonly Ignored
   if (findBoundFile(node, program) !== undefined || !existsSync(program)) return [];
   const message = `${program} exists on this machine but not in the node; add binds: [${program}:${program}]`;
   return [{ node: node.name, key: 'binds', message, position: node.position }];
+}
+
+/** Reports the variables and bound files that built-in images ignore. */
+export function replacementNotices({ nodes }: Topology): readonly IgnoredSetting[] {
+  return nodes.flatMap((node) => {
+    let texts: BoundTexts | undefined;
+    const bound = (): BoundTexts =>
+      (texts ??= new Map(
+        Array.from(readBoundContents(node), ({ target, bytes }) => [
+          target,
+          bytes.toString('latin1'),
+        ]),
+      ));
+    return findIgnoredByBuiltIn(node, bound).map((ignored) => {
+      return { node: node.name, ...ignored, position: node.position };
+    });
+  });
 }

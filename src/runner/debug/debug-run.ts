@@ -12,8 +12,12 @@ import { isRunDirectoryLocked, readRunFile } from '../run-directory.ts';
 import { executeRun } from '../run.ts';
 import { hasChangedLog } from '../stored-run-changes.ts';
 import { compareEvents, type EventComparison } from './compare-events.ts';
-import { chooseMoment, type DebugMoment } from './moment.ts';
-import { findUnfinishedSteps, type UnfinishedStep } from './running-steps.ts';
+import {
+  chooseMoment,
+  findUnfinishedSteps,
+  type DebugMoment,
+  type UnfinishedStep,
+} from './moment.ts';
 import { createScratchDirectory } from './scratch-directory.ts';
 
 /** A stored run, and the moment at which its replay stops. */

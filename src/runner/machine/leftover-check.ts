@@ -1,4 +1,4 @@
-import { watchNodes } from '../attached/watch-nodes.ts';
+import { watchNodes } from '../attached/node-snapshot.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
 import {

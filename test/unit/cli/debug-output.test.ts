@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { formatDebugSummary, formatDebugMoment } from '../../../src/cli/debug-output.ts';
-import { findUnfinishedSteps } from '../../../src/runner/debug/running-steps.ts';
+import { findUnfinishedSteps } from '../../../src/runner/debug/moment.ts';
 
 const built = { build: { kernel: 'k1', engine: 'e1', root: 'r1' }, versions: {} };
 const target = (moment, stored = {}) => ({

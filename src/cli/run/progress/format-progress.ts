@@ -1,7 +1,9 @@
 import { formatCount } from '../../../check/format.ts';
-import { formatKernelChoice } from '../../../kernel/format-choice.ts';
+import { formatClockName, formatKernelChoice } from '../../../kernel/format-choice.ts';
+import { describePlan } from '../../../plan/describe/describe-plan.ts';
 import { extractQuestion } from '../../../report/question.ts';
 import type { RunFile } from '../../../events/run-file.ts';
+import { formatElapsedMs } from '../../format-time.ts';
 import type { TrackedStep, RunTracker } from './run-tracker.ts';
 import { truncateLine } from './screen.ts';
 
@@ -130,4 +132,26 @@ export function formatClockDuration(ms: number): string {
   if (seconds >= 3600)
     return `${String(Math.floor(seconds / 3600))}h${pad(Math.floor(seconds / 60) % 60)}m`;
   return `${String(Math.floor(seconds / 60))}m${pad(seconds % 60)}s`;
+}
+
+function formatKernelLine({ kernel, clock, why }: RunFile): string {
+  return `kernel    ${kernel}, ${formatClockName(clock)}: ${why}`;
+}
+
+/** Formats the `--verbose` header of a run: its timeline, where it runs and why, and its expected duration. */
+export function formatIntroduction(run: RunFile): string {
+  const { plan, clock, docker, noFaults } = run;
+  const labTime = formatElapsedMs((plan.ready.holdNs + plan.longestNs) / 1e6);
+  const expectedDuration =
+    clock === 'warp'
+      ? `a fraction of the lab time (up to ${labTime} of lab time)`
+      : `up to ${labTime}, the same as the lab time`;
+  return [
+    describePlan(plan).trimEnd(),
+    formatKernelLine(run),
+    ...(docker ? [`docker    ${docker.why}`] : []),
+    `duration  ${expectedDuration}`,
+    ...(noFaults ? ['control   no faults are injected (--no-faults)'] : []),
+    '',
+  ].join('\n');
 }

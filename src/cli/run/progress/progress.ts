@@ -4,15 +4,15 @@ import { silentProgress, type RunProgress } from '../../../runner/caller.ts';
 import type { Io } from '../../io.ts';
 import { describeEvent, describeStall } from './describe-event.ts';
 import { formatHoldMessage } from './hold-message.ts';
-import { formatIntroduction } from './introduction.ts';
 import { RunTracker } from './run-tracker.ts';
 import { openScreen, type Screen } from './screen.ts';
 import {
-  formatFinishedStep,
   formatClockDuration,
+  formatFinishedStep,
+  formatIntroduction,
+  formatLiveLines,
   formatRunHeader,
   formatTimeProgress,
-  formatLiveLines,
   type WallTimes,
 } from './format-progress.ts';
 import { createVerboseProgress, type ProgressView } from './verbose-progress.ts';

@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert';
-import { chooseMoment } from '../../../../src/runner/debug/moment.ts';
-import { findUnfinishedSteps } from '../../../../src/runner/debug/running-steps.ts';
+import { chooseMoment, findUnfinishedSteps } from '../../../../src/runner/debug/moment.ts';
 
 const edge = (seconds, step, edge) => ({ t: seconds * 1e9, type: 'edge', step, edge });
 const events = [
