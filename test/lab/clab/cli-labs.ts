@@ -23,10 +23,10 @@ export class CliLabs {
 
   /** Returns why the host cannot run labs, if so. In CI that is a failure. */
   static missing(): string | undefined {
-    const lacks = findMissingHostFeatures({ netem: false }, detectHostFeatures());
-    if (lacks.length === 0) return undefined;
+    const missingFeatures = findMissingHostFeatures({ netem: false }, detectHostFeatures());
+    if (missingFeatures.length === 0) return undefined;
     assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host cannot run labs');
-    return 'the host runs no labs';
+    return 'the host cannot run labs';
   }
 
   chaos(...argv: readonly string[]): LabCommandOutput {

@@ -108,7 +108,7 @@ function startFakeDocker(socket: string): Promise<Server> {
     } else if (request.url?.endsWith('/_ping') === true) response.end('OK');
     else {
       response.statusCode = 404;
-      response.end('{"message": "only what validate asks is answered here"}');
+      response.end('{"message": "not implemented by the fake daemon"}');
     }
   });
   return new Promise((resolve) => {

@@ -87,7 +87,7 @@ describe('node lifecycle', function () {
         assert.deepEqual(comparableState(on), comparableState(start));
         assert.deepEqual(neighborCarrier(on), CARRIER);
         assert.deepEqual(on.leftovers, []);
-        assert.equal(on.bound, 'as the lab has it\n');
+        assert.equal(on.bound, 'original content\n');
         assert.deepEqual(on.events, [{ type: 'node-up', node: 'a' }, STARTED]);
       });
 

@@ -25,14 +25,14 @@ const isUp = (name: string): LinkCheck => ({
 
 const CHECKS: Readonly<Record<string, LinkCheck>> = {
   'bridge: its ports reach each other': ping('a', '10.1.0.2'),
-  'ovs-bridge: a Linux bridge stands in': ping('a', '10.2.0.2'),
-  'macvlan of mode bridge: nodes with one parent reach each other': ping('a', '10.3.0.2'),
-  'mgmt-net: nodes at it reach each other': ping('a', '10.4.0.2'),
-  'dummy: the interface answers itself, and no one else': ping('a', '10.5.0.1'),
-  'dummy: leads nowhere': ping('a', '10.5.0.3', 1),
-  'macvlan of mode private: reaches nobody': ping('alone', '10.3.0.1', 1),
-  'host: the interface is there': isUp('eth1'),
-  'vxlan: the interface is there': isUp('eth3'),
+  'ovs-bridge: a Linux bridge replaces it': ping('a', '10.2.0.2'),
+  'macvlan in bridge mode: nodes with the same parent reach each other': ping('a', '10.3.0.2'),
+  'mgmt-net: its nodes reach each other': ping('a', '10.4.0.2'),
+  'dummy: the node reaches its own address': ping('a', '10.5.0.1'),
+  'dummy: other addresses are unreachable': ping('a', '10.5.0.3', 1),
+  'macvlan in private mode: other nodes are unreachable': ping('alone', '10.3.0.1', 1),
+  'host: the interface is up': isUp('eth1'),
+  'vxlan: the interface is up': isUp('eth3'),
 };
 
 describe('links that do not end at another node', function () {

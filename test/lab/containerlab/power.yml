@@ -1,5 +1,5 @@
 name: power
-about: A host is turned off, its /run is full, it stands still; under every driver its neighbour sees the same.
+about: Powers a host off, fills its /run, and pauses it. Its neighbor sees the same under every driver.
 lab: labs/pair.clab.yml
 
 probes:
@@ -18,10 +18,21 @@ timeline:
 recovery: 5s
 
 expect:
-  - { name: off is heard of, eventually: not users.ok, of: off.start, within: 3s }
-  - { name: off takes the carrier, eventually: not wires.up, of: off.start, within: 3s }
-  - { name: it boots, eventually: users.ok and wires.up, of: off.end, within: 19s, hold: 1s }
-  - { name: a full disk is nothing to the network, always: users.ok, during: full }
-  - { name: still is heard of, eventually: not users.ok, of: still.start, within: 3s }
-  - { name: still keeps the carrier, always: wires.up, during: still }
-  - { name: it goes on, eventually: users.ok, of: still.end, within: 3s, hold: 1s }
+  - { name: ping fails after the power loss, eventually: not users.ok, of: off.start, within: 3s }
+  - {
+      name: the links lose carrier after the power loss,
+      eventually: not wires.up,
+      of: off.start,
+      within: 3s,
+    }
+  - { name: the node boots, eventually: users.ok and wires.up, of: off.end, within: 19s, hold: 1s }
+  - { name: a full disk does not affect the network, always: users.ok, during: full }
+  - { name: ping fails during the pause, eventually: not users.ok, of: still.start, within: 3s }
+  - { name: the links keep carrier during the pause, always: wires.up, during: still }
+  - {
+      name: ping recovers after the pause,
+      eventually: users.ok,
+      of: still.end,
+      within: 3s,
+      hold: 1s,
+    }

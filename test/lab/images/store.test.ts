@@ -100,10 +100,10 @@ describe('image store', () => {
   };
 
   it('converts unused legacy layers, even if nothing needs building', async () => {
-    const base = storeLegacyImage('base', 'ours');
+    const base = storeLegacyImage('base', 'built-in');
     const used = storeLegacyImage('acme/used', 'in use');
     const changed = storeLegacyImage('acme/changed', 'another text');
-    writeFileSync(store('layers', changed, 'tmp', 'left'), 'by somebody else');
+    writeFileSync(store('layers', changed, 'tmp', 'left'), 'by another user');
     using _held = holdLayers([store('layers', used)]);
     const messages: string[] = [];
     const options = { environment: environment(), progress: (line: string) => messages.push(line) };
@@ -180,7 +180,7 @@ describe('image store', () => {
 
   const invalidArchives: readonly (readonly [string, RegExp, (digest: string) => void])[] = [
     [
-      'a layer that is a link',
+      'a layer that is a symbolic link',
       /images\.tar: layer [0-9a-f]{16} is not a directory/,
       (digest) => {
         execFileSync('mv', [join(work.path(), digest), join(work.path(), 'elsewhere')]);
@@ -188,22 +188,22 @@ describe('image store', () => {
       },
     ],
     [
-      'a list that is a link',
+      'an index that is a symbolic link',
       /images\.tar: chaos-images\.json is not a regular file/,
       () => symlinkSync('/etc/passwd', join(work.path(), ARCHIVE_INDEX_FILE)),
     ],
     [
-      'a list that is none',
+      'an index in the wrong format',
       /images\.tar: chaos-images\.json is not in the format of chaos images export/,
       () => writeFileSync(join(work.path(), ARCHIVE_INDEX_FILE), 'root:x:0:0'),
     ],
     [
-      'a layer that has been changed',
+      'a modified layer',
       /images\.tar: layer [0-9a-f]{16} was modified: its digest is now [0-9a-f]{16}/,
       (digest) => writeFileSync(join(work.path(), digest, 'more'), ''),
     ],
     [
-      'attributes of a file outside of it',
+      'attributes for a file outside the layer',
       /images\.tar: \.chaos-attributes\.json: invalid entry "\.\.\/x"/,
       (digest) =>
         writeFileSync(join(work.path(), digest, ATTRIBUTES_FILE), '{"../x":{"mode":"100644"}}'),

@@ -1,5 +1,5 @@
 name: corosync
-about: one of three members stands still; later another one is cut off, and finds that out after the others
+about: Pauses one of three members. Then isolates another member, which detects the partition later than the others.
 lab: three-members/three-members.clab.yml
 observe: { cluster: { quorum: { poll: 500ms } } }
 ready: { within: 120s, hold: 2s, that: [cluster.quorate == 3, cluster.majorities == 1] }
@@ -12,7 +12,7 @@ measure:
 expect:
   - { name: the member with the lowest id leads, always: cluster.leader == a, during: split }
   - {
-      name: two groups believe to be the majority,
+      name: two groups claim the majority,
       eventually: cluster.majorities == 2,
       of: split.start,
       within: 5s,

@@ -1,5 +1,5 @@
 name: etcd
-about: what the members of an etcd cluster believe while they are cut off, killed, held up and turned off
+about: Checks the state that etcd members report while they are isolated, killed, paused and powered off.
 lab: ../../../labs/etcd-sites/etcd-sites.clab.yml
 observe: { db: { quorum: { poll: 500ms } } }
 probes:
@@ -22,32 +22,32 @@ measure:
   leaderless: { longest: db.leader == none, during: cut }
 expect:
   - {
-      name: the one that is cut off notices,
+      name: the isolated member loses quorum,
       eventually: db.quorate == 2,
       of: cut.start,
       within: 3s,
     }
   - {
-      name: the others elect another,
+      name: the other members elect a new leader,
       eventually: db.leader != none,
       of: cut.start + 1s,
       within: 3s,
       hold: 5s,
     }
-  - { name: what was killed is down, eventually: db.quorate == 2, of: killed.start, within: 4s }
-  - { name: and is back, eventually: db.quorate == 3, of: killed.end, within: 5s }
+  - { name: the killed member is down, eventually: db.quorate == 2, of: killed.start, within: 4s }
+  - { name: the killed member rejoins, eventually: db.quorate == 3, of: killed.end, within: 5s }
   - {
-      name: a leader stays known while a member is silent,
+      name: a leader stays known while a member is paused,
       always: db.leader != none,
       during: paused,
     }
-  - name: a member has its data when its power is back
+  - name: a member keeps its data after a power loss
     eventually: db.role["etcd-b"] in [leader, follower]
     of: off.end
     within: 5s
     hold: 3s
   - {
-      name: never two leaders for long,
+      name: two leaders last at most 3 s,
       always: db.leaders <= 1,
       during: cut,
       budget: { longest: 3s },

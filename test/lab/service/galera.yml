@@ -1,5 +1,5 @@
 name: galera
-about: a site of a Galera cluster is cut off, with an arbitrator on the other side
+about: Isolates one site of a Galera cluster. The arbitrator is on the other side.
 lab: ../../../labs/galera-sites/galera-sites.clab.yml
 observe: { db: { quorum: { poll: 500ms } } }
 probes:
@@ -21,17 +21,17 @@ measure:
   outage-a: { max: 'orders.outage["users-a"]', during: run }
   outage-b: { max: 'orders.outage["users-b"]', during: run }
 expect:
-  - name: the site that is cut off has no majority
+  - name: the isolated site has no majority
     eventually: db.role["db-a"] == no-leader
     of: cut.start
     within: 12s
     hold: 5s
   - {
-      name: the other one goes on,
+      name: the other site keeps working,
       eventually: 'db.role["db-b"] == follower',
       of: cut.start + 10s,
       within: 5s,
       hold: 8s,
     }
   - { name: never two majorities, always: db.majorities <= 1, during: run, budget: { total: 15s } }
-  - { name: nothing that was acknowledged is lost, always: orders.lost == 0, during: run }
+  - { name: no acknowledged write is lost, always: orders.lost == 0, during: run }

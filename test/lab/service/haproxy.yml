@@ -1,5 +1,5 @@
 name: haproxy
-about: the load balancer of one site stands still, then that of the other one is killed; each time the other site goes on
+about: Pauses the load balancer of site A, then kills that of site B. The other site keeps working each time.
 lab: ../../../labs/redis-behind-haproxy/redis-behind-haproxy.clab.yml
 observe:
   copies: { replication: { poll: 500ms } }
@@ -22,27 +22,27 @@ measure:
   lost: { value: orders.lost, at: run.end }
 expect:
   - {
-      name: nobody is answered by one that stands still,
+      name: the paused balancer answers no request,
       never: 'orders.told["users-a"] == acked',
       during: still.start + 1s .. still.end - 1s,
     }
   - {
-      name: the other site does not need it,
+      name: site B works while the balancer of site A is paused,
       always: 'orders.told["users-b"] == acked',
       during: still,
     }
   - {
-      name: who asks a dead one is refused,
+      name: requests to the killed balancer fail,
       always: 'orders.told["users-b"] == failed',
       during: dead.start + 1s .. dead.end - 1s,
     }
   - {
-      name: nor does this site need the other one,
+      name: site A works while the balancer of site B is down,
       always: 'orders.told["users-a"] == acked',
       during: dead,
     }
   - {
-      name: both serve again,
+      name: both sites recover,
       eventually: 'orders.told["users-a"] == acked and orders.told["users-b"] == acked',
       of: dead.end,
       within: 8s,

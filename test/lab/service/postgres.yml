@@ -1,5 +1,5 @@
 name: postgres
-about: an asynchronous standby is promoted while the link is cut; the old primary has written on, and is rewound
+about: Promotes an asynchronous standby while the link is cut. The old primary accepts more writes, and is then rewound.
 lab: ../../../labs/postgres-sites/postgres-sites.clab.yml
 observe: { copies: { replication: { poll: 500ms } } }
 ready: { within: 300s, hold: 2s, that: [copies.in-sync] }
@@ -28,17 +28,27 @@ measure:
   two-primaries: { time: copies.primaries > 1, during: run }
   parted: { max: 'copies.parted["pg-a"]', during: run }
 expect:
-  - { name: both take writes, eventually: copies.primaries == 2, of: promote.start, within: 5s }
-  - { name: the old one has parted, eventually: copies.diverged == 1, of: write.start, within: 3s }
   - {
-      name: it follows the new one,
+      name: both servers accept writes,
+      eventually: copies.primaries == 2,
+      of: promote.start,
+      within: 5s,
+    }
+  - {
+      name: the old primary diverges,
+      eventually: copies.diverged == 1,
+      of: write.start,
+      within: 3s,
+    }
+  - {
+      name: the old primary follows the new primary,
       eventually: copies.in-sync and copies.primary == pg-b,
       of: follow.start,
       within: 15s,
       hold: 3s,
     }
   - {
-      name: it has its data when its power is back,
+      name: the standby keeps its data after a power loss,
       eventually: copies.in-sync,
       of: off.end,
       within: 10s,

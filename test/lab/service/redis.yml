@@ -1,5 +1,5 @@
 name: redis
-about: the site of the master is cut off; sentinels promote a replica, and the old master still takes writes
+about: Isolates the master's site. The sentinels promote a replica, while the old master still accepts writes.
 lab: ../../../labs/redis-sites/redis-sites.clab.yml
 observe:
   copies: { replication: { poll: 500ms } }
@@ -14,26 +14,26 @@ measure:
   parted: { max: 'copies.parted["redis-a"]', during: run }
 expect:
   - {
-      name: the site that is cut off has no majority,
+      name: the isolated site has no majority,
       eventually: watch.quorate == 2,
       of: cut.start,
       within: 8s,
     }
   - {
-      name: the others name a new master,
+      name: the other sentinels elect a new master,
       eventually: 'watch.leader in [redis-b, redis-c]',
       of: cut.start,
       within: 15s,
     }
   - {
-      name: nobody has parted while nobody writes,
+      name: no server diverges without writes,
       always: copies.diverged == 0,
       during: cut.start + 10s .. write.start,
     }
-  - { name: a failover is no split of the sentinels, always: watch.majorities <= 1, during: run }
-  - { name: the old one has parted, eventually: copies.diverged == 1, of: write.start, within: 3s }
+  - { name: the sentinels never form two majorities, always: watch.majorities <= 1, during: run }
+  - { name: the old master diverges, eventually: copies.diverged == 1, of: write.start, within: 3s }
   - {
-      name: and gives in after the heal,
+      name: the old master steps down after the link heals,
       eventually: copies.primaries == 1,
       of: cut.end,
       within: 20s,

@@ -108,13 +108,13 @@ describe(`${ATTRIBUTES_FILE}`, () => {
 
   const valid = { mode: '100755', uid: 0, gid: 0 };
   const invalid: Readonly<Record<string, unknown>> = {
-    'a path that climbs': { 'a/../../b': valid },
+    'a path outside the layer': { 'a/../../b': valid },
     'an absolute path': { '/etc/passwd': valid },
     'a mode that is a number': { a: { ...valid, mode: 755 } },
-    'an owner who is none': { a: { ...valid, uid: -1 } },
-    'a capability in words': { a: { ...valid, capability: 'all' } },
-    'what nobody knows': { a: { ...valid, wish: 1 } },
-    'nothing for a file': { a: null },
+    'a negative user ID': { a: { ...valid, uid: -1 } },
+    'a capability that is not hexadecimal': { a: { ...valid, capability: 'all' } },
+    'an unknown attribute': { a: { ...valid, unknown: 1 } },
+    'null as an entry': { a: null },
   };
   for (const [label, value] of Object.entries(invalid)) {
     it(`rejects ${label}`, () => {

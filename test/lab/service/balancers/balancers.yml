@@ -1,5 +1,5 @@
 name: balancers
-about: of two daemons in one node first one is killed, then the other; each time the other node serves
+about: Kills HAProxy and then keepalived on one node. The other node takes over each time.
 lab: balancers.clab.yml
 observe: { vip: { vrrp: { group: 7 } } }
 probes:
@@ -11,13 +11,13 @@ timeline:
 recovery: { until: ready, at-most: 30s }
 expect:
   - {
-      name: the address leaves who balances no more,
+      name: the address moves when HAProxy is killed,
       always: vip.master == lb-b and site.ok,
       during: balancer.start + 6s .. balancer.end,
     }
   # A killed router cannot release the address.
   - {
-      name: the other one takes it from who routes no more,
+      name: the backup takes the address when keepalived is killed,
       always: 'vip.holds["lb-b"] and site.ok',
       during: router.start + 6s .. router.end,
     }

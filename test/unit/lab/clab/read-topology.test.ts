@@ -418,7 +418,9 @@ topology:
     ]);
     assert.equal(getNode(topology, 'b').binds[1]?.source, '/lab/b/x.conf');
   });
+});
 
+describe('readTopology: warnings', () => {
   it('warns about a misspelled group and about shell operators in exec', () => {
     const { nodes, notHonoured } = read(`
 name: x

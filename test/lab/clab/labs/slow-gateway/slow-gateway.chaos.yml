@@ -1,5 +1,5 @@
 name: slow-gateway
-about: The gateway's own qdisc delays what it sends to the client, and a fault on the wire adds to that.
+about: The gateway's qdisc delays packets to the client, and a link fault adds to that delay.
 lab: slow-gateway.clab.yml
 probes:
   ping: { icmp: { from: client, to: server, rate: 5/s, timeout: 2s } }
