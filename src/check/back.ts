@@ -27,7 +27,7 @@ type BackCheck = Extract<PlannedCheck, { form: 'back' }>;
 interface RecoveryObservation {
   readonly boundaryNs: number;
   readonly toNs: number;
-  /** The event that ends the observed period, for example "'healed' began". */
+  /** The event that ends the observed period, for example "step 'cut' started". */
   readonly until: string;
   readonly bad: readonly Span[];
   readonly unknown: readonly Span[];

@@ -7,6 +7,7 @@ import type { ParsedLog } from './read-log.ts';
 export interface LogState {
   /** The SHA-256 of events.ndjson, or null if only the parsed events are available. */
   readonly digest: string | null;
+  /** The state of host.ndjson: 'whole' is intact, 'cut' is truncated, and 'changed' does not match its checksum. */
   readonly hostFile: 'whole' | 'missing' | 'empty' | 'cut' | 'changed';
   /** The error that prevented reading the compressed event log to its end. */
   readonly damage?: string | undefined;

@@ -6,7 +6,7 @@ import type { RunTimes } from './run-times.ts';
 /** The records that a step has in the log, regardless of its outcome. */
 interface StepRecords {
   readonly boundaries: Set<string>;
-  /** This and the following sets hold fault indexes. */
+  /** This set and the next two hold fault indexes. */
   readonly verifications: Set<number>;
   readonly nodeFaults: Set<number>;
   readonly targets: Set<number>;

@@ -15,6 +15,7 @@ export interface RunResult {
   /** A sentence that names the missing evidence that a pass would need, or '' if nothing is missing. */
   readonly unknown: string;
   readonly verdict: VerdictAxis;
+  /** Whether the faults had their configured effect. */
   readonly dose: VerificationAxis;
   readonly host: HostAxis;
   readonly clean: CleanupAxis;
@@ -50,6 +51,7 @@ export interface CheckResult {
   readonly margin: Margin | null;
   /** The reasons for an inconclusive outcome, and other remarks for the reader. */
   readonly notes: readonly string[];
+  /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
   readonly window: Span | null;
   readonly violations: readonly Span[];
@@ -97,7 +99,7 @@ export interface MeasureResult {
   readonly text: string;
   /** Null if unknown. The notes give the reason. */
   readonly value: number | boolean | string | null;
-  /** 's' for `time` and `longest`, '' for counts, and otherwise the unit of the expression. */
+  /** 's' for `time`, `longest` and `convergence`, '' for counts, and otherwise the unit of the expression. */
   readonly unit: string;
   /** The precision of the value, in `unit`. It is 0 if the value is exact, and null if the signal declares none. */
   readonly resolution: number | null;
@@ -106,7 +108,7 @@ export interface MeasureResult {
   readonly answered?: number;
   /** Absent if neither the scenario nor the signals declare it. */
   readonly better?: BetterDirection;
-  /** The number of episodes for `time`, `count` and `longest`, and otherwise the number of signal values. */
+  /** The number of episodes for `time`, `count` and `longest`, and otherwise the number of samples or signal values. */
   readonly n: number;
   readonly windowText: string;
   readonly window: Span | null;
@@ -138,6 +140,7 @@ export interface FaultResult {
   readonly target: string;
   /** Null if the fault was never injected. */
   readonly window: Span | null;
+  /** For link faults, the measured effects. */
   readonly doses: readonly VerificationResult[];
   /** For node faults, the state that was read back after each action. */
   readonly acted: readonly string[];
@@ -158,17 +161,27 @@ export interface VerificationResult {
   /** The direction as text, for example 'fw-a:eth1 -> fw-b:eth1'. */
   readonly way: string;
   readonly quantity: string;
+  /** The configured value. */
   readonly asked: number | null;
   readonly measured: number | null;
   /** The 99.9% confidence interval, or null if there is none. */
   readonly interval: readonly [low: number, high: number] | null;
+  /** The number of frames that reached the fault. */
   readonly seen: number;
+  /** The number of frames that the fault affected. For delay, jitter and rate, the sample size. */
   readonly hit: number;
-  /** 'not-reached' means that the traffic stayed below a rate limit. */
+  /**
+   * One of:
+   * - as-asked, off: the measured value matches the configured one, or differs from it.
+   * - nothing-met-it: no frame reached the fault.
+   * - not-counted: the effect could not be measured.
+   * - not-reached: the traffic stayed below a rate limit.
+   */
   readonly judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
 export interface HostAxis {
+  /** 'spoiled' means that a host problem invalidated the run. */
   readonly outcome: 'valid' | 'spoiled' | 'unknown';
   readonly problems: readonly string[];
   readonly stalledMs: number;
@@ -180,5 +193,6 @@ export interface HostAxis {
 
 export interface CleanupAxis {
   readonly outcome: 'clean' | 'not-clean' | 'unknown';
+  /** The resources and changes that were left behind. */
   readonly left: readonly string[];
 }

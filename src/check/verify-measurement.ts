@@ -69,8 +69,8 @@ function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): 
 
 /**
  * A ratio may deviate by four standard errors (based on the number of independent packets), plus a tenth of its
- * distance to 0 or 1, plus one packet. The standard error is that of the configured ratio, not of the measured one, so
- * a deterministic fault has none.
+ * distance to 0 or 1, plus one packet, plus half a percentage point. The standard error is that of the configured
+ * ratio, not of the measured one, so a deterministic fault has none.
  */
 function verifyCountedQuantity(
   dose: FaultVerificationEvent,

@@ -104,6 +104,7 @@ export interface PlannedStep {
   readonly act?: PlannedAction;
   /** A condition that ends the step, or the whole timeline, early. */
   readonly guard?: PlannedGuard;
+  /** A one-line description of the faults or the action. */
   readonly describe: string;
   /** The description of each fault, in order, if the step has several. */
   readonly describeEach?: readonly string[];
@@ -219,6 +220,7 @@ interface PlannedCheckBase {
   readonly formerly?: readonly string[];
   readonly text: string;
   readonly expression: Expression;
+  /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
   readonly position: SourcePosition;
 }

@@ -47,6 +47,7 @@ export interface FlowConvergence {
   /** The time from the event until all further packets were good and took the same path. */
   readonly fullNs: number | null;
   readonly resolutionNs: number;
+  /** The flow's path before and after the event, or null if it is not known. */
   readonly ways: { readonly before: string; readonly after: string } | null;
   readonly milestones: readonly Milestone[];
 }

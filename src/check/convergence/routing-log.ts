@@ -13,6 +13,7 @@ export type RoutesChangedEvent = RoutingLogEvent<'routes-changed'>;
 export interface Milestone {
   readonly stage: RoutingStage | 'in-fib';
   readonly node: string;
+  /** A description of the routing step or the route change. */
   readonly what: string;
   /** The time since the event. */
   readonly afterNs: number;
