@@ -164,7 +164,7 @@ export class MachineWithDocker {
   ): Promise<MachineMessage> {
     return new Promise((resolve, reject) => {
       void this.#sandbox.exited.then(() => {
-        reject(new Error(`the machine has ended: ${this.#sandbox.output()}`));
+        reject(new Error(`the machine has stopped: ${this.#sandbox.output()}`));
       });
       this.#listeners.set(id, (message) => {
         if (message.failed !== undefined) reject(new Error(message.failed));
@@ -233,7 +233,9 @@ export class MachineProcess {
       const check = (): void => {
         if (pattern.test(this.#output)) resolve();
         else if (this.#hasExited)
-          reject(new Error(`it ended without ${String(pattern)}: ${this.#output}`));
+          reject(
+            new Error(`the program exited without printing ${String(pattern)}: ${this.#output}`),
+          );
         else return;
         this.#waiting.delete(check);
       };

@@ -88,7 +88,7 @@ export class SharedHost {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit')]);
-    if (holder.exitCode !== null) throw new Error('cannot make a host for several users');
+    if (holder.exitCode !== null) throw new Error('cannot create the multi-user host');
     return new SharedHost(directory, holder);
   }
 
@@ -147,7 +147,9 @@ export class SharedHost {
         for (const stream of [child.stdout, child.stderr]) stream.on('data', check);
         check();
         void ended.then(() =>
-          reject(new Error(`ended without ${pattern}: ${output.out}${output.err}`)),
+          reject(
+            new Error(`the program exited without printing ${pattern}: ${output.out}${output.err}`),
+          ),
         );
       });
     return { child, ended, says: waitForOutput };

@@ -102,7 +102,7 @@ export class SshTestbed {
       for type in ed25519 ecdsa; do ssh-keygen -q -N '' -t $type -f /srv/${name}-$type; done
       mount -t tmpfs -o mode=755 none /run && mkdir -m 755 /run/sshd
       ${name === 'bare' ? hidden : ''}
-      # since 9.8 it shuts out an address that fails often
+      # Since version 9.8, sshd blocks an address after repeated failures.
       /usr/sbin/sshd -t -f /srv/${name}.conf -o PerSourcePenalties=no 2>/dev/null && echo PerSourcePenalties no >>/srv/${name}.conf
       exec setpriv --pdeathsig KILL /usr/sbin/sshd -D -e -f /srv/${name}.conf`;
     this.#daemons[name] = this.#host.begin(ROOT, ['unshare', '--mount', 'sh', '-c', script]);

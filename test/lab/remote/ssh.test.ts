@@ -136,7 +136,7 @@ describe('SSH connection to a lab host', () => {
   });
 
   it('names an unreachable host, and overwrites the result of an earlier command', async () => {
-    testbed.write('junit.xml', 'of last night');
+    testbed.write('junit.xml', 'from an earlier run');
     assertFailed(
       await testbed.chaos('run two-nodes.yml --on 127.0.0.1:9 --junit junit.xml --json'),
       69,

@@ -57,19 +57,19 @@ describe('chaos export', function () {
   const replace = (pattern, text) => (old) => old.replace(pattern, text);
   const interrupt = '{"wall":1,"type":"interrupt","signal":"SIGINT","second":false}\n';
   for (const [title, file, edit, exitCode, message] of [
-    [
-      'on the real clock',
-      'run.json',
-      replace('"clock": "warp"', '"clock": "real"'),
-      64,
-      /real time/,
-    ],
+    ['in real time', 'run.json', replace('"clock": "warp"', '"clock": "real"'), 64, /real time/],
     ['that was paused', 'run.json', replace('"pauseAt": null', '"pauseAt": "hole"'), 64, /paused/],
     ['that was interrupted', 'host.ndjson', replace(/^/, interrupt), 64, /interrupted/],
     ['with an edited log', 'events.ndjson', replace(/$/, '\n'), 64, /event log has changed/],
     ['with an edited plan', 'run.json', replace(/"seed": \d+/, '"seed": 99'), 64, /run.json has/],
     ['with a damaged plan', 'run.json', replace(/"nodes": \[/g, '"nodes": [null, '), 64, /damaged/],
-    ['of another engine', 'run.json', replace(/"engine": "\w+"/, '"engine": "0"'), 69, /upgraded/],
+    [
+      'from another engine',
+      'run.json',
+      replace(/"engine": "\w+"/, '"engine": "0"'),
+      69,
+      /upgraded/,
+    ],
   ] as const) {
     it(`rejects a run ${title}, and writes nothing`, () => {
       fs.cpSync(at('original'), at('edited'), { recursive: true });

@@ -11,10 +11,10 @@ describe('a broadcast storm on real bridges and daemons', function () {
     const run = await chaosRun('scenarios/flat-vlan-storm.yml', ...WARP);
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
-    assert.ok(getMeasure(report, 'not-served[storm]') > 30, 'users');
+    assert.ok(getMeasure(report, 'not-served[storm]') > 30, 'users should see an outage');
     assert.ok(getMeasure(report, 'amplification[storm]') < 1.5, 'there should be no loop');
     // Each of the ten frames crosses a segment hundreds of times per second.
-    assert.ok(getMeasure(report, 'amplification[deaf]') > 500, 'a loop');
+    assert.ok(getMeasure(report, 'amplification[deaf]') > 500, 'there should be a loop');
   });
 
   it('crosses VXLAN at up to the link rate, and is stopped by storm control on one port', async () => {

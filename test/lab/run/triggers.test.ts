@@ -93,7 +93,7 @@ describe('triggered steps', function () {
   it('have windows at their actual times, and a check without its window is inconclusive with a reason', () => {
     const outcomes = report.checks.map(({ name, outcome }) => `${name}: ${outcome}`);
     assert.ok(outcomes.includes('never without a master: pass'), outcomes.join('\n'));
-    assert.ok(outcomes.includes('not to be judged: inconclusive'), outcomes.join('\n'));
+    assert.ok(outcomes.includes('check of a skipped step: inconclusive'), outcomes.join('\n'));
     assert.match(report.verdict.reason, /'after-never' was not injected: it follows 'never'/);
     const fromNs = findBoundary('second', 'start').from;
     const noneAgain = events.find(

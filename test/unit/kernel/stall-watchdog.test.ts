@@ -9,11 +9,11 @@ const parseStatus = (...lines: readonly string[]): KernelStatusSamples => {
 
 describe('isStarved', () => {
   const cases: readonly (readonly [string, number, boolean, number, boolean])[] = [
-    ['a loop that had a CPU to itself is a stall', 15_000, true, 30_000, false],
-    ['what had a tenth of a CPU may still come to its end', 1500, false, 30_000, true],
-    ['in time it has had enough', 14_000, true, 300_000, false],
-    ['what uses no time and wants none waits for ever', 0, false, 30_000, false],
-    ['what gets no time has not had its chance', 0, true, 30_000, true],
+    ['is false for a busy loop that had a whole CPU', 15_000, true, 30_000, false],
+    ['is true for a sandbox that got a tenth of a CPU', 1500, false, 30_000, true],
+    ['is false once a slow sandbox has used enough CPU time', 14_000, true, 300_000, false],
+    ['is false for a sandbox that is blocked', 0, false, 30_000, false],
+    ['is true for a runnable sandbox that got no CPU time', 0, true, 30_000, true],
   ];
   for (const [title, usedMs, wantsCpu, silentMs, expected] of cases)
     it(title, () => assert.equal(isStarved({ usedMs, wantsCpu }, silentMs, 30_000), expected));

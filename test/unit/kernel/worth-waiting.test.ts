@@ -29,34 +29,38 @@ function withoutEstimate(labMs: number): Promise<boolean> {
 describe('a run while the embedded kernel is being built', () => {
   const cases: readonly [string, boolean, Promise<boolean>][] = [
     [
-      'goes on where it is done before',
+      'does not wait if it would finish before the build',
       false,
       isWorthWaiting(plain, auto, 400 * SECOND_MS, availability),
     ],
     [
-      'waits where it takes longer',
+      'waits if it would take longer than the build',
       true,
       isWorthWaiting(plain, auto, 440 * SECOND_MS, availability),
     ],
-    ['takes a build that cannot say it for one of minutes', false, withoutEstimate(10 * SECOND_MS)],
-    ['and waits for it with a run that is longer', true, withoutEstimate(3600 * SECOND_MS)],
     [
-      'waits where the host lacks what it needs',
+      'does not wait if it is short and the build has no estimate',
+      false,
+      withoutEstimate(10 * SECOND_MS),
+    ],
+    ['waits if it is long and the build has no estimate', true, withoutEstimate(3600 * SECOND_MS)],
+    [
+      'waits if the host kernel lacks a required feature',
       true,
       isWorthWaiting({ netem: true }, auto, 10 * SECOND_MS, availability),
     ],
     [
-      'waits for a kernel that was asked for by name',
+      'waits if the embedded kernel was requested',
       true,
       isWorthWaiting(plain, { kernel: 'embedded', clock: 'auto' }, 10 * SECOND_MS, availability),
     ],
     [
-      "goes on where the host's was",
+      'does not wait if the host kernel was requested',
       false,
       isWorthWaiting(plain, { kernel: 'host', clock: 'auto' }, 440 * SECOND_MS, availability),
     ],
     [
-      'goes on with the real clock, for which it would take the host anyway',
+      'does not wait in real time, which uses the host kernel anyway',
       false,
       isWorthWaiting(plain, { kernel: 'auto', clock: 'real' }, 440 * SECOND_MS, availability),
     ],
@@ -67,12 +71,12 @@ describe('a run while the embedded kernel is being built', () => {
     });
 
   it('is rejected immediately if the new kernel would not help', async () => {
-    const noGuests = { message: 'no place for 2048 MB', fix: 'mount' };
+    const shortage = { message: 'no space for 2048 MB', fix: 'mount' };
     const requested: KernelRequest = { kernel: 'embedded', clock: 'auto' };
     await assert.rejects(
-      isWorthWaiting(plain, requested, 0, { ...availability, guestMemoryShortage: noGuests }),
+      isWorthWaiting(plain, requested, 0, { ...availability, guestMemoryShortage: shortage }),
       {
-        message: 'no place for 2048 MB',
+        message: 'no space for 2048 MB',
       },
     );
   });

@@ -17,7 +17,7 @@ const write = (value: RegisterValue, ...times: OperationTimes) =>
   operation({ type: 'write', value }, times);
 const read = (value: RegisterValue, ...times: OperationTimes) =>
   operation({ type: 'read', value }, times);
-const swap = (
+const compareAndSet = (
   expected: RegisterValue,
   value: RegisterValue,
   applied: boolean | null,
@@ -28,55 +28,56 @@ const swap = (
 
 /** Small histories with a known result. Porcupine also tests those from MIT 6.824. */
 const KNOWN_HISTORIES: readonly {
-  of: string;
+  description: string;
   answer: 'yes' | 'no';
   operations: HistoryOperation[];
 }[] = [
   {
-    of: 'reads beside a write see old and new (MIT 6.824, quiz 2 of 2017)',
+    description:
+      'reads during a write that return the old and the new value (MIT 6.824, quiz 2 of 2017)',
     answer: 'yes',
     operations: [write(0, 0, 1), write(100, 2, 102), read(100, 27, 77), read(0, 32, 62)],
   },
   {
-    of: 'the old value after the new one was seen (MIT 6.824, quiz 2 of 2017)',
+    description: 'a read of the old value after a read of the new one (MIT 6.824, quiz 2 of 2017)',
     answer: 'no',
     operations: [write(0, 0, 1), write(200, 2, 102), read(200, 12, 32), read(0, 42, 92)],
   },
   {
-    of: 'a read after two writes gives the first',
+    description: 'a read that returns the first of two completed writes',
     answer: 'no',
     operations: [write(0, 0, 1), write(1, 2, 3), read(0, 4, 5)],
   },
   {
-    of: 'a write without an answer that comes true late',
+    description: 'an unanswered write that takes effect late',
     answer: 'yes',
     operations: [write(1, 0, 1), write(2, 2, Infinity), read(1, 3, 4), read(2, 8, 9)],
   },
   {
-    of: 'a write without an answer that is taken back',
+    description: 'an unanswered write that is read and then undone',
     answer: 'no',
     operations: [write(1, 0, 1), write(2, 2, Infinity), read(2, 3, 4), read(1, 8, 9)],
   },
   {
-    of: 'two swaps of one value that both succeed',
+    description: 'two successful compare-and-set operations on the same value',
     answer: 'no',
-    operations: [write(1, 0, 1), swap(1, 2, true, 2, 9), swap(1, 3, true, 3, 8)],
+    operations: [write(1, 0, 1), compareAndSet(1, 2, true, 2, 9), compareAndSet(1, 3, true, 3, 8)],
   },
   {
-    of: 'a swap without an answer that explains the next one',
+    description: 'an unanswered compare-and-set that the next one depends on',
     answer: 'yes',
-    operations: [write(1, 0, 1), swap(1, 2, null, 2, Infinity), swap(2, 3, true, 4, 8), read(3, 9, 10)], // prettier-ignore
+    operations: [write(1, 0, 1), compareAndSet(1, 2, null, 2, Infinity), compareAndSet(2, 3, true, 4, 8), read(3, 9, 10)], // prettier-ignore
   },
   {
-    of: 'operations that take no time and touch',
+    description: 'instantaneous operations at the same time',
     answer: 'yes',
     operations: [write(1, 5, 5), read(null, 5, 5), read(1, 5, 5)],
   },
 ];
 
 describe('register linearizability', () => {
-  for (const { of, answer, operations } of KNOWN_HISTORIES) {
-    it(`returns '${answer}' for: ${of}`, () => {
+  for (const { description, answer, operations } of KNOWN_HISTORIES) {
+    it(`returns '${answer}' for ${description}`, () => {
       assert.equal(checkLinearizability(operations), answer);
     });
   }

@@ -60,14 +60,14 @@ describe('file transfer to and from a lab host', () => {
   });
 
   for (const [description, headers] of Object.entries({
-    'above its directory': () => [{ name: '../from/a' }],
+    'outside the target directory': () => [{ name: '../from/a' }],
     'at an absolute path': () => [{ name: at('from', 'a') }],
     'below a link': () => [{ name: 'l', type: 'symlink', linkname: '../from' }, { name: 'l/a' }],
-    'in the place of a link': () => [
+    'that replaces a link': () => [
       { name: 'l', type: 'symlink', linkname: '../from/a' },
       { name: 'l' },
     ],
-    'that nobody expects': () => [{ name: 'report.html' }],
+    'with an unexpected name': () => [{ name: 'report.html' }],
   })) {
     it(`rejects an entry ${description}`, async () => {
       const archive = pack();

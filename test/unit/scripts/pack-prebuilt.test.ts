@@ -9,8 +9,9 @@ const program = fileURLToPath(new URL('../../../scripts/pack-prebuilt.mjs', impo
 
 /** Expressions that convert the local npm's output to the format before npm 12, and to the format of npm 12. */
 const FORMS = {
-  'an array': 'Object.values(said)',
-  'an object by name': 'Object.fromEntries(Object.values(said).map((one) => [one.name, one]))',
+  'an array': 'Object.values(output)',
+  'an object keyed by name':
+    'Object.fromEntries(Object.values(output).map((entry) => [entry.name, entry]))',
 };
 
 describe('scripts/pack-prebuilt.mjs', () => {
@@ -26,7 +27,7 @@ describe('scripts/pack-prebuilt.mjs', () => {
       const wrapper = `#!${process.execPath}
 const { execFileSync } = require('node:child_process');
 const text = execFileSync(${JSON.stringify(npm)}, process.argv.slice(2), { encoding: 'utf8' });
-const said = JSON.parse(text);
+const output = JSON.parse(text);
 console.log(JSON.stringify(${change}));
 `;
       writeFileSync(at('bin', 'npm'), wrapper, { mode: 0o755 });

@@ -35,27 +35,27 @@ timeline:
 recovery: { until: [core.neighbors == 3, ends.ok, other.ok], hold: 2s, at-most: 30s }
 
 expect:
-  - name: the delay is there
+  - name: the delay is measurable
     eventually: ends.rtt >= 40ms
     of: slow.start
     within: 3s
-  - name: silence costs the adjacency, within the dead interval
+  - name: a silent cut drops the adjacency within the dead interval
     eventually: 'core.state["r2","r1"] != full'
     of: silent.start
     within: 6s
-  - name: a partition is felt
+  - name: a partition stops traffic
     eventually: not ends.ok
     of: apart.start
     within: 3s
-  - name: a daemon that stands still loses its neighbours
+  - name: a paused daemon loses its neighbors
     eventually: 'core.state["r1","r2"] != full'
     of: stuck.start
     within: 10s
-  - name: after a kill its own supervisor brings it back
+  - name: the supervisor restarts a killed daemon
     eventually: core.neighbors == 3
     of: gone.end
     within: 30s
-  - name: a black hole is felt
+  - name: a black hole stops traffic
     eventually: not ends.ok
     of: hole.start
     within: 10s

@@ -56,4 +56,4 @@ timeline:
   - { id: detour, at: 6s, act: { as: far, argv: [ip, route, add, 192.0.2.2, via, 10.3.0.1] } }
 recovery: 2s
 expect:
-  - { name: the way is known, always: flow.hops >= 3 }
+  - { name: the path is known, always: flow.hops >= 3 }

@@ -69,9 +69,9 @@ measure:
   ssh-lost: { value: ssh.lost, at: reset.start + 4s }
   web6-lost: { value: web6.lost, at: reset.start + 4s }
 expect:
-  - { name: an answer that is not as expected, always: words.problem == "answer" }
-  - { name: a status, that: missing.problem == "answer", at: stall.start }
-  - { name: a time, always: slow.problem == "timeout" }
+  - { name: an unexpected response, always: words.problem == "answer" }
+  - { name: an error status, that: missing.problem == "answer", at: stall.start }
+  - { name: a timeout, always: slow.problem == "timeout" }
   - {
       name: each second of a slow probe has a latency,
       always: file.latency < 1s and file.loss == 0%,

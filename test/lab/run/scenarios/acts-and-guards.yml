@@ -30,4 +30,4 @@ expect:
       of: again.start,
       within: 20s,
     }
-  - { name: the other takes over, eventually: gw.master == r2, of: shut.end, within: 5s }
+  - { name: the backup takes over, eventually: gw.master == r2, of: shut.end, within: 5s }

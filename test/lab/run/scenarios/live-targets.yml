@@ -18,4 +18,4 @@ timeline:
     drop: { link: { pick: 1, of: [to-r1, to-r2] }, protocol: arp }
 recovery: { until: ready, at-most: 60s }
 expect:
-  - { name: nobody is left, eventually: gw.masters == 0, of: next.start, within: 1s }
+  - { name: no master is left, eventually: gw.masters == 0, of: next.start, within: 1s }

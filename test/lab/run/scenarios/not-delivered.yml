@@ -15,4 +15,4 @@ timeline:
     }
 recovery: { until: ready, at-most: 5s }
 expect:
-  - { name: ping is well, always: ping.ok, during: run }
+  - { name: ping works, always: ping.ok, during: run }

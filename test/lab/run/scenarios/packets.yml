@@ -14,4 +14,4 @@ timeline:
   - { id: far, at: 14s, for: 2s, impair: { link: wire, delay: 25ms, loss: 10% } }
 recovery: { until: ready, at-most: 5s }
 expect:
-  - { name: the black hole is seen, eventually: not ping.ok, of: dead.start, within: 1s }
+  - { name: ping detects the black hole, eventually: not ping.ok, of: dead.start, within: 1s }

@@ -32,4 +32,4 @@ expect:
       during: second .. third,
       budget: { longest: 1s },
     }
-  - { name: not to be judged, always: gw.masters >= 1, during: after-never }
+  - { name: check of a skipped step, always: gw.masters >= 1, during: after-never }
