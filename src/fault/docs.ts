@@ -11,7 +11,7 @@ export function renderFaultDocs(): string {
   return [
     '# Faults',
     '',
-    '<!-- Generated from the schemas in src/fault (faultDocs). To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
+    '<!-- Generated from the schemas in src/fault. To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
     '',
     ...INTRODUCTION,
     '',

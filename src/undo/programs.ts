@@ -17,8 +17,8 @@ import type { SavedProgram } from './saved-program.ts';
 import type { ProgramRef, UndoActionOf } from './undo-action.ts';
 import type { EngineUndo, UndoNode } from './undo-context.ts';
 
-/** TASK_COMM_LEN without the trailing NUL (proc(5)). */
-const COMM_CHARS = 15;
+/** The maximum length of a process name: TASK_COMM_LEN without the trailing NUL (proc(5)). */
+export const COMM_CHARS = 15;
 const START_TIMEOUT_MS = 5000;
 const WRAPPER_EXIT_TIMEOUT_MS = 200;
 const POLL_INTERVAL_MS = 20;

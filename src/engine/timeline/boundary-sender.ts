@@ -1,7 +1,9 @@
 import type { TimelineBoundary } from './boundaries.ts';
-import type { BoundaryReport, LinkNamespace, ScheduledBoundary } from '../../wire/link-namespace.ts';
-
-type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
+import type {
+  BoundaryReport,
+  LinkNamespace,
+  ScheduledBoundary,
+} from '../../wire/link-namespace.ts';
 
 /**
  * The number of boundaries that the link namespace holds at a time. It keeps rescheduling cheap, and keeps their

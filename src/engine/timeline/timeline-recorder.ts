@@ -7,8 +7,6 @@ import type { EventLog } from '../event-log.ts';
 import type { GuardTrip, StepTracker } from './step-tracker.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
-type BoundaryReport = Extract<LinkNamespaceReport, { type: 'boundary' }>;
-
 /** Logs the progress of the timeline as events. */
 export class TimelineRecorder {
   readonly verifications: VerificationCollector;

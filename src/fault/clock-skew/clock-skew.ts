@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatQuantity } from '../../scenario/units.ts';
+import { duration, formatDuration } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const schema = z.strictObject({
@@ -30,7 +30,7 @@ export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   example: 'clock-skew: { node: r1, service: keepalived, ahead: 1h }',
   knownBy: 'if the daemon does not read the clock during the fault, the run is inconclusive',
   describe: ({ service, ahead, behind }) =>
-    `${service} is ${formatQuantity({ dimension: 'duration', value: ahead ?? behind ?? 0 })} ${ahead === undefined ? 'behind' : 'ahead'}`,
+    `${service} is ${formatDuration(ahead ?? behind ?? 0)} ${ahead === undefined ? 'behind' : 'ahead'}`,
   refuse({ service, ahead, behind }) {
     if (service === 'etcd') {
       const message =

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatQuantity, ratio } from '../../scenario/units.ts';
+import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const schema = z.strictObject({
@@ -27,11 +27,8 @@ export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   example: 'cpu-pressure: { node: r1, share: 10% }',
   knownBy: 'chaos measures how long the processes were frozen',
   describe: ({ service, share, period }) => {
-    const [shareLabel, periodLabel] = [
-      formatQuantity({ dimension: 'ratio', value: share }),
-      formatQuantity({ dimension: 'duration', value: period }),
-    ];
-    return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${periodLabel}`;
+    const shareLabel = formatQuantity({ dimension: 'ratio', value: share });
+    return `${service ?? 'all processes'}: throttled to ${shareLabel} of each ${formatDuration(period)}`;
   },
   services: ({ service }) => (service === undefined ? [] : [service]),
   load: async () => (await import('./cpu-pressure-runtime.ts')).injectCpuPressure,

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatQuantity } from '../../scenario/units.ts';
+import { duration, formatDuration } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 import {
   processTargetKeys,
@@ -26,7 +26,7 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   example: 'disk-slow: { node: db1, process: etcd, delay: 50ms }',
   knownBy: 'chaos counts the delayed calls. If there were none, the run is inconclusive',
   describe: (params) =>
-    `${formatProcessTarget(params)}: sync calls take ${formatQuantity({ dimension: 'duration', value: params.delay })} longer`,
+    `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
   refuse: validateProcessTarget,
   services: ({ service }) => (service === undefined ? [] : [service]),
   needs: () => [

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
-import { duration, formatQuantity } from '../../scenario/units.ts';
+import { duration, formatDuration } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const ANSWERS = ['wrong', 'slow', 'servfail', 'nxdomain', 'ttl'] as const;
@@ -71,16 +71,14 @@ export const dns: NodeFaultKind<DnsFaultParams> = {
   knownBy:
     'chaos compares each answer with the real answer of the daemon. If none differs, or if the daemon does not answer at `resolver`, the run is inconclusive',
   describe: ({ answer, name, address, delay, ttl }) => {
-    const formatLength = (value: number): string =>
-      formatQuantity({ dimension: 'duration', value });
     const subject = name === undefined ? 'every name' : name;
     switch (answer) {
       case 'wrong':
         return `${subject} resolves to ${address ?? ''}`;
       case 'slow':
-        return `${subject}: delayed by ${formatLength(delay ?? 0)}`;
+        return `${subject}: delayed by ${formatDuration(delay ?? 0)}`;
       case 'ttl':
-        return `${subject}: TTL ${formatLength(ttl ?? 0)}`;
+        return `${subject}: TTL ${formatDuration(ttl ?? 0)}`;
       case 'servfail':
       case 'nxdomain':
         return `${subject}: ${answer.toUpperCase()}`;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { bitRate, count, duration, formatQuantity, ratio } from '../../scenario/units.ts';
+import { bitRate, count, duration, formatDuration, ratio } from '../../scenario/units.ts';
 import type { FrameClass, Impairment } from '../../desired-state/desired-effect.ts';
 import { frameMatchSchema } from '../wire/frame-class.ts';
 import { LOSS_CORRELATION_MESSAGE, lossSchema, type ImpairLoss } from './loss.ts';
@@ -130,7 +130,7 @@ function findProblems(input: ImpairInput): readonly (readonly [key: string, mess
   if (jitter > delay) {
     problems.push([
       'jitter',
-      `needs a 'delay' of at least ${formatQuantity({ dimension: 'duration', value: jitter })}, because a packet cannot arrive before it is sent`,
+      `needs a 'delay' of at least ${formatDuration(jitter)}, because a packet cannot arrive before it is sent`,
     ]);
   }
   if (input.distribution !== undefined && jitter === 0 && input.trace === undefined) {

@@ -1,4 +1,4 @@
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
 import type {
   ExpectedEffect,
@@ -168,9 +168,9 @@ function describe({ match, loss, profile, trace, impairment }: ImpairParams): st
     slotMaxNs,
   } = impairment;
   if (delayNs !== undefined) {
-    const spread = jitterNs === undefined ? '' : ` ±${format('duration', jitterNs)}`;
+    const spread = jitterNs === undefined ? '' : ` ±${formatDuration(jitterNs)}`;
     const shape = distribution === undefined ? '' : ` ${distribution}`;
-    parts.push(`delay ${format('duration', delayNs)}${spread}${shape}`);
+    parts.push(`delay ${formatDuration(delayNs)}${spread}${shape}`);
   }
   if (loss !== undefined) parts.push(describeLoss(loss));
   if (duplicateRatio !== undefined) parts.push(`duplicate ${format('ratio', duplicateRatio)}`);
@@ -185,7 +185,7 @@ function describe({ match, loss, profile, trace, impairment }: ImpairParams): st
   if (slotMinNs !== undefined && slotMaxNs !== undefined) {
     const same = slotMinNs === slotMaxNs;
     parts.push(
-      `slots of ${same ? '' : `${format('duration', slotMinNs)} to `}${format('duration', slotMaxNs)}`,
+      `slots of ${same ? '' : `${formatDuration(slotMinNs)} to `}${formatDuration(slotMaxNs)}`,
     );
   }
   const filterLabel = isEmptyFrameClass(match) ? '' : ` (${describeFrameClass(match)} only)`;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration, formatQuantity, ratio } from '../../scenario/units.ts';
+import { duration, formatDuration, formatQuantity, ratio } from '../../scenario/units.ts';
 import type {
   FourStateLoss,
   GilbertElliott,
@@ -157,7 +157,7 @@ export function describeLoss(loss: ImpairLoss): string {
     case 'random':
       return `loss ${formatPercent(loss.ratio)}`;
     case 'burst': {
-      const length = formatQuantity({ dimension: 'duration', value: loss.lengthNs });
+      const length = formatDuration(loss.lengthNs);
       return `loss ${formatPercent(loss.mean)} in bursts of ${length}`;
     }
     case 'gemodel':

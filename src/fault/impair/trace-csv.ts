@@ -1,7 +1,7 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { findCanonicalUnit } from '../../scenario/quantity-format.ts';
-import { formatQuantity, parseQuantity } from '../../scenario/units.ts';
+import { formatDuration, formatQuantity, parseQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
 import { detectDecimalMark, parseCsvNumber } from './csv-number.ts';
 import type { DecimalMark, CsvNumber } from './csv-number.ts';
@@ -266,18 +266,17 @@ class TraceReader {
   }
 
   #checkTime(atNs: number, lastNs: number | undefined, cell: CsvCell): void {
-    const format = (value: number): string => formatQuantity({ dimension: 'duration', value });
     if (lastNs === undefined && atNs !== 0) {
       // The real first row may have failed to parse.
       if (this.problems.length > 0) return;
-      this.#report(cell, `the first row is at ${format(atNs)}`, {
+      this.#report(cell, `the first row is at ${formatDuration(atNs)}`, {
         expected: 'a first row at time 0',
       });
     } else if (lastNs !== undefined && atNs < lastNs + MIN_ROW_NS) {
-      const expected = `${format(lastNs + MIN_ROW_NS)} or later (rows must be at least ${format(MIN_ROW_NS)} apart)`;
+      const expected = `${formatDuration(lastNs + MIN_ROW_NS)} or later (rows must be at least ${formatDuration(MIN_ROW_NS)} apart)`;
       this.#report(
         cell,
-        `this row is at ${format(atNs)}, but the previous row is at ${format(lastNs)}`,
+        `this row is at ${formatDuration(atNs)}, but the previous row is at ${formatDuration(lastNs)}`,
         {
           expected,
         },

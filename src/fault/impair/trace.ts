@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatDuration, formatQuantity } from '../../scenario/units.ts';
 import type { Dimension } from '../../scenario/quantity.ts';
 import type { Impairment } from '../../desired-state/desired-effect.ts';
 import type { FaultSpan } from '../fault.ts';
@@ -135,7 +135,7 @@ const COLUMN_LABELS: Readonly<Record<TraceColumn, readonly [name: string, dimens
 export function describeTrace(trace: ImpairTrace): string {
   const { file: name, rows, atEnd } = trace;
   if (rows.length === 0) return `trace ${name}`;
-  const length = formatQuantity({ dimension: 'duration', value: traceLengthNs(trace) });
+  const length = formatDuration(traceLengthNs(trace));
   const endLabels = { hold: ', then holds the last row', loop: ', then repeats' };
   const end = atEnd === null ? '' : endLabels[atEnd];
   const ranges = getTraceColumns(trace).map((column) => {

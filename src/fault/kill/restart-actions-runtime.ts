@@ -6,11 +6,12 @@ import {
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
+import { COMM_CHARS } from '../../undo/programs.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { readProcessAttributes } from '../../undo/restart-differences.ts';
 import { saveProgram, type SavedProgram } from '../../undo/saved-program.ts';
 import type { UndoAction } from '../../undo/undo-action.ts';
-import { COMM_CHARS, buildServiceRestartAction } from '../node/process-runtime.ts';
+import { buildServiceRestartAction } from '../node/process-runtime.ts';
 
 /**
  * Returns the undo actions that restart processes after they are killed. The main process of a service is restarted as

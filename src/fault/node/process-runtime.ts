@@ -12,6 +12,7 @@ import {
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
 import type { NodeService, StartedNode } from '../../lab/lab.ts';
+import { COMM_CHARS } from '../../undo/programs.ts';
 import type { UndoAction } from '../../undo/undo-action.ts';
 import type { ProcessTarget } from './process-target.ts';
 
@@ -20,8 +21,6 @@ export const PROCESS_EXIT_TIMEOUT_MS = 10_000;
 /** A wrapper that exits later than this after the kill has failed for another reason. */
 const WRAPPER_EXIT_TIMEOUT_MS = PROCESS_EXIT_TIMEOUT_MS + 2000;
 const POLL_INTERVAL_MS = 2;
-/** TASK_COMM_LEN without the trailing NUL (proc(5)). */
-export const COMM_CHARS = 15;
 
 /** Returns a label such as '(pid 42)'. */
 export function formatServicePid({ pid }: NodeService): string {

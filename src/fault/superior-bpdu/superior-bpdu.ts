@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { normalizeMac } from '../../net/mac-address.ts';
-import { count, duration, formatQuantity } from '../../scenario/units.ts';
+import { count, duration, formatDuration } from '../../scenario/units.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildConfigBpdu, type ConfigBpdu } from '../wire/frames/bpdu.ts';
 import {
@@ -52,11 +52,14 @@ const schema: z.ZodType<ConfigBpdu> = z
       context.addIssue({ code: 'custom', path: [path], message });
     };
     if (maxAge < lowerLimit)
-      reject('max-age', `'max-age' must be at least ${formatTimer(lowerLimit)} with this 'hello'`);
+      reject(
+        'max-age',
+        `'max-age' must be at least ${formatDuration(lowerLimit)} with this 'hello'`,
+      );
     else if (maxAge > upperLimit) {
       reject(
         'forward-delay',
-        `'forward-delay' must be at least ${formatTimer(maxAge / 2 + 1e9)} with this 'max-age'`,
+        `'forward-delay' must be at least ${formatDuration(maxAge / 2 + 1e9)} with this 'max-age'`,
       );
     }
     return { ...input, 'max-age': maxAge };
@@ -69,10 +72,6 @@ const schema: z.ZodType<ConfigBpdu> = z
     maxAgeNs: input['max-age'],
     forwardDelayNs: input['forward-delay'],
   }));
-
-function formatTimer(ns: number): string {
-  return formatQuantity({ dimension: 'duration', value: ns });
-}
 
 /** Simulates a root hijack by a rogue switch that claims the best bridge ID. */
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {

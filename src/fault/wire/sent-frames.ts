@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { macToBytes, normalizeMac } from '../../net/mac-address.ts';
-import { formatQuantity } from '../../scenario/units.ts';
+import { formatDuration } from '../../scenario/units.ts';
 import type {
   ExpectedEffect,
   CraftedFrame,
@@ -40,7 +40,7 @@ export function expectedSendRate(everyNs: number): readonly ExpectedEffect[] {
 }
 
 export function formatSendInterval(everyNs: number): string {
-  return `every ${formatQuantity({ dimension: 'duration', value: everyNs })}`;
+  return `every ${formatDuration(everyNs)}`;
 }
 
 /**
