@@ -82,11 +82,11 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
     });
 }
 
-/** A name that can be used in expressions: a letter, followed by letters, digits, `_` and `-`. */
+/** A name that can be used in expressions: a letter or `_`, followed by letters, digits, `_` and `-`. */
 export const identifierField: z.ZodType<string> = z
   .string()
   .regex(/^[A-Za-z_][A-Za-z0-9_]*(?:-[A-Za-z0-9_]+)*$/, {
-    error: "a name must start with a letter and contain only letters, digits, '_' and '-'",
+    error: "a name must start with a letter or '_', and contain only letters, digits, '_' and '-'",
   });
 
 /** Accepts any YAML scalar as a parameter value, and yields its text. */

@@ -21,7 +21,7 @@ const schemaCases: readonly Case[] = [
   ['a default without the unit of its bounds', 'default: 30%', 'default: ¶0.3', /the default 0\.3 needs a unit, because 'min' has one/, /percentage/],
   ['a default out of bounds', 'default: 30%', 'default: ¶130%', /at most 100%/],
   ['a default that is not one of the choices', 'default: fast', 'default: ¶fats', /one of fast, slow/],
-  ['an invalid parameter name', 'n: { default', '¶1n: { default', /'1n' is not a valid name: a name must start with a letter and contain only letters, digits, '_' and '-'/],
+  ['an invalid parameter name', 'n: { default', '¶1n: { default', /'1n' is not a valid name: a name must start with a letter or '_', and contain only letters, digits, '_' and '-'/],
   ['a list instead of a map', 'ready: {', 'ready: ¶[1] #{', /expected a map, not a list/],
   ['an empty condition', 'that: [gw.masters == 1, users-a.ok]', '¶that: ', /expected a condition/],
   ['a step with two start times', 'at: 20s, for: 5m', 'at: 20s, ¶after: deaf, for: 5m', /'at' and 'after' cannot be used together/],
