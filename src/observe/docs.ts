@@ -11,7 +11,7 @@ export function observerDocs(topology: Topology): string {
   return [
     '# Observers',
     '',
-    '<!-- Generated from the schemas in src/observe (observerDocs). To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
+    '<!-- Generated from the schemas in src/observe. To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
     '',
     'An observer monitors a protocol without sending traffic. Add observers under `observe:`, and give each one a name:',
     '',

@@ -7,7 +7,7 @@ export function probeDocs(topology: Topology): string {
   return [
     '# Probes',
     '',
-    '<!-- Generated from the schemas in src/probe (probeDocs). To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
+    '<!-- Generated from the schemas in src/probe. To update: CHAOS_UPDATE_DOCS=1 npx mocha test/unit/docs/generated-pages.test.ts -->',
     '',
     'A probe sends traffic to measure what users would experience. Add probes under `probes:`, and give each one a name:',
     '',
