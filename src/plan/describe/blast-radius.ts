@@ -10,6 +10,7 @@ import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-step
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
 import { Reachability, type BlockedDirection, type SeveredGroup } from './reachability.ts';
+import { getPossibleTargets } from '../../fault/planned-fault.ts';
 
 /** The effects that a fault can have on one direction of a link, most severe first. */
 export const LINK_EFFECTS = ['cut', 'impaired', 'sent into', 'joined'] as const;
@@ -90,11 +91,6 @@ function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
 }
 
 type HitFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionHit[];
-
-/** A target that a signal selects at run time may be any of its choices. */
-function getPossibleTargets({ live, target }: PlannedFault): readonly FaultTarget[] {
-  return live === undefined ? [target] : Object.values(live.choices);
-}
 
 function findSevered(
   steps: readonly PlannedStep[],
