@@ -17,8 +17,6 @@ import { getRepository } from './image-reference.ts';
 import type { ImageDefinition } from './service.ts';
 import { multitool, toolsImage } from './tool-images.ts';
 
-export { sysctlBaseline } from './sysctl.ts';
-
 /** All built-in images by name. src/image/recipes.ts derives their root file systems from this list. */
 export const images: Readonly<Record<string, ImageDefinition>> = {
   linux,
