@@ -25,7 +25,7 @@ export function parseArgv(
   };
 }
 
-/** Validates the options in `given`, and fills in the defaults of the others. */
+/** Validates the given options, and fills in the defaults of the others. */
 export function readOptionValues<O extends OptionSpecs>(
   specs: O,
   options: Readonly<Record<string, unknown>>,

@@ -17,7 +17,7 @@ export async function runRemoteCommand(
   io: Io,
 ): Promise<number> {
   using signals = new ProcessSignals();
-  using channel = connection.open('errand', remoteCommand);
+  using channel = connection.open('command', remoteCommand);
   using _forwarded = connection.forwardInterrupts(signals, channel);
   for (;;) {
     const update = await channel.next();

@@ -30,10 +30,11 @@ export interface RunRequest extends Pick<
 > {
   /** For example, `flaky-wan-3`. The run's ID is the start time followed by this name. */
   readonly name: string;
+  /** The requested driver, kernel, clock and Docker daemon. */
   readonly place: PlacementRequest;
   /** The command that repeats the run, without the kernel, clock and driver options. */
   readonly command: readonly string[];
-  /** Set only for a run on a lab host. */
+  /** The information from the client. Set only for a run on a lab host. */
   readonly home?: ClientContext | undefined;
   /** An earlier run. Its images are used if they are still installed. */
   readonly repeats?: RunFile;

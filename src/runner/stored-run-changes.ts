@@ -33,7 +33,7 @@ export function readStoredHostEvents(directory: string): readonly HostEvent[] {
   return readHostEvents(text).records;
 }
 
-/** Returns false for a run that ended without recording a checksum. */
+/** Returns true if the event log differs from its recorded checksum, and false if the run recorded none. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
   const recorded = readStoredHostEvents(directory).find((event) => event.type === 'ended')?.events;
   return typeof recorded === 'string' && (await eventsDigest(directory)) !== recorded;

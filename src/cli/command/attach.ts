@@ -95,7 +95,7 @@ async function attach(
   try {
     const code = await runBatch({ plannedRuns, rejected, settings }, detached, io);
     // A connection failure at this point must not change the result.
-    const isForgotten = await connection.call('forget', id).catch(() => false);
+    const isForgotten = await connection.call('removeJob', id).catch(() => false);
     if (!isForgotten)
       io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
     return code;

@@ -5,7 +5,8 @@ import { observerKinds } from '../../observe/registry.ts';
 import { probeKinds } from '../../probe/registry.ts';
 import { images } from '../../service/registry.ts';
 
-/** The lists come directly from the registries, so they always match the implementation. */
+// The lists come directly from the registries, so they always match the implementation.
+
 export function listFaults(): ListItem[] {
   return Object.values(faultKinds).map(({ name, about, acts, example, schema }) => ({
     name,

@@ -116,8 +116,9 @@ export function formatAddressSettings(links: readonly IprouteObject[]): readonly
   });
 }
 
-/** A route's age and usage (rta_cacheinfo). The next constant lists the state flags of a next hop. */
+/** A route's age and usage (rta_cacheinfo). */
 const ROUTE_STATE_KEYS: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
+/** The flags that describe the state of a next hop. */
 const NEXTHOP_STATE_FLAGS: readonly string[] = [
   'linkdown',
   'dead',

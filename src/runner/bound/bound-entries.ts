@@ -94,7 +94,10 @@ export function withoutSpecialFiles(topology: Topology): Topology {
   return { ...topology, nodes };
 }
 
-/** @param runDirectory the run that the copy is for. It is skipped if it lies inside the source. */
+/**
+ * Copies the entries of a bind source, with their modes.
+ * @param runDirectory the run that the copy is for. It is skipped if it lies inside the source.
+ */
 export function copyBoundFiles(from: string, to: string, runDirectory: string): void {
   const modes: (readonly [path: string, mode: number])[] = [];
   for (const { path, relativePath, type, status } of walkBoundEntries(from, '', [

@@ -33,7 +33,7 @@ export async function checkDockerAvailability(
   const kernel = await findKernel('full');
   const machine = await queryHostDocker(environment);
   const isolation = detectDockerIsolation();
-  const { stock, built, dockerd } = installationProblems(images, environment);
+  const { containerlab, missingImages, dockerd } = installationProblems(images, environment);
   return {
     host:
       'problem' in machine
@@ -41,14 +41,14 @@ export async function checkDockerAvailability(
         : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
             ...privilegeProblems(),
             ...host,
-            ...stock,
+            ...containerlab,
           ]),
-    own: availability(`as ${isolation?.who ?? ''}`, [
+    own: availability(`as ${isolation?.method ?? ''}`, [
       ...dockerd,
       ...(isolation === undefined ? [{ message: explainNoIsolation() }] : []),
       ...host,
-      ...stock,
-      ...built,
+      ...containerlab,
+      ...missingImages,
     ]),
     guest: availability('Docker runs inside the embedded kernel and stops with the run', [
       ...dockerd,
@@ -60,8 +60,8 @@ export async function checkDockerAvailability(
               fix: kernelBuildHint('full').split(' '),
             },
           ]),
-      ...stock,
-      ...built,
+      ...containerlab,
+      ...missingImages,
     ]),
   };
 }
@@ -80,15 +80,15 @@ function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
 function installationProblems(
   images: readonly string[],
   environment: Environment,
-): Readonly<Record<'stock' | 'built' | 'dockerd', readonly DockerProblem[]>> {
+): Readonly<Record<'containerlab' | 'missingImages' | 'dockerd', readonly DockerProblem[]>> {
   const ifMissing = (found: unknown, problem: DockerProblem): DockerProblem[] =>
     found === undefined ? [problem] : [];
   return {
-    stock: ifMissing(findContainerlab(environment), {
+    containerlab: ifMissing(findContainerlab(environment), {
       message: 'containerlab has not been built',
       fix: ['chaos', 'lab', 'containerlab'],
     }),
-    built: [
+    missingImages: [
       ...findMissingImages(environment, images).map((image) => ({
         message: `image ${image} is not installed`,
         fix: ['chaos', 'images', 'pull', image],

@@ -48,7 +48,7 @@ export async function startEngine(
   let sandbox: Sandbox;
   try {
     const heldImages = images && holdImages(images, environment, kernel);
-    imageLock = heldImages?.held;
+    imageLock = heldImages?.lock;
     const frames = join(runDirectory, FRAMES_FILE);
     sandbox = await startSandbox({
       ...{ kernel, clock, seed: plan.seed, runDirectory, ...program, args: [] },
@@ -57,7 +57,7 @@ export async function startEngine(
       labDate: run.labDate,
       realTimeAfterNs: run.holdAtNs,
       memoryMb: estimateLabSize(plan).guestMemoryMb,
-      ...heldImages?.given,
+      ...heldImages?.sandboxOptions,
       ...docker.sandbox,
     });
   } catch (error) {

@@ -149,16 +149,16 @@ export function findEngineNodeDirectory(environment: Environment): string | unde
   return layer && join(layer, 'bin');
 }
 
-/** Returns the sandbox options for the images, and protects their layers from removal until `held` is disposed. */
+/** Returns the sandbox options for the images, and protects their layers from removal until `lock` is disposed. */
 export function holdImages(
   images: LabImages,
   environment: Environment,
   kernel: ImageKernel,
-): { readonly given: Pick<SandboxOptions, 'layers' | 'node'>; readonly held: Disposable } {
+): { readonly sandboxOptions: Pick<SandboxOptions, 'layers' | 'node'>; readonly lock: Disposable } {
   const layers = layerDirectories(images, environment, kernel);
   const node = kernel === 'embedded' ? findEngineNodeDirectory(environment) : undefined;
-  const held = holdLayers([...layers, ...(node === undefined ? [] : [dirname(node)])]);
-  return { given: { layers, ...(node !== undefined && { node }) }, held };
+  const lock = holdLayers([...layers, ...(node === undefined ? [] : [dirname(node)])]);
+  return { sandboxOptions: { layers, ...(node !== undefined && { node }) }, lock };
 }
 
 /** Returns the directories of all layers that a run needs, starting with the engine's root filesystem. */

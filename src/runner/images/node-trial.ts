@@ -50,7 +50,7 @@ async function runTrial(
   try {
     images = holdImages({ trees: {}, ofNode: {} }, environment, place.kernel);
     const sandbox = await startSandbox({
-      ...{ ...place, ...images.given, runDirectory, seed: 1, stallAfterMs: TIMEOUT_MS },
+      ...{ ...place, ...images.sandboxOptions, runDirectory, seed: 1, stallAfterMs: TIMEOUT_MS },
       ...{ module: 'engine/trial-main.js', args: [] },
     });
     const lines: string[] = [];
@@ -62,7 +62,7 @@ async function runTrial(
     const cause = output.find((line) => /^\w*Error\b/.test(line)) ?? output.slice(-3).join(' | ');
     return `the sandbox ended with ${signal ?? `exit code ${String(code)}`}: ${cause}`;
   } finally {
-    images?.held[Symbol.dispose]();
+    images?.lock[Symbol.dispose]();
     rmSync(runDirectory, { recursive: true, force: true });
   }
 }

@@ -78,7 +78,7 @@ export function findScenarioFile(
   );
   const [first, ...others] = local;
   if (first !== undefined) {
-    // A file name is not replaced by another local file: only a bare name is a search.
+    // Only a bare name is searched for. A file name is never replaced by another local file.
     if (!isBareName) throw notFoundError(argument, `did you mean ${local.join(' or ')}?`);
     if (others.length > 0 && listed.length !== 1) {
       throw new ChaosError('usage', `several scenarios are named ${name}: ${local.join(', ')}`, {

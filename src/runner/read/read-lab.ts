@@ -25,7 +25,7 @@ export interface LoadedLab {
   readonly topology: Topology;
 }
 
-/** The machine that will run a lab, as far as the lab reader needs to know it. */
+/** The machine that will run a lab. Reading a lab requires its installed images and its existing labs. */
 export interface TargetMachine {
   readonly trees: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;

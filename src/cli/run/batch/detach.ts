@@ -113,7 +113,7 @@ async function filterRunnable(
   )) {
     const first = toRunRequest(scenarioRuns[0]!, batch.settings);
     try {
-      await host.connection.call('place', await host.sendRun(first, caller));
+      await host.connection.call('placement', await host.sendRun(first, caller));
       plannedRuns.push(...scenarioRuns);
     } catch (error) {
       if (host.lost.aborted || caller.interrupts.received !== undefined) throw error;

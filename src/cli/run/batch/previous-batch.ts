@@ -41,7 +41,7 @@ export function markAsResumable({ directory, result, bug, writeError }: Finished
   }
 }
 
-/** Returns true if the run ended on its own and was not cut short. */
+/** Returns true if the run ended without an interrupt or a lab failure. */
 function ranToCompletion({ endReason }: RunResult): boolean {
   return endReason === 'completed' || endReason === 'never-ready';
 }

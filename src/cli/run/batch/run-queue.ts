@@ -71,8 +71,8 @@ export async function runQueue(
   // A resumed batch keeps its original start time.
   const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
   const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
-  using board = await openBoardIfNeeded(plannedRuns, context);
-  const runContext = { ...context, board, io: board?.io ?? context.io };
+  using batchProgress = await openProgressIfNeeded(plannedRuns, context);
+  const runContext = { ...context, batchProgress, io: batchProgress?.io ?? context.io };
   const queue = chooseStartOrder(plannedRuns, context.jobs).values();
   const worker = async (): Promise<void> => {
     // All workers share one iterator, so each takes the next waiting run.
@@ -95,7 +95,7 @@ export async function runQueue(
 }
 
 /** Several runs get one line each, unless a run may be held and needs its prompt. */
-async function openBoardIfNeeded(
+async function openProgressIfNeeded(
   plannedRuns: readonly PlannedRun[],
   { parent, settings, io }: BatchContext,
 ): Promise<BatchProgress | undefined> {
@@ -145,9 +145,9 @@ function ignoreChaosError(error: unknown): undefined {
 async function runOrReuse(
   plannedRun: PlannedRun,
   kept: FinishedRun | undefined,
-  context: BatchContext & Pick<PlannedRunContext, 'board'>,
+  context: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
 ): Promise<PlannedRunOutcome> {
-  const { settings, runner, io, interrupts, invokedAt, parent, board } = context;
+  const { settings, runner, io, interrupts, invokedAt, parent, batchProgress } = context;
   const isBatch = parent !== undefined;
   const out = isBatch ? join(parent, plannedRun.name) : settings.out;
   const interrupted = (): PlannedRunOutcome | undefined =>
@@ -164,7 +164,7 @@ async function runOrReuse(
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (kept !== undefined) {
     const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
-    board?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
+    batchProgress?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
     return {
       plannedRun,
       code: exitCodeForRun(kept, context),
@@ -181,7 +181,7 @@ async function runOrReuse(
       interrupts,
       invokedAt,
       out,
-      board,
+      batchProgress,
     });
     if (isBatch) markAsResumable(finished);
     printFinishedRun(finished, plannedRun, context);
@@ -235,11 +235,11 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
 function printFinishedRun(
   finished: FinishedRun,
   plannedRun: PlannedRun,
-  { settings, io, parent, board }: BatchContext & Pick<PlannedRunContext, 'board'>,
+  { settings, io, parent, batchProgress }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
-  board?.ended(
+  batchProgress?.ended(
     `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
   );
   if (settings.json) return;

@@ -26,7 +26,7 @@ export interface PlannedRunContext {
   /** The run directory. If undefined, a new one is created under reports/. */
   readonly out: string | undefined;
   /** The shared progress display of a batch. Undefined if this run is shown alone. */
-  readonly board: BatchProgress | undefined;
+  readonly batchProgress: BatchProgress | undefined;
 }
 
 /** Executes one planned run. Retries it if a slow host invalidated it and `--retry-stalled` allows that. */
@@ -34,12 +34,12 @@ export async function runWithRetries(
   plannedRun: PlannedRun,
   context: PlannedRunContext,
 ): Promise<FinishedRun> {
-  const { settings, runner, io, interrupts, invokedAt, board } = context;
+  const { settings, runner, io, interrupts, invokedAt, batchProgress } = context;
   let { out } = context;
   const follow: ProgressFactory = (prepared, nowMs) =>
-    board === undefined
+    batchProgress === undefined
       ? startProgress(prepared, io, settings, nowMs)
-      : Promise.resolve(board.follow(plannedRun.label, prepared));
+      : Promise.resolve(batchProgress.follow(plannedRun.label, prepared));
   for (let retry = 1; ; retry++) {
     const request = { ...toRunRequest(plannedRun, settings), invokedAt };
     const finished = await runner.run(request, createCaller(io, interrupts), out, follow);

@@ -101,8 +101,8 @@ describe('the progress of a run', () => {
     assert.match(output(), / gw\.masters = 2\n/);
   });
 
-  for (const [what, env] of [['in CI', { CI: 'true' }], ['in a dumb terminal', { TERM: 'dumb' }]] as const)
-    it(`draws nothing ${what}`, async () => {
+  for (const [label, env] of [['in CI', { CI: 'true' }], ['in a dumb terminal', { TERM: 'dumb' }]] as const)
+    it(`draws nothing ${label}`, async () => {
       const { io, output } = fakeIo({ columns: 80, rows: 24 }, env);
       {
         using progress = await startProgress(run, io, defaultOptions);
@@ -129,20 +129,20 @@ describe('the progress of a run', () => {
 describe('the progress of a batch', () => {
   it('shows one line per finished run and one live line per active run', async () => {
     const { io, screenLines } = fakeIo({ columns: 60, rows: 24 });
-    const board = await openBatchProgress(3, io, false);
-    board.ended(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
-    const two = board.follow('flaky-wan seed 2', run);
+    const batchProgress = await openBatchProgress(3, io, false);
+    batchProgress.ended(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
+    const two = batchProgress.follow('flaky-wan seed 2', run);
     for (const message of messagesUntil(440)) two.message(message);
-    board.io.err('an image is made\n');
+    batchProgress.io.err('building an image\n');
     await new Promise((resolve) => setTimeout(resolve, 600));
     assert.match(screenLines()[0] ?? '', /^pass {2}flaky-wan seed 1 {2}both were master.*…$/);
     assert.ok((screenLines()[0] ?? '').length <= 60);
-    assert.ok(screenLines().includes('an image is made'));
+    assert.ok(screenLines().includes('building an image'));
     const text = screenLines().join('\n');
     assert.match(text, /^▸ {2}flaky-wan seed 2 {2}7m20s of about 8m\d\ds {2}deaf$/m);
     assert.match(text, /^ {3}1 of 3 runs done; .* elapsed, about .* left$/m);
     two[Symbol.dispose]();
-    board[Symbol.dispose]();
+    batchProgress[Symbol.dispose]();
     assert.doesNotMatch(screenLines().join('\n'), /▸| left/);
   });
 });
