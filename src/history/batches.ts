@@ -23,29 +23,29 @@ export function groupIntoBatches(
   runs: readonly RunEntry[],
   notRun: readonly NotRun[] = [],
 ): readonly RunBatch[] {
-  const commands = new Map<string, { readonly cells: Set<string>; endMs: number }>();
+  const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
   const add = (member: BatchMember, endMs: number): void => {
     const { invokedAt } = member;
-    const command = commands.get(invokedAt) ?? { cells: new Set(), endMs };
+    const command = commands.get(invokedAt) ?? { keys: new Set(), endMs };
     commands.set(invokedAt, command);
-    for (const key of overlapKeys(member)) command.cells.add(key);
+    for (const key of overlapKeys(member)) command.keys.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
   for (const run of runs) add(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
   for (const entry of notRun) add(entry, Date.parse(entry.invokedAt));
   const batches: { at: string; commands: string[] }[] = [];
-  let cells = new Set<string>();
+  let keys = new Set<string>();
   let endMs = -Infinity;
   for (const [invokedAt, command] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const batch = batches.at(-1);
     const isNear = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
-    const isRepeated = [...command.cells].some((key) => cells.has(conflictingKey(key)));
+    const isRepeated = [...command.keys].some((key) => keys.has(conflictingKey(key)));
     if (batch !== undefined && isNear && !isRepeated) {
       batch.commands.push(invokedAt);
-      for (const key of command.cells) cells.add(key);
+      for (const key of command.keys) keys.add(key);
     } else {
       batches.push({ at: invokedAt, commands: [invokedAt] });
-      ({ cells } = command);
+      ({ keys } = command);
       endMs = -Infinity;
     }
     endMs = Math.max(endMs, command.endMs);

@@ -15,7 +15,7 @@ export type BoardState = (typeof BOARD_STATES)[number];
 
 export interface BoardCell {
   readonly row: number;
-  readonly night: number;
+  readonly batch: number;
   readonly state: BoardState;
   /** Sorted with the most severe first. If a seed ran several times, only its last run is included. */
   readonly runs: readonly DashboardRun[];
@@ -47,13 +47,13 @@ export function bySeverity(a: BoardState, b: BoardState): number {
  */
 export function createBoardCell(
   row: number,
-  night: number,
+  batch: number,
   runs: readonly DashboardRun[],
   notRun: readonly string[],
 ): BoardCell {
   const sorted = runs.toSorted((a, b) => bySeverity(getRunState(a), getRunState(b)));
   const states = [...sorted.map(getRunState), ...(notRun.length > 0 ? (['not-run'] as const) : [])];
-  return { row, night, state: states.sort(bySeverity)[0] ?? 'not-run', runs: sorted, notRun };
+  return { row, batch, state: states.sort(bySeverity)[0] ?? 'not-run', runs: sorted, notRun };
 }
 
 /** Returns the cells of each row, oldest first. */
@@ -61,17 +61,17 @@ export function buildBoard(
   runs: readonly DashboardRun[],
   { notRun, texts }: Pick<PackedHistory, 'notRun' | 'texts'>,
 ): ReadonlyMap<number, readonly BoardCell[]> {
-  const toKey = (row: number, night: number): string => `${String(night)} ${String(row)}`;
-  const runsByKey = groupBy(runs, ({ row, night }) => toKey(row, night));
-  const notRunByKey = groupBy(notRun, ([row, night]) => toKey(row, night));
+  const toKey = (row: number, batch: number): string => `${String(batch)} ${String(row)}`;
+  const runsByKey = groupBy(runs, ({ row, batch }) => toKey(row, batch));
+  const notRunByKey = groupBy(notRun, ([row, batch]) => toKey(row, batch));
   const cells = [...new Set([...runsByKey.keys(), ...notRunByKey.keys()])].map((key): BoardCell => {
-    const [night = -1, row = -1] = key.split(' ').map(Number);
+    const [batch = -1, row = -1] = key.split(' ').map(Number);
     const last = new Map((runsByKey.get(key) ?? []).map((run) => [run.seed, run]));
     const reasons = (notRunByKey.get(key) ?? []).map(([, , reason]) => texts[reason] ?? '');
-    return createBoardCell(row, night, [...last.values()], reasons);
+    return createBoardCell(row, batch, [...last.values()], reasons);
   });
   return groupBy(
-    cells.sort((a, b) => a.night - b.night),
+    cells.sort((a, b) => a.batch - b.batch),
     ({ row }) => row,
   );
 }
@@ -90,21 +90,21 @@ export interface RowStatus {
  * Returns the status of a row in a batch, or undefined if the row is not in that batch.
  * @param cells the cells of one row
  */
-export function getRowStatus(cells: readonly BoardCell[], night: number): RowStatus | undefined {
-  const cell = cells.findLast((candidate) => candidate.night === night);
+export function getRowStatus(cells: readonly BoardCell[], batch: number): RowStatus | undefined {
+  const cell = cells.findLast((candidate) => candidate.batch === batch);
   if (cell === undefined) return undefined;
   const before = cells.filter(
-    (candidate) => candidate.night < night && isConclusiveState(candidate.state),
+    (candidate) => candidate.batch < batch && isConclusiveState(candidate.state),
   );
   const last = before.at(-1);
-  if (!isConclusiveState(cell.state)) return { kind: 'unknown', cell, since: night };
+  if (!isConclusiveState(cell.state)) return { kind: 'unknown', cell, since: batch };
   const wasFailing = last !== undefined && isFailingState(last.state);
   if (!isFailingState(cell.state)) {
     return wasFailing
-      ? { kind: 'fixed', cell, since: last.night }
-      : { kind: 'good', cell, since: night };
+      ? { kind: 'fixed', cell, since: last.batch }
+      : { kind: 'good', cell, since: batch };
   }
-  if (!wasFailing) return { kind: 'new', cell, since: night };
+  if (!wasFailing) return { kind: 'new', cell, since: batch };
   const lastGood = before.findLastIndex(({ state }) => !isFailingState(state));
-  return { kind: 'still', cell, since: before[lastGood + 1]?.night ?? night };
+  return { kind: 'still', cell, since: before[lastGood + 1]?.batch ?? batch };
 }

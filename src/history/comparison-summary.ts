@@ -155,10 +155,13 @@ export function classifyCheckChange({
 
 /** The checks and measures of a scenario, grouped by how they changed. Regressions come first. */
 export interface ClassifiedResults {
-  readonly checks: readonly { readonly check: ComparedCheck; readonly way: ChangeDirection }[];
+  readonly checks: readonly {
+    readonly check: ComparedCheck;
+    readonly direction: ChangeDirection;
+  }[];
   readonly measures: readonly {
     readonly measure: ComparedMeasure;
-    readonly way: ChangeDirection;
+    readonly direction: ChangeDirection;
   }[];
   /** Measures whose means differ, but with too few runs to rule out chance. */
   readonly differing: readonly ComparedMeasure[];
@@ -167,22 +170,24 @@ export interface ClassifiedResults {
   readonly withinTolerance: number;
   /** The number of results that are equal, but in too few runs to prove anything. */
   readonly tooFewRuns: number;
-  readonly open: number;
+  readonly notSignificant: number;
   readonly unknown: number;
 }
 
 const WORST_FIRST: readonly ChangeDirection[] = ['worse', 'moved', 'better'];
 
 export function classifyResults(scenario: ComparedScenario, tolerance: number): ClassifiedResults {
-  const sortByDirection = <T extends { way: ChangeDirection }>(all: readonly T[]): readonly T[] =>
-    WORST_FIRST.flatMap((direction) => all.filter((each) => each.way === direction));
+  const sortByDirection = <T extends { direction: ChangeDirection }>(
+    all: readonly T[],
+  ): readonly T[] =>
+    WORST_FIRST.flatMap((direction) => all.filter((each) => each.direction === direction));
   const checks = scenario.checks.flatMap((check) => {
     const direction = classifyCheckChange(check);
-    return direction === undefined ? [] : [{ check, way: direction }];
+    return direction === undefined ? [] : [{ check, direction }];
   });
   const measures = scenario.measures.flatMap((measure) => {
     const direction = classifyMeasureChange(measure, tolerance);
-    return direction === undefined ? [] : [{ measure, way: direction }];
+    return direction === undefined ? [] : [{ measure, direction }];
   });
   const shown = new Set<unknown>([
     ...checks.map(({ check }) => check),
@@ -203,7 +208,7 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
     suspect: scenario.checks.filter((check) => !shown.has(check) && isDifferent(check)),
     withinTolerance: count(['steady', 'moved']),
     tooFewRuns: count(['too-few']),
-    open: count(['open']),
+    notSignificant: count(['open']),
     unknown: count(['unknown']),
   };
 }
@@ -241,7 +246,7 @@ export function formatComparisonHeadline(comparison: RunComparison): string {
 function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
   const classified = scenarios.map((item) => classifyResults(item, tolerance));
   const directions = classified.flatMap(({ checks, measures }) =>
-    [...checks, ...measures].map(({ way: direction }) => direction),
+    [...checks, ...measures].map(({ direction }) => direction),
   );
   const counts = WORST_FIRST.flatMap((direction) => {
     const count = directions.filter((each) => each === direction).length;
@@ -269,13 +274,15 @@ const CHANGE_NOUNS: Readonly<Record<ChangeDirection, string>> = {
 
 /** Returns, for example, 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change'. */
 export function formatUnchangedCounts(
-  { withinTolerance: unmoved, tooFewRuns: equal, open, unknown }: ClassifiedResults,
+  { withinTolerance, tooFewRuns, notSignificant, unknown }: ClassifiedResults,
   tolerance: number,
 ): string {
   const parts = [
-    ...(unmoved > 0 ? [`${String(unmoved)} within the ${formatPercent(tolerance)} tolerance`] : []),
-    ...(equal > 0 ? [`${String(equal)} with too few runs to tell`] : []),
-    ...(open > 0 ? [`${String(open)} with no significant change`] : []),
+    ...(withinTolerance > 0
+      ? [`${String(withinTolerance)} within the ${formatPercent(tolerance)} tolerance`]
+      : []),
+    ...(tooFewRuns > 0 ? [`${String(tooFewRuns)} with too few runs to tell`] : []),
+    ...(notSignificant > 0 ? [`${String(notSignificant)} with no significant change`] : []),
     ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
   ];
   return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;

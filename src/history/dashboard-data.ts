@@ -39,7 +39,7 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
     const batch = batches.find(({ commands }) => commands.includes(invokedAt));
     return [
       row ?? -1,
-      packed.nights.indexOf(batch?.at ?? ''),
+      packed.batches.indexOf(batch?.at ?? ''),
       packed.texts.indexOf(replaceControlCharacters(reason)),
     ];
   });
@@ -72,7 +72,7 @@ export function latestCells(
   return new Map(
     [...new Set([...runsByRow.keys(), ...notRun.keys()])].map((row) => {
       const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
-      const batch = Math.max(...rowRuns.map((run) => run.night), ...rowNotRun.map(([, at]) => at));
+      const batch = Math.max(...rowRuns.map((run) => run.batch), ...rowNotRun.map(([, at]) => at));
       const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
       return [row, createBoardCell(row, batch, rowRuns, reasons)];
     }),

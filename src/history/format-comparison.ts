@@ -38,21 +38,21 @@ export function renderComparisonText(
   const comparison = sanitizeStrings(rawComparison);
   const { scenarios, onlyBefore, onlyAfter, tolerance, absent = [], renamed = [] } = comparison;
   const all = scenarios.map((scenario) => ({
-    one: scenario,
-    sorted: classifyResults(scenario, tolerance),
+    scenario,
+    classified: classifyResults(scenario, tolerance),
   }));
   const shown = all.filter(
-    ({ one: scenario, sorted }) => isVerbose || !hasNothingToReport(scenario, sorted),
+    ({ scenario, classified }) => isVerbose || !hasNothingToReport(scenario, classified),
   );
-  const hasRegression = ({ sorted }: (typeof all)[number]): boolean =>
-    [...sorted.checks, ...sorted.measures].some(({ way: direction }) => direction === 'worse');
+  const hasRegression = ({ classified }: (typeof all)[number]): boolean =>
+    [...classified.checks, ...classified.measures].some(({ direction }) => direction === 'worse');
   const blocks = [
     ...shown.filter(hasRegression),
     ...shown.filter((each) => !hasRegression(each)),
-  ].map((each) => scenarioLines(each.one, each.sorted, { tolerance, isVerbose }));
+  ].map((each) => scenarioLines(each.scenario, each.classified, { tolerance, isVerbose }));
   const quiet = all
     .filter((each) => !shown.includes(each))
-    .map(({ one: scenario }) => formatScenarioName(scenario));
+    .map(({ scenario }) => formatScenarioName(scenario));
   const rest = [
     ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
     ...(quiet.length > 0 ? [`no significant change: ${quiet.join(', ')}`] : []),
@@ -78,15 +78,15 @@ interface ComparisonTextOptions {
 
 function scenarioLines(
   scenario: ComparedScenario,
-  sorted: ClassifiedResults,
+  classified: ClassifiedResults,
   options: ComparisonTextOptions,
 ): readonly string[] {
   const { before, after, unrepeatable } = scenario;
-  const checks = sorted.checks.flatMap(({ check, way: direction }) => [
+  const checks = classified.checks.flatMap(({ check, direction }) => [
     `  ${MARKS[direction]} ${check.name}`,
     `      ${formatCheckChange(check)}`,
   ]);
-  const rest = formatUnchangedCounts(sorted, options.tolerance);
+  const rest = formatUnchangedCounts(classified, options.tolerance);
   return [
     formatScenarioName(scenario),
     ...indented([
@@ -97,11 +97,11 @@ function scenarioLines(
     ...(unrepeatable.length > 0 ? [`  ! ${formatUnrepeatable(unrepeatable.length)}`] : []),
     ...scenario.missing.map(({ what, why }) => `  ? ${what}: ${why}`),
     ...checks,
-    ...sorted.suspect.flatMap((check) => [
+    ...classified.suspect.flatMap((check) => [
       `  ? ${check.name}`,
       `      ${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
     ]),
-    ...measureLines(scenario, sorted, options),
+    ...measureLines(scenario, classified, options),
     ...(rest === '' || options.isVerbose ? [] : [`  ${rest}`]),
     ...(scenario.inputs?.files ?? []).flatMap(({ diff }) =>
       diff === undefined ? [] : ['', diff.trimEnd()],
@@ -136,19 +136,19 @@ export function formatChangedInputs({
 
 function measureLines(
   { measures }: ComparedScenario,
-  sorted: ClassifiedResults,
+  classified: ClassifiedResults,
   { tolerance, isVerbose }: ComparisonTextOptions,
 ): readonly string[] {
   const listed = isVerbose
-    ? measures.map((measure) => ({ measure, way: classifyMeasureChange(measure, tolerance) }))
-    : sorted.measures;
-  const rows = listed.map(({ measure, way: direction }) => [
+    ? measures.map((measure) => ({ measure, direction: classifyMeasureChange(measure, tolerance) }))
+    : classified.measures;
+  const rows = listed.map(({ measure, direction }) => [
     ...cells(direction === undefined ? ' ' : MARKS[direction], measure),
     isVerbose && direction === undefined
       ? SIGNIFICANCE_LABELS[measure.judged]
       : formatConfidenceInterval(measure),
   ]);
-  const differing = isVerbose ? [] : sorted.differing.map((measure) => cells('?', measure));
+  const differing = isVerbose ? [] : classified.differing.map((measure) => cells('?', measure));
   return [
     ...(rows.length === 0
       ? []
@@ -162,7 +162,9 @@ function measureLines(
           '  these values differ, but more runs are needed to rule out chance',
           ...renderTable([HEADER, ...differing]),
         ]),
-    ...(sorted.differing.length === 0 ? [] : [`  ${formatSeedsNeeded(...sorted.differing)}`]),
+    ...(classified.differing.length === 0
+      ? []
+      : [`  ${formatSeedsNeeded(...classified.differing)}`]),
   ];
 }
 

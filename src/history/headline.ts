@@ -14,12 +14,14 @@ export interface ScenarioState {
 }
 
 /** Sorted with the most severe first. A scenario is counted once, under its first problem. */
-const PROBLEMS: readonly { readonly words: string; readonly is: (state: BoardState) => boolean }[] =
-  [
-    { words: 'failing', is: isFailingState },
-    { words: 'could not run', is: (state) => state === 'not-run' },
-    { words: 'inconclusive', is: (state) => state !== 'pass' },
-  ];
+const PROBLEMS: readonly {
+  readonly label: string;
+  readonly matches: (state: BoardState) => boolean;
+}[] = [
+  { label: 'failing', matches: isFailingState },
+  { label: 'could not run', matches: (state) => state === 'not-run' },
+  { label: 'inconclusive', matches: (state) => state !== 'pass' },
+];
 
 /**
  * Summarizes results, for example "1 of 3 scenarios failing, 1 running".
@@ -37,13 +39,13 @@ export function buildDashboardHeadline(
     return { text, outcome: '' };
   }
   const worst = scenarios.map((states) =>
-    PROBLEMS.find(({ is }) => states.some(({ state }) => is(state))),
+    PROBLEMS.find(({ matches }) => states.some(({ state }) => matches(state))),
   );
   const total = formatCount(scenarios.length, 'scenario');
   const noun = scenarios.length === 1 ? 'scenario ' : `of ${total} `;
   const problems = PROBLEMS.filter((problem) => worst.includes(problem)).map((problem, i) => {
     const count = worst.filter((candidate) => candidate === problem).length;
-    return `${String(count)} ${i === 0 ? noun : ''}${problem.words}`;
+    return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
   });
   const passing =
     ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;

@@ -19,7 +19,7 @@ export interface DashboardRow {
 export interface PackedHistory {
   readonly rows: readonly DashboardRow[];
   /** The start time of each batch in ISO 8601, oldest first. */
-  readonly nights: readonly string[];
+  readonly batches: readonly string[];
   readonly texts: readonly string[];
   readonly madeOf: readonly RunEntry['madeOf'][];
   readonly runs: readonly PackedRun[];
@@ -34,7 +34,7 @@ export interface PackedHistory {
 /** Each element is either a value or an index into a list of `PackedHistory`. An index of -1 means none. */
 export type PackedRun = readonly [
   row: number,
-  night: number,
+  batch: number,
   seed: number,
   outcome: number,
   startedS: number,
@@ -53,7 +53,7 @@ export type PackedRun = readonly [
 
 type PackedMeasureValue = RunEntry['measures'][number]['value'];
 
-export type PackedNotRun = readonly [row: number, night: number, reasonText: number];
+export type PackedNotRun = readonly [row: number, batch: number, reasonText: number];
 
 /** Most severe first. A packed run stores the index of its outcome. */
 export const RUN_OUTCOMES = ['not-clean', 'fail', 'inconclusive', 'unfinished', 'pass'] as const;
@@ -143,7 +143,7 @@ export function packHistory(data: HistoryData): PackedHistory {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => {
       return { ...row, about: replaceControlCharacters(abouts.get(row.scenario) ?? '').trim() };
     }),
-    nights: batches.map(({ at }) => at),
+    batches: batches.map(({ at }) => at),
     texts: texts.items,
     madeOf: madeOf.items,
     runs: packed,
@@ -204,7 +204,7 @@ export interface DashboardRun {
   /** The index in the list of all runs. */
   readonly index: number;
   readonly row: number;
-  readonly night: number;
+  readonly batch: number;
   readonly seed: number;
   readonly outcome: RunOutcome;
   readonly startedMs: number;
@@ -224,11 +224,11 @@ export interface DashboardRun {
 export function unpackRuns({ runs, texts, madeOf }: PackedHistory): readonly DashboardRun[] {
   // Avoids object spread, which is too slow for thousands of runs.
   return runs.map((run, index) => {
-    const [row, night, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
+    const [row, batch, seed, outcome, startedS, durationMs, wallMs, directory, report] = run;
     return {
       index,
       row,
-      night,
+      batch,
       seed,
       durationMs,
       wallMs,

@@ -10,7 +10,7 @@ export type RunGroup = readonly [DashboardRun, ...DashboardRun[]];
  */
 export function groupRuns(runs: readonly DashboardRun[]): readonly RunGroup[] {
   const groups = groupBy(runs, (run) =>
-    JSON.stringify([run.night, run.row, getRunState(run), getFailureCause(run), run.differsFrom]),
+    JSON.stringify([run.batch, run.row, getRunState(run), getFailureCause(run), run.differsFrom]),
   );
   return [...groups.values()].flatMap(([first, ...rest]): RunGroup[] =>
     first === undefined ? [] : [[first, ...rest]],

@@ -6,7 +6,7 @@ import { diffRunInputs, type InputChanges } from './input-changes.ts';
 
 /** The values of a measure in one batch, over all its seeds. */
 export interface TrendPoint {
-  readonly night: number;
+  readonly batch: number;
   readonly min: number;
   readonly median: number;
   readonly max: number;
@@ -20,14 +20,14 @@ export interface TrendPoint {
  * @param runs the runs of one row
  */
 export function buildTrend(runs: readonly DashboardRun[], measure: number): readonly TrendPoint[] {
-  const batches = [...groupBy(runs, ({ night: batch }) => batch)].sort(([a], [b]) => a - b);
+  const batches = [...groupBy(runs, ({ batch }) => batch)].sort(([a], [b]) => a - b);
   return batches.flatMap(([batch, batchRuns]) => {
     const known = batchRuns.filter((run) => typeof run.values[measure] === 'number');
     const values = known.map((run) => run.values[measure] as number).sort((a, b) => a - b);
     const [first] = known;
     if (first === undefined) return [];
     const [min = NaN, max = NaN] = [values[0], values.at(-1)];
-    return [{ night: batch, min, median: medianSorted(values), max, values, madeOf: first.madeOf }];
+    return [{ batch, min, median: medianSorted(values), max, values, madeOf: first.madeOf }];
   });
 }
 
@@ -37,7 +37,7 @@ export interface TrendChange {
   /** The medians of the levels before and after the change. */
   readonly from: number;
   readonly to: number;
-  readonly what: InputChanges;
+  readonly inputs: InputChanges;
 }
 
 /**
@@ -52,6 +52,11 @@ export function detectTrendChanges(trend: readonly TrendPoint[]): readonly Trend
   };
   return starts.map((index, i) => {
     const [before = {}, after = {}] = [trend[index - 1]?.madeOf, trend[index]?.madeOf];
-    return { index, from: levelFrom(i - 1), to: levelFrom(i), what: diffRunInputs(before, after) };
+    return {
+      index,
+      from: levelFrom(i - 1),
+      to: levelFrom(i),
+      inputs: diffRunInputs(before, after),
+    };
   });
 }

@@ -39,8 +39,8 @@ function evaluateAnswerCondition(
   measures: MeasuresByPath,
 ): boolean | null {
   if (when === null) return true;
-  const atMin = evaluate(when, (path) => toExpressionValue(measures.get(path), 'least'));
-  const atMax = evaluate(when, (path) => toExpressionValue(measures.get(path), 'most'));
+  const atMin = evaluate(when, (path) => toExpressionValue(measures.get(path), 'lower'));
+  const atMax = evaluate(when, (path) => toExpressionValue(measures.get(path), 'upper'));
   return typeof atMin === 'boolean' && atMin === atMax ? atMin : null;
 }
 
@@ -80,11 +80,11 @@ function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
 /** Converts a measure to the units of expressions: durations in ns, and ratios as fractions of 1. */
 function toExpressionValue(
   measure: AnswerMeasure | undefined,
-  bound: 'least' | 'most',
+  bound: 'lower' | 'upper',
 ): SignalValue {
   if (measure === undefined || typeof measure.value !== 'number') return measure?.value ?? null;
   const { value, unit, form, unknownNs } = measure;
-  const addUnknown = bound === 'most' && isLowerBound(measure);
+  const addUnknown = bound === 'upper' && isLowerBound(measure);
   if (unit === 's') return value * 1e9 + (addUnknown ? unknownNs : 0);
   if (addUnknown && form === 'count') return Infinity;
   const shown = Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit);

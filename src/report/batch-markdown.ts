@@ -59,7 +59,7 @@ export function renderBatchMarkdown(
     }),
     { text: renderRunTable(withOutcome('pass')), head: 2 },
   ];
-  return joinBlocks(blocks, { mostBytes: maxBytes, rest: 'see the reports and the job log' });
+  return joinBlocks(blocks, { maxBytes, rest: 'see the reports and the job log' });
 }
 
 function getOutcome({ report }: BatchSummaryEntry): BatchEntryOutcome {

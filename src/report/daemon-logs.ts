@@ -66,22 +66,22 @@ export function selectLogChunks(
   const distanceMs = (ms: number): number =>
     moments.reduce((min, moment) => Math.min(min, Math.abs(moment - ms)), Infinity);
   const ranked = chunks.map((chunk, index) => ({
-    piece: chunk,
+    chunk,
     index,
-    awayMs: distanceMs(chunk.tMs),
+    offsetMs: distanceMs(chunk.tMs),
   }));
-  ranked.sort((a, b) => a.awayMs - b.awayMs || a.index - b.index);
-  const chosen: { readonly piece: DaemonLogChunk; readonly index: number }[] = [];
+  ranked.sort((a, b) => a.offsetMs - b.offsetMs || a.index - b.index);
+  const chosen: { readonly chunk: DaemonLogChunk; readonly index: number }[] = [];
   let remainingBytes = maxBytes;
-  for (const { piece: chunk, index } of ranked) {
+  for (const { chunk, index } of ranked) {
     const { fromByte } = chunk;
     const toByte = Math.min(chunk.toByte, fromByte + remainingBytes);
-    if (toByte > fromByte) chosen.push({ piece: { ...chunk, toByte }, index });
+    if (toByte > fromByte) chosen.push({ chunk: { ...chunk, toByte }, index });
     remainingBytes -= toByte - fromByte;
     if (remainingBytes === 0) break;
   }
   chosen.sort((a, b) => a.index - b.index);
-  return chosen.map(({ piece: chunk }) => chunk);
+  return chosen.map(({ chunk }) => chunk);
 }
 
 /** Matches the timestamp that a daemon puts before a line. It usually has a resolution of only one second. */

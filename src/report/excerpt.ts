@@ -120,8 +120,8 @@ function describePrecedingFaults({
 /** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
 export function formatStepSummary({
   id,
-  describe: describeEvent,
-  describeEach = [describeEvent],
+  describe,
+  describeEach = [describe],
   faults,
 }: PlannedStep): string {
   const short = describeEach.map((text, i) => {

@@ -8,7 +8,7 @@ interface GanttRow {
 }
 
 /** Mermaid accepts at most 50,000 characters. The HTML report shows the rest. */
-const LIMITS = { rows: 24, bars: 20, letters: 40 } as const;
+const LIMITS = { rows: 24, bars: 20, characters: 40 } as const;
 
 /** Narrower bars would be invisible. */
 const MIN_BAR_FRACTION = 1 / 400;
@@ -34,14 +34,14 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
   ];
   if (steps.size === 0) return '';
   const shown = rows.slice(0, LIMITS.rows);
-  const letters = Math.max(...shown.map(({ name }) => Math.min(name.length, LIMITS.letters)));
+  const characters = Math.max(...shown.map(({ name }) => Math.min(name.length, LIMITS.characters)));
   return [
     '```mermaid',
     '---',
     'displayMode: compact',
     'config:',
     '  gantt:',
-    `    leftPadding: ${String(24 + 7 * letters)}`,
+    `    leftPadding: ${String(24 + 7 * characters)}`,
     '---',
     'gantt',
     '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
@@ -62,7 +62,7 @@ function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
   return out;
 }
 
-function rowLines({ name, spans, style: look }: GanttRow, durationMs: number): readonly string[] {
+function rowLines({ name, spans, style }: GanttRow, durationMs: number): readonly string[] {
   const widened = spans.map(({ fromMs, toMs }) => {
     return { fromMs, toMs: Math.max(toMs, fromMs + durationMs * MIN_BAR_FRACTION, fromMs + 1) };
   });
@@ -72,7 +72,7 @@ function rowLines({ name, spans, style: look }: GanttRow, durationMs: number): r
       .slice(0, LIMITS.bars)
       .map(
         ({ fromMs, toMs }) =>
-          `  \u200b :${look}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`,
+          `  \u200b :${style}, ${formatTimestamp(fromMs)}, ${formatTimestamp(toMs)}`,
       ),
   ];
 }
@@ -90,10 +90,10 @@ function escapeLabel(name: string): string {
   const text = name
     .replaceAll(/\s+/gu, ' ')
     .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKES[found.slice(0, 2)] ?? '');
-  const letters = Array.from(text);
-  return letters.length <= LIMITS.letters
+  const characters = Array.from(text);
+  return characters.length <= LIMITS.characters
     ? text
-    : `${letters.slice(0, LIMITS.letters - 1).join('')}…`;
+    : `${characters.slice(0, LIMITS.characters - 1).join('')}…`;
 }
 
 /** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */

@@ -12,7 +12,7 @@ export type JunitEntry =
       readonly report: Report;
       /** Adds the seed to the case names, for runs that differ only in their seeds. */
       readonly namesSeed?: boolean;
-      readonly place: JunitRunLocation;
+      readonly location: JunitRunLocation;
       /** The reason why the run is included although it was not executed this time. */
       readonly kept?: string | undefined;
     }
@@ -69,7 +69,7 @@ interface JunitCaseContext {
  * name, so that names stay the same between batches.
  */
 export function renderRunJunit(report: Report): string {
-  return renderJunit([{ report, place: { directory: report.run.id, report: 'report.html' } }]);
+  return renderJunit([{ report, location: { directory: report.run.id, report: 'report.html' } }]);
 }
 
 /**
@@ -95,18 +95,20 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
 }
 
 function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
-  const { report, namesSeed = false, place, kept } = entry;
+  const { report, namesSeed = false, location, kept } = entry;
   const { run } = report;
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
     answer: answer === undefined ? [] : [answer],
     where: [
       ...(kept === undefined ? [] : [kept]),
-      `run: ${place.directory}`,
-      `report: ${place.report}`,
+      `run: ${location.directory}`,
+      `report: ${location.report}`,
     ],
     link:
-      place.artifact === undefined ? '' : `\n${systemOut([`[[ATTACHMENT|${place.artifact}]]`])}`,
+      location.artifact === undefined
+        ? ''
+        : `\n${systemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
   };
   const suffix = namesSeed ? seedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
@@ -128,8 +130,8 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
       'lab-seconds': (run.durationMs / 1e3).toFixed(3),
       digest: report.digest,
       command: formatShellCommand(run.command),
-      run: place.directory,
-      report: place.report,
+      run: location.directory,
+      report: location.report,
       ...(kept !== undefined && { kept }),
     },
     cases: cases.map((each) => ({ ...each, name: `${each.name}${suffix}` })),

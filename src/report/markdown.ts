@@ -22,7 +22,7 @@ const MAX_CHARACTERS = 1000;
  */
 export function joinBlocks(
   blocks: readonly MarkdownBlock[],
-  { mostBytes: maxBytes, rest }: { readonly mostBytes: number; readonly rest: string },
+  { maxBytes, rest }: { readonly maxBytes: number; readonly rest: string },
 ): string {
   let remainingBytes = maxBytes;
   const texts: string[] = [];

@@ -77,12 +77,12 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
 }
 
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
-  const { events, digest, damage, isInProgress: isGoingOn = false } = logs;
+  const { events, digest, damage, isInProgress = false } = logs;
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const host = hostLog.records;
   const hostFile = getHostFileState(run, logs.host, hostLog);
-  const state = { digest, hostFile, damage, isGoingOn };
+  const state = { digest, hostFile, damage, isGoingOn: isInProgress };
   const context = createCheckContext(run, events, explainUnloggedEnd(host, state));
   const result = evaluateRun(run, events, host, context, state);
   const frames = matchFrameTransits(events);

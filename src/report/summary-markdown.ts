@@ -50,7 +50,7 @@ export const MAX_SUMMARY_BYTES = 900 * 1024;
 /** Renders summary.md, for the page of a CI job. */
 export function renderSummaryMarkdown(report: Report): string {
   return joinBlocks(summaryBlocks(report), {
-    mostBytes: MAX_SUMMARY_BYTES,
+    maxBytes: MAX_SUMMARY_BYTES,
     rest: 'see report.html',
   });
 }

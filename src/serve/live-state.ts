@@ -2,7 +2,7 @@
 export interface LiveState {
   /** Changes when there is more to show. */
   readonly version: string;
-  readonly isGoingOn: boolean;
-  readonly said: string;
+  readonly isLive: boolean;
+  readonly status: string;
   readonly running: readonly { readonly href: string; readonly text: string }[];
 }

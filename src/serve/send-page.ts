@@ -34,11 +34,11 @@ export function sendServedPage(
 
 /** Tells the page of a live run that the final report exists. */
 export function sendRunEnded(request: IncomingMessage, response: ServerResponse): void {
-  const state: LiveState = { version: 'ended', isGoingOn: false, said: '', running: [] };
+  const state: LiveState = { version: 'ended', isLive: false, status: '', running: [] };
   sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(state) });
 }
 
-function toLiveState({ version, isGoingOn, said, running }: ServedPage): LiveState {
+function toLiveState({ version, isLive, status, running }: ServedPage): LiveState {
   const links = running.map(({ directory, text }) => ({ href: reportUrlPath(directory), text }));
-  return { version, isGoingOn, said, running: links };
+  return { version, isLive, status, running: links };
 }

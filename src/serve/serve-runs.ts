@@ -26,7 +26,7 @@ const DATA_FILE = /\.(?:prom|json|xml|md)$/u;
 export interface ServeOptions {
   /** A directory of runs, or a single run directory. */
   readonly directory: string;
-  readonly at: ServeListenAddress;
+  readonly address: ServeListenAddress;
   /** The token that clients must present, or undefined if none is required. */
   readonly token: string | undefined;
 }
@@ -40,19 +40,19 @@ export interface ServedRuns extends AsyncDisposable {
  * Starts the HTTP server for a directory of runs.
  * @throws ChaosError 'cannot-run-here' if it cannot listen
  */
-export async function serveRuns({ directory, at, token }: ServeOptions): Promise<ServedRuns> {
+export async function serveRuns({ directory, address, token }: ServeOptions): Promise<ServedRuns> {
   const worker = new RenderWorker(directory);
   const site = new RunSite(directory, worker);
   const names = [
     'localhost',
     hostname().toLowerCase(),
-    ...at.hosts.map((host) => host.toLowerCase()),
+    ...address.hosts.map((host) => host.toLowerCase()),
   ];
-  const servers = await listen(at, (request, response) => {
+  const servers = await listen(address, (request, response) => {
     void handleRequest(request, response, { site, names, token });
   });
   site.warmUp();
-  const [host = ''] = at.hosts;
+  const [host = ''] = address.hosts;
   const query = token === undefined ? '' : `?token=${token}`;
   return {
     url: `http://${formatUrlHost(host)}:${String(boundPort(servers))}/${query}`,
@@ -137,24 +137,27 @@ type HttpRequestHandler = (request: IncomingMessage, response: ServerResponse) =
 
 /** Listens on the same port on every address. */
 async function listen(
-  at: ServeListenAddress,
+  address: ServeListenAddress,
   listener: HttpRequestHandler,
 ): Promise<readonly Server[]> {
   for (let attempt = 1; ; attempt++) {
     const servers: Server[] = [];
     try {
-      for (const host of at.hosts) {
-        const port = servers.length === 0 ? at.port : boundPort(servers);
+      for (const host of address.hosts) {
+        const port = servers.length === 0 ? address.port : boundPort(servers);
         const server = await listenOn(host, port, listener);
         if (server !== undefined) servers.push(server);
       }
       if (servers.length > 0) return servers;
-      throw new ChaosError('cannot-run-here', `this machine has no address ${at.hosts.join(', ')}`);
+      throw new ChaosError(
+        'cannot-run-here',
+        `this machine has no address ${address.hosts.join(', ')}`,
+      );
     } catch (error) {
       for (const server of servers) server.close();
       const isInUse = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-      if (isInUse && at.port === 0 && attempt < MAX_PORT_ATTEMPTS) continue;
-      throw isInUse ? portInUseError(at, error) : error;
+      if (isInUse && address.port === 0 && attempt < MAX_PORT_ATTEMPTS) continue;
+      throw isInUse ? portInUseError(address, error) : error;
     }
   }
 }

@@ -4,9 +4,9 @@ export interface ServedPage {
   /** Changes whenever the content changes. */
   readonly version: string;
   /** True if a run is still writing the data that the page shows. */
-  readonly isGoingOn: boolean;
+  readonly isLive: boolean;
   /** The text of the status bar at the top. */
-  readonly said: string;
+  readonly status: string;
   /** On the dashboard, the runs in progress. */
   readonly running: readonly RunningRunLink[];
 }

@@ -42,9 +42,9 @@ describe('convergence in report.html', () => {
   it('shows daemon messages as text, and all nodes on request', async () => {
     await first.locator('summary').first().click();
     assert.ok((await first.innerText()).includes(`3000.000 ms, r1: ${MARKUP}`));
-    assert.equal(await first.locator('.of-node').count(), 1);
+    assert.equal(await first.locator('.node-row').count(), 1);
     await first.getByRole('button').click();
-    assert.equal(await first.locator('.of-node').count(), 5);
+    assert.equal(await first.locator('.node-row').count(), 5);
   });
 
   it('comes after the timeline, and has a link in the section navigation', async () => {

@@ -48,7 +48,7 @@ describe('index.html in a browser', function () {
     });
     const at = (minute) => {
       const time = `2026-12-20T02:0${minute}:00.000Z`;
-      return { night: `n${minute}`, invokedAt: time, startedAt: time };
+      return { batch: `n${minute}`, invokedAt: time, startedAt: time };
     };
     const running = makeRunEntry({ ...at(2), scenario: 'good', outcome: 'unfinished' });
     write('rerun.html', {
@@ -82,7 +82,7 @@ describe('index.html in a browser', function () {
         }),
       ),
     });
-    write('large.html', makeSampleHistory({ nights: 200, seeds: 5 }));
+    write('large.html', makeSampleHistory({ batches: 200, seeds: 5 }));
   });
 
   after(async () => {
@@ -106,7 +106,7 @@ describe('index.html in a browser', function () {
     });
     await page.goto(`file://${join(directory, name)}${hash}`);
     await page.waitForSelector('h1');
-    return { page, troubles: problems };
+    return { page, problems };
   }
 
   for (const [name, width, scheme, hash] of [
@@ -120,7 +120,7 @@ describe('index.html in a browser', function () {
     ['large.html', 1920, 'light', ''],
   ]) {
     it(`has no axe violations, errors or overflow: ${name}${hash}, ${scheme}, ${String(width)} px`, async () => {
-      const { page, troubles: problems } = await open(name, { width, scheme, hash });
+      const { page, problems } = await open(name, { width, scheme, hash });
       // Inject axe through the debugger, because the page's policy blocks other scripts.
       const { violations } = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
       const descriptions = violations.map(({ id, nodes }) => `${id}: ${nodes.map((n) => n.html).join(' ')}`); // prettier-ignore
@@ -139,8 +139,11 @@ describe('index.html in a browser', function () {
       await page.locator('h1').innerText(),
       '2 of 8 scenarios failing, 1 could not run, 2 inconclusive',
     );
-    assert.match(await page.locator('.news').first().innerText(), /^New failures\s+stp-silent-cut/);
-    assert.match(await page.locator('.fault-of-ours').innerText(), /stp-carrier-cut/);
+    assert.match(
+      await page.locator('.status-list').first().innerText(),
+      /^New failures\s+stp-silent-cut/,
+    );
+    assert.match(await page.locator('.unrepeatable-runs').innerText(), /stp-carrier-cut/);
     assert.deepEqual((await rowNames(page)).slice(0, 2), ['redis-two-masters', 'stp-silent-cut']);
     await page.context().close();
   });
@@ -151,7 +154,7 @@ describe('index.html in a browser', function () {
       await page.locator('.hero.fail h1').innerText(),
       '1 of 2 scenarios failing, 1 running',
     );
-    assert.match(await page.locator('.news').innerText(), /broken/);
+    assert.match(await page.locator('.status-list').innerText(), /broken/);
     assert.deepEqual(await page.locator('.board-row .badge').allTextContents(), ['Fail', 'Pass']);
     await page.context().close();
   });

@@ -148,7 +148,7 @@ describe('the layout of report.html', function () {
     await open('failing.html');
     await link('Fault verification').click();
     const lefts = await page.evaluate<number[]>(
-      `[...document.querySelectorAll('td.way')].map((cell) => cell.offsetLeft + parseFloat(getComputedStyle(cell).paddingLeft))`,
+      `[...document.querySelectorAll('td.direction')].map((cell) => cell.offsetLeft + parseFloat(getComputedStyle(cell).paddingLeft))`,
     );
     assert.ok(lefts.length > 3);
     assert.equal(new Set(lefts).size, 1);
@@ -156,12 +156,12 @@ describe('the layout of report.html', function () {
 
   it('draws an outage larger than the healthy state, with a legend and y axes', async () => {
     await open('failing.html');
-    const row = page.locator('[data-thing="lane users-b.ok"]');
+    const row = page.locator('[data-row="lane users-b.ok"]');
     const outage = await row.locator('.outage').boundingBox();
     const healthy = await row.locator('.healthy').boundingBox();
     assert.ok(outage && healthy && outage.height > 3 * healthy.height);
     assert.match(await page.getByRole('list', { name: 'Timeline legend' }).innerText(), /outage/);
-    const ticks = page.locator('[data-thing="plot loss"] .y-axis text');
+    const ticks = page.locator('[data-row="plot loss"] .y-axis text');
     assert.deepEqual(await ticks.allTextContents(), ['0', '50', '100']);
   });
 

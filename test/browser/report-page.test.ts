@@ -19,7 +19,7 @@ import { largeLabRun } from './large-lab-run.ts';
 interface OpenedPage {
   readonly page: Page;
   /** Console errors, page errors, and requests for anything other than the file. */
-  readonly troubles: readonly string[];
+  readonly problems: readonly string[];
 }
 
 interface OpenOptions {
@@ -87,7 +87,7 @@ describe('report.html in a browser', function () {
     await page.waitForSelector('h1');
     // The timeline is drawn after the first frame, once its width is known.
     if ((await page.locator('.tl').count()) > 0) await page.waitForSelector('.tl-axis');
-    return { page, troubles: problems };
+    return { page, problems };
   }
 
   for (const name of [
@@ -103,7 +103,7 @@ describe('report.html in a browser', function () {
         // Test the special pages in only two combinations: one narrow and one wide.
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
-          const { page, troubles: problems } = await open(name, { width, scheme });
+          const { page, problems } = await open(name, { width, scheme });
           await page.evaluate(OPEN_SECTIONS);
           // Inject axe through the debugger, because the page's policy blocks other scripts.
           const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
@@ -203,7 +203,7 @@ describe('report.html in a browser', function () {
 
   /** Returns the screen position of a time in the named timeline row. */
   async function screenPosition(page: Page, rowKey: string, ms: number): Promise<[number, number]> {
-    const svg = page.locator(`[data-thing="${rowKey}"] > svg`).first();
+    const svg = page.locator(`[data-row="${rowKey}"] > svg`).first();
     await svg.scrollIntoViewIfNeeded();
     const box = await svg.boundingBox();
     assert.ok(box);
@@ -286,7 +286,7 @@ describe('report.html in a browser', function () {
         /time “t=.*” is not in this run/,
       );
       assert.equal(await other.page.locator('.events.open').count(), 0);
-      assert.deepEqual(other.troubles, []);
+      assert.deepEqual(other.problems, []);
       await other.page.context().close();
     }
     await page.context().close();
@@ -302,7 +302,7 @@ describe('report.html in a browser', function () {
   });
 
   it('has shortcuts for violations, zoom, the cursor and events, except while typing', async () => {
-    const { page, troubles: problems } = await open('usual.html');
+    const { page, problems } = await open('usual.html');
     await page.keyboard.press('n');
     const title = page.locator('#log');
     assert.match(await title.innerText(), /around 31\.939 s/);
@@ -350,7 +350,7 @@ describe('report.html in a browser', function () {
   });
 
   it('shows the daemon logs at that time as text, and filters them by node', async () => {
-    const { page, troubles: problems } = await open('daemons.html#t=31.94s');
+    const { page, problems } = await open('daemons.html#t=31.94s');
     const shown = page.locator('.log tr.daemon');
     assert.equal(await shown.count(), 2);
     const [first = ''] = await shown.allInnerTexts();

@@ -55,12 +55,12 @@ describe('the topology in report.html', function () {
   }
 
   const stateList = (page: Page): Promise<string[]> =>
-    page.locator('.net-words li').allInnerTexts();
-  const shownTime = (page: Page): Promise<string> => page.locator('.net-moment b').innerText();
+    page.locator('.net-states li').allInnerTexts();
+  const shownTime = (page: Page): Promise<string> => page.locator('.net-time b').innerText();
 
   it('starts at an interesting time and says why', async () => {
     const page = await open('small.html');
-    assert.match(await page.locator('.net-moment').innerText(), /^at 15 s, during step “cut”$/);
+    assert.match(await page.locator('.net-time').innerText(), /^at 15 s, during step “cut”$/);
     assert.deepEqual(await stateList(page), [
       'dci: cut, from sw-a to sw-b (step cut)',
       'fw-a: master',
@@ -99,7 +99,7 @@ describe('the topology in report.html', function () {
       const page = await open('small.html', motion);
       await page.getByLabel('Speed').selectOption('fast');
       await page.getByRole('button', { name: 'Play' }).click();
-      await page.locator('.net-moment b').getByText('50 s', { exact: true }).waitFor();
+      await page.locator('.net-time b').getByText('50 s', { exact: true }).waitFor();
       await page.getByRole('button', { name: 'Play' }).click();
       await page.getByRole('button', { name: 'Pause' }).click();
       const stopped = await shownTime(page);

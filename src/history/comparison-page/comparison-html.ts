@@ -48,19 +48,16 @@ export function renderComparisonHtml(page: ComparisonPage): string {
   const comparison = sanitizeStrings(page.comparison);
   const { scenarios, tolerance, onlyBefore, onlyAfter, absent = [], renamed = [] } = comparison;
   const all = scenarios.map((compared) => ({
-    one: compared,
-    sorted: classifyResults(compared, tolerance),
+    compared,
+    classified: classifyResults(compared, tolerance),
   }));
-  const countRegressions = ({ sorted: classified }: (typeof all)[number]): number =>
-    [...classified.checks, ...classified.measures].filter(
-      ({ way: direction }) => direction === 'worse',
-    ).length;
+  const countRegressions = ({ classified }: (typeof all)[number]): number =>
+    [...classified.checks, ...classified.measures].filter(({ direction }) => direction === 'worse')
+      .length;
   const shown = all
-    .filter(({ one: compared, sorted: classified }) => !hasNothingToReport(compared, classified))
+    .filter(({ compared, classified }) => !hasNothingToReport(compared, classified))
     .sort((a, b) => countRegressions(b) - countRegressions(a));
-  const quiet = all.filter(({ one: compared, sorted: classified }) =>
-    hasNothingToReport(compared, classified),
-  );
+  const quiet = all.filter(({ compared, classified }) => hasNothingToReport(compared, classified));
   const title = formatComparisonHeadline(comparison);
   const rest = [
     [
@@ -75,8 +72,8 @@ export function renderComparisonHtml(page: ComparisonPage): string {
 <h1>${text(title)}</h1>
 <p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
 <p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
-${shown.map(({ one: compared, sorted: classified }) => renderScenario(compared, classified, page)).join('\n')}
-${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ one: compared, sorted: classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
+${shown.map(({ compared, classified }) => renderScenario(compared, classified, page)).join('\n')}
+${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ compared, classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
 <dl class="rest">${rest.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
 </main>`.replace('<dl class="rest"></dl>\n', '');
   const { style } = page;
@@ -110,9 +107,9 @@ function renderScenario(
       ? ''
       : ` <span class="variant">${text(compared.variant.join(', '))}</span>`;
   const item = (direction: ChangeDirection, label: string, what: string, details: string): string =>
-    `<li><span class="way ${direction}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
+    `<li><span class="direction ${direction}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
   const checks = [
-    ...classified.checks.map(({ check, way: direction }) =>
+    ...classified.checks.map(({ check, direction }) =>
       item(direction, DIRECTION_LABELS[direction], check.name, formatCheckChange(check)),
     ),
     ...classified.suspect.map((check) =>
@@ -173,7 +170,7 @@ function renderMeasureTable(
         ? text(
             `${SIGNIFICANCE_LABELS[measure.judged]}${measure.seedsNeeded === undefined ? '' : `: ${formatSeedsNeeded(measure)}`}`,
           )
-        : `<span class="way ${direction}">${DIRECTION_LABELS[direction]}</span>`;
+        : `<span class="direction ${direction}">${DIRECTION_LABELS[direction]}</span>`;
     const cells = [
       formatMeanOrCounts(before, unit),
       formatMeanOrCounts(after, unit),
@@ -181,10 +178,10 @@ function renderMeasureTable(
       formatConfidenceInterval(measure),
     ];
     const valueCells = cells.map((cell, i) => {
-      const kind = ['', '', ' by', ' interval'][i] ?? '';
+      const kind = ['', '', ' difference', ' interval'][i] ?? '';
       return `<td class="num${kind}" data-name="${VALUE_COLUMNS[i] ?? ''}">${text(cell)}</td>`;
     });
-    return `<tr><th scope="row">${text(name)}</th><td class="picture">${renderDotPlot(measure)}</td>${valueCells.join('')}<td class="judged">${result}</td></tr>`;
+    return `<tr><th scope="row">${text(name)}</th><td class="plot">${renderDotPlot(measure)}</td>${valueCells.join('')}<td class="result">${result}</td></tr>`;
   });
   const head = VALUE_COLUMNS.map((cell) => `<th scope="col" class="num">${cell}</th>`);
   return `<div class="scroll" tabindex="0" role="region" aria-label="${label}"><table>

@@ -97,7 +97,7 @@ interface BoardRowProps {
 
 function BoardRow({ row, columns }: BoardRowProps) {
   const { newest } = row;
-  const byBatch = new Map(row.cells.map((cell) => [cell.night, cell]));
+  const byBatch = new Map(row.cells.map((cell) => [cell.batch, cell]));
   const last = columns.findLast((batch) => byBatch.has(batch));
   return (
     <li class="board-row">
@@ -114,8 +114,8 @@ function BoardRow({ row, columns }: BoardRowProps) {
       <p class="now">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
         {describeBoardCell(newest)}
-        {newest.night !== visibleBatches.value.at(-1) && (
-          <span class="dim"> Last result: {formatBatchName(newest.night)}.</span>
+        {newest.batch !== visibleBatches.value.at(-1) && (
+          <span class="dim"> Last result: {formatBatchName(newest.batch)}.</span>
         )}
       </p>
     </li>
@@ -131,11 +131,11 @@ interface BatchTileProps {
 
 /** Shows one batch of a row. It links to the report of a single run, or to the list of several runs. */
 function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
-  const { night: batch, runs, notRun } = cell;
+  const { batch, runs, notRun } = cell;
   const [only] = runs;
-  const at = dashboard.value.nights[batch] ?? '';
+  const at = dashboard.value.batches[batch] ?? '';
   const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
-  const list = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, night: at }); // prettier-ignore
+  const list = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, batchStart: at }); // prettier-ignore
   const counts = [...groupBy(runs, getRunState)].map(
     ([state, { length }]) => [state, length] as const,
   );
@@ -152,7 +152,7 @@ function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
       title={label}
       aria-label={`${formatScenarioName(row)}, ${label}`}
       tabIndex={isFirstStop ? 0 : -1}
-      data-night={batch}
+      data-batch={batch}
     >
       {all.map(([state, n]) => (
         <span key={state} class={`part ${state}`} style={{ flexGrow: n }} />
@@ -161,7 +161,7 @@ function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
   );
 }
 
-const ARROW_STEPS: Readonly<Record<string, readonly [rows: number, nights: number]>> = {
+const ARROW_STEPS: Readonly<Record<string, readonly [rows: number, batches: number]>> = {
   ArrowLeft: [0, -1],
   ArrowRight: [0, 1],
   ArrowUp: [-1, 0],
@@ -178,10 +178,10 @@ function moveFocus(event: KeyboardEvent & { readonly currentTarget: HTMLElement 
   const strips = [...event.currentTarget.querySelectorAll('.board-row')];
   const next = strips[strips.indexOf(strip) + down];
   const cells = [...(next?.querySelectorAll<HTMLElement>('a.cell') ?? [])];
-  const batch = Number(cell.dataset['night']);
+  const batch = Number(cell.dataset['batch']);
   if (right !== 0) cells[cells.indexOf(cell) + right]?.focus();
   else
     (
-      cells.find((candidate) => Number(candidate.dataset['night']) >= batch) ?? cells.at(-1)
+      cells.find((candidate) => Number(candidate.dataset['batch']) >= batch) ?? cells.at(-1)
     )?.focus();
 }

@@ -13,7 +13,7 @@ export interface DashboardFilter {
   readonly states: readonly BoardState[];
   readonly text: string;
   /** The start time of a batch, exactly as stored in the data. An empty string selects all batches. */
-  readonly night: string;
+  readonly batchStart: string;
   /** The number of newest batches to show. 0 selects all. */
   readonly last: number;
 }
@@ -21,7 +21,7 @@ export interface DashboardFilter {
 export const NO_PARAMETERS = '-';
 
 export const NO_FILTER: DashboardFilter = {
-  ...{ scenario: '', variant: '', states: [], text: '', night: '', last: 0 },
+  ...{ scenario: '', variant: '', states: [], text: '', batchStart: '', last: 0 },
 };
 
 export const currentFilter: Signal<DashboardFilter> = signal(parseFilterHash(location.hash));
@@ -39,7 +39,7 @@ export function parseFilterHash(hash: string): DashboardFilter {
       scenario: getParam('scenario'),
       variant: getParam('variant'),
       text: getParam('text'),
-      night: getParam('night'),
+      batchStart: getParam('night'),
     },
     states: BOARD_STATES.filter((state) => outcomes.includes(state)),
     last: Number.isSafeInteger(last) && last > 0 ? last : 0,
@@ -48,11 +48,10 @@ export function parseFilterHash(hash: string): DashboardFilter {
 
 /** Returns the URL fragment for a filter. '#' shows everything. */
 export function formatFilterHash(fields: Partial<DashboardFilter>): string {
-  const { states = [], last = 0, ...texts } = fields;
+  const { scenario, variant, batchStart, text, states = [], last = 0 } = fields;
   const params = new URLSearchParams();
-  for (const name of ['scenario', 'variant', 'night', 'text'] as const) {
-    const text = texts[name] ?? '';
-    if (text !== '') params.set(name, text);
+  for (const [name, value = ''] of Object.entries({ scenario, variant, night: batchStart, text })) {
+    if (value !== '') params.set(name, value);
   }
   if (states.length > 0) params.set('outcome', states.join(','));
   if (last > 0) params.set('last', String(last));

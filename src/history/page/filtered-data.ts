@@ -6,9 +6,10 @@ import { boardCells, dashboard, latestCellByRow, dashboardRuns } from './data.ts
 
 /** The batches that match the filter, oldest first. */
 export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
-  const { night, last } = currentFilter.value;
-  const all = dashboard.value.nights.map((_, index) => index);
-  if (night !== '') return all.filter((index) => dashboard.value.nights[index] === night);
+  const { batchStart, last } = currentFilter.value;
+  const all = dashboard.value.batches.map((_, index) => index);
+  if (batchStart !== '')
+    return all.filter((index) => dashboard.value.batches[index] === batchStart);
   return last === 0 ? all : all.slice(-last);
 });
 
@@ -23,9 +24,10 @@ export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() =>
   const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const found = dashboard.value.rows.flatMap((row, index) => {
     if (!rowMatchesFilter(row, currentFilter.value)) return [];
-    const own = boardCells.value.get(index) ?? [];
-    const cells = own.filter(({ night }) => night >= first && night <= last);
-    const current = currentFilter.value.night === '' ? latestCellByRow.value.get(index) : undefined;
+    const rowCells = boardCells.value.get(index) ?? [];
+    const cells = rowCells.filter(({ batch }) => batch >= first && batch <= last);
+    const current =
+      currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
     const newest = current ?? cells.at(-1);
     if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
     return [{ ...row, index, cells, newest }];
@@ -85,13 +87,13 @@ export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() 
   const found = dashboardRuns.value.filter((run) => {
     const row = dashboard.value.rows[run.row];
     if (row === undefined || isShown[run.row] !== true) return false;
-    if (run.night < first || run.night > last) return false;
+    if (run.batch < first || run.batch > last) return false;
     if (states.length > 0 && !states.includes(getRunState(run))) return false;
     return text === '' || runMatchesSearch(run, row);
   });
   return found.sort(
     (a, b) =>
-      b.night - a.night ||
+      b.batch - a.batch ||
       bySeverity(getRunState(a), getRunState(b)) ||
       a.row - b.row ||
       a.seed - b.seed,

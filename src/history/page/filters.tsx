@@ -14,10 +14,10 @@ const RANGES = [7, 30, 100];
 /** Shows the filter controls. Their state is stored in the URL. */
 export function FilterBar() {
   const selected = currentFilter.value;
-  const { rows, nights: batches, runs, notRun } = dashboard.value;
+  const { rows, batches, runs, notRun } = dashboard.value;
   const scenarios = [...new Set(rows.map(({ scenario }) => scenario))].sort();
   const variants = [...new Set(rows.flatMap(({ variant }) => variant))].sort();
-  const chosen = batches.indexOf(selected.night);
+  const chosen = batches.indexOf(selected.batchStart);
   if (runs.length + notRun.length === 0) return null;
   return (
     <form
@@ -60,17 +60,19 @@ export function FilterBar() {
       )}
       <FilterSelect
         name="Time"
-        value={selected.night === '' ? String(selected.last) : selected.night}
+        value={selected.batchStart === '' ? String(selected.last) : selected.batchStart}
         options={[
           ['0', 'All batches'],
           ['1', 'Latest batch'],
           ...RANGES.filter((last) => last < batches.length).map(
             (last) => [String(last), `Last ${String(last)} batches`] as const,
           ),
-          ...(chosen < 0 ? [] : [[selected.night, `Batch of ${formatBatchName(chosen)}`] as const]),
+          ...(chosen < 0
+            ? []
+            : [[selected.batchStart, `Batch of ${formatBatchName(chosen)}`] as const]),
         ]}
         onChoice={(last) => {
-          applyFilter({ last: Number(last), night: '' });
+          applyFilter({ last: Number(last), batchStart: '' });
         }}
       />
       <span class="states" role="group" aria-label="Result">

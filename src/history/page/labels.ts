@@ -22,12 +22,12 @@ const SHORT_DATE_TIME_FORMAT = new Intl.DateTimeFormat('en-GB', {
 
 /** Returns, for example, '21 Dec', in the reader's time zone. */
 export function formatBatchDay(batch: number): string {
-  return formatDate(DAY_FORMAT, dashboard.value.nights[batch]);
+  return formatDate(DAY_FORMAT, dashboard.value.batches[batch]);
 }
 
 /** Returns the day of a batch. The time is added if a neighboring batch is on the same day. */
 export function formatBatchName(batch: number): string {
-  const { nights: batches } = dashboard.value;
+  const { batches } = dashboard.value;
   const day = formatBatchDay(batch);
   const isShared = [batch - 1, batch + 1].some(
     (other) => other in batches && formatBatchDay(other) === day,
@@ -37,7 +37,7 @@ export function formatBatchName(batch: number): string {
 
 /** Returns, for example, 'Monday, 21 December 2026 at 02:00'. */
 export function formatBatchDateTime(batch: number): string {
-  return formatDate(DATE_TIME_FORMAT, dashboard.value.nights[batch]);
+  return formatDate(DATE_TIME_FORMAT, dashboard.value.batches[batch]);
 }
 
 /** Returns, for example, '21 Dec, 02:14'. */

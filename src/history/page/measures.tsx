@@ -70,10 +70,10 @@ function RecentChanges() {
   const shown = new Set(visibleRows.value.map(({ index }) => index));
   const recent = [...detectedChanges.value.values()]
     .map(({ trend, changes }) => {
-      return { trend, night: trend.points[changes.at(-1)?.index ?? -1]?.night ?? -1 };
+      return { trend, batch: trend.points[changes.at(-1)?.index ?? -1]?.batch ?? -1 };
     })
-    .filter(({ trend, night }) => night >= 0 && night > since && shown.has(trend.row.index))
-    .sort((a, b) => b.night - a.night);
+    .filter(({ trend, batch }) => batch >= 0 && batch > since && shown.has(trend.row.index))
+    .sort((a, b) => b.batch - a.batch);
   const last = new Map(
     recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]),
   );
@@ -163,7 +163,7 @@ function TrendCard({ trend, isNamed = false }: TrendCardProps) {
         )}
         {name}
       </h3>
-      <p class="figures">
+      <p class="latest-values">
         <strong>
           <span class="dim">latest </span>
           {formatValue(newest.median, unit)}
@@ -187,9 +187,9 @@ function TrendCard({ trend, isNamed = false }: TrendCardProps) {
             .map(({ change, mark }) => (
               <li key={mark}>
                 <span class="mark-number">{mark}</span>{' '}
-                {formatBatchName(points[change.index]?.night ?? -1)}:{' '}
+                {formatBatchName(points[change.index]?.batch ?? -1)}:{' '}
                 {formatValue(change.from, unit)} → {formatValue(change.to, unit)}.{' '}
-                {describeChangedInputs(change.what)}
+                {describeChangedInputs(change.inputs)}
               </li>
             ))}
         </ol>
@@ -199,7 +199,7 @@ function TrendCard({ trend, isNamed = false }: TrendCardProps) {
   );
 }
 
-function describeChangedInputs({ changes, unknown }: TrendChange['what']): string {
+function describeChangedInputs({ changes, unknown }: TrendChange['inputs']): string {
   const changed =
     changes.length === 0
       ? 'No recorded input changed at that time.'

@@ -172,7 +172,7 @@ function GroupSummary({ group }: RunGroupProps) {
 function UnrepeatableNote({ index }: { readonly index: number }) {
   const original = dashboardRuns.value[index];
   if (original === undefined) return null;
-  const when = formatBatchName(original.night);
+  const when = formatBatchName(original.batch);
   return (
     <span class="differs">
       This run differs from the run of{' '}
@@ -188,7 +188,7 @@ function RunTableLink() {
   if (scenario === '') return null;
   const last = visibleBatches.value.at(-1);
   const directories = new Set(
-    dashboardRuns.value.flatMap(({ href, night: batch }) => {
+    dashboardRuns.value.flatMap(({ href, batch }) => {
       return href === null || batch !== last ? [] : [href.split('/').slice(0, -2).join('/')];
     }),
   );

@@ -41,19 +41,19 @@ function BatchSummary() {
         <div class="hero-in">
           <DashboardBreadcrumb />
           <h1>No runs</h1>
-          {currentFilter.value.night !== '' && (
+          {currentFilter.value.batchStart !== '' && (
             <p class="when">The batch in the URL does not exist.</p>
           )}
         </div>
       </header>
     );
   }
-  const isSingleBatch = currentFilter.value.night !== '';
+  const isSingleBatch = currentFilter.value.batchStart !== '';
   const all = isSingleBatch ? statusesInBatch(batch) : latestStatuses(batch);
   const runs = all.flatMap(({ cell }) => cell.runs);
   const running = dashboard.value.latest.running
     .flatMap((index) => allRuns.value[index] ?? [])
-    .filter((run) => !isSingleBatch || run.night === batch);
+    .filter((run) => !isSingleBatch || run.batch === batch);
   const { text, outcome } = buildDashboardHeadline(
     all.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
@@ -78,7 +78,7 @@ function BatchSummary() {
             key={kind}
             title={title}
             // Unrepeatable runs have a separate section.
-            news={all.filter(
+            statuses={all.filter(
               (status) => status.kind === kind && status.cell.state !== 'not-repeatable',
             )}
           />
@@ -106,13 +106,11 @@ function statusesInBatch(batch: number): readonly RowStatus[] {
 
 function latestStatuses(newestBatch: number): readonly RowStatus[] {
   return [...latestCellByRow.value].flatMap(([row, cell]) => {
-    const earlier = (boardCells.value.get(row) ?? []).filter(
-      ({ night: batch }) => batch < cell.night,
-    );
-    const status = getRowStatus([...earlier, cell], cell.night);
+    const earlier = (boardCells.value.get(row) ?? []).filter(({ batch }) => batch < cell.batch);
+    const status = getRowStatus([...earlier, cell], cell.batch);
     if (status === undefined) return [];
     // A fix is listed only until the next batch.
-    return status.kind === 'fixed' && cell.night < newestBatch
+    return status.kind === 'fixed' && cell.batch < newestBatch
       ? { ...status, kind: 'good' }
       : status;
   });
@@ -123,19 +121,19 @@ const MAX_STATUS_ITEMS = 8;
 
 function StatusList({
   title,
-  news,
+  statuses,
 }: {
   readonly title: string;
-  readonly news: readonly RowStatus[];
+  readonly statuses: readonly RowStatus[];
 }) {
-  if (news.length === 0) return null;
-  const more = news.length - MAX_STATUS_ITEMS;
+  if (statuses.length === 0) return null;
+  const more = statuses.length - MAX_STATUS_ITEMS;
   return (
-    <section class="news" aria-label={title}>
+    <section class="status-list" aria-label={title}>
       <h2>{title}</h2>
       <ul>
-        {news.slice(0, MAX_STATUS_ITEMS).map((status) => (
-          <StatusItem key={status.cell.row} news={status} />
+        {statuses.slice(0, MAX_STATUS_ITEMS).map((status) => (
+          <StatusItem key={status.cell.row} status={status} />
         ))}
         {more > 0 && <li class="dim">and {more} more</li>}
       </ul>
@@ -143,7 +141,7 @@ function StatusList({
   );
 }
 
-function StatusItem({ news: { kind, cell, since } }: { readonly news: RowStatus }) {
+function StatusItem({ status: { kind, cell, since } }: { readonly status: RowStatus }) {
   const row = dashboard.value.rows[cell.row];
   if (row === undefined) return null;
   return (
@@ -151,7 +149,7 @@ function StatusItem({ news: { kind, cell, since } }: { readonly news: RowStatus 
       <a class="name" href={rowHref(row)}>
         {formatScenarioName(row)}
       </a>{' '}
-      <span class="says">
+      <span>
         {kind === 'fixed' ? `Last failed on ${formatBatchName(since)}. ` : ''}
         {describeBoardCell(cell)}
       </span>{' '}
@@ -209,7 +207,7 @@ function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) 
   if (found.length === 0) return null;
   const names = [...new Set(found.map(getScenarioName))];
   return (
-    <section class="fault-of-ours" aria-label="Not repeatable">
+    <section class="unrepeatable-runs" aria-label="Not repeatable">
       <h2>Not repeatable</h2>
       <p>
         {formatCount(found.length, 'run')} of {formatList(names)} differed from an earlier run with
@@ -242,7 +240,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
           <>
             <p class="verdict">{describeBoardCell(newest)}</p>
             <p class="when">
-              {formatBatchDateTime(newest.night)} <CellLinks cell={newest} />
+              {formatBatchDateTime(newest.batch)} <CellLinks cell={newest} />
             </p>
           </>
         )}

@@ -42,7 +42,7 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
   const formatValue = (value: number | undefined): string =>
     formatMeasure({ value: value ?? null, unit });
   const describePoint = (point: TrendPoint | undefined): string =>
-    `${formatValue(point?.median)} on ${formatBatchName(point?.night ?? -1)}`;
+    `${formatValue(point?.median)} on ${formatBatchName(point?.batch ?? -1)}`;
   const [first, last] = [points[0], points.at(-1)];
   return (
     <div class="chart">
@@ -82,7 +82,7 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
           {points.length <= MAX_DOTS &&
             points.map((point, i) => (
               // A line of length 0 with round caps stays a circle when the chart is stretched.
-              <path key={point.night} class="dot" d={`M${at(i, point.median)}h0`}>
+              <path key={point.batch} class="dot" d={`M${at(i, point.median)}h0`}>
                 <title>{describePoint(point)}</title>
               </path>
             ))}
@@ -99,8 +99,8 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
           ))}
         </div>
         <p class="range" aria-hidden="true">
-          <span>{formatBatchName(first?.night ?? -1)}</span>
-          <span>{formatBatchName(last?.night ?? -1)}</span>
+          <span>{formatBatchName(first?.batch ?? -1)}</span>
+          <span>{formatBatchName(last?.batch ?? -1)}</span>
         </p>
       </div>
     </div>

@@ -29,7 +29,7 @@ export function TrendTable({ trend: { unit, points } }: { readonly trend: Measur
             </tr>
           </thead>
           <tbody>
-            {points.toReversed().map(({ night: batch, median, min, max, values }) => (
+            {points.toReversed().map(({ batch, median, min, max, values }) => (
               <tr key={batch}>
                 <th scope="row">{formatBatchName(batch)}</th>
                 {[median, min, max].map((value, i) => (

@@ -18,7 +18,7 @@ export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
   const shown = visibleBatches.value.slice(-MAX_BATCHES);
   const [first = 0, last = -1] = [shown[0], shown.at(-1)];
   const runs = runsByRow.value.get(row.index) ?? [];
-  const visible = runs.filter(({ night: batch }) => batch >= first && batch <= last);
+  const visible = runs.filter(({ batch }) => batch >= first && batch <= last);
   return row.measures.map((measure, i) => ({ row, ...measure, points: buildTrend(visible, i) }));
 }
 
@@ -31,7 +31,7 @@ export interface DetectedTrendChanges {
 export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
 
 export function trendKey({ row, name, points }: MeasureTrend): string {
-  return [row.index, name, points[0]?.night, points.at(-1)?.night].join('\0');
+  return [row.index, name, points[0]?.batch, points.at(-1)?.batch].join('\0');
 }
 
 /** Short enough not to disturb scrolling or typing. */

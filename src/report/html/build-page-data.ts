@@ -28,8 +28,8 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   return {
     report: { ...report, checks: limited.map(({ check }) => check) },
     span: spanMs,
-    further: limited.map(({ further }) => further),
-    ...(source.isInProgress === true && { isGoingOn: true }),
+    omittedViolations: limited.map(({ omitted }) => omitted),
+    ...(source.isInProgress === true && { isInProgress: true }),
     blamed: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
     recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
     steps: run.plan.steps.flatMap((step) => toPageStep(step.id, source, times, report)),

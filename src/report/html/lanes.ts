@@ -51,7 +51,7 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
       type,
       unit: described?.unit ?? '',
       summary: described?.summary.text ?? '',
-      asked: isReferenced,
+      isReferenced,
       badValues: findBadValues({ name: history.name, type, steps }, plan),
       steps,
     });

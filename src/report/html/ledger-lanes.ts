@@ -12,7 +12,7 @@ const RESPONSE_LABELS = { acked: 'acknowledged', failed: 'rejected', unknown: 'u
 export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): PageLane[] {
   return tallies.flatMap((tally) =>
     tally.clients.map(({ client, told: responses, lost }): PageLane => {
-      const outcomes = tally.fates.filter((outcome) => outcome.client === client);
+      const outcomes = tally.outcomes.filter((outcome) => outcome.client === client);
       return {
         name: `${tally.ledger}: ${client}`,
         owner: tally.ledger,
@@ -20,9 +20,9 @@ export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): P
         type: 'state',
         unit: '',
         summary: `${formatThousands(responses.acked)} acknowledged (${formatThousands(lost)} lost), ${formatThousands(responses.failed)} rejected, ${formatThousands(responses.unknown)} unknown`,
-        asked: true,
+        isReferenced: true,
         badValues: ['lost'],
-        toned: true,
+        isLedger: true,
         steps: limitSteps(toLaneSteps(outcomes, tally.untilNs, span), span),
       };
     }),

@@ -10,7 +10,7 @@ const COLUMNS = 3000;
 export function limitViolations(
   check: ReportCheck,
   run: ReportSpan,
-): { readonly check: ReportCheck; readonly further: OmittedViolations } {
+): { readonly check: ReportCheck; readonly omitted: OmittedViolations } {
   const violations = check.violations.slice(0, MAX_VIOLATIONS);
   const others = check.violations.slice(MAX_VIOLATIONS);
   const columnMs = (run.toMs - run.fromMs) / COLUMNS;
@@ -20,5 +20,5 @@ export function limitViolations(
     if (last !== undefined && fromMs - last.toMs < columnMs) last.toMs = toMs;
     else spans.push({ fromMs, toMs });
   }
-  return { check: { ...check, violations }, further: { count: others.length, spans } };
+  return { check: { ...check, violations }, omitted: { count: others.length, spans } };
 }

@@ -13,17 +13,17 @@ export interface PackedPageData extends Omit<PageData, 'lanes' | 'log' | 'plots'
 
 interface PackedLog {
   /** The distinct lines, without their times. */
-  readonly said: readonly Omit<PageLine, 't'>[];
+  readonly entries: readonly Omit<PageLine, 't'>[];
   readonly times: readonly number[];
   /** For each line, the index of its content. */
-  readonly which: readonly number[];
+  readonly indexes: readonly number[];
 }
 
 interface PackedLane extends Omit<PageLane, 'steps'> {
   readonly values: readonly (PageLane['steps'][number] | undefined)[];
   readonly times: readonly number[];
   /** For each step, its index in `values`. */
-  readonly which: readonly number[];
+  readonly indexes: readonly number[];
 }
 
 interface PackedPlot extends Omit<PagePlot, 'series'> {
@@ -41,12 +41,12 @@ export function packPageData(data: PageData): PackedPageData {
     ...data,
     log: packLog(data.log),
     lanes: data.lanes.map(({ steps, ...lane }) => {
-      const { each, which } = deduplicate(
+      const { distinct, indexes } = deduplicate(
         steps.filter((_, i) => i % 2 === 1),
         (value) => value,
       );
       const times = steps.filter((_, i) => i % 2 === 0).map(Number);
-      return { ...lane, values: each, times: encodeDeltas(times), which };
+      return { ...lane, values: distinct, times: encodeDeltas(times), indexes };
     }),
     plots: data.plots.map((plot) => ({
       ...plot,
@@ -88,14 +88,14 @@ export function unpackPageData(data: PackedPageData): PageData {
 }
 
 /** Unpacks the steps lazily, because hundreds of lanes may be off screen when the page opens. */
-function unpackLane({ values, times, which, ...lane }: PackedLane): PageLane {
+function unpackLane({ values, times, indexes, ...lane }: PackedLane): PageLane {
   let steps: PageLane['steps'][number][] | undefined;
   return {
     ...lane,
     get steps() {
       if (steps !== undefined) return steps;
       const result: PageLane['steps'][number][] = [];
-      decodeDeltas(times).forEach((ms, i) => result.push(ms, values[which[i] ?? 0] ?? null));
+      decodeDeltas(times).forEach((ms, i) => result.push(ms, values[indexes[i] ?? 0] ?? null));
       steps = result;
       return result;
     },
@@ -103,16 +103,16 @@ function unpackLane({ values, times, which, ...lane }: PackedLane): PageLane {
 }
 
 function packLog(lines: readonly PageLine[]): PackedLog {
-  const { each, which } = deduplicate(
+  const { distinct, indexes } = deduplicate(
     lines.map(({ t: _, ...entry }) => entry),
     (entry) => JSON.stringify(entry),
   );
-  return { said: each, times: encodeDeltas(lines.map(({ t }) => t)), which };
+  return { entries: distinct, times: encodeDeltas(lines.map(({ t }) => t)), indexes };
 }
 
-function unpackLog({ said: entries, times, which }: PackedLog): PageLine[] {
+function unpackLog({ entries, times, indexes }: PackedLog): PageLine[] {
   return decodeDeltas(times).flatMap((t, i) => {
-    const entry = entries[which[i] ?? 0];
+    const entry = entries[indexes[i] ?? 0];
     return entry === undefined ? [] : [{ t, ...entry }];
   });
 }
@@ -121,16 +121,16 @@ function unpackLog({ said: entries, times, which }: PackedLog): PageLine[] {
 function deduplicate<T>(
   items: readonly T[],
   getKey: (item: T) => unknown,
-): { readonly each: readonly T[]; readonly which: readonly number[] } {
+): { readonly distinct: readonly T[]; readonly indexes: readonly number[] } {
   const indexByKey = new Map<unknown, number>();
-  const each: T[] = [];
+  const distinct: T[] = [];
   const which = items.map((item) => {
     const key = getKey(item);
-    const index = indexByKey.get(key) ?? each.push(item) - 1;
+    const index = indexByKey.get(key) ?? distinct.push(item) - 1;
     indexByKey.set(key, index);
     return index;
   });
-  return { each, which };
+  return { distinct, indexes };
 }
 
 function encodeDeltas(ms: readonly number[]): number[] {

@@ -8,13 +8,13 @@ import type { PageNetwork } from './network/network-data.ts';
 export interface PageData {
   readonly report: Report;
   /** Set while `chaos serve` shows a run that has no result yet. */
-  readonly isGoingOn?: true;
+  readonly isInProgress?: true;
   /** The span that the timeline shows initially. */
   readonly span: ReportSpan;
   /** For each check of the report, the signals that caused its violations. */
   readonly blamed: readonly (readonly string[])[];
   /** For each check of the report, the violations that were omitted from it. */
-  readonly further: readonly OmittedViolations[];
+  readonly omittedViolations: readonly OmittedViolations[];
   readonly recoveryFromMs: number | null;
   readonly steps: readonly PageStep[];
   readonly tracks: readonly PageTrack[];
@@ -70,11 +70,11 @@ export interface PageLane {
   readonly unit: string;
   readonly summary: string;
   /** True if a check or a measure reads the signal. */
-  readonly asked: boolean;
+  readonly isReferenced: boolean;
   /** The values that mean an outage or another fault. They are drawn in red. */
   readonly badValues?: readonly (number | string | boolean | null)[];
   /** Set if the states are the results of a ledger client's writes, which have fixed colors. */
-  readonly toned?: true;
+  readonly isLedger?: true;
   /** Alternating times and values. Each value lasts until the next time. null means unknown. See also `MIXED_VALUE`. */
   readonly steps: readonly (number | string | boolean | null)[];
 }

@@ -3,8 +3,8 @@ import type { PageData } from './page-data.ts';
 
 /** Returns the label of a run's result, or 'Running' for a run in progress. */
 export function formatResultLabel({
-  isGoingOn,
+  isInProgress,
   report,
-}: Pick<PageData, 'isGoingOn' | 'report'>): string {
-  return isGoingOn === true ? 'Running' : OUTCOME_LABELS[report.verdict.outcome];
+}: Pick<PageData, 'isInProgress' | 'report'>): string {
+  return isInProgress === true ? 'Running' : OUTCOME_LABELS[report.verdict.outcome];
 }

@@ -29,7 +29,7 @@ async function fetchFromServer(query: 'live' | 'data'): Promise<Response | undef
 async function pollOnce(): Promise<boolean> {
   const state = (await (await fetchFromServer('live'))?.json()) as LiveState | undefined;
   if (state === undefined) return true;
-  if (!state.isGoingOn) {
+  if (!state.isLive) {
     // The run has ended, so reload to show its final report.
     if (shownVersion !== state.version) window.location.reload();
     return false;
@@ -46,7 +46,7 @@ async function pollOnce(): Promise<boolean> {
 }
 
 /** Updates the status bar only if its content changed, so that text selections and screen readers are not disturbed. */
-function showStatus({ said: status, running }: LiveState): void {
+function showStatus({ status, running }: LiveState): void {
   const next = JSON.stringify([status, running]);
   if (next === lastStatus) return;
   lastStatus = next;
@@ -77,8 +77,8 @@ function poll(): void {
   // Polling pauses while the page is hidden.
   if (document.hidden) return;
   pollOnce().then(
-    (isGoingOn) => {
-      if (isGoingOn) timer = window.setTimeout(poll, POLL_INTERVAL_MS);
+    (isLive) => {
+      if (isLive) timer = window.setTimeout(poll, POLL_INTERVAL_MS);
     },
     () => {
       lastStatus = '';

@@ -82,7 +82,7 @@ describe('compareRuns', () => {
       { name: 'holds', outcome: 'fail' },
       { name: 'too', outcome: 'pass' },
     ];
-    const ended = makeRunEntry({ night: 'b', outcome: 'fail', isAsAsked: false, checks });
+    const ended = makeRunEntry({ batch: 'b', outcome: 'fail', isAsAsked: false, checks });
     const [holds, too] = singleScenario(compare([makeRunEntry({ checks })], [ended])).checks;
     assert.deepEqual([holds.after.failed, too.after.held], [1, 0]);
   });
@@ -106,7 +106,7 @@ describe('compareRuns', () => {
         Array.from({ length: 20 }, (_, i) => ({ name: `m${i}`, unit: 's', value: normal() }));
       const batch = (name) =>
         Array.from({ length: 10 }, (_, i) =>
-          makeRunEntry({ night: name, seed: i, measures: measures() }),
+          makeRunEntry({ batch: name, seed: i, measures: measures() }),
         );
       const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
       if (all.some(({ judged }) => judged === 'moved')) alarms++;

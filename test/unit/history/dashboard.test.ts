@@ -88,11 +88,11 @@ describe('the dashboard', () => {
   const packed = packHistory(sampleHistory);
   const runs = unpackRuns(packed);
   const board = buildBoard(runs, packed);
-  const last = packed.nights.length - 1;
+  const last = packed.batches.length - 1;
 
   it('contains every run with its values, batch and link', () => {
     assert.equal(runs.length, sampleHistory.runs.length);
-    assert.equal(packed.nights.length, 14);
+    assert.equal(packed.batches.length, 14);
     for (const [i, run] of runs.entries()) {
       const { scenario, seed, measures, answer = '', directory, report } = sampleHistory.runs[i];
       assert.equal(packed.rows[run.row].scenario, scenario);
@@ -120,7 +120,7 @@ describe('the dashboard', () => {
   });
 
   it('never treats a batch without a result as a pass', () => {
-    const cells = (...states) => states.map((state, night) => ({ row: 0, night, state }));
+    const cells = (...states) => states.map((state, batch) => ({ row: 0, batch, state }));
     assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
     const still = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
     assert.deepEqual([still.kind, still.since], ['still', 1]);
@@ -136,7 +136,7 @@ describe('the dashboard', () => {
     const changes = detectTrendChanges(points);
     assert.deepEqual(changes.map(({ index }) => index), [9]); // prettier-ignore
     assert.deepEqual([changes[0].from, changes[0].to].map(Math.round), [42, 12]);
-    assert.deepEqual(changes[0].what.changes.map(formatInputChange), [
+    assert.deepEqual(changes[0].inputs.changes.map(formatInputChange), [
       'images',
       'keepalived 2.2.7 → 2.2.8',
     ]);

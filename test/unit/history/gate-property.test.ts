@@ -26,7 +26,7 @@ const batchState = fc.record({
 });
 
 const histories = fc.record({
-  nights: fc.array(batchState, { minLength: 1, maxLength: 4 }),
+  batches: fc.array(batchState, { minLength: 1, maxLength: 4 }),
   seeds: fc.integer({ min: 1, max: 10 }),
   noise: fc.constantFrom(0, 0.01, 0.1, 0.9),
   better: fc.constantFrom('lower', 'higher', null),
@@ -46,7 +46,7 @@ function makeBatch(history, { level, failingSeeds, build }, index) {
       const outcome = i < failingSeeds ? 'fail' : 'pass';
       const value = level * (1 + history.noise * Math.sin(7 * i + 3 * build));
       return makeRunEntry({
-        ...{ night: `n${index}`, scenario, seed: i + 1, invokedAt, startedAt: invokedAt, outcome },
+        ...{ batch: `n${index}`, scenario, seed: i + 1, invokedAt, startedAt: invokedAt, outcome },
         ...{ clock: history.clock, digest: [scenario, i, level, outcome, build].join() },
         checks: [
           { name: 'flaky', outcome },
@@ -120,7 +120,7 @@ describe('the gate on generated histories', () => {
    * history file.
    */
   function gateAfter(history, worsen) {
-    const { nights: batches } = history;
+    const { batches } = history;
     const earlier = batches.flatMap((state, i) => makeBatch(history, state, i));
     const newest = makeBatch(history, batches.at(-1), batches.length);
     const isTarget = ({ scenario }) => scenario === history.scenario;
@@ -137,8 +137,8 @@ describe('the gate on generated histories', () => {
         : serializeRun({ run, stamp: '' }, kinds);
     });
     replaceHistoryLines(directory, lines);
-    const [baseline, candidate] = [history.baseline, 'last'].map((night) =>
-      selectRuns(`${directory}@${night}`),
+    const [baseline, candidate] = [history.baseline, 'last'].map((batch) =>
+      selectRuns(`${directory}@${batch}`),
     );
     return evaluateGate(baseline, candidate, { tolerance: TOLERANCE });
   }

@@ -82,7 +82,7 @@ describe('the gate', () => {
   it('fails when the cleanup fails', () => {
     const dirty = makeBatchEntries('b', 10, at(10)).with(
       0,
-      makeRunEntry({ night: 'b', outcome: 'not-clean' }),
+      makeRunEntry({ batch: 'b', outcome: 'not-clean' }),
     );
     assert.equal(gate(good, dirty).worse[0].what, 'nothing is left behind on the machine');
     assert.match(gate(good, dirty).worse[0].why, /failed in 1 of 10 runs/);

@@ -8,7 +8,7 @@ import { makeRunEntry } from './make-run-entries.ts';
 const timestampOnDay = (day) => new Date(Date.UTC(2026, 11, day, 2)).toISOString();
 const run = (day, scenario, outcome, more = {}) =>
   makeRunEntry({
-    night: `d${day}`,
+    batch: `d${day}`,
     invokedAt: timestampOnDay(day),
     startedAt: timestampOnDay(day),
     scenario,
@@ -140,7 +140,7 @@ describe('the dashboard headline', () => {
     const data = buildDashboardData(history, selectLatestResults(history));
     const cells = [...latestCells(data, unpackRuns(data)).values()];
     assert.deepEqual(
-      cells.map(({ row, night, state, notRun }) => [data.rows[row].scenario, night, state, notRun]),
+      cells.map(({ row, batch, state, notRun }) => [data.rows[row].scenario, batch, state, notRun]),
       [
         ['a', 0, 'fail', []],
         ['b', 1, 'pass', []],

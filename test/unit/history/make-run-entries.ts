@@ -2,26 +2,26 @@
 export function makeRunEntry(overrides = {}) {
   const seed = overrides.seed ?? 1;
   const scenario = overrides.scenario ?? 'flaky-wan';
-  const night = overrides.night ?? 'a';
+  const batch = overrides.batch ?? 'a';
   return {
-    ...{ id: `${night}-${scenario}-${seed}`, directory: `${night}/${scenario}-${seed}` },
+    ...{ id: `${batch}-${scenario}-${seed}`, directory: `${batch}/${scenario}-${seed}` },
     ...{ report: 'report.html', scenario, about: '', variant: [], seed },
     ...{ invokedAt: '2026-12-20T02:00:00.000Z', startedAt: '2026-12-20T02:00:00.000Z' },
     ...{ durationMs: 1000, wallMs: 100, outcome: 'pass', reason: '', isAsAsked: true },
     ...{ checks: [{ name: 'holds', outcome: 'pass' }], clock: 'warp' },
-    ...{ measures: [], digest: `${night}-${scenario}-${seed}`, madeOf: { chaos: '1' } },
+    ...{ measures: [], digest: `${batch}-${scenario}-${seed}`, madeOf: { chaos: '1' } },
     ...overrides,
   };
 }
 
 /** Returns `count` runs with one measure each. `next(seed)` returns its value, or its fields including a status. */
-export function makeBatchEntries(night, count, next, overrides = {}) {
+export function makeBatchEntries(batch, count, next, overrides = {}) {
   return Array.from({ length: count }, (_, i) => {
     const seed = i + 1;
     const { better = 'lower', ...others } = overrides;
     const result = next(seed);
     const fields = result === null ? { value: null, status: 'unknown' } : { value: result };
     const measure = { name: 'outage', unit: 's', better, ...(result?.status ? result : fields) };
-    return makeRunEntry({ night, seed, measures: [measure], ...others });
+    return makeRunEntry({ batch, seed, measures: [measure], ...others });
   });
 }

@@ -58,7 +58,7 @@ describe('OpenMetrics', () => {
   const later = '2026-12-21T02:00:00.000Z';
 
   it('keeps a scenario that the last command did not run', () => {
-    const rerun = makeRunEntry({ night: 'b', invokedAt: later, startedAt: later });
+    const rerun = makeRunEntry({ batch: 'b', invokedAt: later, startedAt: later });
     const samples = parseMetrics(
       renderOpenMetrics({
         runs: [makeRunEntry(), makeRunEntry({ scenario: 'other', outcome: 'fail' }), rerun],

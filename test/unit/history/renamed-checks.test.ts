@@ -41,7 +41,7 @@ function runOn(
   const at = `2026-12-${String(day)}T02:00:00.000Z`;
   const outcome = checks.some((one) => one.outcome === 'fail') ? 'fail' : 'pass';
   return makeRunEntry({
-    night: String(day),
+    batch: String(day),
     invokedAt: at,
     startedAt: at,
     outcome,

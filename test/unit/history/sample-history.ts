@@ -72,37 +72,37 @@ const UNITS = { lost: '', roots: '', amplification: '', 'loss-of-users': '%' };
  * first time, one still fails, one is fixed, one could not run, one was killed, and one is not repeatable.
  */
 export function makeSampleHistory({
-  nights = 14,
+  batches = 14,
   seeds = 2,
   scenarios = Object.keys(SCENARIOS),
 } = {}) {
   const random = createRandom(1);
   const runs = [];
-  const last = nights - 1;
-  for (let night = 0; night < nights; night++) {
-    const at = Date.UTC(2026, 11, 21 - last + night, 1, 0);
+  const last = batches - 1;
+  for (let batch = 0; batch < batches; batch++) {
+    const at = Date.UTC(2026, 11, 21 - last + batch, 1, 0);
     const invokedAt = new Date(at).toISOString();
     for (const [i, name] of scenarios.entries()) {
       const { about, measures, answer } = SCENARIOS[name] ?? SCENARIOS['stp-silent-cut'];
       for (let seed = 1; seed <= seeds * (name === 'flaky-wan' ? 3 : 1); seed++) {
-        if (name === 'floating-ip' && night === last) continue;
+        if (name === 'floating-ip' && batch === last) continue;
         const entry = toRunEntry(
           report,
           `${invokedAt.slice(0, 10)}/${name}-${String(seed)}`,
           'report.html',
         );
-        const isNewer = night >= nights * 0.6;
+        const isNewer = batch >= batches * 0.6;
         const found = Object.entries(measures).map(([measure, [level, noise]]) => {
           const shift = isNewer && measure === 'dual-master[deaf]' ? 0.29 : 1;
           const value = level * shift + (random() + random() - 1) * noise;
           return { name: measure, unit: UNITS[measure] ?? 's', value: Number(value.toFixed(3)) };
         });
         const isFailing =
-          (name === 'stp-silent-cut' && night === last && seed === 1) ||
-          (name === 'redis-two-masters' && night > last - 5) ||
-          (name === 'vrrp-silent-cut' && night > last - 3 && night < last) ||
+          (name === 'stp-silent-cut' && batch === last && seed === 1) ||
+          (name === 'redis-two-masters' && batch > last - 5) ||
+          (name === 'vrrp-silent-cut' && batch > last - 3 && batch < last) ||
           (name === 'vxlan-storm' && random() < 0.06);
-        const isKilled = name === 'postgres-two-primaries' && night === last && seed === 2;
+        const isKilled = name === 'postgres-two-primaries' && batch === last && seed === 2;
         const outcome = isKilled ? 'unfinished' : isFailing ? 'fail' : 'pass';
         const answerText = answer(found.map(({ value }) => value));
         const judgement = isFailing
@@ -110,7 +110,7 @@ export function makeSampleHistory({
           : 'All 4 checks passed';
         runs.push({
           ...entry,
-          ...{ id: `${String(night)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt },
+          ...{ id: `${String(batch)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt },
           startedAt: new Date(at + i * 40_000 + seed * 9_000).toISOString(),
           ...{ outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000 },
           ...(isKilled
@@ -118,7 +118,7 @@ export function makeSampleHistory({
             : { answer: answerText, reason: `${answerText}. ${judgement}` }),
           checks: [{ name: 'users are served within 20 s', outcome: isFailing ? 'fail' : 'pass' }],
           measures: isKilled ? [] : found,
-          digest: name === 'stp-carrier-cut' && night === last && seed === 1 ? 'another' : name,
+          digest: name === 'stp-carrier-cut' && batch === last && seed === 1 ? 'another' : name,
           plan: `${name} ${String(seed)}`,
           madeOf: {
             ...{ scenario: '1f', lab: '2a', 'files of the lab': '3b', chaos: '0.2.0', engine: '4c' },

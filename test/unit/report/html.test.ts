@@ -63,8 +63,8 @@ describe('report.html', () => {
 });
 
 describe('lanes', () => {
-  const lanes = (values: [number, number][], asked = true) => {
-    const spec = { signals: { x: values }, checks: asked ? [always('x <= 1')] : [] };
+  const lanes = (values: [number, number][], isReferenced = true) => {
+    const spec = { signals: { x: values }, checks: isReferenced ? [always('x <= 1')] : [] };
     const { run, events } = makeRun(spec);
     const { histories } = createCheckContext(run, events);
     const { report } = renderReports({ run, events: '', host: '' });

@@ -11,9 +11,9 @@ const answered = {
   verdict: { ...report.verdict, answer, reason: `${answer}. 2 failed` },
 };
 const REPORT = 'reports/night/flaky-wan-1/report.html';
-const place = { directory: 'reports/night/flaky-wan-1', report: REPORT, artifact: REPORT };
+const location = { directory: 'reports/night/flaky-wan-1', report: REPORT, artifact: REPORT };
 const xml = renderJunit([
-  { report: answered, place },
+  { report: answered, location },
   {
     ...{ scenario: 'bad', file: '/abs/bad.yml', variant: [], seed: null },
     ...{ type: 'invalid', reason: 'a problem', details: 'a problem\nbad.yml:3' },

@@ -14,7 +14,7 @@ export interface NodePosition {
 export interface GraphLayout {
   readonly width: number;
   readonly height: number;
-  readonly places: readonly Readonly<NodePosition>[];
+  readonly positions: readonly Readonly<NodePosition>[];
 }
 
 export function adjacencyLists({ size, edges }: Graph): readonly (readonly number[])[] {

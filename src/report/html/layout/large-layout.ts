@@ -16,21 +16,21 @@ export function layoutLargeGraph(graph: Graph): GraphLayout {
   const area = parts.reduce((sum, { box }) => sum + (box.width + GAP) * (box.height + GAP), 0);
   const widest = parts.reduce((max, { box }) => Math.max(max, box.width), 0);
   const rowWidth = Math.max(widest, Math.sqrt((area * FRAME.width) / FRAME.height));
-  const places = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
+  const positions = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
   // Pack the components in rows, tallest first.
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
   for (const { part, box } of parts.sort((a, b) => b.box.height - a.box.height)) {
     if (left > 0 && left + box.width > rowWidth)
       [left, top, rowHeight] = [0, top + rowHeight + GAP, 0];
     for (const [i, node] of part.nodes.entries()) {
-      const { x = 0, y = 0 } = box.places[i] ?? {};
-      places[node] = { x: left + x, y: top + y };
+      const { x = 0, y = 0 } = box.positions[i] ?? {};
+      positions[node] = { x: left + x, y: top + y };
     }
     width = Math.max(width, left + box.width);
     rowHeight = Math.max(rowHeight, box.height);
     left += box.width + GAP;
   }
-  return scaleToFrame({ width, height: top + rowHeight, places });
+  return scaleToFrame({ width, height: top + rowHeight, positions });
 }
 
 interface GraphComponent {
@@ -66,14 +66,14 @@ function findComponents(graph: Graph): readonly GraphComponent[] {
 }
 
 /** Rotates a layout so that its longest axis is horizontal, and moves it to the origin. */
-function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
+function rotateToHorizontal(positions: readonly NodePosition[]): GraphLayout {
   const mean = { x: 0, y: 0 };
-  for (const { x, y } of places) {
-    mean.x += x / places.length;
-    mean.y += y / places.length;
+  for (const { x, y } of positions) {
+    mean.x += x / positions.length;
+    mean.y += y / positions.length;
   }
   let [xx, yy, xy] = [0, 0, 0];
-  for (const position of places) {
+  for (const position of positions) {
     const [x, y] = [position.x - mean.x, position.y - mean.y];
     xx += x * x;
     yy += y * y;
@@ -81,7 +81,7 @@ function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
   }
   const angle = -Math.atan2(2 * xy, xx - yy) / 2;
   const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
-  const rotated = places.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
+  const rotated = positions.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
   const min = { x: Infinity, y: Infinity };
   const max = { x: -Infinity, y: -Infinity };
   for (const { x, y } of rotated) {
@@ -91,12 +91,12 @@ function rotateToHorizontal(places: readonly NodePosition[]): GraphLayout {
   return {
     width: max.x - min.x,
     height: max.y - min.y,
-    places: rotated.map(({ x, y }) => ({ x: x - min.x, y: y - min.y })),
+    positions: rotated.map(({ x, y }) => ({ x: x - min.x, y: y - min.y })),
   };
 }
 
 /** Scales a layout to fill the frame. */
-function scaleToFrame({ width, height, places }: GraphLayout): GraphLayout {
+function scaleToFrame({ width, height, positions }: GraphLayout): GraphLayout {
   const available = {
     width: FRAME.width - 2 * FRAME.margin,
     height: FRAME.height - 2 * FRAME.margin,
@@ -110,7 +110,7 @@ function scaleToFrame({ width, height, places }: GraphLayout): GraphLayout {
   return {
     width: FRAME.width,
     height: Math.ceil(height * scale) + 2 * FRAME.margin,
-    places: places.map(({ x, y }) => ({
+    positions: positions.map(({ x, y }) => ({
       x: roundToTenths(offsetX + x * scale),
       y: roundToTenths(FRAME.margin + y * scale),
     })),

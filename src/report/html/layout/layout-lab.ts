@@ -13,7 +13,7 @@ export interface LabLayout {
   /** True if there is space for only a few node names. The other nodes are drawn as dots. */
   readonly isLarge: boolean;
   /** The node positions, in topology order. */
-  readonly places: readonly Readonly<NodePosition>[];
+  readonly positions: readonly Readonly<NodePosition>[];
   readonly boxes: readonly NodeBox[];
   /** The link bends, in topology order. See `computeBends`. */
   readonly bends: readonly number[];
@@ -57,12 +57,12 @@ export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): L
   const manual = findManualPositions(topology, graph);
   const separate = (found: readonly Readonly<NodePosition>[]): readonly Readonly<NodePosition>[] =>
     isLarge ? found : scaleToSeparate(found, boxes);
-  const places =
+  const positions =
     manual === undefined
-      ? (tryTieredLayout(nodes, users, graph, boxes) ?? separate(layoutLargeGraph(graph).places))
+      ? (tryTieredLayout(nodes, users, graph, boxes) ?? separate(layoutLargeGraph(graph).positions))
       : separate(manual);
-  const bends = isLarge ? edges.map(() => 0) : computeBends(places, boxes, edges);
-  return { ...fitFrame(places, boxes, bends), isLarge, boxes, bends };
+  const bends = isLarge ? edges.map(() => 0) : computeBends(positions, boxes, edges);
+  return { ...fitFrame(positions, boxes, bends), isLarge, boxes, bends };
 }
 
 function cardSize({ name }: TopologyNode, textBelow: number): NodeBox {
@@ -123,14 +123,16 @@ function tryTieredLayout(
 
 /** Scales the layout so that no two nodes touch. */
 function scaleToSeparate(
-  places: readonly Readonly<NodePosition>[],
+  positions: readonly Readonly<NodePosition>[],
   boxes: readonly NodeBox[],
 ): readonly NodePosition[] {
-  const order = [...places.keys()].sort((a, b) => (places[a]?.x ?? 0) - (places[b]?.x ?? 0));
+  const order = [...positions.keys()].sort(
+    (a, b) => (positions[a]?.x ?? 0) - (positions[b]?.x ?? 0),
+  );
   let scale = 0;
   for (const [at, i] of order.entries()) {
     for (const j of order.slice(at + 1)) {
-      const [one, other, box, next] = [places[i], places[j], boxes[i], boxes[j]];
+      const [one, other, box, next] = [positions[i], positions[j], boxes[i], boxes[j]];
       if (one === undefined || other === undefined || !box || !next) continue;
       const wide = ((box.width + next.width) / 2 + GAP.x) / Math.abs(other.x - one.x);
       // The remaining nodes are even farther away.
@@ -140,18 +142,18 @@ function scaleToSeparate(
     }
   }
   const factor = scale === 0 || !Number.isFinite(scale) ? 1 : scale;
-  return places.map(({ x, y }) => ({ x: x * factor, y: y * factor }));
+  return positions.map(({ x, y }) => ({ x: x * factor, y: y * factor }));
 }
 
 /** Moves the layout to the origin and computes a size that contains all of it. */
 function fitFrame(
-  places: readonly Readonly<NodePosition>[],
+  positions: readonly Readonly<NodePosition>[],
   boxes: readonly NodeBox[],
   bends: readonly number[],
-): Pick<LabLayout, 'width' | 'height' | 'places'> {
+): Pick<LabLayout, 'width' | 'height' | 'positions'> {
   const min = { x: Infinity, y: Infinity };
   const max = { x: -Infinity, y: -Infinity };
-  for (const [i, { x, y }] of places.entries()) {
+  for (const [i, { x, y }] of positions.entries()) {
     const { width, height } = boxes[i] ?? DOT;
     [min.x, min.y] = [Math.min(min.x, x - width / 2), Math.min(min.y, y - height / 2)];
     [max.x, max.y] = [Math.max(max.x, x + width / 2), Math.max(max.y, y + height / 2)];
@@ -162,7 +164,7 @@ function fitFrame(
   return {
     width: Math.ceil(max.x - min.x + 2 * margin),
     height: Math.ceil(max.y - min.y + 2 * margin),
-    places: places.map(({ x, y }) => ({
+    positions: positions.map(({ x, y }) => ({
       x: round(x - min.x + margin),
       y: round(y - min.y + margin),
     })),

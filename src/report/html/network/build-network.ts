@@ -43,19 +43,19 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
         at.node === node &&
         times.steps.get(by)?.active.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs),
     );
-  const shown = [
+  const overlays = [
     ...faults,
     ...buildLifecycleOverlays(events, span, hasNodeFault, internStates),
     ...buildSignalOverlays(definitions, source, internStates),
   ];
   // Reserve space for labels that can appear together, such as being the leader and owning the address.
   const longest = new Map<string, number>();
-  for (const { at, as } of shown) {
+  for (const { at, as } of overlays) {
     if (at.type !== 'node') continue;
     const labelLengths = Object.values(states[as] ?? {}).map(({ say }) => say.length + 2);
     longest.set(at.node, (longest.get(at.node) ?? -2) + Math.max(0, ...labelLengths));
   }
-  const { places, boxes, bends, ...frame } = layoutLab(topology, {
+  const { positions, boxes, bends, ...frame } = layoutLab(topology, {
     users: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
     textBelow: (node) => longest.get(node) ?? 0,
   });
@@ -64,8 +64,8 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
     nodes: topology.nodes.map((node, i) => ({
       name: node.name,
       image: node.mappedImage === '' ? node.image : node.mappedImage,
-      x: places[i]?.x ?? 0,
-      y: places[i]?.y ?? 0,
+      x: positions[i]?.x ?? 0,
+      y: positions[i]?.y ?? 0,
       width: boxes[i]?.width ?? 0,
     })),
     links: topology.links.map(({ id, a, b }, i) => ({
@@ -74,7 +74,7 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
       b: { node: b.node, interface: b.interface },
       ...(bends[i] !== 0 && { bend: bends[i] ?? 0 }),
     })),
-    shown,
+    overlays,
     states,
     ...(topology.drawing?.problem !== undefined && { problem: topology.drawing.problem }),
   };

@@ -63,7 +63,7 @@ function toOverlayTargets(
   // A node fault marks only the node. Marking its links too would add no information.
   if (nodes.length > 0) return nodes.map((node) => ({ type: 'node', node }));
   return [
-    ...directions.map(({ link, direction }) => ({ type: 'way', link, direction }) as const),
+    ...directions.map(({ link, direction }) => ({ type: 'direction', link, direction }) as const),
     ...endpoints.flatMap((name) => {
       const end = endpointsByName.get(name);
       return end === undefined

@@ -8,7 +8,7 @@ export interface PageNetwork {
   readonly height: number;
   readonly nodes: readonly PageNode[];
   readonly links: readonly PageLink[];
-  readonly shown: readonly PageOverlay[];
+  readonly overlays: readonly PageOverlay[];
   /** The distinct state tables that `PageOverlay.as` refers to. */
   readonly states: readonly Readonly<Record<string, DiagramSignalState>>[];
   /** The reason why the manual node positions were not used. */
@@ -54,6 +54,6 @@ export interface PageOverlay {
 export type PageOverlayTarget =
   | DiagramSignalTarget
   /** One direction of a link. */
-  | { readonly type: 'way'; readonly link: string; readonly direction: 'a>b' | 'b>a' };
+  | { readonly type: 'direction'; readonly link: string; readonly direction: 'a>b' | 'b>a' };
 
 export type PageSteps = readonly (number | string | boolean | null)[];

@@ -32,7 +32,7 @@ export function FailedChecks() {
   return (
     <>
       <OpenChecks id="checks" title="Failed checks" outcome="fail" />
-      {data.isGoingOn !== true && (
+      {data.isInProgress !== true && (
         <OpenChecks id="inconclusive-checks" title="Inconclusive checks" outcome="inconclusive" />
       )}
     </>
@@ -43,7 +43,7 @@ export function FailedChecks() {
 export function OtherChecks() {
   return (
     <>
-      {data.isGoingOn === true && (
+      {data.isInProgress === true && (
         <CollapsedChecks id="pending-checks" title="Pending checks" outcome="inconclusive" />
       )}
       <CollapsedChecks id="expected-failures" title="Expected failures" outcome="known" />
@@ -96,10 +96,10 @@ function CheckList({ checks }: { readonly checks: readonly ReportCheck[] }) {
 
 function CheckCard({ check }: { readonly check: ReportCheck }) {
   const margin = formatMargin(check.margin);
-  const isPending = data.isGoingOn === true && check.outcome === 'inconclusive';
+  const isPending = data.isInProgress === true && check.outcome === 'inconclusive';
   return (
     <li class={`check ${check.outcome}`}>
-      <div class="check-what">
+      <div class="check-text">
         <h3>
           <span class={`badge ${check.outcome}`}>
             {isPending ? 'Pending' : CHECK_OUTCOME_LABELS[check.outcome]}
@@ -119,7 +119,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
           </p>
         ))}
       </div>
-      <div class="check-figures">
+      <div class="check-meters">
         {check.budget
           .filter(({ allowed }) => allowed > 0)
           .map((use) => (
@@ -178,7 +178,7 @@ function BudgetMeter({ use, outcome }: BudgetMeterProps) {
 
 function formatBudgetUse(use: ReportCheck['budget'][number]): string {
   if (use.unit === 'episodes') return `${String(use.observed ?? 0)} (limit ${String(use.allowed)})`;
-  const missing = data.isGoingOn === true ? 'pending' : 'never';
+  const missing = data.isInProgress === true ? 'pending' : 'never';
   return `${use.observed === null ? missing : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
 }
 
@@ -224,7 +224,7 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
 }
 
 function getOmittedViolations(check: ReportCheck): OmittedViolations {
-  return data.further[data.report.checks.indexOf(check)] ?? { count: 0, spans: [] };
+  return data.omittedViolations[data.report.checks.indexOf(check)] ?? { count: 0, spans: [] };
 }
 
 function formatPx(px: number): string {

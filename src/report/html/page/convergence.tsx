@@ -166,7 +166,7 @@ function TableRows({ tables, event, scaleMs }: ConvergenceRowProps & { tables: R
         </td>
       </tr>
       {shown.map((each) => (
-        <tr key={each.node} class="of-node">
+        <tr key={each.node} class="node-row">
           <th scope="row">
             {each.node} <span class="dim">{formatCount(each.changes, 'change')}</span>
           </th>

@@ -25,9 +25,9 @@ export function isShownByDefault(
 /** Returns the lines that match a filter. Fault lines match every node. */
 export function filterEventLines(
   lines: readonly PageLine[],
-  { kinds, node, search: words }: EventLineFilter,
+  { kinds, node, search }: EventLineFilter,
 ): readonly PageLine[] {
-  const query = words.toLowerCase();
+  const query = search.toLowerCase();
   const nodePattern = node === '' ? undefined : wholeWordPattern(node);
   return lines.filter(
     (line) =>

@@ -17,7 +17,7 @@ export function FaultVerificationSection() {
   const { report } = data;
   if (report.faults.length === 0) return null;
   const result =
-    data.isGoingOn === true ? ' so far' : `: ${VERIFICATION_LABELS[report.dose.outcome]}`;
+    data.isInProgress === true ? ' so far' : `: ${VERIFICATION_LABELS[report.dose.outcome]}`;
   return (
     <CollapsedSection
       id="dose"
@@ -89,7 +89,7 @@ function renderFaultRows(fault: ReportFault) {
 function MeasurementCells({ dose }: { readonly dose: ReportDose }) {
   return (
     <>
-      <td class="way" data-label="Direction">
+      <td class="direction" data-label="Direction">
         {dose.way}
       </td>
       <td data-label="Effect">{formatEffectName(dose)}</td>
@@ -102,7 +102,7 @@ function MeasurementCells({ dose }: { readonly dose: ReportDose }) {
       <td class="num" data-label="Packets">
         {sampleFrameCount(dose)}
       </td>
-      <td class={`judged ${dose.judged}`} data-label="Result">
+      <td class={`result ${dose.judged}`} data-label="Result">
         {formatVerificationResult(dose)}
       </td>
     </>

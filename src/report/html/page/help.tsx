@@ -35,10 +35,10 @@ export function HelpDialog() {
     >
       <h2 id="keys">Keyboard shortcuts</h2>
       <dl>
-        {KEYBOARD_SHORTCUTS.map(({ label: shown, about }) => (
+        {KEYBOARD_SHORTCUTS.map(({ label, about }) => (
           <div key={about}>
             <dt>
-              {shown.split(' ').map((key) => (
+              {label.split(' ').map((key) => (
                 <kbd key={key}>{key}</kbd>
               ))}
             </dt>

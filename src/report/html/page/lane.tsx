@@ -39,7 +39,7 @@ export function SignalLane({ lane, width, first }: SignalLaneProps) {
   const chart = useRef<SVGSVGElement>(null);
   const isNear = useNearViewport(chart, data.lanes.length <= MAX_EAGER_LANES);
   return (
-    <div class={`tl-row lane ${first ? 'owner' : ''}`} data-thing={`lane ${lane.name}`}>
+    <div class={`tl-row lane ${first ? 'owner' : ''}`} data-row={`lane ${lane.name}`}>
       <div class="tl-label" title={`${lane.name}: ${lane.about}`}>
         <LaneName lane={lane} />
         <ValueAtCursor lane={lane} />
@@ -68,15 +68,15 @@ interface LaneChartProps {
 function LaneChart({ lane, width, height }: LaneChartProps) {
   const span = visibleSpan.value;
   const x = createTimeScale(span, width);
-  const pieces = mergeThinEpisodes(lane, span, (span.toMs - span.fromMs) / Math.max(1, width));
+  const episodes = mergeThinEpisodes(lane, span, (span.toMs - span.fromMs) / Math.max(1, width));
   return (
     <>
-      <path class="unknown" d={spansToPath(withValue(pieces, null), x, height / 2 - 4, 8)} />
-      {lane.type === 'boolean' && <BooleanEpisodes lane={lane} pieces={pieces} x={x} />}
-      {lane.type === 'count' && <CountEpisodes lane={lane} pieces={pieces} x={x} />}
-      {lane.type === 'state' && <StateEpisodes lane={lane} pieces={pieces} x={x} />}
-      <Outages lane={lane} pieces={pieces} x={x} height={height} />
-      <ValueLabels lane={lane} pieces={pieces} x={x} />
+      <path class="unknown" d={spansToPath(withValue(episodes, null), x, height / 2 - 4, 8)} />
+      {lane.type === 'boolean' && <BooleanEpisodes lane={lane} episodes={episodes} x={x} />}
+      {lane.type === 'count' && <CountEpisodes lane={lane} episodes={episodes} x={x} />}
+      {lane.type === 'state' && <StateEpisodes lane={lane} episodes={episodes} x={x} />}
+      <Outages lane={lane} episodes={episodes} x={x} height={height} />
+      <ValueLabels lane={lane} episodes={episodes} x={x} />
       <ViolationMarks lane={lane} x={x} height={height} />
     </>
   );
@@ -123,27 +123,27 @@ function ValueAtCursor({ lane }: { readonly lane: PageLane }) {
 
 interface EpisodesProps {
   readonly lane: PageLane;
-  readonly pieces: readonly LaneEpisode[];
+  readonly episodes: readonly LaneEpisode[];
   readonly x: TimeScale;
 }
 
-function BooleanEpisodes({ lane, pieces, x }: EpisodesProps) {
+function BooleanEpisodes({ lane, episodes, x }: EpisodesProps) {
   const [bad] = lane.badValues ?? [];
   if (bad !== undefined) {
-    return <path class="healthy" d={spansToPath(withValue(pieces, bad === false), x, 9, 4)} />;
+    return <path class="healthy" d={spansToPath(withValue(episodes, bad === false), x, 9, 4)} />;
   }
   return (
     <>
-      <path class="off" d={spansToPath(withValue(pieces, false), x, 10, 1.5)} />
-      <path class="on" d={spansToPath(withValue(pieces, true), x, 4, 14)} />
+      <path class="off" d={spansToPath(withValue(episodes, false), x, 10, 1.5)} />
+      <path class="on" d={spansToPath(withValue(episodes, true), x, 4, 14)} />
     </>
   );
 }
 
 /** Draws outages over the other values, so that a short outage is never hidden. */
-function Outages({ lane, pieces, x, height }: EpisodesProps & { readonly height: number }) {
+function Outages({ lane, episodes, x, height }: EpisodesProps & { readonly height: number }) {
   const bars = (predicate: (episode: LaneEpisode) => boolean, minWidth?: number): string =>
-    spansToPath(pieces.filter(predicate), x, 3, height - 8, minWidth);
+    spansToPath(episodes.filter(predicate), x, 3, height - 8, minWidth);
   return (
     <>
       <path
@@ -171,13 +171,13 @@ function Outages({ lane, pieces, x, height }: EpisodesProps & { readonly height:
 /**
  * Writes the value into each episode that is wide enough. A boolean value that is drawn as a thin line has no label.
  */
-function ValueLabels({ lane, pieces, x }: EpisodesProps) {
+function ValueLabels({ lane, episodes, x }: EpisodesProps) {
   const labeled = lane.badValues?.[0] ?? true;
-  const shown = lane.type === 'boolean' ? withValue(pieces, labeled) : pieces;
+  const shown = lane.type === 'boolean' ? withValue(episodes, labeled) : episodes;
   const y = { boolean: 15, state: 16, count: 19 }[lane.type];
   return (
     <>
-      {episodesWithLabelSpace(shown, x).map(({ piece: episode, left }) => (
+      {episodesWithLabelSpace(shown, x).map(({ episode, left }) => (
         <text
           key={episode.fromMs}
           class={isBadEpisode(lane, episode) ? 'on-outage' : ''}
@@ -209,12 +209,12 @@ function CountAxis({ lane }: { readonly lane: PageLane }) {
 }
 
 /** Draws a count as a step function. */
-function CountEpisodes({ lane, pieces, x }: EpisodesProps) {
+function CountEpisodes({ lane, episodes, x }: EpisodesProps) {
   const highest = highestCount(lane);
   const y = (value: number): number => countY(value, highest);
   let line = '';
   let area = '';
-  for (const { value, fromMs, toMs } of pieces) {
+  for (const { value, fromMs, toMs } of episodes) {
     if (typeof value !== 'number') {
       line += 'M';
       continue;
@@ -232,7 +232,7 @@ function CountEpisodes({ lane, pieces, x }: EpisodesProps) {
   );
 }
 
-function StateEpisodes({ lane, pieces, x }: EpisodesProps) {
+function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
   const states = distinctLaneValues(lane).filter(
     (value) => value !== null && value !== MIXED_VALUE,
   );
@@ -241,8 +241,8 @@ function StateEpisodes({ lane, pieces, x }: EpisodesProps) {
       {states.map((state, i) => (
         <path
           key={String(state)}
-          class={`state ${lane.toned === true ? `told-${String(state)}` : `state-${String(i % 6)}`}`}
-          d={spansToPath(withValue(pieces, state), x, 3, STATE_PX - 8)}
+          class={`state ${lane.isLedger === true ? `write-${String(state)}` : `state-${String(i % 6)}`}`}
+          d={spansToPath(withValue(episodes, state), x, 3, STATE_PX - 8)}
         />
       ))}
     </>
@@ -262,39 +262,38 @@ function ViolationMarks({
   const bad = data.report.checks
     .map(({ outcome, violations }, i) => ({
       outcome,
-      spans: [...violations, ...(data.further[i]?.spans ?? [])],
+      spans: [...violations, ...(data.omittedViolations[i]?.spans ?? [])],
     }))
     .filter((_, i) => data.blamed[i]?.includes(lane.name));
   const failed = bad.filter(({ outcome }) => outcome === 'fail').flatMap(({ spans }) => spans);
   const allowed = bad.filter(({ outcome }) => outcome !== 'fail').flatMap(({ spans }) => spans);
   return (
     <>
-      <path class="spent" d={spansToPath(allowed, x, height - 3, 2)} />
+      <path class="tolerated" d={spansToPath(allowed, x, height - 3, 2)} />
       <path class="bad" d={spansToPath(failed, x, height - 4, 3)} />
     </>
   );
 }
 
 function episodesWithLabelSpace(
-  pieces: readonly LaneEpisode[],
+  episodes: readonly LaneEpisode[],
   x: TimeScale,
-): readonly { readonly piece: LaneEpisode; readonly left: number }[] {
-  return pieces
+): readonly { readonly episode: LaneEpisode; readonly left: number }[] {
+  return episodes
     .filter(({ value }) => value !== null && value !== MIXED_VALUE)
     .map((episode) => ({
-      piece: episode,
+      episode,
       left: Math.max(0, x(episode.fromMs)),
       right: x(episode.toMs),
     }))
     .filter(
-      ({ piece: episode, left, right }) =>
-        right - left > String(episode.value).length * CHARACTER_PX + 12,
+      ({ episode, left, right }) => right - left > String(episode.value).length * CHARACTER_PX + 12,
     )
     .slice(0, MAX_LABELS);
 }
 
-function withValue(pieces: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
-  return pieces.filter((episode) => episode.value === value);
+function withValue(episodes: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
+  return episodes.filter((episode) => episode.value === value);
 }
 
 function clamp(px: number): number {

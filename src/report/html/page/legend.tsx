@@ -62,9 +62,9 @@ export function TimelineLegend() {
 }
 
 export function TopologyLegend() {
-  const { shown, states } = data.network;
+  const { overlays, states } = data.network;
   const has = (types: readonly string[], ...looks: readonly string[]): boolean =>
-    shown.some(
+    overlays.some(
       ({ at, as }) =>
         types.includes(at.type) &&
         Object.values(states[as] ?? {}).some(({ look }) => looks.includes(look)),
@@ -75,8 +75,8 @@ export function TopologyLegend() {
       entries={[
         ['leader', 'master, leader or root', has(['node'], 'lead')],
         ['node-down', 'node with a failure', has(['node'], 'bad')],
-        ['link-impaired', 'link impaired', has(['way', 'link'], 'wait')],
-        ['link-down', 'link cut', has(['way', 'link'], 'bad')],
+        ['link-impaired', 'link impaired', has(['direction', 'link'], 'wait')],
+        ['link-down', 'link cut', has(['direction', 'link'], 'bad')],
         ['neighbors', 'routing neighbors', has(['neighbours'], 'good')],
         ['neighbors-down', 'neighbors down', has(['neighbours'], 'bad', 'wait')],
         ['port-blocked', 'port blocked', has(['port'], 'off')],

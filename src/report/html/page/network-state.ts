@@ -7,13 +7,13 @@ import { MIXED_VALUE } from '../page-data.ts';
 
 /** The state of one part of the topology at the diagram's time. */
 export interface ActiveOverlayState extends DiagramSignalState {
-  readonly shown: PageOverlay;
+  readonly overlay: PageOverlay;
   /** True if the state should be unique, but another node has it too. */
   readonly isConflict: boolean;
 }
 
 interface OverlayTrack {
-  readonly shown: PageOverlay;
+  readonly overlay: PageOverlay;
   /** The times at which the state changes, and the state from each time on. */
   readonly fromMs: readonly number[];
   readonly states: readonly (DiagramSignalState | undefined)[];
@@ -25,19 +25,23 @@ const tracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const { network, lanes } = data;
   // Steps are unpacked on first access, so read only the lanes that the diagram shows.
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
-  return network.shown.map((shown) => {
-    const stateTable = network.states[shown.as] ?? {};
-    return buildTrack(shown, shown.steps ?? lanesByName.get(shown.by)?.steps ?? [], stateTable);
+  return network.overlays.map((overlay) => {
+    const stateTable = network.states[overlay.as] ?? {};
+    return buildTrack(
+      overlay,
+      overlay.steps ?? lanesByName.get(overlay.by)?.steps ?? [],
+      stateTable,
+    );
   });
 });
 
 function buildTrack(
-  shown: PageOverlay,
+  overlay: PageOverlay,
   steps: PageSteps,
   stateTable: Readonly<Record<string, DiagramSignalState>>,
 ): OverlayTrack {
   const fromMs: number[] = [];
-  const says: (DiagramSignalState | undefined)[] = [];
+  const states: (DiagramSignalState | undefined)[] = [];
   for (let i = 0; i < steps.length; i += 2) {
     const value = String(steps[i + 1]);
     const state =
@@ -46,11 +50,11 @@ function buildTrack(
         : Object.hasOwn(stateTable, value)
           ? stateTable[value]
           : undefined;
-    if (state === says.at(-1)) continue;
+    if (state === states.at(-1)) continue;
     fromMs.push(Number(steps[i]));
-    says.push(state);
+    states.push(state);
   }
-  return { shown, fromMs, states: says };
+  return { overlay, fromMs, states };
 }
 
 /** The sorted times at which the diagram changes. */
@@ -96,17 +100,19 @@ const latestChangeIndex: ReadonlySignal<number> = computed(() =>
 /** All states at the diagram's time. */
 export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = computed(() => {
   const at = changeTimesMs.value[latestChangeIndex.value] ?? data.span.fromMs;
-  const now = tracks.value.flatMap(({ shown, fromMs, states: says }) => {
-    const state = says[lastIndexUpTo(fromMs, at)];
-    return state === undefined ? [] : [{ ...state, shown }];
+  const now = tracks.value.flatMap(({ overlay, fromMs, states }) => {
+    const state = states[lastIndexUpTo(fromMs, at)];
+    return state === undefined ? [] : [{ ...state, overlay }];
   });
   const counts = new Map<string, number>();
-  const getKey = ({ say, shown }: (typeof now)[number]): string => `${shown.sole ?? ''} ${say}`;
+  const getKey = ({ say, overlay }: (typeof now)[number]): string => `${overlay.sole ?? ''} ${say}`;
   for (const each of now) counts.set(getKey(each), (counts.get(getKey(each)) ?? 0) + 1);
   return now.map((each) => ({
     ...each,
     isConflict:
-      each.shown.sole !== undefined && each.look === 'lead' && (counts.get(getKey(each)) ?? 0) > 1,
+      each.overlay.sole !== undefined &&
+      each.look === 'lead' &&
+      (counts.get(getKey(each)) ?? 0) > 1,
   }));
 });
 

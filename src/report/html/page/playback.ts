@@ -4,12 +4,12 @@ import { prefersReducedMotion, cursorMs, visibleSpan } from './state.ts';
 
 /**
  * The maximum and minimum time in ms for which each state is displayed. With many changes, the minimum shrinks so that
- * playback fits into `whole`.
+ * playback fits into `totalMs`.
  */
 const SPEEDS = {
-  slow: { most: 2400, least: 900, whole: 180_000 },
-  normal: { most: 1200, least: 450, whole: 60_000 },
-  fast: { most: 500, least: 150, whole: 20_000 },
+  slow: { maxMs: 2400, minMs: 900, totalMs: 180_000 },
+  normal: { maxMs: 1200, minMs: 450, totalMs: 60_000 },
+  fast: { maxMs: 500, minMs: 150, totalMs: 20_000 },
 } as const;
 export type PlaybackSpeed = keyof typeof SPEEDS | 'real time';
 export const PLAYBACK_SPEEDS: readonly PlaybackSpeed[] = ['slow', 'normal', 'fast', 'real time'];
@@ -79,8 +79,11 @@ function speedAt(ms: number): number {
 
 function displayDurationMs(gapMs: number): number {
   if (playbackSpeed.value === 'real time') return gapMs;
-  const { most, least, whole } = SPEEDS[playbackSpeed.value];
-  return Math.min(most, Math.max(gapMs, Math.min(least, whole / (changeTimesMs.value.length + 1))));
+  const { maxMs, minMs, totalMs } = SPEEDS[playbackSpeed.value];
+  return Math.min(
+    maxMs,
+    Math.max(gapMs, Math.min(minMs, totalMs / (changeTimesMs.value.length + 1))),
+  );
 }
 
 /** With reduced motion, playback jumps from one change to the next. */

@@ -22,7 +22,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
     BOTTOM - (Math.min(value, axisTop) / axisTop) * (BOTTOM - TOP);
   const marks = [0, axisTop / 2, axisTop];
   return (
-    <div class="tl-row plot" data-thing={`plot ${plot.name}`}>
+    <div class="tl-row plot" data-row={`plot ${plot.name}`}>
       <div class="tl-label">
         <span class="lane-name">
           {plot.name} {plot.unit !== '' && <span class="unit">({plot.unit})</span>}

@@ -26,9 +26,9 @@ export function ReportHeader() {
             {verdict.details.join('\n')}
           </pre>
         )}
-        {data.isGoingOn !== true && <ResultTiles />}
+        {data.isInProgress !== true && <ResultTiles />}
         <RunProblemList />
-        <p class="ran">
+        <p class="run-info">
           {withNonBreakingUnits(formatRunSpeed(run))} · {formatKernelAndClock(run)} · seed{' '}
           {run.seed}
           {run.variant.length > 0 && ` · ${run.variant.join(', ')}`}

@@ -69,13 +69,13 @@ export function RunDetails() {
       {daemons.length > 0 && (
         <>
           <h3>Daemon versions</h3>
-          <DetailList class="facts daemons" rows={daemons} />
+          <DetailList class="detail-list daemons" rows={daemons} />
         </>
       )}
-      <DetailList class="facts" rows={rows} />
+      <DetailList class="detail-list" rows={rows} />
       <details class="print-open">
         <summary>Checksum and build</summary>
-        <DetailList class="facts" rows={build} />
+        <DetailList class="detail-list" rows={build} />
       </details>
       {tools.length > 0 && (
         <details class="print-open">

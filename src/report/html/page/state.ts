@@ -40,11 +40,11 @@ export const hoverMs: Signal<number | null> = signal(null);
 export const readoutMs: ReadonlySignal<number | null> = computed(
   () => hoverMs.value ?? cursorMs.value,
 );
-const picked: Signal<{ readonly atMs: number; readonly what: TimelineItem } | null> = signal(null);
+const picked: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> = signal(null);
 /** The item that was picked in the timeline, as long as the cursor stays there. */
 export const pickedItem: ReadonlySignal<TimelineItem | null> = computed(() => {
   const last = picked.value;
-  return last !== null && last.atMs === cursorMs.value ? last.what : null;
+  return last !== null && last.atMs === cursorMs.value ? last.item : null;
 });
 /** True while the panel with the events around the cursor is pinned on screen. */
 export const isEventPanelOpen: Signal<boolean> = signal(false);
@@ -91,7 +91,7 @@ export function showTimeline(): void {
 export function pickTime(atMs: number, item: TimelineItem | null = null): void {
   batch(() => {
     moveCursor(atMs);
-    picked.value = item === null ? null : { atMs: cursorMs.value ?? atMs, what: item };
+    picked.value = item === null ? null : { atMs: cursorMs.value ?? atMs, item };
     isEventPanelOpen.value = true;
     pickCount.value += 1;
   });

@@ -119,7 +119,7 @@ function StepBar({ step, x, top, width }: StepBarProps) {
   const label =
     full.length * 5.8 < availablePx ? full : step.id.length * 6.6 < availablePx ? step.id : '';
   return (
-    <g class="step-bar" data-thing={`step ${step.id}`}>
+    <g class="step-bar" data-row={`step ${step.id}`}>
       <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
       <rect class="step-window" x={left} y={top} width={right - left} height={STEP_PX - 4} rx="3" />
       <path class="step-active" d={spansToPath(step.active, x, top, STEP_PX - 4)} />

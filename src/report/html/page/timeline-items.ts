@@ -14,15 +14,15 @@ const LONG_ITEM_FRACTION = 0.15;
 
 /** Returns the item at a time in a timeline row, and the cursor position for picking it. */
 export function hitTestTimeline(
-  name: string | undefined,
+  rowKey: string | undefined,
   ms: number,
   pxMs: number,
-): { readonly atMs: number; readonly what: TimelineItem | null } {
-  const item = findItem(name, ms, pxMs * CLICK_TOLERANCE_PX);
-  if (item === null) return { atMs: ms, what: item };
+): { readonly atMs: number; readonly item: TimelineItem | null } {
+  const item = findItem(rowKey, ms, pxMs * CLICK_TOLERANCE_PX);
+  if (item === null) return { atMs: ms, item };
   const span = visibleSpan.peek();
   const isLong = item.toMs - item.fromMs > (span.toMs - span.fromMs) * LONG_ITEM_FRACTION;
-  return { atMs: isLong ? ms : item.fromMs, what: item };
+  return { atMs: isLong ? ms : item.fromMs, item };
 }
 
 function findItem(
@@ -71,9 +71,9 @@ export function toEpisodeItem(
 
 function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): TimelineItem | null {
   const marks = [
-    ...track.lostMs.map((at) => ({ at, fate: 'dropped', rank: 0 })),
-    ...track.unknownMs.map((at) => ({ at, fate: 'delivery unknown', rank: 1 })),
-    ...track.passedMs.map((at) => ({ at, fate: 'delivered', rank: 2 })),
+    ...track.lostMs.map((at) => ({ at, outcome: 'dropped', rank: 0 })),
+    ...track.unknownMs.map((at) => ({ at, outcome: 'delivery unknown', rank: 1 })),
+    ...track.passedMs.map((at) => ({ at, outcome: 'delivered', rank: 2 })),
   ].filter(({ at }) => Math.abs(at - ms) <= toleranceMs);
   const [first] = marks.sort(
     (a, b) => a.rank - b.rank || Math.abs(a.at - ms) - Math.abs(b.at - ms),
@@ -82,7 +82,7 @@ function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): Timel
   return {
     fromMs: first.at,
     toMs: first.at,
-    text: `control packet (${track.name}): ${first.fate}`,
+    text: `control packet (${track.name}): ${first.outcome}`,
   };
 }
 

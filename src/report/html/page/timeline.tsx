@@ -126,8 +126,8 @@ interface LaneGroupProps {
 }
 
 function LaneGroup({ name, lanes, width }: LaneGroupProps) {
-  const referenced = lanes.filter((lane) => lane.asked);
-  const others = lanes.filter((lane) => !lane.asked);
+  const referenced = lanes.filter((lane) => lane.isReferenced);
+  const others = lanes.filter((lane) => !lane.isReferenced);
   const maxUncollapsed = referenced.length === 0 ? 1 : 2;
   const [open, setOpen] = useState(others.length <= maxUncollapsed);
   const shown = open ? [...referenced, ...others] : referenced;

@@ -120,7 +120,7 @@ function NodeCard({
   readonly now: readonly ActiveOverlayState[];
 }) {
   const nodeStates = now
-    .filter(({ shown }) => shown.at.type === 'node' && shown.at.node === node.name)
+    .filter(({ overlay }) => overlay.at.type === 'node' && overlay.at.node === node.name)
     .map((each) => (each.isConflict ? { ...each, look: 'bad' as const } : each))
     .sort((a, b) => RANK[a.look] - RANK[b.look]);
   const [first, ...others] = nodeStates;
@@ -132,7 +132,9 @@ function NodeCard({
       : all.length <= maxCharacters
         ? all
         : `${first.say}${others.length > 0 ? ` +${String(others.length)}` : ''}`;
-  const flows = now.filter(({ shown }) => shown.at.type === 'flow' && shown.at.from === node.name);
+  const flows = now.filter(
+    ({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name,
+  );
   return (
     <g class={`card look-${first?.look ?? 'plain'}`}>
       <title>{[node.name, node.image, ...nodeStates.map(({ say }) => say)].join(', ')}</title>
@@ -171,7 +173,9 @@ function ProbeBadge({
   return (
     <g class={`served ${bad.length === 0 ? 'good' : 'bad'}`}>
       <title>
-        {flows.map(({ say, shown }) => `${shown.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`).join(', ')}
+        {flows
+          .map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`)
+          .join(', ')}
       </title>
       <circle cx={x} cy={y} r="8" />
       <path
@@ -228,8 +232,8 @@ function groupStatesByLink(
     { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }
   >();
   for (const each of now) {
-    const { at } = each.shown;
-    if (at.type !== 'way' && at.type !== 'link') continue;
+    const { at } = each.overlay;
+    if (at.type !== 'direction' && at.type !== 'link') continue;
     const group = found.get(at.link) ?? { a: [], b: [], whole: [] };
     found.set(at.link, group);
     group[at.type === 'link' ? 'whole' : at.direction === 'a>b' ? 'a' : 'b'].push(each);
@@ -256,7 +260,7 @@ function Arrow({ from, to, bend, look }: ArrowProps) {
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
   const at = `translate(${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}) rotate(${angle.toFixed(1)})`;
   return (
-    <g class={`way look-${look}`}>
+    <g class={`link-arrow look-${look}`}>
       <path
         class="link-now"
         d={`M${(start.x + offset.x).toFixed(1)} ${(start.y + offset.y).toFixed(1)}L${(end.x + offset.x).toFixed(1)} ${(end.y + offset.y).toFixed(1)}`}
@@ -307,8 +311,8 @@ function LinkLabels({ network, now }: CurrentStateProps) {
             <title>
               {[...a, ...b]
                 .map(
-                  ({ shown }) =>
-                    `${shown.about ?? ''}, ${shown.at.type === 'way' ? describeLinkDirection(shown.at) : ''}`,
+                  ({ overlay }) =>
+                    `${overlay.about ?? ''}, ${overlay.at.type === 'direction' ? describeLinkDirection(overlay.at) : ''}`,
                 )
                 .join('; ')}
             </title>
@@ -361,7 +365,7 @@ function PortMarks({ network, now }: CurrentStateProps) {
   const { ends } = getNetworkIndex(network);
   return (
     <>
-      {now.map(({ shown: { at }, say, look }) => {
+      {now.map(({ overlay: { at }, say, look }) => {
         if (at.type !== 'port') return null;
         const link = ends.get(`${at.node} ${at.interface}`);
         if (link === undefined) return null;
@@ -407,9 +411,9 @@ function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Po
 function NeighborLines({ network, now }: CurrentStateProps) {
   const { nodes } = getNetworkIndex(network);
   const pairs = new Map<string, { from: Point; to: Point; isGood: boolean }>();
-  for (const { shown, look } of now) {
-    if (shown.at.type !== 'neighbours') continue;
-    const [one = '', other = ''] = [shown.at.from, shown.at.to].sort();
+  for (const { overlay, look } of now) {
+    if (overlay.at.type !== 'neighbours') continue;
+    const [one = '', other = ''] = [overlay.at.from, overlay.at.to].sort();
     const [from, to] = [nodes.get(one), nodes.get(other)];
     if (from === undefined || to === undefined) continue;
     const key = JSON.stringify([one, other]);
@@ -422,7 +426,7 @@ function NeighborLines({ network, now }: CurrentStateProps) {
       {[true, false].map((isGood) => (
         <path
           key={String(isGood)}
-          class={`neighbours ${isGood ? 'good' : 'bad'}`}
+          class={`neighbors ${isGood ? 'good' : 'bad'}`}
           d={all
             .filter((pair) => pair.isGood === isGood)
             .map(({ from, to }) => curvePath(from, to, network.isLarge ? 0 : 9))
@@ -443,25 +447,25 @@ function NodeDots({ network }: NetworkProps) {
   const unit = Math.max(1, network.width / PAGE_PX);
   const marked = new Map<
     string,
-    { readonly node: PageNode; readonly own: readonly ActiveOverlayState[] }
+    { readonly node: PageNode; readonly states: readonly ActiveOverlayState[] }
   >();
   for (const each of now) {
-    const { at } = each.shown;
+    const { at } = each.overlay;
     const name =
       at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
     const node = nodes.get(name);
     if (node !== undefined) {
-      marked.set(name, { node, own: [...(marked.get(name)?.own ?? []), each] });
+      marked.set(name, { node, states: [...(marked.get(name)?.states ?? []), each] });
     }
   }
-  const dots = [...marked.values()].map(({ node, own }) => {
-    const [first] = own
-      .map(({ look, isConflict: isDouble }) => (isDouble ? 'bad' : look))
+  const dots = [...marked.values()].map(({ node, states }) => {
+    const [first] = states
+      .map(({ look, isConflict }) => (isConflict ? 'bad' : look))
       .sort((a, b) => RANK[a] - RANK[b]);
     return {
       node,
       look: first ?? 'good',
-      text: [...new Set(own.map(({ say }) => say))].join(', '),
+      text: [...new Set(states.map(({ say }) => say))].join(', '),
     };
   });
   const links = groupStatesByLink(network, now).map(({ link, a, b, whole }) => {

@@ -28,11 +28,11 @@ export function TopologySection() {
 }
 
 export function DiagramTimeLabel() {
-  const { ms, reason: why } = diagramTime.value;
+  const { ms, reason } = diagramTime.value;
   return (
-    <p class="net-moment">
+    <p class="net-time">
       at <b>{formatAxisTime(ms, visibleSpan.value)}</b>
-      {why !== '' && `, ${why}`}
+      {reason !== '' && `, ${reason}`}
     </p>
   );
 }

@@ -10,10 +10,10 @@ export function TopologyStateList() {
   const lines = toListItems(activeStates.value);
   const shown = lines.slice(0, MAX_LINES);
   return (
-    <ul class="net-words" aria-label="Network state">
-      {shown.map(({ look, subject: who, label: say, about }) => (
-        <li key={`${who} ${say}`} class={`look-${look}`}>
-          <b>{who}:</b> {say}
+    <ul class="net-states" aria-label="Network state">
+      {shown.map(({ look, subject, label, about }) => (
+        <li key={`${subject} ${label}`} class={`look-${look}`}>
+          <b>{subject}:</b> {label}
           {about !== '' && <span class="dim"> ({about})</span>}
         </li>
       ))}
@@ -44,31 +44,31 @@ function toListItems(states: readonly ActiveOverlayState[]): readonly StateListI
 }
 
 function toListItem(
-  { shown, say, look, isConflict: isDouble }: ActiveOverlayState,
+  { overlay, say, look, isConflict }: ActiveOverlayState,
   states: readonly ActiveOverlayState[],
 ): StateListItem | undefined {
-  const { at } = shown;
-  const by = shown.about === undefined ? '' : `step ${shown.by}`;
+  const { at } = overlay;
+  const by = overlay.about === undefined ? '' : `step ${overlay.by}`;
   switch (at.type) {
     case 'node':
       return {
-        look: isDouble ? 'bad' : look,
+        look: isConflict ? 'bad' : look,
         subject: at.node,
-        label: isDouble ? `${say}, in conflict with another node` : say,
+        label: isConflict ? `${say}, in conflict with another node` : say,
         about: by,
       };
     case 'port':
       return { look, subject: `${at.node} ${at.interface}`, label: say, about: by };
     case 'link':
       return { look, subject: at.link, label: say, about: by };
-    case 'way': {
+    case 'direction': {
       const isBoth = states.some(
         (other) =>
           other.say === say &&
-          other.shown.by === shown.by &&
-          other.shown.at.type === 'way' &&
-          other.shown.at.link === at.link &&
-          other.shown.at.direction !== at.direction,
+          other.overlay.by === overlay.by &&
+          other.overlay.at.type === 'direction' &&
+          other.overlay.at.link === at.link &&
+          other.overlay.at.direction !== at.direction,
       );
       return {
         look,
@@ -89,7 +89,7 @@ function toListItem(
         look,
         subject: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
         label: say,
-        about: shown.by.replace(/[.[].*$/u, ''),
+        about: overlay.by.replace(/[.[].*$/u, ''),
       };
     default:
       return at satisfies never;

@@ -36,7 +36,7 @@ export function FrameTracks({ width }: { readonly width: number }) {
 function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly width: number }) {
   const x = createTimeScale(visibleSpan.value, width);
   return (
-    <div class="tl-row lane" data-thing={`track ${track.name}`}>
+    <div class="tl-row lane" data-row={`track ${track.name}`}>
       <div class="tl-label" title={track.about}>
         <span class="lane-name">{track.name}</span>
       </div>

@@ -18,7 +18,7 @@ const MIN_DRAG_PX = 6;
 interface DragStart {
   readonly px: number;
   /** The item under the pointer. Events no longer report it once the pointer is captured. */
-  readonly thing: string | undefined;
+  readonly rowKey: string | undefined;
 }
 
 /**
@@ -37,7 +37,7 @@ export function useDrag(body: ElementRef, ruler: ElementRef): DragSelection | nu
       const at = event.target instanceof Element ? event.target : element;
       const { px, inside } = locate(event);
       if (event.button !== 0 || at.closest('button, input') !== null || !inside) return;
-      start = { px, thing: at.closest('[data-thing]')?.getAttribute('data-thing') ?? undefined };
+      start = { px, rowKey: at.closest('[data-row]')?.getAttribute('data-row') ?? undefined };
       if (event.pointerType === 'touch') return;
       event.preventDefault();
       element.setPointerCapture(event.pointerId);
@@ -57,8 +57,8 @@ export function useDrag(body: ElementRef, ruler: ElementRef): DragSelection | nu
       const { fromMs, toMs } = visibleSpan.peek();
       const pxMs = (toMs - fromMs) / Math.max(1, scale.getBoundingClientRect().width);
       if (Math.abs(px - from.px) < MIN_DRAG_PX) {
-        const { atMs, what } = hitTestTimeline(from.thing, ms, pxMs);
-        pickTime(atMs, what);
+        const { atMs, item } = hitTestTimeline(from.rowKey, ms, pxMs);
+        pickTime(atMs, item);
         return;
       }
       if (event.pointerType === 'touch') return;

@@ -10,7 +10,7 @@ const run = { fromMs: 0, toMs: 300_000 };
 describe('limitViolations', () => {
   it('keeps all violations if there are few', () => {
     const limited = limitViolations(check, run);
-    assert.deepEqual(limited, { check, further: { count: 0, spans: [] } });
+    assert.deepEqual(limited, { check, omitted: { count: 0, spans: [] } });
   });
 
   it('counts the violations beyond the limit, and merges those that are too close to draw', () => {
@@ -19,10 +19,10 @@ describe('limitViolations', () => {
       const fromMs = 20 * i + (i >= 1000 ? 1000 : 0);
       return { fromMs, toMs: fromMs + 10 };
     });
-    const { check: shown, further } = limitViolations({ ...check, violations }, run);
-    assert.equal(shown.violations.length + further.count, 5000);
+    const { check: shown, omitted } = limitViolations({ ...check, violations }, run);
+    assert.equal(shown.violations.length + omitted.count, 5000);
     assert.deepEqual(shown.violations.at(-1), { fromMs: 9980, toMs: 9990 });
-    assert.deepEqual(further.spans, [
+    assert.deepEqual(omitted.spans, [
       { fromMs: 10_000, toMs: 19_990 },
       { fromMs: 21_000, toMs: 100_990 },
     ]);

@@ -13,10 +13,10 @@ const graphs: fc.Arbitrary<Graph> = fc
   );
 
 function assertValidLayout(graph: Graph): void {
-  const { width, height, places } = layoutLargeGraph(graph);
-  assert.equal(places.length, graph.size);
-  assert.equal(new Set(places.map(({ x, y }) => `${String(x)} ${String(y)}`)).size, graph.size);
-  for (const { x, y } of places) assert.ok(x > 0 && x < width && y > 0 && y < height);
+  const { width, height, positions } = layoutLargeGraph(graph);
+  assert.equal(positions.length, graph.size);
+  assert.equal(new Set(positions.map(({ x, y }) => `${String(x)} ${String(y)}`)).size, graph.size);
+  for (const { x, y } of positions) assert.ok(x > 0 && x < width && y > 0 && y < height);
 }
 
 describe('layoutLargeGraph', () => {
@@ -43,9 +43,9 @@ describe('layoutLargeGraph', () => {
   it('keeps neighbors close together in a ring', () => {
     const size = 300;
     const edges = Array.from({ length: size }, (_, i) => [i, (i + 1) % size] as const);
-    const { width, places } = layoutLargeGraph({ size, edges });
+    const { width, positions } = layoutLargeGraph({ size, edges });
     const lengths = edges.map(([a, b]) => {
-      const [from, to] = [places[a], places[b]];
+      const [from, to] = [positions[a], positions[b]];
       return Math.hypot((from?.x ?? NaN) - (to?.x ?? NaN), (from?.y ?? NaN) - (to?.y ?? NaN));
     });
     assert.ok(Math.max(...lengths) < width / 20, String(Math.max(...lengths)));

@@ -41,12 +41,12 @@ const fabric = (spines: number, leaves: number): Topology => {
   );
 };
 
-function assertNoOverlap({ width, height, places, boxes }: LabLayout): void {
-  for (const [i, a] of places.entries()) {
+function assertNoOverlap({ width, height, positions, boxes }: LabLayout): void {
+  for (const [i, a] of positions.entries()) {
     const box = boxes[i]!;
     assert.ok(a.x - box.width / 2 >= 0 && a.x + box.width / 2 <= width, String(i));
     assert.ok(a.y - box.height / 2 >= 0 && a.y + box.height / 2 <= height, String(i));
-    for (const [j, b] of places.entries()) {
+    for (const [j, b] of positions.entries()) {
       if (j <= i) continue;
       const [wide, high] = [(box.width + boxes[j]!.width) / 2, (box.height + boxes[j]!.height) / 2];
       const isApart = Math.abs(a.x - b.x) >= wide || Math.abs(a.y - b.y) >= high;
@@ -56,10 +56,10 @@ function assertNoOverlap({ width, height, places, boxes }: LabLayout): void {
 }
 
 /** Returns the node names row by row from the top, each row from left to right. */
-function nodeRows(topology: Topology, { places }: LabLayout): readonly string[] {
+function nodeRows(topology: Topology, { positions }: LabLayout): readonly string[] {
   const rows = new Map<number, { name: string; x: number }[]>();
   for (const [i, { name }] of topology.nodes.entries()) {
-    const { x, y } = places[i]!;
+    const { x, y } = positions[i]!;
     rows.set(y, [...(rows.get(y) ?? []), { name, x }]);
   }
   return [...rows]
@@ -77,11 +77,11 @@ describe('layoutLab', () => {
       const at = new Map(topology.nodes.map(({ name }, i) => [name, i]));
       for (const [l, { a, b, id }] of topology.links.entries()) {
         const [from, to] = [at.get(a.node)!, at.get(b.node)!];
-        for (let share = 0; share <= 1; share += 0.05) {
-          const { x, y } = pointOnLink(layout.places[from]!, layout.places[to]!, layout.bends[l]!, share);
-          for (const [i, place] of layout.places.entries()) {
+        for (let fraction = 0; fraction <= 1; fraction += 0.05) {
+          const { x, y } = pointOnLink(layout.positions[from]!, layout.positions[to]!, layout.bends[l]!, fraction);
+          for (const [i, position] of layout.positions.entries()) {
             const { width, height } = layout.boxes[i]!;
-            const isOn = Math.abs(x - place.x) < width / 2 && Math.abs(y - place.y) < height / 2;
+            const isOn = Math.abs(x - position.x) < width / 2 && Math.abs(y - position.y) < height / 2;
             assert.ok(!isOn || i === from || i === to, `${id} runs through ${topology.nodes[i]!.name}`);
           }
         }
@@ -115,8 +115,8 @@ describe('layoutLab', () => {
   it('draws a ring as a ring', () => {
     const layout = layoutLab(ring(20));
     assertNoOverlap(layout);
-    const lengths = layout.places.map((a, i) => {
-      const b = layout.places[(i + 1) % 20]!;
+    const lengths = layout.positions.map((a, i) => {
+      const b = layout.positions[(i + 1) % 20]!;
       return Math.hypot(a.x - b.x, a.y - b.y);
     });
     assert.ok(Math.max(...lengths) < 2 * Math.min(...lengths), lengths.join(' '));

@@ -25,8 +25,8 @@ function buildNetwork(spec: RunSpec, lanes = []): PageNetwork {
 }
 
 /** Returns the labels at a time, such as 'fw-a: master'. */
-function labelsAt({ shown, states }: PageNetwork, seconds: number): readonly string[] {
-  return shown.flatMap(({ at, as, steps = [] }) => {
+function labelsAt({ overlays, states }: PageNetwork, seconds: number): readonly string[] {
+  return overlays.flatMap(({ at, as, steps = [] }) => {
     let value: unknown;
     for (let i = 0; i < steps.length && Number(steps[i]) <= seconds * 1e3; i += 2) value = steps[i + 1];
     const state = states[as]?.[String(value)];
@@ -49,7 +49,7 @@ describe('buildPageNetwork', () => {
     assert.deepEqual(labelsAt(found, 25), ['dci a>b: cut', 'fw-a: master', 'fw-b: master']);
     assert.deepEqual(labelsAt(found, 50), ['fw-b: master']);
     // The page uses `sole` to detect that two masters are a conflict.
-    assert.deepEqual([...new Set(found.shown.map(({ sole }) => sole))], [undefined, 'gw']);
+    assert.deepEqual([...new Set(found.overlays.map(({ sole }) => sole))], [undefined, 'gw']);
   });
 
   it('marks the values of a trace as averages', () => {
@@ -102,7 +102,7 @@ describe('buildPageNetwork', () => {
       types: { [path('r1', 'r2')]: 'state', [path('r2', 'r1')]: 'state' },
       plan: { observers: [{ id: 'core', kind: 'ospf', params: { nodes: ['r1', 'r2'] } }] },
     });
-    assert.deepEqual(found.shown.map(({ by }) => by), [path('r1', 'r2')]); // prettier-ignore
-    assert.ok(JSON.stringify(found.shown).length < 10_000);
+    assert.deepEqual(found.overlays.map(({ by }) => by), [path('r1', 'r2')]); // prettier-ignore
+    assert.ok(JSON.stringify(found.overlays).length < 10_000);
   });
 });
