@@ -5,7 +5,7 @@ import { ensureLabImages, layerDirectories } from '../src/runner/images/lab-imag
 
 /**
  * Prepares the images for a program that starts a lab in a sandbox. It writes images.json to the run directory for
- * `imagesAtHand`, and returns the layer directories for the sandbox.
+ * `locateImageLayers`, and returns the layer directories for the sandbox.
  */
 export async function prepareLabImages(
   topology: Pick<Topology, 'nodes'>,
