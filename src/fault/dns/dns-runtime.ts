@@ -38,9 +38,9 @@ export const injectDns: InjectNodeFault = injectInEachNode(
     const configured = fault.params as DnsFaultParams;
     const sockets = node.inNet(() => readFileSync('/proc/thread-self/net/udp', 'utf8'));
     const params = { ...configured, resolver: findDnsDaemonAddress(configured.resolver, sockets) };
-    const { fd, port } = bindUdpInNode(node);
+    const { clientsFd, daemonFd, port } = bindProxySockets(node);
     const table = `inet chaos-dns-${port}`;
-    const proxy = new DnsFaultProxy(params, fd, bindUdpInNode(node).fd, () => {
+    const proxy = new DnsFaultProxy(params, clientsFd, daemonFd, () => {
       notice?.(
         node.name,
         "during the fault, the name server sees the proxy's address instead of the client's. Answers that depend on the client address (GeoDNS, views, ACLs) can change for any name.",
@@ -86,6 +86,21 @@ export const injectDns: InjectNodeFault = injectInEachNode(
   },
 );
 
+/** Binds the proxy's two sockets. `port` belongs to the socket that clients are redirected to. */
+function bindProxySockets(node: StartedNode): {
+  clientsFd: number;
+  daemonFd: number;
+  port: number;
+} {
+  const { fd: clientsFd, port } = bindUdpInNode(node);
+  try {
+    return { clientsFd, daemonFd: bindUdpInNode(node).fd, port };
+  } catch (error) {
+    libc.close(clientsFd);
+    throw error;
+  }
+}
+
 /** Binds a dual-stack UDP socket in the node's network namespace, which Node.js cannot do itself. */
 function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port: number } {
   return node.inNet(() => {
@@ -99,7 +114,9 @@ function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port:
         return { fd, port };
       } catch (error) {
         const isInUse = error instanceof SystemCallError && error.code === 'EADDRINUSE';
-        if (!isInUse || port >= FIRST_PORT + PORT_RANGE) throw error;
+        if (isInUse && port < FIRST_PORT + PORT_RANGE) continue;
+        libc.close(fd);
+        throw error;
       }
     }
   });
