@@ -94,6 +94,7 @@ export interface ComparedCheck extends ComparedItem {
 }
 
 export interface CheckCount {
+  /** The number of runs in which the check passed. */
   readonly held: number;
   readonly failed: number;
   /** The number of expected failures. */

@@ -13,8 +13,8 @@ export interface GateObjection {
   /**
    * The kinds are:
    * - worse: a regression
-   * - suspect: it looks worse, or it changed in an unknown direction
-   * - imprecise: it only needs more runs
+   * - suspect: the result looks worse, or it changed in an unknown direction
+   * - imprecise: more runs are needed to rule out a regression
    */
   readonly kind: 'worse' | 'suspect' | 'imprecise';
   readonly why: string;

@@ -141,7 +141,7 @@ function runIdentity(run: RunEntry): string {
 }
 
 /**
- * Finds scenarios whose baseline is the same several batches. That would hide a regression from one batch to the next.
+ * Finds scenarios whose tested batches are also their baseline. That would hide a regression between these batches.
  */
 function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly GateFinding[] {
   const isInBaseline = createMembershipTest(baseline);

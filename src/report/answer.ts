@@ -72,7 +72,7 @@ function isDimension(unit: string): boolean {
   );
 }
 
-/** Returns true if the measure sums up a window with unknown periods, so that the true value may be higher. */
+/** Returns true if the measure covers a window with unknown periods, so that the true value may be higher. */
 function isLowerBound({ form, unknownNs }: AnswerMeasure): boolean {
   return unknownNs > 0 && (form === 'time' || form === 'longest' || form === 'count');
 }

@@ -60,7 +60,7 @@ export interface ExcerptSource {
 
 /**
  * Describes the events around a violation as text. It first lists the preceding faults, which may have started long
- * before. Fault starts and ends, signal changes, and control frames with their outcomes follow.
+ * before. It then lists step boundaries, signal changes, and control frames with their outcomes.
  * If there are too many lines, it first drops frames on links without faults, then signals that the check does not
  * read, then the lines farthest from the start of the violation.
  */

@@ -36,10 +36,10 @@ function describeLoss(tally: LedgerStats): string[] {
   const sentences = [
     `${prefix}${formatThousands(lost.count)} of ${total} acknowledged ${records} ${verb} lost${formatAcceptingMembers(lost)}.`,
   ];
-  if (lost.elsewhere > 0) {
+  if (lost.onOtherMembers > 0) {
     const holders = members.filter((member) => member.isRead && member.missing < lost.count);
     sentences.push(
-      `${formatThousands(lost.elsewhere)} of them ${lost.elsewhere === 1 ? 'is' : 'are'} still on ${formatList(holders.map(({ member }) => member))}.`,
+      `${formatThousands(lost.onOtherMembers)} of them ${lost.onOtherMembers === 1 ? 'is' : 'are'} still on ${formatList(holders.map(({ member }) => member))}.`,
     );
   }
   return sentences;
@@ -49,8 +49,9 @@ function describeLoss(tally: LedgerStats): string[] {
 const MAX_ACCEPTED_PERIODS = 5;
 
 /** Returns, for example, ': db-2 accepted 135 of them (8 s to 35 s), db-1 accepted 302 (45 s to 105 s)'. */
-function formatAcceptingMembers({ takers, divided }: LostRecords): string {
-  const shown = takers.length > MAX_ACCEPTED_PERIODS ? sumByMember(takers) : takers;
+function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): string {
+  const shown =
+    acknowledgedBy.length > MAX_ACCEPTED_PERIODS ? sumByMember(acknowledgedBy) : acknowledgedBy;
   const [first, ...others] = shown;
   if (first === undefined) return '';
   const counts = shown.map(({ count }) => formatThousands(count));
@@ -59,9 +60,9 @@ function formatAcceptingMembers({ takers, divided }: LostRecords): string {
     return `${taken.member} accepted ${amount} (${formatPeriods(taken)})`;
   });
   const rival =
-    divided === null
+    splitBrain === null
       ? ''
-      : `, while ${divided.other} accepted other writes starting at ${formatSeconds(divided.fromNs)}`;
+      : `, while ${splitBrain.other} accepted other writes starting at ${formatSeconds(splitBrain.fromNs)}`;
   return `: ${clauses.join(', ')}${rival}`;
 }
 
@@ -69,9 +70,11 @@ interface AcceptedWritesSummary extends AcknowledgedRecords {
   readonly times?: number;
 }
 
-function sumByMember(takers: readonly AcknowledgedRecords[]): readonly AcceptedWritesSummary[] {
-  return [...new Set(takers.map(({ member }) => member))].map((member) => {
-    const periods = takers.filter((taken) => taken.member === member);
+function sumByMember(
+  acknowledgedBy: readonly AcknowledgedRecords[],
+): readonly AcceptedWritesSummary[] {
+  return [...new Set(acknowledgedBy.map(({ member }) => member))].map((member) => {
+    const periods = acknowledgedBy.filter((taken) => taken.member === member);
     return {
       member,
       count: periods.reduce((sum, { count }) => sum + count, 0),

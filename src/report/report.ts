@@ -24,7 +24,9 @@ export interface Report {
     /** The result of the checks alone. */
     checks: 'pass' | 'fail' | 'inconclusive';
   };
+  /** The result of fault verification. */
   dose: { outcome: 'delivered' | 'not-delivered' | 'not-asked' | 'unknown'; problems: string[] };
+  /** The health of the host. 'spoiled' means that it was too slow for the run to be valid. */
   host: {
     outcome: 'valid' | 'spoiled' | 'unknown';
     problems: string[];
@@ -32,6 +34,7 @@ export interface Report {
     lateMaxMs: number;
     lateCount: number;
   };
+  /** The result of the cleanup. `left` lists the resources that remained. */
   clean: { outcome: 'clean' | 'not-clean' | 'unknown'; left: string[] };
   checks: ReportCheck[];
   measures: ReportMeasure[];
@@ -110,6 +113,7 @@ export interface ReportCheck {
   /** The smallest distance to a limit. Negative if the limit was exceeded. */
   margin: { of: BudgetPart; unit: 'ms' | 'episodes'; value: number } | null;
   notes: string[];
+  /** The reason why a failure is expected, or null if it is not. */
   known: string | null;
   window: ReportSpan | null;
   violations: ReportSpan[];
@@ -169,14 +173,17 @@ export interface ReportFault {
   /** null if the fault was never injected. */
   startMs: number | null;
   endMs: number | null;
+  /** The description of the configured fault. */
   asked: string;
   measured: string;
   doses: ReportDose[];
 }
 
+/** The verification of one effect of a fault, in one direction of a link. */
 export interface ReportDose {
   link: string;
   direction: Direction;
+  /** The direction as text, such as 'sw-a:eth3 -> sw-b:eth3'. */
   way: string;
   quantity: string;
   /** The configured value: a ratio from 0 to 1, ns or bit/s. */
@@ -187,6 +194,7 @@ export interface ReportDose {
   /** The number of packets that reached the fault (`seen`) and that it affected (`hit`). */
   seen: number;
   hit: number;
+  /** The result of the comparison. verification-labels.ts has the meaning of each value. */
   judged: 'as-asked' | 'off' | 'nothing-met-it' | 'not-counted' | 'not-reached';
 }
 
@@ -257,6 +265,7 @@ interface ConvergenceFields {
 export interface ReportFlow extends ConvergenceFields {
   /** null if the loss is unknown. */
   loss: { count: number; totalMs: number; longestMs: number } | null;
+  /** The path of the flow before and after the event. */
   ways: { before: string; after: string } | null;
   phases: ReportPhase[];
 }
@@ -277,6 +286,7 @@ export interface ReportTables extends ConvergenceFields {
 export interface ReportPhase {
   stage: 'detected' | 'flooded' | 'computed' | 'in-zebra' | 'in-fib';
   node: string;
+  /** The description of the milestone. */
   what: string;
   afterMs: number;
 }

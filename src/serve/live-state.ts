@@ -2,7 +2,9 @@
 export interface LiveState {
   /** Changes when there is more to show. */
   readonly version: string;
+  /** True if more updates may follow. */
   readonly isLive: boolean;
+  /** The text of the status bar. */
   readonly status: string;
   readonly running: readonly { readonly href: string; readonly text: string }[];
 }

@@ -3,7 +3,7 @@ export interface ServedPage {
   readonly html: Uint8Array;
   /** Changes whenever the content changes. */
   readonly version: string;
-  /** True if a run is still writing the data that the page shows. */
+  /** True if more updates may follow. This is always the case for the dashboard. */
   readonly isLive: boolean;
   /** The text of the status bar at the top. */
   readonly status: string;

@@ -12,7 +12,7 @@ export interface DashboardFilter {
   /** An empty list selects all states. */
   readonly states: readonly BoardState[];
   readonly text: string;
-  /** The start time of a batch, exactly as stored in the data. An empty string selects all batches. */
+  /** The start time of a batch, exactly as stored in the data. An empty string selects all. Its URL key is `night`. */
   readonly batchStart: string;
   /** The number of newest batches to show. 0 selects all. */
   readonly last: number;

@@ -62,7 +62,7 @@ export function TrendsSection() {
 }
 
 const MAX_RECENT_CHANGES = 8;
-/** Older changes are no longer news. */
+/** Older changes are not listed as recent. */
 const RECENT_BATCHES = 14;
 
 function RecentChanges() {

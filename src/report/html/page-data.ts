@@ -69,7 +69,7 @@ export interface PageLane {
   readonly type: 'boolean' | 'count' | 'state';
   readonly unit: string;
   readonly summary: string;
-  /** True if a check or a measure reads the signal. */
+  /** True if a check, a measure, `ready` or `settled` reads the signal. Always true for a ledger lane. */
   readonly isReferenced: boolean;
   /** The values that mean an outage or another fault. They are drawn in red. */
   readonly badValues?: readonly (number | string | boolean | null)[];

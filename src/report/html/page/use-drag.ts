@@ -17,7 +17,7 @@ const MIN_DRAG_PX = 6;
 
 interface DragStart {
   readonly px: number;
-  /** The item under the pointer. Events no longer report it once the pointer is captured. */
+  /** The key of the row under the pointer. Events no longer report it once the pointer is captured. */
   readonly rowKey: string | undefined;
 }
 
