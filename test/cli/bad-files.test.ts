@@ -7,13 +7,13 @@ import { runInProcess } from './chaos.ts';
 const SCENARIO = 'two-nodes.yml';
 const LAB = 'two-nodes.clab.yml';
 
-/** Replaces the first `from` in `file` with `to`. The error must point at the first `at` and match `says`. */
+/** Replaces the first `from` in `file` with `to`. The error must point at the first `at` and match `message`. */
 interface BadFileCase {
   readonly file: typeof SCENARIO | typeof LAB;
   readonly from: string;
   readonly to: string;
   readonly at: string;
-  readonly says: RegExp;
+  readonly message: RegExp;
   /** The expected suggestion. */
   readonly near?: string;
 }
@@ -22,14 +22,20 @@ const scenario = (
   from: string,
   to: string,
   at: string,
-  says: RegExp,
+  message: RegExp,
   near?: string,
 ): BadFileCase => ({
-  ...{ file: SCENARIO, from, to, at, says },
+  ...{ file: SCENARIO, from, to, at, message },
   ...(near !== undefined && { near }),
 });
-const lab = (from: string, to: string, at: string, says: RegExp, near?: string): BadFileCase => ({
-  ...scenario(from, to, at, says, near),
+const lab = (
+  from: string,
+  to: string,
+  at: string,
+  message: RegExp,
+  near?: string,
+): BadFileCase => ({
+  ...scenario(from, to, at, message, near),
   file: LAB,
 });
 
@@ -134,7 +140,7 @@ function positionOf(text: string, source: string): string {
 describe('a bad scenario or lab file', () => {
   const directory = useTempDirectory();
 
-  for (const { file, from, to, at, says, near } of cases) {
+  for (const { file, from, to, at, message, near } of cases) {
     it(`is rejected with its position: ${JSON.stringify(to)}`, async () => {
       await runInProcess(['init'], directory.path());
       const path = join(directory.path(), file);
@@ -152,7 +158,7 @@ describe('a bad scenario or lab file', () => {
       const place = `${file}:${positionOf(at, wrong)}: `;
       const line = stderr.split('\n').find((one) => one.startsWith(place));
       assert(line !== undefined, `no error at ${place}in\n${stderr}`);
-      assert.match(line, says);
+      assert.match(line, message);
       if (near !== undefined) assert.match(stderr, new RegExp(`did you mean: ${near}\\?`));
       assert.doesNotMatch(stderr, /\n {4}at |internal error/);
     });

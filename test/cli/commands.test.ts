@@ -110,7 +110,7 @@ recovery: 1s
     });
   }
 
-  for (const what of [
+  for (const category of [
     'faults',
     'observers',
     'probes',
@@ -119,8 +119,8 @@ recovery: 1s
     'profiles',
     'scenarios',
   ]) {
-    it(`list ${what} --json is an array of {name, description, ...}`, async () => {
-      const { code, stdout } = await runInProcess(['list', what, '--json']);
+    it(`list ${category} --json is an array of {name, description, ...}`, async () => {
+      const { code, stdout } = await runInProcess(['list', category, '--json']);
       assert.equal(code, 0);
       const items = JSON.parse(stdout) as { name: unknown; description: unknown }[];
       assert(Array.isArray(items));
@@ -128,7 +128,7 @@ recovery: 1s
         assert.equal(typeof item.name, 'string');
         assert.equal(typeof item.description, 'string');
       }
-      if (what !== 'profiles') assert(items.length > 0);
+      if (category !== 'profiles') assert(items.length > 0);
     });
   }
 
@@ -310,10 +310,10 @@ COMP_WORDS=(chaos val) COMP_CWORD=1; _chaos; echo "\${COMPREPLY[*]}"`;
     // The process that owns the terminal is killed. The shell inside survives and records the command's exit status.
     // Some shells also print that status to the command's stderr, so the redirection runs in a subshell.
     const inside = `trap "" HUP; echo $PPID >holder; until [ -e gone ]; do sleep 0.1; done
-      (exec ${process.execPath} ${main} list faults 2>said); echo $? >ended`;
+      (exec ${process.execPath} ${main} list faults 2>errors); echo $? >ended`;
     const outside = `script -qc "$1" /dev/null >/dev/null 2>&1 </dev/null &
       until [ -s holder ]; do sleep 0.1; done
-      kill -KILL $!; wait; touch gone; until [ -s ended ]; do sleep 0.1; done; cat ended said`;
+      kill -KILL $!; wait; touch gone; until [ -s ended ]; do sleep 0.1; done; cat ended errors`;
     const { stdout } = bash(outside, ['sh', inside], directory.path());
     assert.equal(stdout, '129\n');
   });

@@ -104,14 +104,14 @@ describe('chaos init', () => {
     assert.equal((await init('stp-silent-cut')).stdout, 'wrote stp-silent-cut.yml\n');
   });
 
-  for (const [what, make] of [
+  for (const [label, create] of [
     ['an edited lab file', (path) => writeFileSync(path, 'edited')],
     ['a dangling link', (path) => symlinkSync('elsewhere', path)],
     ['a directory', (path) => mkdirSync(path)],
   ]) {
-    it(`writes nothing if ${what} is in the way`, async () => {
+    it(`writes nothing if ${label} is in the way`, async () => {
       mkdirSync(at('labs/vrrp-pair/config'), { recursive: true });
-      make(at('labs/vrrp-pair/config/r2.conf'));
+      create(at('labs/vrrp-pair/config/r2.conf'));
       const before = contents();
       const { code, stderr } = await init('vrrp-loss');
       assert.equal(code, 64);

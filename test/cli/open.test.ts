@@ -47,12 +47,12 @@ describe('chaos open', () => {
   });
 
   it('selects the run that started last, also one that was written with --out', async () => {
-    makeRun('reports/loop/a', 2);
+    makeRun('reports/batch/a', 2);
     makeRun('reports/z', 1);
     makeRun('out/x', 3);
     for (const [argv, expected] of [
       [[], 'out/x'],
-      [['reports'], 'reports/loop/a'],
+      [['reports'], 'reports/batch/a'],
       [['reports/z'], 'reports/z'],
       [['reports/z/report.html'], 'reports/z'],
       [['reports/z/report.json'], 'reports/z'],

@@ -25,11 +25,11 @@ describe('chaos serve', function () {
     // A directory that other users cannot read would require a token.
     chmodSync(root, 0o755);
     runs = join(root, 'reports');
-    await writeRun(join(runs, 'night', 'one'));
+    await writeRun(join(runs, 'batch', 'one'));
     await writeRun(join(runs, ODD), 2);
     writeFileSync(join(root, 'secret'), 'SECRET');
-    mkdirSync(join(runs, 'night', 'one', 'logs', 'fw-a'), { recursive: true });
-    writeFileSync(join(runs, 'night', 'one', 'logs', 'fw-a', 'report.html'), 'SECRET');
+    mkdirSync(join(runs, 'batch', 'one', 'logs', 'fw-a'), { recursive: true });
+    writeFileSync(join(runs, 'batch', 'one', 'logs', 'fw-a', 'report.html'), 'SECRET');
     server = await ServeProcess.start(runs);
   });
 
@@ -43,12 +43,12 @@ describe('chaos serve', function () {
     await server.waitUntilLoaded();
     const index = await server.get('/');
     assert.equal(index.status, 200);
-    assert.match(index.body, /night\/one/);
+    assert.match(index.body, /batch\/one/);
     const report = await server.get(`/${encodeURIComponent(ODD)}/report.html`);
     assert.equal(report.status, 200);
     assert.match(report.body, /flaky-wan/);
-    assert.equal((await server.get('/night/one/junit.xml')).headers['content-type'], 'text/plain; charset=utf-8'); // prettier-ignore
-    assert.equal((await server.get('/night/one')).headers.location, '/night/one/report.html');
+    assert.equal((await server.get('/batch/one/junit.xml')).headers['content-type'], 'text/plain; charset=utf-8'); // prettier-ignore
+    assert.equal((await server.get('/batch/one')).headers.location, '/batch/one/report.html');
   });
 
   it('sends security headers with every response', async () => {
@@ -56,8 +56,8 @@ describe('chaos serve', function () {
       '/',
       '/?live',
       '/?data',
-      '/night/one/report.html',
-      '/night/one/report.json',
+      '/batch/one/report.html',
+      '/batch/one/report.json',
       '/x',
       '/%zz',
     ]) {
@@ -79,10 +79,10 @@ describe('chaos serve', function () {
     writeFileSync(join(root, 'report.html'), 'SECRET');
     mkdirSync(join(runs, 'table-directory.html'));
     for (const path of [
-      '/night/one/run.json',
-      '/night/one/events.ndjson',
-      '/night/one/host.ndjson',
-      '/night/one/logs/fw-a/report.html',
+      '/batch/one/run.json',
+      '/batch/one/events.ndjson',
+      '/batch/one/host.ndjson',
+      '/batch/one/logs/fw-a/report.html',
       '/table-link.html',
       '/table-directory.html',
       '/out/report.html',
@@ -91,7 +91,7 @@ describe('chaos serve', function () {
       '/../report.html',
       '/%2e%2e/report.html',
       '/..%2freport.html',
-      '/night/%2e%2e/%2e%2e/report.html',
+      '/batch/%2e%2e/%2e%2e/report.html',
       '/%252e%252e/report.html',
       `/${encodeURIComponent(root)}/report.html`,
       `/${root}/report.html`,
@@ -107,7 +107,7 @@ describe('chaos serve', function () {
     for (const method of ['POST', 'PUT', 'DELETE', 'OPTIONS']) {
       assert.equal((await server.get('/', {}, method)).status, 405, method);
     }
-    const head = await server.get('/night/one/report.html', {}, 'HEAD');
+    const head = await server.get('/batch/one/report.html', {}, 'HEAD');
     assert.deepEqual([head.status, head.body], [200, '']);
     assert.ok(Number(head.headers['content-length']) > 1000);
     assert.equal((await server.get('/', { host: 'evil.example' })).status, 421);
@@ -115,7 +115,7 @@ describe('chaos serve', function () {
   });
 
   it('sends a file again only when it has changed', async () => {
-    const path = '/night/one/report.html';
+    const path = '/batch/one/report.html';
     const { etag = '' } = (await server.get(path)).headers;
     const again = await server.get(path, { 'if-none-match': etag });
     assert.deepEqual([again.status, again.body], [304, '']);
@@ -134,7 +134,7 @@ describe('chaos serve', function () {
 
   it('handles many concurrent requests', async () => {
     const requests = Array.from({ length: 100 }, (_, i) =>
-      server.get(i % 2 === 0 ? '/' : '/night/one/report.html'),
+      server.get(i % 2 === 0 ? '/' : '/batch/one/report.html'),
     );
     assert.deepEqual(
       [...new Set((await Promise.all(requests)).map(({ status }) => status))],
@@ -151,7 +151,7 @@ describe('chaos serve', function () {
       for (const path of [
         '/',
         '/?live',
-        '/night/one/report.html',
+        '/batch/one/report.html',
         '/?token=',
         `/?token=${token.slice(1)}`,
       ]) {
@@ -159,8 +159,8 @@ describe('chaos serve', function () {
         assert.equal(status, 403, path);
         assert.doesNotMatch(body, /flaky-wan/);
       }
-      const entered = await protectedServer.get(`/night/one/report.html?token=${token}`);
-      assert.deepEqual([entered.status, entered.headers.location], [303, '/night/one/report.html']);
+      const entered = await protectedServer.get(`/batch/one/report.html?token=${token}`);
+      assert.deepEqual([entered.status, entered.headers.location], [303, '/batch/one/report.html']);
       const [cookie = ''] = entered.headers['set-cookie'] ?? [];
       assert.match(cookie, /; HttpOnly; SameSite=Lax; Path=\/$/);
       const shown = await protectedServer.get(pathname, { cookie: cookie.split(';')[0] });
@@ -174,7 +174,7 @@ describe('chaos serve', function () {
     const protectedServer = await ServeProcess.start(runs, '--token');
     try {
       const token = protectedServer.url.searchParams.get('token') ?? '';
-      const path = '/night/one/report.json';
+      const path = '/batch/one/report.json';
       const host = 'ci-1.example.com';
       const status = async (...request: Parameters<ServeProcess['get']>): Promise<unknown> =>
         (await protectedServer.get(...request)).status;
@@ -207,7 +207,7 @@ describe('chaos serve', function () {
   });
 
   it('serves a single run directory', async () => {
-    const one = await ServeProcess.start(join(runs, 'night', 'one'));
+    const one = await ServeProcess.start(join(runs, 'batch', 'one'));
     assert.equal((await one.get('/')).headers.location, '/report.html');
     assert.equal((await one.get('/report.html')).status, 200);
     assert.equal((await one.get('/run.json')).status, 404);

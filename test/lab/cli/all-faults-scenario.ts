@@ -59,7 +59,7 @@ export const allFaultNames: readonly string[] = createSteps(false).map(kindOf);
  */
 export function createAllFaultsScenario(netem: boolean): object {
   return {
-    name: 'every-kind',
+    name: 'all-faults',
     lab: { file: fileURLToPath(new URL('../fault/switched/switched.clab.yml', import.meta.url)) },
     observe: { wires: { link: {} } },
     probes: { there: { icmp: { from: 'h1', to: 'h2', rate: '10/s' } } },

@@ -25,11 +25,11 @@ describe('a lab that root starts on the host kernel', function () {
   }
 
   before(function () {
-    if (detectHostIsolation()?.who !== 'root') {
+    if (detectHostIsolation()?.method !== 'root') {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'needs root');
       this.skip();
     }
-    runtime = mkdtempSync(join(tmpdir(), 'of-machine-'));
+    runtime = mkdtempSync(join(tmpdir(), 'host-root-'));
     const up = chaos('lab', 'up', '-d', 'labs/two-nodes/two-nodes.clab.yml');
     assert.equal(up.code, 0, up.output);
   });

@@ -44,7 +44,7 @@ const kernels = [
     instants: INSTANTS,
     writes: Math.ceil(INSTANTS / 6),
     wholeRunMs: 13_500,
-    able: () => findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0,
+    isSupported: () => findMissingHostFeatures({ netem: false }, detectHostFeatures()).length === 0,
   },
   {
     kernel: 'embedded',
@@ -52,7 +52,7 @@ const kernels = [
     instants: Math.ceil(INSTANTS / 3),
     writes: 0,
     wholeRunMs: 19_000,
-    able: async () => (await findKernel())?.warp === true,
+    isSupported: async () => (await findKernel())?.warp === true,
   },
   {
     kernel: 'embedded',
@@ -60,7 +60,7 @@ const kernels = [
     instants: Math.ceil(INSTANTS / 3),
     writes: Math.ceil(INSTANTS / 18),
     wholeRunMs: 12_500,
-    able: async () => (await findKernel())?.warp === true,
+    isSupported: async () => (await findKernel())?.warp === true,
   },
 ] as const;
 
@@ -68,7 +68,7 @@ it('the interrupt scenario includes every fault kind', () => {
   assert.deepEqual([...allFaultNames].sort(), Object.keys(faultKinds).sort());
 });
 
-for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
+for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kernels) {
   describe(`an interrupted run on the ${kernel} kernel, ${clock} clock`, function () {
     this.timeout(600_000);
     let machine: IsolatedMachine;
@@ -76,12 +76,12 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
     let started: StartedRun | undefined;
 
     before(async function () {
-      if (cgroupRoot !== undefined && process.getuid?.() === 0 && (await able())) {
+      if (cgroupRoot !== undefined && process.getuid?.() === 0 && (await isSupported())) {
         machine = await IsolatedMachine.start();
         // The starter scenario only has a black hole, which works on a host kernel without netem.
         machine.run([process.execPath, main, 'init', machine.innerPath('files')]);
         const scenario = JSON.stringify(createAllFaultsScenario(kernel === 'embedded'));
-        writeFileSync(join(machine.directory, 'files/every-kind.yml'), scenario);
+        writeFileSync(join(machine.directory, 'files/all-faults.yml'), scenario);
         initialState = machine.fingerprint();
         return;
       }
@@ -177,7 +177,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, able } of kernels) {
       for (let n = 0; n < instants; n++) {
         // Choose one random time in each section of the run.
         const when = Math.round(((n + random()) / instants) * wholeRunMs);
-        const run = start('every-kind.yml');
+        const run = start('all-faults.yml');
         await sleep(when);
         const how = await interruptOrKill(run, n, random);
         await assertNoLeftovers(run, `${how} after ${when} ms: ${run.stderr()}`);

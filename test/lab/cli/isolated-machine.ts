@@ -40,7 +40,7 @@ export class IsolatedMachine {
     const argv = [...namespaces, '--', 'sh', '-c', script, 'sh', directory];
     const holder = spawn('unshare', argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit')]);
-    if (holder.exitCode !== null) throw new Error('cannot make a machine');
+    if (holder.exitCode !== null) throw new Error('cannot create the isolated machine');
     return new IsolatedMachine(directory, holder);
   }
 

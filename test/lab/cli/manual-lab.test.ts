@@ -24,7 +24,7 @@ describe('a manually managed lab', function () {
       );
       this.skip();
     }
-    runtime = mkdtempSync(join(tmpdir(), 'by-hand-'));
+    runtime = mkdtempSync(join(tmpdir(), 'manual-lab-'));
   });
 
   after(() => {
@@ -116,9 +116,9 @@ describe('a manually managed lab', function () {
 
   it('prints the output of its commands, and names those that failed to start', () => {
     const up = (keys: string, more = '') => {
-      const path = join(runtime, 'said.clab.yml');
+      const path = join(runtime, 'output.clab.yml');
       const node = `{kind: linux, image: linux, ${keys}}`;
-      writeFileSync(path, `name: said\ntopology:\n  nodes:\n    a: ${node}\n${more}`);
+      writeFileSync(path, `name: output\ntopology:\n  nodes:\n    a: ${node}\n${more}`);
       return chaos(['lab', 'up', '-d', '--name', 'mine', path]);
     };
     const started = up(
@@ -192,22 +192,22 @@ vrrp_instance a {
   });
 
   it('keeps the files that a node writes inside that node', () => {
-    const path = `/tmp/of-a-node-${String(process.pid)}`;
+    const path = `/tmp/node-file-${String(process.pid)}`;
     assert.equal(chaos(['lab', 'up', '-d', '--name', 'mine', file]).code, 0);
     const everywhere =
-      'for d in $(find /etc /opt /srv /usr /var -xdev -type d | head -60); do echo x >"$d/of-a-node" || exit 1; done';
+      'for d in $(find /etc /opt /srv /usr /var -xdev -type d | head -60); do echo x >"$d/node-file" || exit 1; done';
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'sh', '-c', everywhere]).code, 0);
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'touch', path]).code, 0);
     assert.equal(chaos(['lab', 'exec', 'left', '--', 'ls', path]).code, 0);
     assert.equal(chaos(['lab', 'exec', 'right', '--', 'ls', path]).code, 2);
-    const written = [path, '/of-a-node', '/etc/of-a-node', '/usr/of-a-node'];
+    const written = [path, '/node-file', '/etc/node-file', '/usr/node-file'];
     assert.deepEqual(
       written.filter((each) => existsSync(each)),
       [],
     );
     const layers = listUsableImages(process.env).flatMap((tree) => tree.layers);
     for (const layer of layers) {
-      const etc = join(layerDirectory(layer, process.env) ?? '', 'etc/of-a-node');
+      const etc = join(layerDirectory(layer, process.env) ?? '', 'etc/node-file');
       assert.equal(existsSync(etc), false, etc);
     }
     assert.equal(chaos(['lab', 'down']).code, 0);

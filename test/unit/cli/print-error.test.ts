@@ -11,7 +11,7 @@ function capture(error: unknown): { readonly code: number; readonly text: string
 }
 
 const fileError = (code: string, path?: string): Error =>
-  Object.assign(new Error(`${code}: so it is`), { code, ...(path !== undefined && { path }) });
+  Object.assign(new Error(`${code}: test error`), { code, ...(path !== undefined && { path }) });
 
 describe('printError', () => {
   // Each case has an error, its exit code and its message.

@@ -20,14 +20,14 @@ describe('findChangedInputs', () => {
     for (const [path, content] of Object.entries(files)) writeFileSync(join(lab, path), content);
     const topology = { file: join(lab, 'lab.clab.yml'), nodes, links: [] };
     const plan = { file: 'run.yml', topology, params, checks: [] };
-    const facts = {
+    const runFields = {
       id: name,
       plan,
       scenarioText: 'name: x\n',
       labText: 'name: y\n',
       pauseAt: null,
     };
-    return fillRunDirectory(join(directory.path(), name), facts).directory;
+    return fillRunDirectory(join(directory.path(), name), runFields).directory;
   }
 
   it('names the parameters and the files that differ, and no others', () => {

@@ -71,7 +71,7 @@ describe('a compressed log', () => {
   it('is read in chunks by a worker thread if it is large', () => {
     // Random data compresses poorly, and needs more chunks than the buffer can hold.
     const text = Array.from({ length: 8000 }, (_, t) =>
-      line(t, { said: randomBytes(600).toString('hex') }),
+      line(t, { padding: randomBytes(600).toString('hex') }),
     ).join('');
     writeFileSync(at('events.ndjson.gz'), gzipSync(text));
     assert.ok(statSync(at('events.ndjson.gz')).size > 4 * 2 ** 20);
@@ -91,9 +91,9 @@ describe('a compressed log', () => {
 
   it('reports damage if it was modified, regardless of the resulting text', () => {
     const compressed = gzipSync(lines(5000));
-    for (const place of [0.1, 0.9]) {
+    for (const fraction of [0.1, 0.9]) {
       const changed = Buffer.from(compressed);
-      const index = Math.floor(compressed.length * place);
+      const index = Math.floor(compressed.length * fraction);
       changed[index] = (changed[index] ?? 0) ^ 0x10;
       writeFileSync(at('events.ndjson.gz'), changed);
       const { records, damage } = readEventsFile(at('events.ndjson.gz'));

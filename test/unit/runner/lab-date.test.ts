@@ -12,7 +12,7 @@ import { useTempDirectory } from '../../scratch.ts';
 const PEM = readFileSync(new URL('../../lab/service/built-in/2031.pem', import.meta.url), 'utf8');
 const NOW_MS = Date.parse('2031-03-04T05:06:07.890Z');
 const WARP = { clock: 'warp', why: '' } as const;
-const REAL = { clock: 'real', why: 'asked for' } as const;
+const REAL = { clock: 'real', why: 'requested' } as const;
 
 describe('the date of a lab', () => {
   const work = useTempDirectory();

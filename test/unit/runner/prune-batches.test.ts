@@ -40,7 +40,7 @@ describe('pruneBatches', () => {
     const reportRun = { ...report.run, ...times, scenario, seed };
     writeFileSync(at(path, 'run.json'), JSON.stringify({ ...run, ...times }));
     writeFileSync(at(path, 'engine.json'), '{}');
-    writeFileSync(at(path, 'logs/daemon'), 'said');
+    writeFileSync(at(path, 'logs/daemon'), 'output');
     const verdict = { ...report.verdict, outcome };
     writeFileSync(at(path, 'report.json'), JSON.stringify({ ...report, run: reportRun, verdict }));
   }
@@ -104,7 +104,7 @@ describe('pruneBatches', () => {
     for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
     writeFileSync(at('r1/notes.txt'), 'mine');
     mkdirSync(at('data'));
-    writeFileSync(at('data/run.json'), 'no run of ours');
+    writeFileSync(at('data/run.json'), 'not a run');
     mkdirSync(at('elsewhere'));
     renameSync(at('r2'), at('elsewhere/.hidden'));
     symlinkSync(at('elsewhere/.hidden'), at('r2'));
@@ -118,8 +118,8 @@ describe('pruneBatches', () => {
   it('keeps a run that is in use or has changes to undo', () => {
     for (const batch of [1, 2, 3]) writeRun(`r${String(batch)}`, batch);
     mkdirSync(at('chaos-runs'), { mode: 0o700 });
-    const acting = { runDirectory: at('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };
-    writeFileSync(at('chaos-runs/1-1-1'), JSON.stringify(acting), { mode: 0o600 });
+    const activeRun = { runDirectory: at('r2'), runner: { pid: 1, startTicks: 1 }, engine: null };
+    writeFileSync(at('chaos-runs/1-1-1'), JSON.stringify(activeRun), { mode: 0o600 });
     using _writer = lockRunDirectory(at('r1'));
     const { removed, retained } = keep(1);
     assert.deepEqual(removed, []);

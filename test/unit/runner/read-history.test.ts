@@ -36,7 +36,7 @@ describe('the history of a directory', () => {
   function addRun(
     directory: string,
     hour: number,
-    { reason = 'all held', judged = true } = {},
+    { reason = 'all checks passed', isEvaluated = true } = {},
   ): void {
     const startedAt = new Date(Date.UTC(2026, 10, 21, hour)).toISOString();
     const id = `${String(hour)}-flaky-wan-1`;
@@ -47,7 +47,7 @@ describe('the history of a directory', () => {
     write('run.json', { ...golden.run, id, startedAt });
     write('engine.json', {});
     rmSync(at(directory, 'report.json'), { force: true });
-    if (!judged) return;
+    if (!isEvaluated) return;
     const run = { ...report.run, id, startedAt };
     write('report.json', { ...report, run, verdict: { ...report.verdict, reason } });
   }
@@ -56,9 +56,9 @@ describe('the history of a directory', () => {
 
   it('lists every run below the directory, oldest first, or the directory itself if it is a run', () => {
     addRun('b', 1, { reason: 'first' });
-    addRun('loop/a', 2, { reason: 'second' });
+    addRun('batch/a', 2, { reason: 'second' });
     assert.deepEqual(reasons(), ['first', 'second']);
-    const [alone] = readHistory(at('loop/a'));
+    const [alone] = readHistory(at('batch/a'));
     assert.deepEqual([alone.directory, alone.report], ['', 'report.json']);
   });
 
@@ -130,7 +130,7 @@ describe('the history of a directory', () => {
   });
 
   it('lists a killed run as unfinished', () => {
-    addRun('killed', 1, { judged: false });
+    addRun('killed', 1, { isEvaluated: false });
     const [run] = readHistory(root);
     assert.equal(run.outcome, 'unfinished');
     assert.equal(run.scenario, 'flaky-wan');
@@ -157,37 +157,37 @@ describe('the history of a directory', () => {
     const lines = readFileSync(historyFile(), 'utf8');
     writeFileSync(historyFile(), lines.replace('before', 'from the line'));
     assert.deepEqual(reasons(), ['from the line']);
-    addRun('a', 1, { reason: 'judged again' });
-    assert.deepEqual(reasons(), ['judged again']);
+    addRun('a', 1, { reason: 'evaluated again' });
+    assert.deepEqual(reasons(), ['evaluated again']);
   });
 
-  for (const [what, damage] of [
+  for (const [state, damage] of [
     [
-      'absent',
+      'missing',
       () => {
         rmSync(historyFile());
       },
     ],
     [
-      'cut off',
+      'truncated',
       () => {
         truncateSync(historyFile(), 700);
       },
     ],
     [
-      'of another version',
+      'from another version',
       () => {
         writeFileSync(historyFile(), '{"version":99,"run":{"id":"x"}}\n');
       },
     ],
     [
-      'no text of ours',
+      'invalid',
       () => {
         writeFileSync(historyFile(), 'null\n7\n{"version":1,"run":{}}\n\0\xff\n');
       },
     ],
   ] as const) {
-    it(`returns the same runs and keeps working if the history file is ${what}`, () => {
+    it(`returns the same runs and keeps working if the history file is ${state}`, () => {
       addRun('a', 1);
       addRun('b', 2);
       writeDashboard(root);
@@ -199,7 +199,7 @@ describe('the history of a directory', () => {
       assert.equal(readHistory(root).length, 3);
       const known = readFileSync(historyFile(), 'utf8').split('\n').filter((line) => line.includes('"stamp"')); // prettier-ignore
       for (const line of known) if (line.endsWith('}')) JSON.parse(line);
-      if (what === 'of another version')
+      if (state === 'from another version')
         assert.match(readFileSync(historyFile(), 'utf8'), /"version":99/);
     });
   }
@@ -215,14 +215,14 @@ describe('the history of a directory', () => {
   });
 
   it('keeps the values when a batch moves its old runs aside and removes them', () => {
-    addRun('loop/x', 1, { reason: 'old' });
+    addRun('batch/x', 1, { reason: 'old' });
     writeDashboard(root);
-    mkdirSync(at('loop/previous'));
-    renameSync(at('loop/x'), at('loop/previous/x'));
+    mkdirSync(at('batch/previous'));
+    renameSync(at('batch/x'), at('batch/previous/x'));
     writeDashboard(root);
     assert.deepEqual(reasons(), ['old']);
-    addRun('loop/x', 2, { reason: 'new' });
-    rmSync(at('loop/previous'), { recursive: true });
+    addRun('batch/x', 2, { reason: 'new' });
+    rmSync(at('batch/previous'), { recursive: true });
     assert.deepEqual(reasons(), ['old', 'new']);
   });
 
@@ -280,7 +280,7 @@ describe('the history of a directory', () => {
 
   it('does not grow with each command', () => {
     for (let time = 1; time < 60; time++) {
-      addRun('a', 1, { reason: 'judged again'.repeat(time) });
+      addRun('a', 1, { reason: 'evaluated again'.repeat(time) });
       writeDashboard(root);
     }
     assert.ok(readFileSync(historyFile(), 'utf8').split('\n').length < 30);

@@ -27,10 +27,10 @@ describe('Scheduler', () => {
   };
 
   const cases = [
-    ['run one per core, in their order', [plan, plan, plan, plan], { cores: 2, freeMb: 2 ** 15 }, ['0 1', '1 2', '2 3', '3']],
-    ['run as far as there is memory for them', [plan, plan, plan], { cores: 8, freeMb: 1000 }, ['0 1', '1 2', '2']],
-    ['run, one at least', [plan, plan], { cores: 8, freeMb: 1 }, ['0', '1']],
-    ['have a lab that runs already for themselves', [plan, onExistingLab, plan, plan], { cores: 8, freeMb: 2 ** 15 }, ['0', '1', '2 3', '3']],
+    ['starts one run per core, in order', [plan, plan, plan, plan], { cores: 2, freeMb: 2 ** 15 }, ['0 1', '1 2', '2 3', '3']],
+    ['starts as many runs as fit in memory', [plan, plan, plan], { cores: 8, freeMb: 1000 }, ['0 1', '1 2', '2']],
+    ['starts at least one run', [plan, plan], { cores: 8, freeMb: 1 }, ['0', '1']],
+    ['starts a run on an existing lab alone', [plan, onExistingLab, plan, plan], { cores: 8, freeMb: 2 ** 15 }, ['0', '1', '2 3', '3']],
   ] as const; // prettier-ignore
   for (const [title, plans, machine, expected] of cases)
     it(title, async () => assert.deepEqual(await traceActiveRuns(plans, machine), expected));

@@ -34,11 +34,11 @@ describe('detectOutOfMemory', () => {
   });
 
   const others = [
-    ['another end', killedBy('SIGSEGV'), machine],
-    ['an end by our hand', killedBy('SIGKILL', 'second interrupt'), machine],
-    ['somebody else’s kill', killedBy('SIGKILL'), { ...machine, hostOomKills: 0 }],
+    ['a crash', killedBy('SIGSEGV'), machine],
+    ['a kill by the runner', killedBy('SIGKILL', 'second interrupt'), machine],
+    ['a kill by another process', killedBy('SIGKILL'), { ...machine, hostOomKills: 0 }],
   ];
-  for (const [what, end, where] of others)
-    it(`does not mistake ${what} for an OOM kill`, () =>
-      assert.equal(detectOutOfMemory('', end, where), undefined));
+  for (const [label, end, counters] of others)
+    it(`does not mistake ${label} for an OOM kill`, () =>
+      assert.equal(detectOutOfMemory('', end, counters), undefined));
 });

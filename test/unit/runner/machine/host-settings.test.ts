@@ -69,7 +69,7 @@ describe('the host settings', () => {
     if (spawnSync('unshare', ['--user', '--map-root-user', '--net', 'true']).status !== 0) {
       this.skip();
     }
-    const program = fileURLToPath(new URL('host-facts-program.ts', import.meta.url));
+    const program = fileURLToPath(new URL('host-settings-program.ts', import.meta.url));
     const script = `sysctl -qw net.ipv4.ip_forward=0; ip link add e0 type veth peer name e1; exec "$0" --import tsx "$1"`;
     const argv = [
       '--user',

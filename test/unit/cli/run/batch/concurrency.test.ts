@@ -13,23 +13,29 @@ const machine = { cores: 3, freeMb: 2 ** 15 };
 
 describe('chooseConcurrency', () => {
   const cases = [
-    ['a run per core', four, {}, machine, 3],
-    ['no more than there are', four.slice(0, 1), {}, machine, 1],
-    ['as many as there is memory for', four, {}, { ...machine, freeMb: 1000 }, 2],
+    ['starts one run per core', four, {}, machine, 3],
+    ['does not exceed the number of runs', four.slice(0, 1), {}, machine, 1],
+    ['is limited by the free memory', four, {}, { ...machine, freeMb: 1000 }, 2],
     [
-      'fewer of a large lab',
+      'starts fewer runs if a lab is large',
       [...four, plannedRun(undefined, 300)],
       {},
       { ...machine, freeMb: 9000 },
       2,
     ],
-    ['one at least', four, {}, { ...machine, freeMb: 1 }, 1],
-    ['what is asked for', four, { jobs: 4 }, machine, 4],
-    ['one by one on a lab that runs already', [...four, plannedRun({ lab: 'x' })], {}, machine, 1],
-    ['one by one for somebody who presses Enter', four, { 'pause-at': 'dead' }, machine, 1],
+    ['starts at least one run', four, {}, { ...machine, freeMb: 1 }, 1],
+    ['uses the value of --jobs', four, { jobs: 4 }, machine, 4],
+    [
+      'starts one run at a time on an existing lab',
+      [...four, plannedRun({ lab: 'x' })],
+      {},
+      machine,
+      1,
+    ],
+    ['starts one run at a time with --pause-at', four, { 'pause-at': 'dead' }, machine, 1],
   ];
-  for (const [title, plannedRuns, settings, on, expected] of cases)
-    it(title, () => assert.equal(chooseConcurrency(plannedRuns, settings, on), expected));
+  for (const [title, plannedRuns, settings, capacity, expected] of cases)
+    it(title, () => assert.equal(chooseConcurrency(plannedRuns, settings, capacity), expected));
 });
 
 describe('chooseStartOrder', () => {

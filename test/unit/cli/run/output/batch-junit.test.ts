@@ -92,7 +92,7 @@ describe('formatBatchJunit', () => {
       outcome(1, { finished: { report: withBidiControl, directory: '/ci/out/1' } } as never),
     ]).cases;
     assert.equal(checkCase?.['@name'], 'served \uFFFDton');
-    const errorOutput = 'bad \u202E.yml is no scenario';
+    const errorOutput = 'bad \u202E.yml is not a scenario';
     const rejected: RejectedScenario = {
       scenario: 'bad \u202E',
       file: 'bad \u202E.yml',
@@ -103,7 +103,7 @@ describe('formatBatchJunit', () => {
   });
 
   it('includes the run directory in each test case, and marks reused runs', () => {
-    const why = 'kept from an interrupted loop: ran 2026-11-21T09:30:00.000Z';
+    const why = 'kept from an interrupted batch (started 2026-11-21T09:30:00.000Z)';
     const { cases } = parseJunit([
       outcome(1, finished(1)),
       outcome(2, { ...finished(2), reuseNote: why }),

@@ -64,9 +64,9 @@ describe('the summary of a batch', () => {
   });
 
   it("lists an unreadable scenario and a reused run", () => {
-    const rejected = [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput: 'chaos: bad.yml:1:1: what' }];
-    assert.equal(formatProblemRuns({ outcomes: [], rejected }, io), 'NOT RUN  bad.yml  bad.yml:1:1: what');
-    const note = 'kept from an interrupted loop: ran 2026';
+    const rejected = [{ scenario: 'bad', file: 'bad.yml', code: 64, errorOutput: 'chaos: bad.yml:1:1: invalid' }];
+    assert.equal(formatProblemRuns({ outcomes: [], rejected }, io), 'NOT RUN  bad.yml  bad.yml:1:1: invalid');
+    const note = 'kept from an interrupted batch (started 2026)';
     const kept = toResults([finishedRun(1, 'pass', { note, reuseNote: note }), finishedRun(2, 'pass')]);
     assert.equal(formatProblemRuns(kept, io), '');
     assert.equal(formatPassedSummary(kept), `Both runs passed.\nx seed 1  ${note}`);
