@@ -225,7 +225,7 @@ describe('the gate', () => {
       makeBatchEntries('b', 10, () => ({ value: null, status: 'no-reroute' })),
       /without a reroute in 0 of 10 runs before, and in 10 of 10 now/,
     ],
-    'a lower bound': [
+    'a value that is only a lower bound': [
       good,
       makeBatchEntries('b', 10, () => ({ value: 0, status: 'partial' })),
       /has a value in 10 of 10 runs before, and in 0 of 10 now; part of its window was not observed in 10 runs/,
@@ -235,7 +235,7 @@ describe('the gate', () => {
       makeBatchEntries('b', 10, at(10)),
       /has a value in 0 of 10 runs before, and in 10 of 10 now/,
     ],
-    'a latency of fewer answers': [
+    'a latency that is based on fewer answered requests': [
       ...[1, 0.2].map((answered) =>
         makeBatchEntries(`n${answered}`, 5, () => 1).map((run) => ({
           ...run,
@@ -262,7 +262,7 @@ describe('the gate', () => {
       [...good, makeRunEntry({ scenario: 'other' })],
       /this scenario could not run in the baseline: no image/,
     ],
-    'runs that prove nothing': [
+    'inconclusive runs': [
       good,
       makeBatchEntries('b', 10, () => null, {
         outcome: 'inconclusive',
@@ -271,24 +271,24 @@ describe('the gate', () => {
       }),
       /no conclusive result in 10 of 10 runs/,
     ],
-    'many more runs that prove nothing': [
+    'a batch in which half of the runs are inconclusive': [
       makeBatchEntries('a', 30, at(10)),
       makeBatchEntries('b', 30, at(10)).map((run, i) =>
         i < 15 ? { ...run, outcome: 'inconclusive' } : run,
       ),
       /no conclusive result in 15 of 30 runs/,
     ],
-    'a measure that is gone': [
+    'a removed measure': [
       good,
       good.map((run) => ({ ...run, digest: '', measures: [] })),
       /missing in 10 of 10 runs/,
     ],
-    'a check that is gone': [
+    'a removed check': [
       good,
       good.map((run) => ({ ...run, digest: '', checks: [] })),
       /missing in 10 of 10 runs/,
     ],
-    'no scenario in common': [[makeRunEntry({ scenario: 'x' })], good, /did not run/],
+    'run sets with no scenario in common': [[makeRunEntry({ scenario: 'x' })], good, /did not run/],
   };
   for (const [name, [before, after, why]] of Object.entries(insufficientEvidence)) {
     it(`is unknown for ${name}`, () => {

@@ -36,7 +36,7 @@ const SCENARIOS = {
   'stp-carrier-cut': {
     about: 'One link of a ring of switches dies with loss of carrier. How long do users wait?',
     measures: { outage: [0.42, 0.03], 'time-to-forward': [0.39, 0.02] },
-    answer: ([outage]) => `Users waited ${formatSeconds(outage)}: both ends were told at once`,
+    answer: ([outage]) => `Users waited ${formatSeconds(outage)}: both ends noticed immediately`,
   },
   'vrrp-silent-cut': {
     about: 'The link between two routers is silently dead. Who is master, and when?',
@@ -49,7 +49,7 @@ const SCENARIOS = {
     answer: ([lost, two]) => `${lost.toFixed(0)} acknowledged orders were lost, while there were two masters for ${formatSeconds(two)}`,
   },
   'postgres-two-primaries': {
-    about: 'Somebody promotes the standby, and the old primary still runs. How many orders are lost?',
+    about: 'An operator promotes the standby, and the old primary still runs. How many orders are lost?',
     measures: { lost: [1430, 35], 'two-primaries': [58, 0.4] },
     answer: ([lost]) => `${lost.toFixed(0)} confirmed orders were lost`,
   },
@@ -59,7 +59,7 @@ const SCENARIOS = {
     answer: ([twice]) => `The address was active twice for ${formatSeconds(twice)}`,
   },
   'vxlan-storm': {
-    about: 'A loop over an overlay. Who loses what?',
+    about: 'A loop over an overlay. How much traffic is lost?',
     measures: { amplification: [31, 3], 'loss-of-users': [64, 5] },
     answer: ([times]) => `Each broadcast passed ${times.toFixed(0)} times, and users lost most of their frames`,
   },
@@ -114,7 +114,7 @@ export function makeSampleHistory({
           startedAt: new Date(at + i * 40_000 + seed * 9_000).toISOString(),
           ...{ outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000 },
           ...(isKilled
-            ? { report: null, reason: 'it was killed before its end', answer: undefined }
+            ? { report: null, reason: 'the run was killed', answer: undefined }
             : { answer: answerText, reason: `${answerText}. ${judgement}` }),
           checks: [{ name: 'users are served within 20 s', outcome: isFailing ? 'fail' : 'pass' }],
           measures: isKilled ? [] : found,

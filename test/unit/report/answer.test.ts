@@ -22,12 +22,12 @@ const resultWith = (values, outcome = 'pass') => ({
 
 describe('the answer of a scenario', () => {
   const cases = [
-    ['the first sentence that is true', { 'dual-master[deaf]': 42, lost: 12.5 }, 'Two masters for 42 s, lost 12.5 %.'],
-    ['in the units of people', { 'dual-master[deaf]': 9.5, lost: 5.1 }, 'One master, 5.1 % lost.'],
-    ['the one without a condition', { 'dual-master[deaf]': 9.5, lost: 5 }, 'Two masters for 9.5 s at most.'],
-    ['nothing after a condition of which nobody knows whether it holds', { 'dual-master[deaf]': 42 }, undefined],
-    ['none with a figure that nobody knows', { lost: 5 }, undefined],
-    ['nothing where no figure is known', {}, undefined],
+    ['the first sentence whose condition is true', { 'dual-master[deaf]': 42, lost: 12.5 }, 'Two masters for 42 s, lost 12.5 %.'],
+    ['formatted in display units', { 'dual-master[deaf]': 9.5, lost: 5.1 }, 'One master, 5.1 % lost.'],
+    ['the unconditional sentence if no condition is true', { 'dual-master[deaf]': 9.5, lost: 5 }, 'Two masters for 9.5 s at most.'],
+    ['absent if an earlier condition is unknown', { 'dual-master[deaf]': 42 }, undefined],
+    ['absent if a required measure is unknown', { lost: 5 }, undefined],
+    ['absent if all measures are unknown', {}, undefined],
   ]; // prettier-ignore
   for (const [name, values, expected] of cases) {
     it(`is ${name}`, () => {

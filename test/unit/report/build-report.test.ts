@@ -11,9 +11,9 @@ const validate = new Ajv2020({ strict: true, allowUnionTypes: true }).compile(re
 
 describe('report.json', () => {
   for (const [name, of] of [
-    ['of a whole run', text],
-    ['of a run that was killed', { ...text, events: text.events.slice(0, 200_000), host: '' }],
-    ['of a run without events', { ...text, events: '', host: '' }],
+    ['a complete run', text],
+    ['a killed run', { ...text, events: text.events.slice(0, 200_000), host: '' }],
+    ['a run without events', { ...text, events: '', host: '' }],
   ] as const) {
     it(`matches the published schema: ${name}`, () => {
       const written = JSON.parse(renderReports(of).files['report.json'] ?? '') as unknown;

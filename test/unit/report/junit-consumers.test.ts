@@ -10,8 +10,8 @@ const answered = {
   ...report,
   verdict: { ...report.verdict, answer, reason: `${answer}. 2 failed` },
 };
-const REPORT = 'reports/night/flaky-wan-1/report.html';
-const location = { directory: 'reports/night/flaky-wan-1', report: REPORT, artifact: REPORT };
+const REPORT = 'reports/nightly/flaky-wan-1/report.html';
+const location = { directory: 'reports/nightly/flaky-wan-1', report: REPORT, artifact: REPORT };
 const xml = renderJunit([
   { report: answered, location },
   {

@@ -30,7 +30,7 @@ describe('summary.md', () => {
       ...{ name: `check ${String(i)} ${'<é>'.repeat(300)}`, excerpt: [] },
       outcome: i === 1999 ? 'fail' : 'pass',
     }));
-    const details = Array.from({ length: 10_000 }, () => 'said by a daemon '.repeat(9));
+    const details = Array.from({ length: 10_000 }, () => 'output of daemon '.repeat(9));
     const text = renderSummaryMarkdown({
       ...{ ...report, checks: many, notes: details },
       verdict: { ...report.verdict, details },

@@ -75,11 +75,11 @@ describe('the terminal summary', () => {
     const spoiled = {
       ...passed,
       dose: { outcome: 'unknown', problems: ['deaf: not counted'] },
-      host: { ...report.host, problems: ['it stood still for 3 s'] },
+      host: { ...report.host, problems: ['stalled for 3 s'] },
     } as const;
     const text = renderTerminalSummary(spoiled, plain);
     assert.match(text, /^fault: deaf: not counted$/m);
-    assert.match(text, /^host: it stood still for 3 s$/m);
+    assert.match(text, /^host: stalled for 3 s$/m);
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);
   });
 

@@ -12,7 +12,7 @@ const fault = (kind: string, params: unknown, target: object) => ({
   target: { directions: [], endpoints: [], ...target },
 });
 const step = (id: string, ...faults: ReturnType<typeof fault>[]) => ({
-  ...{ id, position, startNs: 0, endNs: 0, active: [], describe: 'as the plan says it' },
+  ...{ id, position, startNs: 0, endNs: 0, active: [], describe: 'planned description' },
   faults,
 });
 
@@ -73,7 +73,7 @@ describe('buildPageNetwork', () => {
       more: [{ t: 10 * S, ...target }],
       plan: { steps },
     });
-    assert.deepEqual(labelsAt(found, 15), ['fw-b: as the plan says it', 'dci a>b: as the plan says it']); // prettier-ignore
+    assert.deepEqual(labelsAt(found, 15), ['fw-b: planned description', 'dci a>b: planned description']); // prettier-ignore
   });
 
   it('distinguishes a stopped node from a fenced node, and shows daemons that exited', () => {
@@ -89,7 +89,7 @@ describe('buildPageNetwork', () => {
       ],
       plan: { steps: [step('stop', fault('node-stop', {}, { nodes: ['fw-a'] }))] },
     });
-    assert.deepEqual(labelsAt(found, 15), ['fw-a: as the plan says it', 'fw-a: off']);
+    assert.deepEqual(labelsAt(found, 15), ['fw-a: planned description', 'fw-a: off']);
     assert.deepEqual(labelsAt(found, 35), ['fw-b: fenced', 'r1: zebra exited']);
     assert.deepEqual(labelsAt(found, 45), ['fw-b: fenced']);
   });
