@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Turns a fault on and off a thousand times, while sending a thousand packets per second. */
 const SCENARIO = {
-  name: 'edges',
+  name: 'fault-timing',
   lab: { file: join(root, 'labs/two-nodes/two-nodes.clab.yml') },
   probes: { ping: { icmp: { from: 'left', to: 'right', rate: '1000/s', timeout: '200ms' } } },
   ready: { that: ['ping.ok'] },
@@ -37,7 +37,7 @@ interface BoundaryEvent {
 function measureFaultTiming(kernel: string, clock: string): Measurement[] {
   const out = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
-    const file = join(out, 'edges.yml');
+    const file = join(out, 'fault-timing.yml');
     writeFileSync(file, JSON.stringify(SCENARIO));
     const options = [
       '--kernel',
@@ -77,7 +77,7 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
 
 /** Measures how late a fault starts or ends. */
 export const faultTimingBenchmark: Benchmark = {
-  name: 'edges',
+  name: 'fault-timing',
   skip: () => {
     if (process.getuid?.() !== 0) return 'the host kernel needs root';
     return listCachedKernels().length > 0

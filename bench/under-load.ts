@@ -24,7 +24,7 @@ function startBackgroundLoad(): ChildProcess {
 
 /** Compares bare nodes with plain iproute2, in alternating rounds, while other labs constantly start and stop. */
 export const underLoadBenchmark: Benchmark = {
-  name: 'beside',
+  name: 'under-load',
   skip: () => (process.getuid?.() === 0 ? chainBenchmark.skip?.() : 'it needs root'),
   async run() {
     const program = await compileChainProgram();
@@ -35,7 +35,7 @@ export const underLoadBenchmark: Benchmark = {
         for (const kind of ['ip', 'net'] satisfies ChainKind[]) {
           const { upMs, downMs } = await measureChain(program, kind, NODES);
           times[kind].push(upMs + downMs);
-          if (process.env['BENCH_SAY'] !== undefined) console.error(kind, upMs, downMs);
+          if (process.env['BENCH_VERBOSE'] !== undefined) console.error(kind, upMs, downMs);
         }
       }
     } finally {

@@ -56,7 +56,7 @@ export const skipWithoutKernel = (): string | undefined =>
 
 /** Measures how much faster than real time a run is with the warp clock, including all overhead. */
 export const warpSpeedBenchmark: Benchmark = {
-  name: 'pace',
+  name: 'warp-speed',
   skip: skipWithoutKernel,
   run: () =>
     Promise.resolve([

@@ -8,14 +8,14 @@ import { availableParallelism } from 'node:os';
  * project.
  */
 const queue = [
-  { name: 'lint', of: 'src', leaveOut: ['test', 'bench', 'scripts'] },
-  { name: 'lint', of: 'all but src', leaveOut: ['src'] },
+  { name: 'lint', scope: 'src', ignore: ['test', 'bench', 'scripts'] },
+  { name: 'lint', scope: 'all but src', ignore: ['src'] },
   ...['types', 'format', 'unused', 'workflows', 'imports', 'package'].map((name) => ({ name })),
 ].values();
 
-function check({ name, of, leaveOut = [] }) {
+function check({ name, scope, ignore = [] }) {
   const started = performance.now();
-  const args = leaveOut.flatMap((folder) => ['--ignore-pattern', `${folder}/**`]);
+  const args = ignore.flatMap((folder) => ['--ignore-pattern', `${folder}/**`]);
   return new Promise((resolve, reject) => {
     const child = spawn('npm', ['run', '--silent', `check:${name}`, '--', ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -29,7 +29,7 @@ function check({ name, of, leaveOut = [] }) {
     child.once('close', (code) => {
       const seconds = Math.round((performance.now() - started) / 1000);
       process.stdout.write(
-        `${output}--- ${of === undefined ? name : `${name} (${of})`}: exit code ${String(code)} after ${seconds} s\n`,
+        `${output}--- ${scope === undefined ? name : `${name} (${scope})`}: exit code ${String(code)} after ${seconds} s\n`,
       );
       if (code !== 0) process.exitCode = 1;
       resolve();

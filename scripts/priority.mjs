@@ -9,13 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /**
  * The weight is sixteen times that of a session. Cgroup v1 has one hierarchy per controller, and v2 has a single one.
  */
-const {
-  root,
-  file,
-  share: weight,
-} = existsSync('/sys/fs/cgroup/cpu')
-  ? { root: '/sys/fs/cgroup/cpu', file: 'cpu.shares', share: '16384' }
-  : { root: '/sys/fs/cgroup', file: 'cpu.weight', share: '1600' };
+const { root, file, weight } = existsSync('/sys/fs/cgroup/cpu')
+  ? { root: '/sys/fs/cgroup/cpu', file: 'cpu.shares', weight: '16384' }
+  : { root: '/sys/fs/cgroup', file: 'cpu.weight', weight: '1600' };
 
 /** Passes the path of the cgroup to mocha's workers. */
 const VARIABLE = 'CHAOS_TESTS_PRIORITY';

@@ -27,7 +27,7 @@ export class ReportByFile extends Base {
       addDuration(test);
       file.tests++;
     });
-    runner.on(EVENT_TEST_PENDING, () => file.leftOut++);
+    runner.on(EVENT_TEST_PENDING, () => file.skipped++);
     runner.on(EVENT_TEST_FAIL, (test) => {
       // The failure is not from a test or hook: the file did not load, or its process died.
       if (test.type === undefined)
@@ -61,13 +61,13 @@ export class ReportByFile extends Base {
   }
 }
 
-const emptyFile = () => ({ path: '', ms: 0, tests: 0, leftOut: 0, failures: [] });
+const emptyFile = () => ({ path: '', ms: 0, tests: 0, skipped: 0, failures: [] });
 
-function formatFileLine({ path, ms, tests, leftOut, failures }) {
+function formatFileLine({ path, ms, tests, skipped, failures }) {
   const seconds = (ms / 1000).toFixed(0).padStart(5);
   const counts = [
     `${tests} tests`,
-    ...(leftOut > 0 ? [`${leftOut} SKIPPED: cannot run on this machine`] : []),
+    ...(skipped > 0 ? [`${skipped} SKIPPED: cannot run on this machine`] : []),
     ...(failures.length > 0 ? [`${failures.length} FAILED`] : []),
   ];
   return `${seconds} s  ${relative(process.cwd(), path)} (${counts.join(', ')})`;

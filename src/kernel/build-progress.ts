@@ -156,13 +156,13 @@ export async function awaitBuild(
 
 function createProgressForwarder({
   progress,
-  fraction: share,
+  fraction,
 }: BuildListener): (current: BuildProgress | undefined) => void {
   let doing = '';
   return (current) => {
     if (current === undefined) return;
     if (current.doing !== doing) progress(current.doing);
     doing = current.doing;
-    if (current.share !== undefined) share?.(current.share, current.leftMs);
+    if (current.share !== undefined) fraction?.(current.share, current.leftMs);
   };
 }

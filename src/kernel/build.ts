@@ -82,8 +82,8 @@ export async function buildKernel(options: BuildKernelOptions): Promise<Embedded
   waiting.abort();
   try {
     using reporter = new BuildReporter(cache, kernelRecipeDigest(options.config), options);
-    const { progress, fraction: share } = reporter;
-    const reported = { ...options, progress, fraction: share, ...(series && { series }) };
+    const { progress, fraction } = reporter;
+    const reported = { ...options, progress, fraction, ...(series && { series }) };
     return findExisting() ?? (await buildLocked(cache, reported, mirror, lock.fd));
   } finally {
     lock.release();

@@ -223,7 +223,7 @@ export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
 /** Compares the limits of the user, the cgroup and the machine with the needs of a lab of this size. */
 export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
   const found = findShortages(size, kernel, readResourceLimits());
-  const detail = found.map(({ message: what, fix }) => `${what}: ${fix}`).join('; ');
+  const detail = found.map(({ message, fix }) => `${message}: ${fix}`).join('; ');
   return {
     name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
     ok: found.length === 0,

@@ -4,7 +4,7 @@ import { detectHostFeatures } from './host-features.ts';
 import { bootCheck } from './boot-check.ts';
 import { findMissingHostFeatures } from './choose-kernel.ts';
 import { findKernel } from './find-kernel.ts';
-import * as tries from './doctor-checks.ts';
+import * as doctorChecks from './doctor-checks.ts';
 import type { DoctorCheck, FaultProgram } from './doctor-checks.ts';
 import type { LabSize } from './limits.ts';
 
@@ -60,11 +60,11 @@ export async function checkMachine({
   const host = await addNodeTrial(checkHostKernel(size), 'host');
   const embedded = await addNodeTrial(await checkEmbeddedKernel(size), 'embedded');
   const checks = [
-    tries.checkNodeVersion(),
-    ...tries.checkBasicTools(),
+    doctorChecks.checkNodeVersion(),
+    ...doctorChecks.checkBasicTools(),
     ...host.checks,
     ...embedded.checks,
-    ...tries.checkFaultPrograms(faults),
+    ...doctorChecks.checkFaultPrograms(faults),
     ...others,
   ];
   const anyKernelCheck: DoctorCheck = {
@@ -112,7 +112,7 @@ interface KernelCheckResult {
 }
 
 function checkHostKernel(size: LabSize): KernelCheckResult {
-  const limits = tries.checkLimits(size, 'host');
+  const limits = doctorChecks.checkLimits(size, 'host');
   const host = detectHostFeatures();
   const missingFeatures = findMissingHostFeatures({ netem: false }, host);
   const checks: DoctorCheck[] = [
@@ -159,12 +159,12 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
         checks: [{ name, ok: false, optional, detail: 'needs x86-64' }],
       };
     }
-    return { clock: 'real', ok: false, checks: [check, ...tries.checkBuildTools()] };
+    return { clock: 'real', ok: false, checks: [check, ...doctorChecks.checkBuildTools()] };
   }
   if (!kernel.wires) {
     const detail = `${kernel.path} has no nftables netdev forwarding, which lab links need`;
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
-    return { clock: 'real', ok: false, checks: [check, ...tries.checkBuildTools()] };
+    return { clock: 'real', ok: false, checks: [check, ...doctorChecks.checkBuildTools()] };
   }
   const booted = await bootCheck(kernel.path).catch((error: unknown) => ({
     problem: errorMessage(error),
@@ -173,14 +173,17 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
   const boots = booted.problem === undefined;
   const detail = `${kernel.version}, ${kernel.warp ? 'real time and warp clock' : 'real time only'}`;
   const check = { name: 'embedded kernel', ok: boots, optional: true };
-  const resourceChecks = [tries.checkGuestMemory(size), tries.checkLimits(size, 'embedded')];
+  const resourceChecks = [
+    doctorChecks.checkGuestMemory(size),
+    doctorChecks.checkLimits(size, 'embedded'),
+  ];
   return {
     clock: kernel.warp ? 'warp' : 'real',
     ok: boots && resourceChecks.every(({ ok }) => ok),
     checks: [
       { ...check, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
-      ...(boots ? [tries.checkConfinement(kernel, booted)] : []),
-      tries.checkFixedAddresses(),
+      ...(boots ? [doctorChecks.checkConfinement(kernel, booted)] : []),
+      doctorChecks.checkFixedAddresses(),
       ...resourceChecks,
     ],
   };

@@ -14,7 +14,7 @@ export interface KernelFeature {
  */
 export interface HostFeatures {
   /** How this user can create namespaces, or null if that is not permitted. */
-  readonly namespaces: Isolation['who'] | null;
+  readonly namespaces: Isolation['method'] | null;
   readonly veth: boolean;
   readonly bridge: boolean;
   /** The qdisc that delays, drops and reorders packets. */
@@ -31,13 +31,13 @@ const BASIC_FEATURES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
 
 /** Device names have two letters and a digit, because ip(8) reads shorter names as abbreviated keywords. */
 const SCRIPT = `
-attempt() { name=$1; shift; said=$("$@" 2>&1) && echo "$name yes" || echo "$name no $said" | tr '\\n' ' '; echo; }
+attempt() { name=$1; shift; output=$("$@" 2>&1) && echo "$name yes" || echo "$name no $output" | tr '\\n' ' '; echo; }
 ruleset='table netdev t { chain c { type filter hook ingress device "cw0" priority 0; fwd to "cw1"; }; }'
 attempt veth ip link add cw0 type veth peer name cw1
 attempt bridge ip link add cb0 type bridge
 attempt netem tc qdisc add dev cw0 root netem delay 1ms loss random 1%
 attempt nftNetdev nft "$ruleset"
-for part; do attempt $part; done
+for feature; do attempt $feature; done
 `;
 
 /** Arguments that ip(8) and tc(8) require before they call the kernel. */
@@ -77,7 +77,7 @@ export function detectHostFeatures(features: readonly KernelFeature[] = []): Hos
     return [name, result.replace(/^no /, '').trim()] as const;
   });
   return {
-    namespaces: isolation?.who ?? null,
+    namespaces: isolation?.method ?? null,
     veth: works('veth'),
     bridge: works('bridge'),
     netem: works('netem'),

@@ -19,13 +19,13 @@ const NAMESPACES = [
  * there are subordinate UIDs.
  */
 const ISOLATION_METHODS = [
-  { who: 'root', arguments: [] },
-  { who: 'user with subordinate UIDs', arguments: ['--user', '--map-root-user', '--map-auto'] },
-  { who: 'user', arguments: ['--user', '--map-root-user'] },
+  { method: 'root', arguments: [] },
+  { method: 'user with subordinate UIDs', arguments: ['--user', '--map-root-user', '--map-auto'] },
+  { method: 'user', arguments: ['--user', '--map-root-user'] },
 ] as const;
 
 export interface Isolation {
-  readonly who: (typeof ISOLATION_METHODS)[number]['who'] | 'root in a user namespace';
+  readonly method: (typeof ISOLATION_METHODS)[number]['method'] | 'root in a user namespace';
   /** A command prefix that runs a command in all the new namespaces that a lab needs. */
   readonly prefix: readonly [string, ...string[]];
 }
@@ -85,8 +85,8 @@ export function hasAllCapabilities(): boolean {
 }
 
 function tryIsolationMethods(): Isolation | undefined {
-  for (const { who, arguments: user } of ISOLATION_METHODS) {
-    const isolation: Isolation = { who, prefix: ['unshare', ...user, ...NAMESPACES, '--'] };
+  for (const { method, arguments: user } of ISOLATION_METHODS) {
+    const isolation: Isolation = { method, prefix: ['unshare', ...user, ...NAMESPACES, '--'] };
     if (works(isolation)) return isolation;
   }
   return undefined;
@@ -94,17 +94,17 @@ function tryIsolationMethods(): Isolation | undefined {
 
 function tryDockerIsolationMethods(): Isolation | undefined {
   const standard = detectHostIsolation();
-  if (standard?.who === 'user with subordinate UIDs') return standard;
-  if (standard?.who !== 'root') return undefined;
+  if (standard?.method === 'user with subordinate UIDs') return standard;
+  if (standard?.method !== 'root') return undefined;
   if (hasAllCapabilities()) return standard;
   const isolation: Isolation = {
-    who: 'root in a user namespace',
+    method: 'root in a user namespace',
     prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', 'unshare', ...NAMESPACES, '--'],
   };
   return works(isolation) ? isolation : undefined;
 }
 
-function works({ prefix: enter }: Isolation): boolean {
-  const [program, ...argv] = enter;
+function works({ prefix }: Isolation): boolean {
+  const [program, ...argv] = prefix;
   return spawnSync(program, [...argv, 'true'], { stdio: 'ignore' }).status === 0;
 }

@@ -70,7 +70,7 @@ const MACHINE_WIDE_CAPABILITIES = [
 
 /** Returns whether root in the nodes is the real root, with no user namespace in between. */
 function isRootOfMachine({ containers }: SandboxOptions): boolean {
-  return containers === undefined && detectHostIsolation()?.who === 'root';
+  return containers === undefined && detectHostIsolation()?.method === 'root';
 }
 
 /** Returns the command prefix that starts the engine in its sandbox. */

@@ -66,51 +66,51 @@ export function findShortages(
   const space = isGuest ? guestMemoryMb + KERNEL_SPACE_MB : ENGINE_SPACE_MB;
   const files = isGuest ? KERNEL_FILES + 2 * processes : openFiles;
   const kB = (megabytes: number): number => megabytes * 1024;
-  const all: readonly (Shortage & { readonly needed: number; readonly left: number })[] = [
+  const all: readonly (Shortage & { readonly needed: number; readonly available: number })[] = [
     {
-      ...{ needed: space, left: limits.addressSpaceMb },
+      ...{ needed: space, available: limits.addressSpaceMb },
       message: `${formatMb(space)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
       fix: raiseLimitHint('-v', 'as', kB(space)),
     },
     {
-      ...{ needed: isGuest ? guestMemoryMb : 0, left: limits.fileMb },
+      ...{ needed: isGuest ? guestMemoryMb : 0, available: limits.fileMb },
       message: `a ${formatMb(guestMemoryMb)} file for guest memory, but ulimit -f allows only ${formatMb(limits.fileMb)}`,
       fix: raiseLimitHint('-f', 'fsize', 'unlimited'),
     },
     {
-      ...{ needed: files, left: limits.openFiles },
+      ...{ needed: files, available: limits.openFiles },
       message: `${String(files)} open files, but ulimit -Hn allows only ${String(limits.openFiles)}`,
       fix: raiseLimitHint('-n', 'nofile', files),
     },
     {
-      ...{ needed: processes, left: limits.processes },
+      ...{ needed: processes, available: limits.processes },
       message: `${String(processes)} processes, but ulimit -u allows only ${String(limits.processes)} more`,
       fix: raiseLimitHint('-u', 'nproc', 'unlimited'),
     },
     {
-      ...{ needed: processes, left: limits.groupProcesses },
+      ...{ needed: processes, available: limits.groupProcesses },
       message: `${String(processes)} processes, but the cgroup's pids.max allows only ${String(limits.groupProcesses)} more`,
       fix: 'increase pids.max (Docker: --pids-limit; systemd: TasksMax=)',
     },
     {
-      ...{ needed: memoryMb, left: limits.groupMemoryMb },
+      ...{ needed: memoryMb, available: limits.groupMemoryMb },
       message: `${formatMb(memoryMb)} of memory, but the cgroup's limit allows only ${formatMb(limits.groupMemoryMb)} more`,
       fix: 'increase the memory limit (Docker: --memory; systemd: MemoryMax=)',
     },
     {
-      ...{ needed: memoryMb, left: limits.machineMemoryMb },
+      ...{ needed: memoryMb, available: limits.machineMemoryMb },
       message: `${formatMb(memoryMb)} of memory, but only ${formatMb(limits.machineMemoryMb)} is available`,
       fix: 'use fewer parallel runs (--jobs), a smaller lab, or a machine with more memory',
     },
     {
-      ...{ needed: isGuest ? openFiles : 0, left: GUEST_FILES },
+      ...{ needed: isGuest ? openFiles : 0, available: GUEST_FILES },
       message: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(GUEST_FILES)}`,
       fix: '--kernel host',
     },
   ];
   return all
-    .filter(({ needed, left: available }) => needed > available)
-    .map(({ message: what, fix }) => ({ message: `the lab needs ${what}`, fix }));
+    .filter(({ needed, available }) => needed > available)
+    .map(({ message, fix }) => ({ message: `the lab needs ${message}`, fix }));
 }
 
 function formatMb(megabytes: number): string {

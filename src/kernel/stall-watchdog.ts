@@ -45,11 +45,11 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
     }
     const silentMs = performance.now() - sinceMs;
     const usedMs = processTreeCpuMs(sandbox.pid) - cpuMs;
-    if (isStarved({ usedMs, wantsCpu: isTreeRunnable(sandbox.pid) }, silentMs, stallAfterMs)) {
+    if (isStarved({ usedMs, isRunnable: isTreeRunnable(sandbox.pid) }, silentMs, stallAfterMs)) {
       stallTimer.refresh();
       return;
     }
-    sandbox.stall = { wallMs: Math.round(silentMs), ...status.culprit() };
+    sandbox.stall = { wallMs: Math.round(silentMs), ...status.diagnose() };
     sandbox.kill();
   }
   sandbox.onMessage(() => {
@@ -72,11 +72,11 @@ const IDLE_CPU_RATIO = 0.01;
  * @param cpu the CPU time since half of `stallAfterMs` had passed in silence, and whether the sandbox is runnable
  */
 export function isStarved(
-  { usedMs, wantsCpu }: { readonly usedMs: number; readonly wantsCpu: boolean },
+  { usedMs, isRunnable }: { readonly usedMs: number; readonly isRunnable: boolean },
   silentMs: number,
   stallAfterMs: number,
 ): boolean {
-  const isIdle = !wantsCpu && usedMs < IDLE_CPU_RATIO * (silentMs - stallAfterMs / 2);
+  const isIdle = !isRunnable && usedMs < IDLE_CPU_RATIO * (silentMs - stallAfterMs / 2);
   return !isIdle && usedMs < 0.45 * stallAfterMs;
 }
 
@@ -140,7 +140,7 @@ export class KernelStatusSamples {
    * Lists the processes by frequency, with the kernel stack of the last sample and the wires on which frames
    * circulated.
    */
-  culprit(): Pick<Stall, 'culprit' | 'busiest'> {
+  diagnose(): Pick<Stall, 'culprit' | 'busiest'> {
     const names = [...this.#processCounts]
       .sort((a, b) => b[1] - a[1])
       .map(([name, n]) => `${name} (${n} of ${SAMPLES})`);

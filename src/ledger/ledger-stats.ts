@@ -25,7 +25,7 @@ const SIMULTANEOUS_START_NS = 1e9;
  */
 export interface LedgerStats {
   readonly ledger: string;
-  readonly fates: readonly RecordOutcome[];
+  readonly outcomes: readonly RecordOutcome[];
   readonly told: Readonly<Record<DatabaseRequestOutcome, number>>;
   readonly classes: Readonly<Record<RecordClass, number>>;
   /** The clients that write. */
@@ -68,11 +68,11 @@ export interface LostRecords {
   readonly fromNs: number;
   readonly toNs: number;
   /** How many of the lost records some member still has. */
-  readonly elsewhere: number;
+  readonly onOtherMembers: number;
   /** The members that acknowledged the records, in time order. Empty if they are unknown. */
-  readonly takers: readonly AcknowledgedRecords[];
+  readonly acknowledgedBy: readonly AcknowledgedRecords[];
   /** Set if a member acknowledged lost records after another member had started to acknowledge. */
-  readonly divided: SplitBrain | null;
+  readonly splitBrain: SplitBrain | null;
 }
 
 export interface SplitBrain {
@@ -100,7 +100,7 @@ export function computeLedgerStats(
   });
   return {
     ledger: log.ledger,
-    fates: outcomes,
+    outcomes,
     told: countResponses(outcomes),
     classes: tally(
       RECORD_CLASSES,
@@ -160,7 +160,7 @@ function summarizeLostRecords(
 ): LostRecords | null {
   const lost = outcomes
     .filter((outcome) => outcome.class === 'lost')
-    .sort((a, b) => a.toldNs - b.toldNs);
+    .sort((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [lost[0], lost.at(-1)];
   if (first === undefined || last === undefined) return null;
   // Behind a proxy, the acknowledging member is unknown: none of the clients' targets is a member that was read.
@@ -169,11 +169,11 @@ function summarizeLostRecords(
   );
   return {
     count: lost.length,
-    fromNs: first.toldNs,
-    toNs: last.toldNs,
-    elsewhere: lost.filter(({ missingOn }) => missingOn.length < membersRead).length,
-    takers: areMembersKnown ? groupByServingPeriod(lost, outcomes) : [],
-    divided: areMembersKnown ? findSplitBrain(outcomes, last) : null,
+    fromNs: first.completedNs,
+    toNs: last.completedNs,
+    onOtherMembers: lost.filter(({ missingOn }) => missingOn.length < membersRead).length,
+    acknowledgedBy: areMembersKnown ? groupByServingPeriod(lost, outcomes) : [],
+    splitBrain: areMembersKnown ? findSplitBrain(outcomes, last) : null,
   };
 }
 
@@ -186,21 +186,21 @@ function findSplitBrain(
   last: RecordOutcome,
 ): SplitBrain | null {
   const firstAckNs = new Map<string, number>();
-  for (const { told, member, toldNs } of outcomes) {
+  for (const { told, member, completedNs } of outcomes) {
     if (told !== 'acked') continue;
-    firstAckNs.set(member, Math.min(toldNs, firstAckNs.get(member) ?? Infinity));
+    firstAckNs.set(member, Math.min(completedNs, firstAckNs.get(member) ?? Infinity));
   }
   const servingPeriod = findServingPeriods(outcomes).findLast(
-    ({ member, fromNs }) => member === last.member && fromNs <= last.toldNs,
+    ({ member, fromNs }) => member === last.member && fromNs <= last.completedNs,
   );
   const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
   const later = [...firstAckNs]
-    .filter(([member, atNs]) => member !== last.member && atNs < last.toldNs)
+    .filter(([member, atNs]) => member !== last.member && atNs < last.completedNs)
     // In a cluster where all members accept writes, they start together.
     .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
   if (later === undefined) return null;
-  return { member: last.member, other: later[0], fromNs: later[1], toNs: last.toldNs };
+  return { member: last.member, other: later[0], fromNs: later[1], toNs: last.completedNs };
 }
 
 /**

@@ -32,7 +32,7 @@ export interface RecordOutcome {
   /** The start of the first attempt. */
   readonly invokedNs: number;
   /** The time at which the response arrived or the client gave up. */
-  readonly toldNs: number;
+  readonly completedNs: number;
   readonly class: RecordClass;
   /** The members that were read and do not have the record. */
   readonly missingOn: readonly string[];
@@ -93,14 +93,14 @@ function toRecordOutcome(
   const best = attempts.toSorted(
     (a, b) => RESPONSES_BEST_FIRST.indexOf(a.told) - RESPONSES_BEST_FIRST.indexOf(b.told),
   )[0]!;
-  const { client, record, told, member, t: toldNs } = best;
+  const { client, record, told, member, t: completedNs } = best;
   const counts = readContents.map((content) => content.counts.get(client)?.get(record) ?? 0);
   return {
     client,
     record,
     told,
     member,
-    toldNs,
+    completedNs,
     invokedNs: Math.min(...attempts.map(({ since }) => since)),
     class: classifyRecord(told, counts, isAllRead),
     missingOn: readContents.filter((_, i) => counts[i] === 0).map((content) => content.member),

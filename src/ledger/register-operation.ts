@@ -2,7 +2,7 @@
 export interface RegisterOperation {
   readonly client: string;
   readonly register: string;
-  readonly act: { readonly type: 'write' | 'read'; readonly value: RegisterValue };
+  readonly action: { readonly type: 'write' | 'read'; readonly value: RegisterValue };
   readonly invokedNs: number;
   /** Infinity if there was no response. The operation may then have been applied at any later time, or never. */
   readonly completedNs: number;
@@ -20,7 +20,7 @@ export function precedes(a: RegisterOperation, b: RegisterOperation): boolean {
 
 /** Formats an operation, as in 'client-a wrote r1 = x, revision 7 (12.100 s .. 12.200 s)'. */
 export function formatRegisterOperation(operation: RegisterOperation): string {
-  const { client, register, act: action, invokedNs, completedNs, revision } = operation;
+  const { client, register, action, invokedNs, completedNs, revision } = operation;
   const verb = action.type === 'read' ? 'read' : 'wrote';
   const version = revision === undefined ? '' : `, revision ${String(revision)}`;
   const end = completedNs === Infinity ? 'no answer' : formatSeconds(completedNs);

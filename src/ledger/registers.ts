@@ -20,7 +20,7 @@ export interface RegisterStats {
 /** Returns null if no register was read. */
 export function computeRegisterStats(log: LedgerLog): RegisterStats | null {
   const operations = extractRegisterOperations(log);
-  const reads = operations.filter(({ act }) => act.type === 'read');
+  const reads = operations.filter(({ action }) => action.type === 'read');
   if (reads.length === 0) return null;
   const stale = findStaleReads(operations);
   const counts = { reads: reads.length, stale: stale.length };
@@ -47,7 +47,7 @@ function toRegisterOperation(request: LedgerRequestEvent): RegisterOperation[] {
     {
       client,
       register: request.register,
-      act: { type: does, value: request.value },
+      action: { type: does, value: request.value },
       invokedNs: since,
       completedNs: told === 'unknown' ? Infinity : t,
       ...(request.revision !== undefined && { revision: request.revision }),

@@ -27,9 +27,11 @@ export function groupByServingPeriod(
       const times = records
         .filter(
           (outcome) =>
-            outcome.member === member && outcome.toldNs >= fromNs && outcome.toldNs <= toNs,
+            outcome.member === member &&
+            outcome.completedNs >= fromNs &&
+            outcome.completedNs <= toNs,
         )
-        .map(({ toldNs }) => toldNs);
+        .map(({ completedNs }) => completedNs);
       if (times.length === 0) return [];
       return [
         { member, count: times.length, fromNs: Math.min(...times), toNs: Math.max(...times) },
@@ -60,16 +62,18 @@ export function findServingPeriods(outcomes: readonly RecordOutcome[]): readonly
 function findClientServingPeriods(outcomes: readonly RecordOutcome[]): readonly ServingPeriod[] {
   const periods: ServingPeriod[] = [];
   let isInterrupted = false;
-  for (const { told, member, toldNs } of outcomes.toSorted((a, b) => a.toldNs - b.toldNs)) {
+  for (const { told, member, completedNs } of outcomes.toSorted(
+    (a, b) => a.completedNs - b.completedNs,
+  )) {
     if (told !== 'acked') {
       isInterrupted = true;
       continue;
     }
     const last = periods.at(-1);
     const isSamePeriod =
-      last?.member === member && (!isInterrupted || toldNs - last.toNs < MIN_GAP_NS);
-    if (isSamePeriod) last.toNs = toldNs;
-    else periods.push({ member, fromNs: toldNs, toNs: toldNs });
+      last?.member === member && (!isInterrupted || completedNs - last.toNs < MIN_GAP_NS);
+    if (isSamePeriod) last.toNs = completedNs;
+    else periods.push({ member, fromNs: completedNs, toNs: completedNs });
     isInterrupted = false;
   }
   return periods;

@@ -92,7 +92,7 @@ function groupByValue(operations: readonly RegisterOperation[]): readonly ValueC
     { write?: RegisterOperation; reads: RegisterOperation[] }
   >();
   for (const operation of operations) {
-    const { type, value } = operation.act;
+    const { type, value } = operation.action;
     let cluster = clusters.get(value);
     if (cluster === undefined) clusters.set(value, (cluster = { reads: [] }));
     if (type === 'read') cluster.reads.push(operation);

@@ -25,9 +25,9 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs);
   const reads = completed
-    .filter(({ act }) => act.type === 'read')
+    .filter(({ action }) => action.type === 'read')
     .sort((a, b) => a.invokedNs - b.invokedNs);
-  const past = new CompletedOperations(operations.filter(({ act }) => act.type === 'write'));
+  const past = new CompletedOperations(operations.filter(({ action }) => action.type === 'write'));
   let next = 0;
   return reads.flatMap((read) => {
     // The loop ends at the read itself at the latest.
@@ -48,13 +48,13 @@ class CompletedOperations {
   readonly #highest: { readonly revision: number; readonly operation: RegisterOperation }[] = [];
 
   constructor(writes: readonly RegisterOperation[]) {
-    this.#writes = new Map(writes.map((write) => [write.act.value, write]));
+    this.#writes = new Map(writes.map((write) => [write.action.value, write]));
   }
 
   add(operation: RegisterOperation): void {
-    const { act, completedNs, revision } = operation;
-    if (!this.#storedNs.has(act.value)) this.#storedNs.set(act.value, completedNs);
-    const writeBeganNs = this.#writeBeganNs(act.value);
+    const { action, completedNs, revision } = operation;
+    if (!this.#storedNs.has(action.value)) this.#storedNs.set(action.value, completedNs);
+    const writeBeganNs = this.#writeBeganNs(action.value);
     if (writeBeganNs > (this.#latest?.writeBeganNs ?? -Infinity)) {
       this.#latest = { writeBeganNs, shownBy: operation };
     }
@@ -63,20 +63,20 @@ class CompletedOperations {
     this.#highest.push({ revision, operation });
   }
 
-  newerByTime({ act }: RegisterOperation): RegisterOperation | undefined {
+  newerByTime({ action }: RegisterOperation): RegisterOperation | undefined {
     const latest = this.#latest;
-    if (latest === undefined || latest.shownBy.act.value === act.value) return undefined;
-    const storedNs = this.#storedNs.get(act.value) ?? Infinity;
+    if (latest === undefined || latest.shownBy.action.value === action.value) return undefined;
+    const storedNs = this.#storedNs.get(action.value) ?? Infinity;
     return storedNs < latest.writeBeganNs ? latest.shownBy : undefined;
   }
 
-  newerByRevision({ act, revision }: RegisterOperation): RegisterOperation | undefined {
+  newerByRevision({ action, revision }: RegisterOperation): RegisterOperation | undefined {
     if (revision === undefined) return undefined;
     const higher = partitionPoint(this.#highest, (entry) => entry.revision <= revision);
     const newer = this.#highest[higher - 1]?.operation;
     // Revisions restart when a database is restored from a backup. A write that began later is newer, regardless of its
     // revision.
-    return newer !== undefined && newer.completedNs >= this.#writeBeganNs(act.value)
+    return newer !== undefined && newer.completedNs >= this.#writeBeganNs(action.value)
       ? newer
       : undefined;
   }

@@ -103,8 +103,8 @@ function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[
   );
   return (hasManagementInterface || withoutEth0.some(isUsable) ? withoutEth0 : addresses)
     .filter(isUsable)
-    .map(({ index, address }) => ({ place: position(index), address }))
-    .sort((a, b) => (a.place === b.place ? 0 : a.place - b.place))
+    .map(({ index, address }) => ({ position: position(index), address }))
+    .sort((a, b) => (a.position === b.position ? 0 : a.position - b.position))
     .map(({ address }) => address);
 }
 

@@ -11,12 +11,12 @@ import type { ArchiveChunk } from './tar-stream.ts';
 import type { SerializedError } from './serialized-error.ts';
 
 /**
- * The client opens a channel with a `request`. The server then sends `answer` messages, and the client may send `more`.
+ * The client opens a channel with a `request`. The server then sends `response` messages, and the client may send `followUp` messages.
  */
 interface RemoteCall<Request, Response, FollowUp = never> {
   readonly request: Request;
-  readonly answer: Response;
-  readonly more: FollowUp;
+  readonly response: Response;
+  readonly followUp: FollowUp;
 }
 
 /** All calls from the client to a lab host. Both sides run the same build, so the protocol has no version. */
@@ -33,14 +33,14 @@ export interface RemoteCalls {
   /** Imports the images from an uploaded archive. */
   readonly images: RemoteCall<string, null, ControlCommand>;
   /** Returns where the run would execute, or throws if it cannot run. */
-  readonly place: RemoteCall<RunRequest, RunPlacement>;
-  readonly parts: RemoteCall<
+  readonly placement: RemoteCall<RunRequest, RunPlacement>;
+  readonly setup: RemoteCall<
     RunRequest,
-    LineUpdate | { readonly type: 'parts'; readonly parts: RunSetup },
+    LineUpdate | { readonly type: 'setup'; readonly setup: RunSetup },
     ControlCommand
   >;
   readonly run: RemoteCall<
-    { readonly asked: RunRequest; readonly reports: RemoteReportsDirectory },
+    { readonly request: RunRequest; readonly reports: RemoteReportsDirectory },
     RunUpdate,
     ControlCommand
   >;
@@ -57,11 +57,11 @@ export interface RemoteCalls {
   >;
   readonly stop: RemoteCall<string, null>;
   /** Removes a job if it has ended and all its results have been fetched. Returns whether it did. */
-  readonly forget: RemoteCall<string, boolean>;
+  readonly removeJob: RemoteCall<string, boolean>;
   /** Connects to a running lab. A null name selects the only lab. */
-  readonly talk: RemoteCall<string | null, LabReply, LabRequest>;
+  readonly connectLab: RemoteCall<string | null, LabReply, LabRequest>;
   /** Runs a remote command. The CLI defines the request. */
-  readonly errand: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
+  readonly command: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
 }
 
 export interface LabHostFacts {

@@ -10,7 +10,7 @@ const FLOW_CONTROL_WINDOW = 2 * 2 ** 20;
 type ChannelFrame =
   | { readonly type: 'open'; readonly name: string; readonly request: unknown }
   | { readonly type: 'message'; readonly message: unknown }
-  | { readonly type: 'taken'; readonly size: number }
+  | { readonly type: 'consumed'; readonly size: number }
   | { readonly type: 'close'; readonly error: SerializedError | null };
 
 /**
@@ -76,8 +76,8 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
   }
 
   /** Called by `ChannelMultiplexer`. */
-  handleFrame(frame: Extract<ChannelFrame, { type: 'message' | 'taken' }>, size: number): void {
-    if (frame.type === 'taken') this.#inFlightSize -= frame.size;
+  handleFrame(frame: Extract<ChannelFrame, { type: 'message' | 'consumed' }>, size: number): void {
+    if (frame.type === 'consumed') this.#inFlightSize -= frame.size;
     else this.#inbox.push({ message: frame.message as Received, size });
     this.#changes.emit('change');
   }
@@ -96,7 +96,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     }
     this.#consumedSize += size;
     if (this.#consumedSize < FLOW_CONTROL_WINDOW / 8 || !this.isOpen) return;
-    this.#write({ type: 'taken', size: this.#consumedSize });
+    this.#write({ type: 'consumed', size: this.#consumedSize });
     this.#consumedSize = 0;
   }
 }

@@ -24,7 +24,14 @@ describe('a lab with twice as many nodes', () => {
     [once, twice] = JSON.parse(text) as [typeof once, typeof twice];
   });
 
-  for (const phase of ['planning', 'describing', 'watching', 'judging', 'picture', 'documents']) {
+  for (const phase of [
+    'planning',
+    'describing',
+    'observing',
+    'evaluating',
+    'layout',
+    'documents',
+  ]) {
     it(`needs little more than twice the work: ${phase}`, () => {
       const [one, two] = [once[phase]?.steps ?? NaN, twice[phase]?.steps ?? NaN];
       // Quadratic work would give a factor of 4, and n log n gives 2.3 here.
@@ -36,7 +43,7 @@ describe('a lab with twice as many nodes', () => {
     const renderers = /^report\/(html\/|junit|summary-md)/;
     const usedRenderers = (phase: string): readonly string[] =>
       (twice[phase]?.files ?? []).filter((file) => renderers.test(file));
-    assert.deepEqual(usedRenderers('judging'), []);
+    assert.deepEqual(usedRenderers('evaluating'), []);
     assert.ok(
       usedRenderers('documents').length > 3,
       'the same filter must find the renderers when documents are rendered',

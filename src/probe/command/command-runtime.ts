@@ -9,7 +9,7 @@ import type { CommandParams } from './command.ts';
 export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context) => {
   const node = context.lab.node(params.from);
   return startRequests(params, ok, context, {
-    async ask(signal) {
+    async sendRequest(signal) {
       if (isPoweredOff(node))
         return { problem: 'not-started', detail: `node ${node.name} is stopped` };
       try {

@@ -81,7 +81,7 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   };
 
   return startRequests(params, ok, context, {
-    ask: sendQueries,
+    sendRequest: sendQueries,
     close() {
       isClosed = true;
     },

@@ -30,7 +30,7 @@ export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
     return sendRequest(httpRequest, params);
   };
   return startRequests(params, ok, context, {
-    ask: session?.serialize(send) ?? send,
+    sendRequest: session?.serialize(send) ?? send,
     close() {
       session?.close();
       agent.destroy();

@@ -53,8 +53,8 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
   if (first === undefined) return undefined;
   const { read, newer } = first;
   const write = operations.filter(
-    ({ register, act }) =>
-      act.type === 'write' && register === read.register && act.value === read.act.value,
+    ({ register, action }) =>
+      action.type === 'write' && register === read.register && action.value === read.action.value,
   );
   return {
     fromNs: newer.completedNs,
@@ -91,20 +91,20 @@ function findRecordsOrigin(
   records: readonly RecordOutcome[],
   outcome: string,
 ): SignalOrigin | undefined {
-  const sorted = records.toSorted((a, b) => a.toldNs - b.toldNs);
+  const sorted = records.toSorted((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [sorted[0], sorted.at(-1)];
   if (first === undefined || last === undefined) return undefined;
   const toEvent = (
-    { record, client, member, toldNs }: RecordOutcome,
+    { record, client, member, completedNs }: RecordOutcome,
     suffix: string,
   ): ChainEvent => ({
-    atNs: toldNs,
+    atNs: completedNs,
     text: `record ${String(record)} from ${client} to ${member} ${outcome}${suffix}`,
   });
   const count = String(sorted.length);
   return {
-    fromNs: first.toldNs,
-    toNs: last.toldNs,
+    fromNs: first.completedNs,
+    toNs: last.completedNs,
     causesUntilNs: Infinity,
     events:
       first === last

@@ -43,11 +43,11 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
     });
   }
   for (const [index, name] of params.from.entries()) {
-    const { begin: onBegin, stalled: onStalled, off: onOff } = recorder;
+    const { begin: onBegin, stalled: onStalled, poweredOff: onPoweredOff } = recorder;
     clients.push(
       new DatabaseClient({
         ...{ name, index, port, params, adapter, ledger, context },
-        ...{ onBegin, onStalled, onPoweredOff: onOff },
+        ...{ onBegin, onStalled, onPoweredOff },
       }),
     );
   }
@@ -134,13 +134,13 @@ class LedgerRecorder {
   };
 
   /** Counts a request of a powered-off client as failed, with no outcome for the client. */
-  readonly off = (client: string): void => {
+  readonly poweredOff = (client: string): void => {
     this.stalled();
     const { id, linkNamespace, set } = this.#context;
     set(instancePath(`${id}.told`, client), null, linkNamespace.now());
   };
 
-  #record({ invokedNs, operation: asked, client, member, told, problem }: CompletedRequest): void {
+  #record({ invokedNs, operation, client, member, told, problem }: CompletedRequest): void {
     const { id, linkNamespace, set } = this.#context;
     const nowNs = linkNamespace.now();
     const event: DatabaseRequestEvent = {
@@ -151,14 +151,14 @@ class LedgerRecorder {
       since: invokedNs,
       told,
       ...(problem !== undefined && { problem }),
-      ...asked,
+      ...operation,
     };
     this.#context.emit(nowNs, event);
     this.#requests.push({ t: nowNs, ...event });
     set(instancePath(`${id}.told`, client), told, nowNs, invokedNs);
     if (!this.#lastSuccessNs.has(client)) this.#lastSuccessNs.set(client, invokedNs);
     if (told !== 'acked') return;
-    if (asked.does !== 'read') this.#writes += 1;
+    if (operation.does !== 'read') this.#writes += 1;
     else if (!isReadOnlyClient(this.#params, client)) return;
     this.#publishOutage(client, nowNs);
     set(instancePath(`${id}.outage`, client), 0, nowNs);

@@ -32,7 +32,7 @@ export interface TrackerSignalDescriptions {
   readonly answered: string;
   readonly loss: string;
   /** The name of the delay signal, and the descriptions of its mean and maximum per second. */
-  readonly delay: readonly [name: string, mean: string, most: string];
+  readonly delay: readonly [name: string, mean: string, max: string];
 }
 
 export function trackerSignals(

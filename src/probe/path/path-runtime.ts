@@ -24,7 +24,7 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   return {
     ...packets,
     onReport(report) {
-      if (report.type === 'link') tracker.link(report);
+      if (report.type === 'link') tracker.addLinkEvent(report);
       else if (report.type === 'stream' && report.id === id) tracker.add(report);
       packets.onReport?.(report);
     },

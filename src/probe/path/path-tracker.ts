@@ -20,7 +20,7 @@ interface TracedPacket {
   received?: {
     readonly node: string;
     readonly atNs: number;
-    readonly way: readonly string[] | null;
+    readonly path: readonly string[] | null;
   };
 }
 
@@ -63,7 +63,7 @@ export class PathTracker {
     };
   }
 
-  link(event: LinkObservation): void {
+  addLinkEvent(event: LinkObservation): void {
     const port = endpointName(event);
     const changes = this.#blocking.get(port) ?? [];
     const isBlocked = event.portState !== null && event.portState !== FORWARDING;
@@ -111,7 +111,8 @@ export class PathTracker {
       const { hasLooped } = journey;
       const isDecided =
         this.#isExpired(packet, completeToNs) ||
-        (received !== undefined && (hasLooped === true || journey.copies === received.way?.length));
+        (received !== undefined &&
+          (hasLooped === true || journey.copies === received.path?.length));
       if (!isDecided && !isLast) return;
       if (isDecided || received !== undefined) {
         const hasBlindSpot =
@@ -140,7 +141,7 @@ export class PathTracker {
     if (packet.received !== undefined && packet.received.atNs <= atNs) return;
     const path =
       packet.sentNs <= this.#blindToNs ? null : this.#getJourney(sequence).findPathTo(node, atNs);
-    packet.received = { node, atNs, way: path };
+    packet.received = { node, atNs, path };
   }
 
   #publishPath({ sentNs, received }: TracedPacket, knownNs: number): void {
@@ -148,7 +149,7 @@ export class PathTracker {
       this.#set(`${this.#id}.${name}`, value, Math.max(knownNs, sentNs), sentNs);
     };
     if (received === undefined) return;
-    const { node, way: path } = received;
+    const { node, path } = received;
     if (this.#receivers.length > 1) set('receiver', node);
     set('way', path && formatLinkPath(path));
     set('hops', path && path.length);
@@ -162,13 +163,13 @@ export class PathTracker {
 /** Returns the minimum hop count to each reachable node, by breadth-first search. */
 function computeMinHops(from: string, { links }: Topology): ReadonlyMap<string, number> {
   const directedLinks = links.flatMap(({ a, b }) => [
-    { near: a.node, far: b.node },
-    { near: b.node, far: a.node },
+    { source: a.node, destination: b.node },
+    { source: b.node, destination: a.node },
   ]);
-  const outgoing = groupBy(directedLinks, ({ near: source }) => source);
+  const outgoing = groupBy(directedLinks, ({ source }) => source);
   const hops = new Map([[from, 0]]);
   for (const [node, count] of hops) {
-    for (const { far: destination } of outgoing.get(node) ?? [])
+    for (const { destination } of outgoing.get(node) ?? [])
       if (!hops.has(destination)) hops.set(destination, count + 1);
   }
   return hops;

@@ -26,7 +26,7 @@ export function startRequests(
   params: RequestParams,
   ok: ProbeOk,
   context: WatchContext,
-  { ask: sendOne, close }: { readonly ask: SendRequest; readonly close?: () => void },
+  { sendRequest, close }: { readonly sendRequest: SendRequest; readonly close?: () => void },
 ): Watch {
   const { id, linkNamespace } = context;
   const pending = new Set<AbortController>();
@@ -35,7 +35,7 @@ export function startRequests(
   const tracker = new RequestTracker(params, ok, context);
   const attempt = async (signal: AbortSignal): Promise<RequestFailure | null> => {
     try {
-      const result = await sendOne(signal);
+      const result = await sendRequest(signal);
       return typeof result === 'string' ? { problem: result } : result;
     } catch (error) {
       return classifyRequestError(error, results.hasResult);

@@ -42,7 +42,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   };
   const session = params.session ? new ProbeSession(context, from, connect) : undefined;
   return startRequests(params, ok, context, {
-    ask:
+    sendRequest:
       session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ??
       sendOnNewConnection,
     close() {

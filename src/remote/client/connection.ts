@@ -52,7 +52,7 @@ export class LabHostConnection implements AsyncDisposable {
   open<N extends keyof RemoteCalls>(
     name: N,
     request: RemoteCalls[N]['request'],
-  ): Channel<RemoteCalls[N]['more'], RemoteCalls[N]['answer']> {
+  ): Channel<RemoteCalls[N]['followUp'], RemoteCalls[N]['response']> {
     return this.#channels.open(name, request);
   }
 
@@ -60,7 +60,7 @@ export class LabHostConnection implements AsyncDisposable {
   async call<N extends keyof RemoteCalls>(
     name: N,
     request: RemoteCalls[N]['request'],
-  ): Promise<RemoteCalls[N]['answer']> {
+  ): Promise<RemoteCalls[N]['response']> {
     using channel = this.open(name, request);
     return await channel.next();
   }

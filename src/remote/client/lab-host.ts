@@ -108,18 +108,18 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     if (this.#installer)
       await this.installImages(
         topology,
-        await this.connection.call('place', remoteRequest),
+        await this.connection.call('placement', remoteRequest),
         caller,
       );
     return remoteRequest;
   }
 
   async resolveSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
-    using channel = this.connection.open('parts', await this.sendRun(request, caller));
+    using channel = this.connection.open('setup', await this.sendRun(request, caller));
     using _forwarded = this.connection.forwardInterrupts(caller.interrupts, channel);
     for (;;) {
       const response = await channel.next();
-      if (response.type === 'parts') return response.parts;
+      if (response.type === 'setup') return response.setup;
       caller.log(response.text);
     }
   }
@@ -132,7 +132,10 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   ): Promise<FinishedRun> {
     const { connection } = this;
     const reports = request.isTrial === true ? null : this.reports;
-    using updates = connection.open('run', { asked: await this.sendRun(request, caller), reports });
+    using updates = connection.open('run', {
+      request: await this.sendRun(request, caller),
+      reports,
+    });
     using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
     const finished = await followRemoteRun(connection, updates, { caller, out, follow });
     if (request.repeats === undefined) lockPackages(request.plan.topology, finished, caller);
@@ -141,7 +144,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
 
   /** Connects to a running lab. An undefined name selects the only lab. */
   talkTo(lab: string | undefined): LabConnection {
-    const channel = this.connection.open('talk', lab ?? null);
+    const channel = this.connection.open('connectLab', lab ?? null);
     return {
       send: (request) => channel.send(request),
       replies: channel,

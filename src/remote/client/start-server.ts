@@ -53,7 +53,7 @@ export async function startRemoteServer(
   // An early exit is reported below.
   command.output.on('error', () => undefined).write(script);
   const startup = await followStartup(command, options, loginOutput, print);
-  const directory = startup.get('starts');
+  const directory = startup.get('starting');
   if (directory === undefined) {
     await command.ended;
     throw startup.size === 0
@@ -103,7 +103,7 @@ async function followStartup(
       if (word !== undefined) startup.set(word, rest);
       else if (line !== '') loginOutput.append(`${line}\n`);
       if (word === 'base') loginOutput.loggedIn();
-      if (word === 'starts') break;
+      if (word === 'starting') break;
       if (word !== 'send') continue;
       print(
         `${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`,
@@ -120,15 +120,15 @@ async function followStartup(
 function listMissing(startup: StartupReport): readonly string[] {
   const { version, id } = getLocalBuild();
   return [
-    ...(startup.has('lacks-chaos') ? [`chaos ${version} (build ${id})`] : []),
-    ...(startup.has('lacks-node') ? ['Node'] : []),
+    ...(startup.has('missing-chaos') ? [`chaos ${version} (build ${id})`] : []),
+    ...(startup.has('missing-node') ? ['Node'] : []),
   ];
 }
 
 async function uploadMissing({ output }: SshCommand, startup: StartupReport): Promise<void> {
-  const node = startup.has('lacks-node') ? await findPortableNode() : undefined;
+  const node = startup.has('missing-node') ? await findPortableNode() : undefined;
   function* members(): Generator<ArchiveMember, void> {
-    if (startup.has('lacks-chaos')) yield* listBuildMembers(getLocalBuild().id);
+    if (startup.has('missing-chaos')) yield* listBuildMembers(getLocalBuild().id);
     if (node !== undefined) yield* listMembers(node, 'node');
   }
   const send = (chunk: Buffer): Promise<unknown> =>
@@ -172,7 +172,7 @@ function toStartupError(
     );
   }
   const { version, id } = getLocalBuild();
-  const [chaos, node] = [startup.get('lacks-chaos'), startup.get('lacks-node')];
+  const [chaos, node] = [startup.get('missing-chaos'), startup.get('missing-node')];
   const findings = [
     ...(chaos === undefined
       ? []

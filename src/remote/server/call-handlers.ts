@@ -26,7 +26,7 @@ import { ControlCommands } from './control-commands.ts';
 type CallHandlers = {
   readonly [N in keyof RemoteCalls]: (
     request: RemoteCalls[N]['request'],
-    channel: Channel<RemoteCalls[N]['answer'], RemoteCalls[N]['more']>,
+    channel: Channel<RemoteCalls[N]['response'], RemoteCalls[N]['followUp']>,
   ) => void | Promise<void>;
 };
 
@@ -52,7 +52,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     },
 
     async files(_, channel) {
-      const directory = mkdtempSync(join(scratch.path(), 'sent-'));
+      const directory = mkdtempSync(join(scratch.path(), 'upload-'));
       await receiveArchive(channel, directory);
       channel.send(directory);
     },
@@ -68,22 +68,22 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(null);
     },
 
-    async place({ plan, place: request, noFaults }, channel) {
+    async placement({ plan, place: request, noFaults }, channel) {
       const place = await choosePlacement(plan, request, noFaults, environment);
       checkFaultNeeds(plan, place);
       channel.send(place);
     },
 
-    async parts(request, channel) {
+    async setup(request, channel) {
       const { interrupts } = new ControlCommands(channel);
       const print = (text: string): void => channel.send({ type: 'line', text });
       channel.send({
-        type: 'parts',
-        parts: await resolveRunSetup(request, { environment, interrupts, log: print }),
+        type: 'setup',
+        setup: await resolveRunSetup(request, { environment, interrupts, log: print }),
       });
     },
 
-    async run({ asked: request, reports }, channel) {
+    async run({ request, reports }, channel) {
       const commands = new ControlCommands(channel);
       const emit = (update: RunUpdate): void => channel.send(update);
       const finished = await runs.run(request, reports, {
@@ -129,22 +129,24 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(null);
     },
 
-    forget: async (id, channel) => channel.send(await findJob(id).removeIfDone(fetched)),
+    removeJob: async (id, channel) => channel.send(await findJob(id).removeIfDone(fetched)),
 
-    async talk(lab, channel) {
-      const conversation = await connectToLab(findHeldLab(environment, lab ?? undefined));
+    async connectLab(lab, channel) {
+      const labConnection = await connectToLab(findHeldLab(environment, lab ?? undefined));
       const forwardRequests = async (): Promise<void> => {
-        for await (const labRequest of channel) conversation.send(labRequest);
+        for await (const labRequest of channel) labConnection.send(labRequest);
       };
       const forwardReplies = async (): Promise<void> => {
-        for await (const reply of conversation.replies) {
+        for await (const reply of labConnection.replies) {
           channel.send(reply);
           await channel.drained();
         }
       };
-      await Promise.race([forwardRequests(), forwardReplies()]).finally(() => conversation.close());
+      await Promise.race([forwardRequests(), forwardReplies()]).finally(() =>
+        labConnection.close(),
+      );
     },
 
-    errand: spawnRemoteCommand,
+    command: spawnRemoteCommand,
   };
 }

@@ -35,7 +35,7 @@ describe('a run while the embedded kernel is being built', function () {
 
   after(() => rmSync(out, { recursive: true, force: true }));
 
-  function whileBuilding(script: string): { status: number | null; said: string } {
+  function whileBuilding(script: string): { status: number | null; output: string } {
     const argv = ['--mount', '--propagation', 'private', 'bash', '-c', START_BUILD_SCRIPT + script];
     const { status, stdout, stderr } = spawnSync('unshare', argv, {
       cwd: root,
@@ -43,11 +43,11 @@ describe('a run while the embedded kernel is being built', function () {
       // Use a home directory without kernels.
       env: { PATH: process.env['PATH'], HOME: out, NODE: process.execPath, MAIN: main, OUT: out },
     });
-    return { status, said: stdout + stderr };
+    return { status, output: stdout + stderr };
   }
 
   it('uses the host kernel when that is faster, and gives the reason', () => {
-    const { status, said: output } = whileBuilding(
+    const { status, output } = whileBuilding(
       '"$NODE" "$MAIN" run scenarios/vrrp-silent-cut.yml --out "$OUT/run"',
     );
     assert.equal(status, 0, output);
@@ -55,13 +55,13 @@ describe('a run while the embedded kernel is being built', function () {
   });
 
   it('waits for a requested kernel, but not for a build that was killed', () => {
-    const { status, said: output } = whileBuilding(`
-      "$NODE" "$MAIN" run scenarios/two-nodes.yml --kernel embedded --out "$OUT/none" 2>"$OUT/said" &
+    const { status, output } = whileBuilding(`
+      "$NODE" "$MAIN" run scenarios/two-nodes.yml --kernel embedded --out "$OUT/none" 2>"$OUT/stderr" &
       run=$!
-      until grep -q 'waiting for the embedded kernel' "$OUT/said"; do kill -0 $run; sleep 0.1; done
+      until grep -q 'waiting for the embedded kernel' "$OUT/stderr"; do kill -0 $run; sleep 0.1; done
       kill -KILL $build
       code=0; wait $run || code=$?
-      cat "$OUT/said"; exit $code`);
+      cat "$OUT/stderr"; exit $code`);
     assert.equal(status, 69, output);
     assert.match(output, /the build has ended\n.*no embedded kernel.*\n.*chaos kernel build/su);
   });

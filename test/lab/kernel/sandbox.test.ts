@@ -18,8 +18,8 @@ interface SandboxView {
   readonly hostname: string;
   readonly interfaces: readonly string[];
   readonly empty: Readonly<Record<string, readonly string[]>>;
-  readonly intoOurCode: string;
-  readonly intoTheSystem: string;
+  readonly writeToDist: string;
+  readonly writeToSystem: string;
 }
 
 const KINDS: readonly (readonly [KernelName, ClockName])[] = [
@@ -40,7 +40,7 @@ for (const [kernel, clock] of KINDS)
     });
     beforeEach(() => {
       runDirectory = mkdtempSync(join(tmpdir(), 'sandbox-'));
-      copyFileSync(join(PROGRAMS, 'look.mjs'), join(runDirectory, 'look.mjs'));
+      copyFileSync(join(PROGRAMS, 'inspect.mjs'), join(runDirectory, 'inspect.mjs'));
     });
     afterEach(async () => {
       running?.kill();
@@ -49,7 +49,7 @@ for (const [kernel, clock] of KINDS)
     });
 
     async function start(): Promise<{ sandbox: Sandbox; line: (n: number) => Promise<string> }> {
-      const module = kernel === 'host' ? join(runDirectory, 'look.mjs') : '/run-dir/look.mjs';
+      const module = kernel === 'host' ? join(runDirectory, 'inspect.mjs') : '/run-dir/inspect.mjs';
       const options = { kernel, clock, seed: 1, runDirectory, module, args: ['first', 'second=2'] };
       const sandbox = await startSandbox({ ...options, memoryMb: 512, stallAfterMs: 30_000 });
       running = sandbox;
@@ -77,10 +77,10 @@ for (const [kernel, clock] of KINDS)
       assert.equal(await line(1), '{"written":true}');
       assert.equal(readFileSync(join(runDirectory, 'written'), 'utf8'), 'at once');
       sandbox.send('interrupt');
-      assert.equal(await line(2), '{"heard":"interrupt"}');
+      assert.equal(await line(2), '{"received":"interrupt"}');
       sandbox.send('resume');
       assert.deepEqual(await sandbox.exited, { code: 5, signal: null, stall: null });
-      assert.match(sandbox.output(), /^this is no message$/m);
+      assert.match(sandbox.output(), /^this is not a message$/m);
     });
 
     it('exits when killed, and keeps the files that it wrote', async () => {
@@ -105,8 +105,8 @@ for (const [kernel, clock] of KINDS)
           '/var/lib': [],
           '/run': ['lock', 'mount'],
         });
-        assert.equal(view.intoOurCode, 'EROFS');
-        assert.equal(view.intoTheSystem, 'done', 'the system is writable, in memory');
+        assert.equal(view.writeToDist, 'EROFS');
+        assert.equal(view.writeToSystem, 'done', 'the system is writable, in memory');
         assert.ok(!existsSync('/usr/intruder'));
         assert.ok(!existsSync(join(distDirectory(), 'intruder')));
       });

@@ -21,7 +21,7 @@ describe('the choice of Docker daemon', function () {
   }
 
   it('does not change the result, and leaves nothing behind', async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     const variants = {
       netns: ['--kernel', 'host'],
       own: [...CONTAINERS, '--docker', 'own'],
@@ -42,14 +42,14 @@ describe('the choice of Docker daemon', function () {
       // The reason is printed in one line.
       if (docker !== null) assert.ok(run.stderr.includes(`docker: ${docker.why}\n`), run.stderr);
       await machine().run('rm', '-r', directory);
-      assert.deepEqual(await machine().look(), before, name);
+      assert.deepEqual(await machine().readState(), before, name);
     }
     assert.deepEqual(outcomes['own'], outcomes['netns']);
     assert.deepEqual(outcomes['host'], outcomes['netns']);
   });
 
   it("allows two concurrent runs in the machine's daemon", async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     const begin = (directory: string): ReturnType<MachineWithDocker['beginRun']> =>
       machine().beginRun(SCENARIO, '--seed', '1', '--out', directory, ...CONTAINERS);
     const [one, other] = [begin('/tmp/one'), begin('/tmp/other')];
@@ -57,7 +57,7 @@ describe('the choice of Docker daemon', function () {
     const containerNames = await Promise.all(
       [one, other].map(async (running) => {
         await running.waitForOutput(/lossy on/);
-        return (await machine().look())['containers'] as readonly string[];
+        return (await machine().readState())['containers'] as readonly string[];
       }),
     );
     // Wait before asserting, because a run in progress would also fail the next test.
@@ -69,11 +69,11 @@ describe('the choice of Docker daemon', function () {
     assertRunPassed(await readReport('/tmp/one'), ended[0]);
     assertRunPassed(await readReport('/tmp/other'), ended[1]);
     await machine().run('rm', '-r', '/tmp/one', '/tmp/other');
-    assert.deepEqual(await machine().look(), before);
+    assert.deepEqual(await machine().readState(), before);
   });
 
   it('removes the deployed containers when a run is interrupted', async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     const running = machine().beginRun(SCENARIO, '--out', '/tmp/out', ...CONTAINERS);
     await running.waitForOutput(/starting 2 nodes/);
     // Wait until containerlab is deploying.
@@ -85,6 +85,6 @@ describe('the choice of Docker daemon', function () {
     const { code, output } = await running.ended;
     assert.equal(code, 130, output);
     await machine().run('rm', '-r', '/tmp/out');
-    assert.deepEqual(await machine().look(), before);
+    assert.deepEqual(await machine().readState(), before);
   });
 });

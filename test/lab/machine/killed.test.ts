@@ -29,7 +29,7 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     const deadline = performance.now() + CLEANUP_TIMEOUT_MS;
     for (;;) {
       await machine().run('rm', '-rf', '/tmp/chaos-runs-0');
-      const now = await machine().look();
+      const now = await machine().readState();
       const { temporary: _, ...rest } = now;
       const { temporary: __, ...expected } = before;
       if (JSON.stringify(rest) === JSON.stringify(expected)) return now;
@@ -46,10 +46,10 @@ describe("kill -9 during a fault, with the machine's Docker", function () {
     // In this case the engine exits voluntarily, and only the watchdog cleans up.
     const isWatchdogOnly = name === 'the runner';
     it(`leaves nothing behind after killing ${name}`, async () => {
-      const before = await machine().look();
+      const before = await machine().readState();
       const run = machine().beginRun(...ARGUMENTS);
       await run.waitForOutput(/lossy on/);
-      const { containers } = await machine().look();
+      const { containers } = await machine().readState();
       assert.equal(containers?.length, 2);
       const pids = await Promise.all(patterns.map(findPid));
       await Promise.all(pids.map((pid) => machine().signal({ pid }, 'SIGKILL')));

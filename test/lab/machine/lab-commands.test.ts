@@ -20,7 +20,7 @@ describe('chaos lab commands with containers', function () {
   ];
 
   it("lists the images that the machine's Docker lacks, with a hint", async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     const { code, output } = await machine().chaos(...up(LAB));
     assert.equal(code, 2, output);
     assert.match(
@@ -29,7 +29,7 @@ describe('chaos lab commands with containers', function () {
     );
     assert.match(output, /docker pull acme\/appliance:7; or set image-pull-policy: IfNotPresent/);
     await machine().chaos('cleanup');
-    assert.deepEqual((await machine().look())['containers'], before['containers']);
+    assert.deepEqual((await machine().readState())['containers'], before['containers']);
   });
 
   it('runs existing images unmodified', async () => {
@@ -41,7 +41,7 @@ describe('chaos lab commands with containers', function () {
     ]) {
       assert.equal((await machine().run(...argv)).code, 0);
     }
-    const before = await machine().look();
+    const before = await machine().readState();
     await chaos(...up(LAB));
     const started = async (node: string): Promise<string> =>
       (await chaos('lab', 'exec', node, '--', 'cat', '/var/tmp/started')).stdout;
@@ -51,15 +51,15 @@ describe('chaos lab commands with containers', function () {
     const { stdout } = await chaos('lab', 'list');
     assert.match(stdout, /theirs +acme\/appliance:7 +eth1 10\.0\.0\.1\/24/);
     await chaos('lab', 'down');
-    assert.deepEqual(await machine().look(), { ...before, temporary: ['chaos-labs-0'] });
+    assert.deepEqual(await machine().readState(), { ...before, temporary: ['chaos-labs-0'] });
   });
 
   it('starts a lab in a private Docker daemon', async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     await chaos(...up(BUILT_IN_LAB, '--docker', 'own'));
-    assert.deepEqual((await machine().look())['containers'], before['containers']);
+    assert.deepEqual((await machine().readState())['containers'], before['containers']);
     await chaos('lab', 'exec', 'left', '--', 'ip', 'link', 'show', 'eth1');
     await chaos('lab', 'down');
-    assert.deepEqual(await machine().look(), before);
+    assert.deepEqual(await machine().readState(), before);
   });
 });

@@ -7,7 +7,7 @@ describe('the embedded kernel as a machine with Docker', function () {
   const machine = useDockerMachine();
 
   it('shows the leftovers of a program', async () => {
-    const before = await machine().look();
+    const before = await machine().readState();
     assert.ok(before['images']?.includes('chaos/linux:latest'));
     assert.deepEqual(before['containers'], []);
     const started = await machine().run(
@@ -23,7 +23,7 @@ describe('the embedded kernel as a machine with Docker', function () {
     ]) {
       assert.equal((await machine().run(...argv)).code, 0);
     }
-    const after = await machine().look();
+    const after = await machine().readState();
     assert.deepEqual(after['containers'], ['/left']);
     assert.deepEqual(after['namespaces'], ['left']);
     assert.match(String(after['hosts']), /10\.9\.9\.9/);

@@ -17,7 +17,7 @@ const CACHE = '/opt/cache';
 
 export interface DockerMachineOptions {
   /** The state of the daemon at /run/docker.sock. With 'none', dockerd is installed but not running. */
-  readonly docker: 'with our images' | 'empty' | 'none';
+  readonly docker: 'with built-in images' | 'empty' | 'none';
   /** Selects a separately built set of images, as in `chaos lab images build etcd linux`. */
   readonly images?: readonly string[];
 }
@@ -115,8 +115,8 @@ export class MachineWithDocker {
   }
 
   /** Returns the current state of the machine. */
-  async look(): Promise<MachineState> {
-    const { state } = await this.#request({ type: 'look' });
+  async readState(): Promise<MachineState> {
+    const { state } = await this.#request({ type: 'state' });
     assert.ok(state !== undefined);
     return state;
   }
@@ -183,7 +183,7 @@ export function useDockerMachine(images?: readonly string[]): () => MachineWithD
   before(async function () {
     if (findTestGuestDocker(images) === undefined) this.skip();
     machine = await MachineWithDocker.start({
-      docker: 'with our images',
+      docker: 'with built-in images',
       ...(images !== undefined && { images }),
     });
   });

@@ -24,7 +24,7 @@ export interface HostProcess {
   readonly child: ChildProcess;
   readonly ended: Promise<HostCommandResult>;
   /** Waits until the output matches. Rejects if the program exits first. */
-  says(pattern: RegExp): Promise<void>;
+  waitForOutput(pattern: RegExp): Promise<void>;
 }
 
 /** Paths inside the simulated host. */
@@ -152,7 +152,7 @@ export class SharedHost {
           ),
         );
       });
-    return { child, ended, says: waitForOutput };
+    return { child, ended, waitForOutput };
   }
 
   async remove(): Promise<void> {

@@ -31,13 +31,13 @@ describe('commands with --on', () => {
   }
 
   async function waitUntilReady(command) {
-    await command.says(/ready after/);
+    await command.waitForOutput(/ready after/);
     return command;
   }
 
   it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
     const run = testbed.inTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
-    await run.says(/chaos lab shell NODE --lab two-nodes --on labhost/);
+    await run.waitForOutput(/chaos lab shell NODE --lab two-nodes --on labhost/);
     assert.match(
       assertPassed(await testbed.chaos('lab exec left --on labhost -- hostname')).out,
       /left/,
@@ -135,7 +135,7 @@ describe('commands with --on', () => {
     await testbed.sh('laptop', 'head -c 100000 /dev/urandom >bytes');
     assertPassed(await testbed.chaos('lab exec left --on labhost cat <bytes | cmp - bytes'));
     const shell = testbed.inTerminal('lab shell right --on labhost');
-    await shell.says(/# /);
+    await shell.waitForOutput(/# /);
     shell.child.stdin.write('echo $((6 * 7)) $(tty); exit 3\n');
     assert.equal((await shell.ended).code, 3);
     assert.match((await shell.ended).out, /42 \/dev\/pts/);
@@ -164,7 +164,7 @@ describe('commands with --on', () => {
     it("write a report after Ctrl-C when the system's ssh has prompted on the same terminal", async () => {
       testbed.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
       const terminal = testbed.inTerminal(`${prepareEndlessRun()} --out out --ssh-config config`);
-      await terminal.says(/password:/);
+      await terminal.waitForOutput(/password:/);
       terminal.child.stdin.write(`${PASSWORD}\n`);
       await interrupt(terminal);
     });
@@ -179,7 +179,7 @@ describe('commands with --on', () => {
       const lab = testbed.begin(
         'lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s',
       );
-      await Promise.all([lab.says(/ready\. /), sleep(4000)]);
+      await Promise.all([lab.waitForOutput(/ready\. /), sleep(4000)]);
       run.child.kill('SIGCONT');
       const directory = `${REMOTE_REPORTS}/${remoteRuns()[0]}`;
       assert.doesNotMatch(testbed.read(`${directory}/host.ndjson`), /"interrupt"/);
@@ -217,7 +217,7 @@ describe('commands with --on', () => {
     it('resume a batch where it stopped', async () => {
       const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
       const loop = testbed.begin(commandLine);
-      await loop.says(/pass {2}two-nodes seed 1/);
+      await loop.waitForOutput(/pass {2}two-nodes seed 1/);
       kill('laptop', /client-relay-main/);
       assertFailed(await loop.ended, 69, /lost the connection/);
       assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);

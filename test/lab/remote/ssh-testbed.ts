@@ -106,7 +106,7 @@ export class SshTestbed {
       /usr/sbin/sshd -t -f /srv/${name}.conf -o PerSourcePenalties=no 2>/dev/null && echo PerSourcePenalties no >>/srv/${name}.conf
       exec setpriv --pdeathsig KILL /usr/sbin/sshd -D -e -f /srv/${name}.conf`;
     this.#daemons[name] = this.#host.begin(ROOT, ['unshare', '--mount', 'sh', '-c', script]);
-    await this.#daemons[name].says(/listening/);
+    await this.#daemons[name].waitForOutput(/listening/);
   }
 
   /**

@@ -55,7 +55,7 @@ describe('SSH connection to a lab host', () => {
 
   it('uses agent keys, and only the configured ones with IdentitiesOnly', async () => {
     const agent = testbed.beginProgram('ssh-agent -D -a agent.sock');
-    await agent.says(/SSH_AUTH_SOCK/);
+    await agent.waitForOutput(/SSH_AUTH_SOCK/);
     await testbed.sh(
       'laptop',
       'SSH_AUTH_SOCK=agent.sock ssh-add -q; cp ~/.ssh/id_ed25519.pub lab.pub',
@@ -92,7 +92,7 @@ describe('SSH connection to a lab host', () => {
   it('exits on Ctrl-C at the password prompt', async () => {
     configure('PubkeyAuthentication no');
     const terminal = testbed.inTerminal(`${COMMAND} labhost`);
-    await terminal.says(/password:/);
+    await terminal.waitForOutput(/password:/);
     terminal.child.stdin.write('\x03');
     assert.equal((await terminal.ended).code, 130);
     await testbed.waitUntilClean();
@@ -153,7 +153,7 @@ describe('SSH connection to a lab host', () => {
   it('shows the output of a login that is waiting', async () => {
     configure(`ProxyCommand sh -c 'echo open this address >&2; exec cat 3>&1 >/dev/null'`);
     const waiting = testbed.begin(`${COMMAND} labhost`);
-    await waiting.says(/^open this address/);
+    await waiting.waitForOutput(/^open this address/);
     waiting.child.kill('SIGTERM');
     await testbed.waitUntilClean();
   });
@@ -161,7 +161,7 @@ describe('SSH connection to a lab host', () => {
   it("waits longer for an agent's confirmation than for a host", async () => {
     testbed.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
     const asking = { SSH_ASKPASS: `${testbed.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
-    await testbed.beginProgram('ssh-agent -D -a agent.sock', asking).says(/SSH_AUTH_SOCK/);
+    await testbed.beginProgram('ssh-agent -D -a agent.sock', asking).waitForOutput(/SSH_AUTH_SOCK/);
     await testbed.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
     configure('ConnectTimeout 3');
     assertPassed(await validateWithSsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
@@ -233,7 +233,7 @@ describe('SSH connection to a lab host', () => {
 
     it('leaves no partial installation when the connection is cut', async () => {
       const installing = testbed.begin('doctor --on bare --install --heartbeat 3s');
-      await installing.says(/installing chaos/);
+      await installing.waitForOutput(/installing chaos/);
       await testbed.cut();
       installing.child.kill('SIGKILL');
       await retryUntilPassing(() => assert.deepEqual(testbed.list('/srv/new/.local/share'), []));

@@ -29,7 +29,7 @@ describe('a batch with a fixed --out directory', function () {
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
-    const anew = startTimes().flatMap((start, index) =>
+    const rerun = startTimes().flatMap((start, index) =>
       start === before[index] ? [] : [index + 1],
     );
     const pages = /^(?:table-.*|index\.html|history\.ndjson|metrics\.prom)$/;
@@ -38,7 +38,7 @@ describe('a batch with a fixed --out directory', function () {
       ['two-nodes-1', 'two-nodes-2'],
       'no other files remain',
     );
-    return { anew, stdout, junit: readFileSync(join(path(), 'all.xml'), 'utf8') };
+    return { rerun, stdout, junit: readFileSync(join(path(), 'all.xml'), 'utf8') };
   };
 
   it('reruns everything each time, but resumes a killed batch and reports that', async () => {
@@ -82,7 +82,7 @@ describe('a batch with a fixed --out directory', function () {
     );
 
     const rest = runBatch();
-    assert.deepEqual(rest.anew, [2]);
+    assert.deepEqual(rest.rerun, [2]);
     const kept =
       /name="seed" value="1".*name="kept" value="kept from an interrupted batch \(started 20.*name="seed" value="2"/s;
     assert.match(rest.junit, kept);
@@ -90,7 +90,7 @@ describe('a batch with a fixed --out directory', function () {
     assert.match(rest.stdout, /^two-nodes seed 1 {2}kept from an interrupted batch/m);
 
     const next = runBatch();
-    assert.deepEqual(next.anew, [1, 2]);
+    assert.deepEqual(next.rerun, [1, 2]);
     assert.doesNotMatch(next.junit + next.stdout, /kept/);
   });
 
@@ -100,6 +100,6 @@ describe('a batch with a fixed --out directory', function () {
     const run = readRun(2);
     const other = { ...run, build: { ...run.build, engine: '0123456789abcdef' } };
     writeFileSync(within('two-nodes-2/run.json'), JSON.stringify(other));
-    assert.deepEqual(runBatch().anew, [2]);
+    assert.deepEqual(runBatch().rerun, [2]);
   });
 });

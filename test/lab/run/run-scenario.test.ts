@@ -22,9 +22,9 @@ async function runInChildProcess(
     const holdsLayers = () => ownLock.test(readFileSync('/proc/locks', 'utf8'));
     const held = new Set();
     const ended = new AbortController();
-    const looking = setInterval(() => held.add(holdsLayers()), 50);
+    const poll = setInterval(() => held.add(holdsLayers()), 50);
     const result = await run('two-nodes', ${options});
-    clearInterval(looking);
+    clearInterval(poll);
     const found = { handlers: handlers() - before, held: held.has(true), holds: holdsLayers() };
     console.log(JSON.stringify({ ...result, ...found }));`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { cwd: root });

@@ -15,8 +15,8 @@ describe('isStarved', () => {
     ['is false for a sandbox that is blocked', 0, false, 30_000, false],
     ['is true for a runnable sandbox that got no CPU time', 0, true, 30_000, true],
   ];
-  for (const [title, usedMs, wantsCpu, silentMs, expected] of cases)
-    it(title, () => assert.equal(isStarved({ usedMs, wantsCpu }, silentMs, 30_000), expected));
+  for (const [title, usedMs, isRunnable, silentMs, expected] of cases)
+    it(title, () => assert.equal(isStarved({ usedMs, isRunnable }, silentMs, 30_000), expected));
 });
 
 describe('KernelStatusSamples', () => {
@@ -32,7 +32,7 @@ describe('KernelStatusSamples', () => {
       'running-end',
     );
     assert.equal(
-      status.culprit().culprit,
+      status.diagnose().culprit,
       'comm=a b pid=9 (2 of 5), comm=node pid=7 (1 of 5); user-ip=4000 at net_rx_action+0x1; stack: net_rx_action+0x1/0x9',
     );
   });
@@ -47,11 +47,11 @@ describe('KernelStatusSamples', () => {
         (n) => `running-frames: ${n}`,
       ),
     );
-    assert.deepEqual(status.culprit().busiest, [12, 2]);
+    assert.deepEqual(status.diagnose().busiest, [12, 2]);
   });
 
   it('reports that the guest did not respond', () => {
-    assert.match(parseStatus().culprit().culprit, /the guest did not respond/);
+    assert.match(parseStatus().diagnose().culprit, /the guest did not respond/);
   });
 
   it('records the lab time of each sample', () => {

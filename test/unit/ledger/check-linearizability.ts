@@ -1,7 +1,7 @@
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
 
 export type RegisterAction =
-  | RegisterOperation['act']
+  | RegisterOperation['action']
   /** `applied` is null if the client never learned whether the comparison succeeded. */
   | {
       readonly type: 'compare-and-set';
@@ -10,7 +10,9 @@ export type RegisterAction =
       readonly applied: boolean | null;
     };
 
-export type HistoryOperation = Omit<RegisterOperation, 'act'> & { readonly act: RegisterAction };
+export type HistoryOperation = Omit<RegisterOperation, 'action'> & {
+  readonly action: RegisterAction;
+};
 
 /** Whether all operations could have taken effect sequentially, each between its start and its end. */
 export type Linearizability = 'yes' | 'no' | 'not-decided';
@@ -57,13 +59,13 @@ function withoutUnobservedWrites(
   operations: readonly HistoryOperation[],
 ): readonly HistoryOperation[] {
   const observed = new Set<RegisterValue>();
-  for (const { act } of operations) {
-    if (act.type === 'read') observed.add(act.value);
-    if (act.type === 'compare-and-set') observed.add(act.expected);
+  for (const { action } of operations) {
+    if (action.type === 'read') observed.add(action.value);
+    if (action.type === 'compare-and-set') observed.add(action.expected);
   }
   return operations.filter(
-    ({ act, completedNs }) =>
-      completedNs !== Infinity || act.type !== 'write' || observed.has(act.value),
+    ({ action, completedNs }) =>
+      completedNs !== Infinity || action.type !== 'write' || observed.has(action.value),
   );
 }
 
@@ -131,21 +133,21 @@ function markIfUntried(
 
 /** Returns the register's value after the operation, or undefined if the operation is impossible. */
 function applyOperation(
-  { act }: HistoryOperation,
+  { action }: HistoryOperation,
   value: RegisterValue,
 ): { readonly value: RegisterValue } | undefined {
-  switch (act.type) {
+  switch (action.type) {
     case 'write':
-      return { value: act.value };
+      return { value: action.value };
     case 'read':
-      return act.value === value ? { value } : undefined;
+      return action.value === value ? { value } : undefined;
     case 'compare-and-set': {
-      const isExpected = act.expected === value;
-      if (act.applied !== null && act.applied !== isExpected) return undefined;
-      return { value: isExpected ? act.value : value };
+      const isExpected = action.expected === value;
+      if (action.applied !== null && action.applied !== isExpected) return undefined;
+      return { value: isExpected ? action.value : value };
     }
     default:
-      return act satisfies never;
+      return action satisfies never;
   }
 }
 

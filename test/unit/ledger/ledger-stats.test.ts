@@ -87,12 +87,12 @@ describe('computeLedgerStats', () => {
     const contents = ['m1', 'm2'].map((member) => ({ ...content(member, ''), records }));
     const { lost, clients } = computeStats({ ledger: 'l', requests, contents, closedNs: 10 * S });
     assert.equal(lost?.count, 3);
-    assert.deepEqual(lost.divided, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
+    assert.deepEqual(lost.splitBrain, { member: 'm1', other: 'm2', fromNs: 3 * S + 1, toNs: 9 * S + 1 }); // prettier-ignore
     assert.deepEqual(clients.map((item) => item.lost), [3, 0]); // prettier-ignore
     // Behind proxies, the member is unknown.
     const behind = contents.map((item) => ({ ...item, member: `behind ${item.member}` }));
     const proxied = computeStats({ ledger: 'l', requests, contents: behind, closedNs: 10 * S });
-    assert.deepEqual([proxied.lost?.count, proxied.lost?.divided], [3, null]);
+    assert.deepEqual([proxied.lost?.count, proxied.lost?.splitBrain], [3, null]);
   });
 
   it('reports which member acknowledged the lost records and when, excluding its downtime', () => {
@@ -105,11 +105,11 @@ describe('computeLedgerStats', () => {
     });
     const contents = [content('m1', '0-9,24-31'), content('m2', '0-9,14-20')];
     const { lost } = computeStats({ ledger: 'l', requests, contents, closedNs: 16 * S });
-    assert.deepEqual(lost?.takers, [
+    assert.deepEqual(lost?.acknowledgedBy, [
       { member: 'm2', count: 7, fromNs: 7 * S + 1, toNs: 10 * S + 1 },
       { member: 'm1', count: 8, fromNs: 12 * S + 1, toNs: 15.5 * S + 1 },
     ]);
-    assert.equal(lost.divided, null);
+    assert.equal(lost.splitBrain, null);
   });
 });
 

@@ -10,8 +10,8 @@ import {
 
 type OperationTimes = readonly [invokedNs: number, completedNs: number];
 
-function operation<A extends RegisterAction>(act: A, [invokedNs, completedNs]: OperationTimes) {
-  return { client: 'c', register: 'r', act, invokedNs, completedNs };
+function operation<A extends RegisterAction>(action: A, [invokedNs, completedNs]: OperationTimes) {
+  return { client: 'c', register: 'r', action, invokedNs, completedNs };
 }
 const write = (value: RegisterValue, ...times: OperationTimes) =>
   operation({ type: 'write', value }, times);
@@ -138,7 +138,7 @@ describe('findSmallestProof', () => {
       return i % 2 === 0 ? write(round, ...times) : read(round, ...times);
     });
     assert.equal(findSmallestProof(operations), undefined);
-    const stale = { ...operations.at(-1)!, act: { type: 'read', value: 1000 } } as const;
+    const stale = { ...operations.at(-1)!, action: { type: 'read', value: 1000 } } as const;
     assert.equal(findSmallestProof([...operations.slice(0, -1), stale])?.length, 3);
   });
 
@@ -153,8 +153,12 @@ function bruteForceProofSize(operations: readonly RegisterOperation[]): number {
   for (let mask = 1; mask < 2 ** operations.length; mask += 1) {
     const subset = operations.filter((_, i) => (mask & (1 << i)) !== 0);
     if (subset.length >= smallest) continue;
-    const written = new Set(subset.flatMap(({ act }) => (act.type === 'write' ? [act.value] : [])));
-    const isComplete = subset.every(({ act }) => act.value === null || written.has(act.value));
+    const written = new Set(
+      subset.flatMap(({ action }) => (action.type === 'write' ? [action.value] : [])),
+    );
+    const isComplete = subset.every(
+      ({ action }) => action.value === null || written.has(action.value),
+    );
     if (isComplete && checkLinearizability(subset) === 'no') smallest = subset.length;
   }
   return smallest;

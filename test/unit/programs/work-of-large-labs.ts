@@ -19,9 +19,8 @@ const { describePlan } = await import('../../../src/plan/describe/describe-plan.
 const { makePlan } = await import('../../../src/plan/make-plan.ts');
 const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { reportRenderers: documentsOf, evaluateLogs: judgeLogs } =
-  await import('../../../src/report/render-reports.ts');
-const { layoutLab: drawLab } = await import('../../../src/report/html/layout/layout-lab.ts');
+const { reportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
+const { layoutLab } = await import('../../../src/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 
 const scenario = `
@@ -79,7 +78,7 @@ function measure(n: number): Readonly<Record<string, MeasuredWork>> {
   const planning = measureWork(() => {
     plan = buildPlan();
   });
-  const watching = measureWork(() => {
+  const observing = measureWork(() => {
     const reducer = new LinkReducer('w', {}, plan.topology, (signal, value) => {
       events.push({ t: -1, type: 'signal', signal, value });
     });
@@ -101,17 +100,18 @@ function measure(n: number): Readonly<Record<string, MeasuredWork>> {
   events.push({ t: 0, type: 'ready' }, { t: 10e9, type: 'run-ended', reason: 'completed' });
   const run = { ...flakyWanRun(1).run, plan };
   const logs = { run, events, digest: '', host: undefined };
-  let evaluated = judgeLogs(logs);
+  let evaluated = evaluateLogs(logs);
   return {
     planning,
-    watching,
+    observing,
     describing: measureWork(() => describePlan(plan)),
-    judging: measureWork(() => {
-      evaluated = judgeLogs(logs);
+    evaluating: measureWork(() => {
+      evaluated = evaluateLogs(logs);
     }),
-    picture: measureWork(() => drawLab(plan.topology)),
+    layout: measureWork(() => layoutLab(plan.topology)),
     documents: measureWork(() => {
-      for (const make of Object.values(documentsOf(evaluated, { script: '', style: '' }))) make();
+      for (const make of Object.values(reportRenderers(evaluated, { script: '', style: '' })))
+        make();
     }),
   };
 }

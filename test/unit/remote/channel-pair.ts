@@ -12,5 +12,5 @@ export async function createChannelPair() {
       onOpen: (_name, _request, channel) => resolve(channel),
     });
   });
-  return { home: client, far: server, channels };
+  return { client, server, channels };
 }

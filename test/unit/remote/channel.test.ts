@@ -9,7 +9,7 @@ import { createChannelPair } from './channel-pair.ts';
 
 describe('Channel', () => {
   it('delivers the messages sent before an error, then throws the error with its hint', async () => {
-    const { home: client, far: server } = await createChannelPair();
+    const { client, server } = await createChannelPair();
     server.send(null);
     server.close(new ChaosError('usage', 'no', { hint: 'yes' }));
     assert.equal(await client.next(), null);
@@ -17,13 +17,13 @@ describe('Channel', () => {
   });
 
   it('throws when the channel closes without a response', async () => {
-    const { home: client, far: server } = await createChannelPair();
+    const { client, server } = await createChannelPair();
     server.close();
     await assert.rejects(client.next(), /closed the channel/);
   });
 
   it('blocks a sender until its data is read or the connection is lost', async () => {
-    const { home: client, far: server, channels } = await createChannelPair();
+    const { client, server, channels } = await createChannelPair();
     const large = 'x'.repeat(3 * 2 ** 20);
     client.send(large);
     const drained = client.drained();

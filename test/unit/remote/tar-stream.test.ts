@@ -32,7 +32,7 @@ describe('file transfer to and from a lab host', () => {
       writeFileSync(join(deep, `-${size}`), randomBytes(size), { mode: 0o750 });
     symlinkSync(`/${'nowhere'.repeat(20)}`, at('from', 'link'));
     symlinkSync('é'.repeat(60), at('from', 'other'));
-    const { home: client, far: server } = await createChannelPair();
+    const { client, server } = await createChannelPair();
     await Promise.all([
       sendArchive(client, listMembers(at('from'), 'x')),
       receiveArchive(server, at('to')),

@@ -115,7 +115,7 @@ describe('an existing lab', function () {
   });
 
   it('receives faults, verifies their effect, and is restored', async () => {
-    const machineBefore = await machine().look();
+    const machineBefore = await machine().readState();
     const result = await machine().chaos('run', `${HERE}/faults.yml`, '--out', '/root/faults');
     const report = await readReport('/root/faults');
     assertRunPassed(report, result);
@@ -135,7 +135,7 @@ describe('an existing lab', function () {
     assert.deepEqual(silent.map(({ way, judged }) => [way, judged]), [['r1:eth1 -> r2:eth1', 'as-asked']]); // prettier-ignore
     assert.ok((silent[0]?.hit ?? 0) >= 7, JSON.stringify(silent));
     assert.deepEqual(await readNodeState(), untouched);
-    assert.deepEqual(await machine().look(), machineBefore);
+    assert.deepEqual(await machine().readState(), machineBefore);
   });
 
   it('is restored after Ctrl-C during a fault', async () => {

@@ -47,7 +47,7 @@ if (docker !== 'none') await startDocker();
 emit({ id: 0, ready: true });
 
 async function startDocker() {
-  if (docker === 'with our images') {
+  if (docker === 'with built-in images') {
     mkdirSync('/mnt/images', { recursive: true });
     runOrThrow('mount', '-r', '-t', 'ext4', '-o', 'noload', '/dev/ubda', '/mnt/images');
     const from = '/chaos/dist/lab/containerlab/data-root.js';
@@ -66,7 +66,7 @@ async function startDocker() {
     if (isUp) break;
     await sleep(100);
   }
-  if (docker !== 'with our images') return;
+  if (docker !== 'with built-in images') return;
   // The first container leaves a directory and a cgroup behind, so start one before any test.
   const first = await daemon.createContainer({
     Image: 'chaos/linux',
@@ -175,7 +175,7 @@ async function reportState(id) {
 async function handleRequest(request) {
   const { id, type } = request;
   if (type === 'start') start(request);
-  else if (type === 'look') await reportState(id);
+  else if (type === 'state') await reportState(id);
   else if (type === 'signal') {
     const pid = request.pid ?? children.get(request.child).pid;
     process.kill(pid, request.signal);

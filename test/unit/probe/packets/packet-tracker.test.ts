@@ -57,12 +57,12 @@ function batch(
 }
 
 function createTracker(options: Partial<PacketTrackerOptions> = {}): {
-  account: PacketTracker;
-  seen: Recorder;
+  tracker: PacketTracker;
+  recorder: Recorder;
 } {
   const recorder = new Recorder();
   const all = { timeoutNs: S, lossBelow: 0.05, windowNs: 0, ...options };
-  return { account: new PacketTracker(all, recorder), seen: recorder };
+  return { tracker: new PacketTracker(all, recorder), recorder };
 }
 
 const steps = (from: readonly SignalChange[]): readonly (readonly [boolean, number])[] =>
@@ -70,7 +70,7 @@ const steps = (from: readonly SignalChange[]): readonly (readonly [boolean, numb
 
 describe('PacketTracker', () => {
   it('publishes the result of each packet at its send time, in order', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 100, 200, 300], [[0, 10], [1, 110], [3, 310]], 400)); // prettier-ignore
     // Packet 2 may still arrive, so neither it nor packet 3 is evaluated yet.
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
@@ -82,7 +82,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a packet that is sent slightly early in the second in which it was due', () => {
-    const { account: tracker, seen: recorder } = createTracker({ earlyNs: 2 * MS });
+    const { tracker, recorder } = createTracker({ earlyNs: 2 * MS });
     const sentMs = [1000.4, 1999.6, 3000.1, 3999.7];
     tracker.add(batch(0, sentMs, sentMs.map((ms, i) => [i, ms + 5]), 5100)); // prettier-ignore
     const counts = recorder.decidedSeconds.map(({ startNs, sent }) => [startNs / S, sent]);
@@ -91,7 +91,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a packet as lost only after its timeout has passed', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [], 1000));
     assert.deepEqual(recorder.answeredSteps, []);
     tracker.add(batch(1, [], [[0, 1000]], 1001));
@@ -99,7 +99,7 @@ describe('PacketTracker', () => {
   });
 
   it('accepts reordered packets', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 10, 20], [[2, 30], [0, 35], [1, 36]], 100)); // prettier-ignore
     tracker.finish(100 * MS);
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0]]);
@@ -107,7 +107,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a duplicate once, with the delay of the first copy', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [[0, 10], [0, 400]], 500)); // prettier-ignore
     tracker.add(batch(1, [], [[0, 600]], 700));
     tracker.finish(700 * MS);
@@ -118,7 +118,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a late packet as both lost and late', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 10], [[1, 15]], 1100));
     tracker.add(batch(2, [], [[0, 1500], [0, 1600]], 2000)); // prettier-ignore
     tracker.add(batch(2, [], [], 3000));
@@ -129,7 +129,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a packet as late when it is sent and received in the same report', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [[0, 1200]], 1300));
     assert.deepEqual(steps(recorder.answeredSteps), [[false, 0]]);
     tracker.finish(1300 * MS);
@@ -137,7 +137,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a packet as lost immediately when sending fails', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 10, 20], [[0, 1], [2, 21]], 30, [1])); // prettier-ignore
     assert.deepEqual(steps(recorder.answeredSteps), [[true, 0], [false, 10], [true, 20]]); // prettier-ignore
     tracker.finish(30 * MS);
@@ -148,13 +148,13 @@ describe('PacketTracker', () => {
   });
 
   it('rejects a report that skips sequence numbers', () => {
-    const { account: tracker } = createTracker();
+    const { tracker } = createTracker();
     tracker.add(batch(0, [0], [], 1));
     assert.throws(() => tracker.add(batch(2, [20], [], 30)), /expected packet 1, but got packet 2/);
   });
 
   it('ignores sequence numbers that were never sent', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [[7, 5], [4_000_000_000, 6]], 10)); // prettier-ignore
     tracker.finish(10 * MS);
     assert.deepEqual(
@@ -164,7 +164,7 @@ describe('PacketTracker', () => {
   });
 
   it('reports the time up to which all packets are evaluated', () => {
-    const { account: tracker } = createTracker({ timeoutNs: S });
+    const { tracker } = createTracker({ timeoutNs: S });
     assert.equal(tracker.isDecidedTo(0), false);
     tracker.add(batch(0, [0, 10], [[0, 5]], 20));
     assert.deepEqual([10, 11, 20].map((ms) => tracker.isDecidedTo(ms * MS)), [true, false, false]); // prettier-ignore
@@ -173,7 +173,7 @@ describe('PacketTracker', () => {
   });
 
   it('excludes packets that are still in flight at the end', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 500, 600, 700], [[0, 10], [2, 610]], 1200)); // prettier-ignore
     tracker.finish(1200 * MS);
     assert.deepEqual(
@@ -196,13 +196,13 @@ describe('PacketTracker with a loss window', () => {
     );
 
   it('leaves ok unknown until the first window is full', () => {
-    const { account: tracker, seen: recorder } = createTracker(window);
+    const { tracker, recorder } = createTracker(window);
     tracker.add(lose([]));
     assert.deepEqual(steps(recorder.okSteps), [[true, 1000]]);
   });
 
   it('sets ok to false from the loss that reaches the limit until the window recovers', () => {
-    const { account: tracker, seen: recorder } = createTracker(window);
+    const { tracker, recorder } = createTracker(window);
     // A window has ten packets. One loss is below 20 %, but two are not.
     tracker.add(lose([15, 18]));
     // Packet 15 leaves the window (now - 1 s, now] when packet 25 is sent.
@@ -211,13 +211,13 @@ describe('PacketTracker with a loss window', () => {
   });
 
   it('evaluates each packet individually when the window is 0', () => {
-    const { account: tracker, seen: recorder } = createTracker({ ...window, windowNs: 0 });
+    const { tracker, recorder } = createTracker({ ...window, windowNs: 0 });
     tracker.add(lose([15]));
     assert.deepEqual(steps(recorder.okSteps), [[true, 0], [false, 1500], [true, 1600]]); // prettier-ignore
   });
 
   it('keeps ok true when the stream ends with packets in flight', () => {
-    const { account: tracker, seen: recorder } = createTracker(window);
+    const { tracker, recorder } = createTracker(window);
     const received = every100.slice(0, -2).map((ms, i) => [i, ms + 5] as const);
     tracker.add(batch(0, every100, received, 3_950));
     tracker.finish(3_950 * MS);
@@ -227,7 +227,7 @@ describe('PacketTracker with a loss window', () => {
 
 describe('PacketTracker per-second statistics', () => {
   it('groups packets into seconds by send time', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [900, 1000, 1500], [[0, 940], [1, 1010], [2, 1530]], 1600)); // prettier-ignore
     tracker.add(batch(3, [2100], [[3, 2101]], 5000)); // prettier-ignore
     assert.deepEqual(recorder.closedSeconds.map((s) => [s.startNs / S, s.sent]), [[0, 1], [1, 2], [2, 1]]); // prettier-ignore
@@ -239,14 +239,14 @@ describe('PacketTracker per-second statistics', () => {
   });
 
   it('has no delay for a second in which nothing arrived', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0], [], 5000));
     const second = recorder.closedSeconds[0]!;
     assert.deepEqual([second.sent, second.received, second.delayMeanNs], [1, 0, null]);
   });
 
   it('decides a second when its last packet is evaluated, and closes it after the wait for late packets', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [0, 500], [[0, 10], [1, 510]], 900)); // prettier-ignore
     assert.equal(recorder.decidedSeconds.length, 0);
     tracker.add(batch(2, [1000], [], 1050));
@@ -258,7 +258,7 @@ describe('PacketTracker per-second statistics', () => {
   });
 
   it('reports seconds in which nothing was sent', () => {
-    const { account: tracker, seen: recorder } = createTracker();
+    const { tracker, recorder } = createTracker();
     tracker.add(batch(0, [500, 3500], [[0, 510], [1, 3510]], 9000)); // prettier-ignore
     assert.deepEqual(recorder.decidedSeconds.map((s) => s.sent), [1, 0, 0, 1]); // prettier-ignore
   });
@@ -301,15 +301,15 @@ describe('PacketTracker with random traffic', () => {
         const cuts = Array.from({ length: Math.ceil(endMs / cutEveryMs) }, (_, i) => (i + 1) * cutEveryMs);
         const options = { timeoutNs: TIMEOUT_MS * MS, windowNs: S, lossBelow: 0.3 };
         const [cut, whole] = [createTracker(options), createTracker(options)];
-        for (const report of reports(sentMs, arrivals, cuts)) cut.account.add(report);
-        for (const report of reports(sentMs, arrivals, [endMs])) whole.account.add(report);
-        assert.deepEqual(steps(cut.seen.answeredSteps), steps(whole.seen.answeredSteps));
-        assert.deepEqual(steps(cut.seen.okSteps), steps(whole.seen.okSteps));
+        for (const report of reports(sentMs, arrivals, cuts)) cut.tracker.add(report);
+        for (const report of reports(sentMs, arrivals, [endMs])) whole.tracker.add(report);
+        assert.deepEqual(steps(cut.recorder.answeredSteps), steps(whole.recorder.answeredSteps));
+        assert.deepEqual(steps(cut.recorder.okSteps), steps(whole.recorder.okSteps));
 
         const inTime = generated.filter(({ delaysMs }) => delaysMs.some((d) => d <= TIMEOUT_MS)).length;
         const late = generated.filter(({ delaysMs }) => delaysMs.length > 0 && delaysMs.every((d) => d > TIMEOUT_MS)).length;
         const sum = (select: (s: PacketSecond) => number): number =>
-          whole.seen.closedSeconds.reduce((total, s) => total + select(s), 0);
+          whole.recorder.closedSeconds.reduce((total, s) => total + select(s), 0);
         assert.equal(sum((s) => s.sent), generated.length);
         assert.equal(sum((s) => s.received), inTime);
         assert.equal(sum((s) => s.late), late);
@@ -321,7 +321,7 @@ describe('PacketTracker with random traffic', () => {
 
 describe('PacketTracker in long runs', () => {
   it('counts correctly beyond the initial capacity of its ring buffer', () => {
-    const { account: tracker, seen: recorder } = createTracker({ windowNs: S });
+    const { tracker, recorder } = createTracker({ windowNs: S });
     const perBatch = 5000;
     for (let i = 0; i < 20; i += 1) {
       const first = i * perBatch;

@@ -33,7 +33,7 @@ function signalsAfter(
     { links },
     (path, value) => (signals[path] = value),
   );
-  tracker.link({ tNs: 0, node: 't', interface: blocked, portState: 4 });
+  tracker.addLinkEvent({ tNs: 0, node: 't', interface: blocked, portState: 4 });
   const empty = {
     firstSequence: 1,
     sentNs: [],

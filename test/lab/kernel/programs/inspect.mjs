@@ -22,18 +22,18 @@ console.log(
     ),
     // On the host kernel, these would be the host's files.
     ...(runDirectory === '/run-dir' && {
-      intoOurCode: attempt(() => writeFileSync('/chaos/dist/intruder', '')),
-      intoTheSystem: attempt(() => writeFileSync('/usr/intruder', '')),
+      writeToDist: attempt(() => writeFileSync('/chaos/dist/intruder', '')),
+      writeToSystem: attempt(() => writeFileSync('/usr/intruder', '')),
     }),
   }),
 );
-console.log('this is no message');
+console.log('this is not a message');
 // The file must be readable outside immediately, without fsync.
 writeFileSync(`${runDirectory}/written`, 'at once', { flag: 'w', flush: false });
 console.log(JSON.stringify({ written: true }));
 createInterface({ input: process.stdin })
   .on('line', (line) => {
-    console.log(JSON.stringify({ heard: line }));
+    console.log(JSON.stringify({ received: line }));
     if (line === 'resume') process.exit(5);
   })
   .on('close', () => process.exit(6));
