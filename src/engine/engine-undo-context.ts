@@ -30,8 +30,8 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
   }
 
   /**
-   * Describes the restarted programs that differ from the killed ones. Call it before checking for exits, which clears
-   * the list.
+   * Describes the restarted programs that differ from the killed ones. Call it before `findExitedRestarts`,
+   * which clears the list.
    */
   findRestartDifferences(): Promise<readonly string[]> {
     return this.#restarts.findDifferences();

@@ -27,8 +27,8 @@ const FLUSH_AFTER_MS = 550;
 /**
  * Holds the lab in real time and serves shells in it, for `--pause-at`, `--keep-on-failure` and `chaos debug`.
  *
- * On the warp clock a replay must do exactly the same as the original run. Therefore only the kernel knows the moment of
- * `chaos debug`, and the engine looks for the request to keep the lab only after its last event.
+ * On the warp clock a replay must do exactly the same as the original run. Therefore only the kernel knows the hold time
+ * of `chaos debug`, and the engine checks for a request to keep the lab only after its last event.
  */
 export class LabHold {
   readonly #context: LabHoldContext;
@@ -41,7 +41,7 @@ export class LabHold {
     context.runner.onInterrupt(() => (this.#isInterrupted = true));
   }
 
-  /** Prepares for the moment of `chaos debug`. Call it when the lab is ready. */
+  /** Schedules the hold that `chaos debug` requests. Call it when the lab is ready. */
   schedule(lab: StartedLab, sinceReadyNs: number): void {
     const { holdAtNs } = this.#context.file;
     const delayNs = holdAtNs === undefined ? undefined : holdAtNs - sinceReadyNs;

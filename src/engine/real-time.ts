@@ -12,8 +12,8 @@ export function setRealTime(on: boolean): void {
 }
 
 /**
- * Tells the kernel when the lab became ready. If the runner has asked for real time from some time after that, the kernel
- * switches then and sends SIGUSR2 to this process.
+ * Tells the kernel when the lab became ready. If the runner has requested a hold, the kernel switches to real time at
+ * that offset from this origin, and sends SIGUSR2 to this process.
  * @param monotonicNs a time of `process.hrtime`
  */
 export function setKernelTimeOrigin(monotonicNs: number): void {

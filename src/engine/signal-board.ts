@@ -12,8 +12,9 @@ export class SignalBoard {
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
-  /** The time of the last change. The next field records whether the `onSettled` listeners have been notified of it. */
+  /** The time of the last change. */
   #lastNs = -Infinity;
+  /** Whether the `onSettled` listeners have been notified of the last change. */
   #isSettled = true;
 
   constructor(log: EventLog, specs: readonly SignalSpec[]) {

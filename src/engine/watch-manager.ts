@@ -99,7 +99,7 @@ export class WatchManager {
     await Promise.all(this.#watches.flatMap((watch) => watch.waitUntilKnown?.(toNs) ?? []));
   }
 
-  /** Waits in the same way, but only for the probes that provide these signals. */
+  /** Like `waitUntilKnown`, but waits only for the probes that provide these signals. */
   async waitUntilProbesKnown(paths: readonly string[], toNs: number): Promise<void> {
     const probes = this.#context.plan.probes.filter(({ id }) =>
       paths.some((path) => path.startsWith(`${id}.`)),

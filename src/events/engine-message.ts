@@ -3,7 +3,7 @@ import type { RunEvent } from './events.ts';
 /** If this file is in the run directory, the engine holds the lab after its last event. */
 export const KEEP_LAB_FILE = 'keep-lab';
 
-/** 'pause': `--pause-at`. 'request': the moment of `chaos debug`. 'end': after the last event, before the teardown. */
+/** 'pause': `--pause-at`. 'request': `chaos debug`. 'end': after the last event, before the teardown. */
 export type HoldCause = 'pause' | 'request' | 'end';
 
 /**

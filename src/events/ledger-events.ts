@@ -27,6 +27,7 @@ export type DatabaseRequestEvent = {
   /** The node or address that received the request. */
   readonly member: string;
   readonly since: number;
+  /** The outcome that the client saw. */
   readonly told: DatabaseRequestOutcome;
   /** Why the request was not acknowledged: an error code of the database or the connection. */
   readonly problem?: string;

@@ -5,6 +5,7 @@ export type KernelName = 'host' | 'embedded';
 export type ClockName = 'real' | 'warp';
 
 export interface RunDocker {
+  /** Where the daemon runs: in the embedded kernel, as a private daemon of the run, or as the host's daemon. */
   readonly place: 'guest' | 'own' | 'host';
   readonly why: string;
 }

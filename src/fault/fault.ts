@@ -55,6 +55,7 @@ export interface ResolvedFaultParams<P> {
 }
 
 export interface ExpandedFaultInput {
+  /** The parameters in YAML form, with the shorthands expanded. */
   readonly written: Readonly<Record<string, unknown>>;
 }
 
@@ -169,11 +170,9 @@ export interface NodeFaultKind<P> extends FaultKindBase<P> {
    * impact.
    */
   readonly takes?: 'node' | 'end';
-  /**
-   * Returns additional desired states for the links of the target nodes. The next method returns their expected
-   * effects.
-   */
+  /** Returns additional desired states for the links of the target nodes. */
   wants?(params: P, direction: WireDirection, fault: string): readonly DesiredEffect[];
+  /** Returns the effects that the counters should show for the states from `wants`. */
   asks?(params: P): readonly ExpectedEffect[];
 }
 

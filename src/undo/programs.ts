@@ -67,7 +67,7 @@ export async function startPrograms(
   return `${node.name}: ${[...messages].join(', ')}`;
 }
 
-/** The service starts its other programs again too, so their old processes would be duplicates. */
+/** Kills the other processes of a program's service. They would run twice after the service restarts. */
 async function killSiblings({ siblings = [] }: SavedProgram): Promise<void> {
   const all = listProcesses();
   const survivors = siblings.filter(isAlive).flatMap(({ pid }) => descendants(pid, all));

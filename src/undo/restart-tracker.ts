@@ -10,7 +10,7 @@ import type { UndoNode, UndoContext } from './undo-context.ts';
 const SETTLE_TIME_MS = 1000;
 
 /**
- * Returns whether an action restarts something that a fault stopped. If that fails to come up, the program is at fault.
+ * Returns whether an action restarts something that a fault stopped. A failure is then blamed on the program.
  */
 export function isRestartAction(action: UndoAction): boolean {
   if (action.do === 'run') return action.starts !== undefined;
@@ -57,7 +57,7 @@ export class RestartTracker {
   }
 
   /**
-   * Describes the restarted programs that do not run as they did before the kill. Call it before checking for exits,
+   * Describes the restarted programs that do not run as they did before the kill. Call it before `findExited`,
    * which clears the list.
    */
   async findDifferences(): Promise<readonly string[]> {

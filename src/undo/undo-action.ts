@@ -249,6 +249,7 @@ interface RestoreContainerAction {
   readonly do: 'container';
   readonly node: string;
   readonly container: ContainerRef;
+  /** The state to restore. */
   readonly want: 'started' | 'unpaused';
 }
 

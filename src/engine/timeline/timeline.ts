@@ -148,7 +148,7 @@ export class TimelinePlayer {
     await this.sleepUntil(this.#lastEndNs(), signal);
   }
 
-  /** No step starts or ends any more. Active faults stay active. */
+  /** Stops starting and ending steps. Active faults stay active. */
   freeze(): void {
     this.#isFrozen = true;
     this.#sender?.replace([]);

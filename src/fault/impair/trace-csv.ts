@@ -44,9 +44,9 @@ const COLUMNS: Readonly<Record<string, TraceColumnSpec>> = {
 
 /** Comfortably more than one hour at one row per second. */
 const MAX_ROWS = 10_000;
-/** Leaves room for ignored columns. */
+/** Large enough for `MAX_ROWS` rows with ignored columns. */
 const MAX_CHARACTERS = 4_000_000;
-/** Applying a row takes about a tenth of this time. */
+/** The minimum time between rows. Applying a row takes about a tenth of it. */
 const MIN_ROW_NS = 1e6;
 /** With this many problems, it is probably the wrong file. */
 const MAX_PROBLEMS = 10;

@@ -69,7 +69,7 @@ function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProg
   return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
 
-/** Considers only services that chaos started. In an existing lab, every process name is a service. */
+/** Finds a service that chaos started. Others do not count: in an existing lab, every process name is a service. */
 function findServiceAmong(
   node: StartedNode,
   processes: readonly ProcessInfo[],

@@ -11,7 +11,7 @@ import type { VrrpAdvert } from '../wire/frames/vrrp.ts';
 /** A router needs some time to read an advertisement and release the address. */
 const REACTION_TIME_NS = 0.5e9;
 
-/** Records, in time order, which nodes held the virtual addresses that a rogue router claims on a link. */
+/** When nodes took or released the virtual addresses that a rogue router claims on a link, in time order. */
 type VirtualAddressChanges = {
   readonly tNs: number;
   readonly node: string;

@@ -22,7 +22,7 @@ const LOCAL_TABLE = 255;
 const LOOPBACK_INDEX = 1;
 
 /**
- * Returns the node's own addresses in the prefix, unless the node also has a route that forwards part of the prefix.
+ * Returns the node's local addresses in the prefix, or none if the node also forwards part of the prefix.
  */
 export function findLocalOnlyAddresses(node: StartedNode, prefix: string): readonly string[] {
   const routes = withNodeNetlink(node, listRoutes);

@@ -14,7 +14,7 @@ import { validateLoopRates, findRingLinks } from '../wire/switch-loops.ts';
 
 const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as const;
 
-/** The most that a lab's links and one thread can handle. The line rate of a real port is far higher. */
+/** The highest rate that a lab's links and one thread can handle. The line rate of a real port is far higher. */
 const MAX_FRAMES_PER_SECOND = 50_000;
 
 const schema = z
@@ -43,6 +43,7 @@ const schema = z
     perSecond: input.rate,
     bytes: input.size,
     atMostNs: input['at-most'],
+    // The amplification limit.
     mostAmplified: input['abort-above'],
   }));
 
