@@ -1,3 +1,5 @@
+import { listCachedKernels } from '../src/kernel/find-kernel.ts';
+
 /** A measured value with an optional baseline. `ratio` is the value divided by the baseline. */
 export interface Measurement {
   readonly name: string;
@@ -32,4 +34,9 @@ export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
   return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
+}
+
+export function skipWithoutKernel(): string | undefined {
+  if (listCachedKernels().length > 0) return undefined;
+  return 'the embedded kernel is not built: chaos kernel build';
 }

@@ -3,8 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { listCachedKernels } from '../src/kernel/find-kernel.ts';
-import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
+import {
+  createMeasurement,
+  skipWithoutKernel,
+  type Benchmark,
+  type Measurement,
+} from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -78,12 +82,7 @@ function measureFaultTiming(kernel: string, clock: string): Measurement[] {
 /** Measures how late a fault starts or ends. */
 export const faultTimingBenchmark: Benchmark = {
   name: 'fault-timing',
-  skip: () => {
-    if (process.getuid?.() !== 0) return 'the host kernel needs root';
-    return listCachedKernels().length > 0
-      ? undefined
-      : 'the embedded kernel is not built: chaos kernel build';
-  },
+  skip: () => (process.getuid?.() === 0 ? skipWithoutKernel() : 'the host kernel needs root'),
   run: () =>
     Promise.resolve([
       ...measureFaultTiming('host', 'real'),

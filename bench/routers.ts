@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Report } from '../src/report/report.ts';
-import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
-import { skipWithoutKernel } from './warp-speed.ts';
+import {
+  createMeasurement,
+  skipWithoutKernel,
+  type Benchmark,
+  type Measurement,
+} from './benchmark.ts';
 import { writeRing } from './ring-of-routers.ts';
 
 const main = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));

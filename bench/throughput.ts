@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { listCachedKernels } from '../src/kernel/find-kernel.ts';
-import { createMeasurement, type Benchmark } from './benchmark.ts';
+import { createMeasurement, skipWithoutKernel, type Benchmark } from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const RUNS_PER_CORE = 4;
@@ -32,10 +31,7 @@ function runsPerHour(runs: number, ...options: readonly string[]): number {
  */
 export const throughputBenchmark: Benchmark = {
   name: 'throughput',
-  skip: () =>
-    listCachedKernels().length > 0
-      ? undefined
-      : 'the embedded kernel is not built: chaos kernel build',
+  skip: skipWithoutKernel,
   run() {
     const cores = availableParallelism();
     const sequential = runsPerHour(RUNS_PER_CORE, '--jobs', '1');

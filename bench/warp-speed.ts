@@ -3,8 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { listCachedKernels } from '../src/kernel/find-kernel.ts';
-import { createMeasurement, type Benchmark, type Measurement } from './benchmark.ts';
+import {
+  createMeasurement,
+  skipWithoutKernel,
+  type Benchmark,
+  type Measurement,
+} from './benchmark.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -48,11 +52,6 @@ function measureSpeed(label: string, scenario: string): Measurement[] {
     rmSync(out, { recursive: true, force: true });
   }
 }
-
-export const skipWithoutKernel = (): string | undefined =>
-  listCachedKernels().length > 0
-    ? undefined
-    : 'the embedded kernel is not built: chaos kernel build';
 
 /** Measures how much faster than real time a run is with the warp clock, including all overhead. */
 export const warpSpeedBenchmark: Benchmark = {

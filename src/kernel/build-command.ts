@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { ChaosError } from '../errors/chaos-error.ts';
+import { onEachLine } from './sandbox-process.ts';
 
 const { signals } = constants;
 const INTERRUPTS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -62,12 +63,7 @@ export async function tryBuildCommand(
       stdio: ['ignore', piped, log, options.lock],
       env: { ...process.env, LC_ALL: 'C', ...options.env },
     });
-    let rest = '';
-    child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
-      const lines = (rest + chunk).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) options.onLine?.(line);
-    });
+    if (options.onLine !== undefined) onEachLine(child.stdout!, options.onLine);
     const [code, signal] = await new Promise<[number | null, NodeJS.Signals | null]>((resolve) => {
       child.once('error', () => resolve([null, null]));
       child.once('close', (...end) => resolve(end));

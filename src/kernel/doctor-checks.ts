@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
@@ -15,6 +14,7 @@ import { SYSTEM_PATH } from '../linux/paths/system-path.ts';
 import type { BootResult } from './boot-check.ts';
 import type { EmbeddedKernel } from './find-kernel.ts';
 import { findProgram } from './find-program.ts';
+import { canDisableAslr } from './host-features.ts';
 import type { KernelName } from '../events/run-file.ts';
 import { readResourceLimits, findShortages, type LabSize } from './limits.ts';
 import { requireMemoryDirectory, findGuestMemoryShortage } from './memory-directory.ts';
@@ -197,7 +197,7 @@ export function checkConfinement(
 
 /** Checks that address space randomization can be disabled. Otherwise, runs are not reproducible. */
 export function checkFixedAddresses(): DoctorCheck {
-  const ok = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' }).status === 0;
+  const ok = canDisableAslr();
   return {
     name: 'setarch -R',
     ok,

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
@@ -12,6 +12,7 @@ import {
   type EmbeddedKernel,
 } from './find-kernel.ts';
 import { GUEST_FD, guestArguments, guestEnvironment } from './guest-command.ts';
+import { canDisableAslr } from './host-features.ts';
 import { requireMemoryDirectory } from './memory-directory.ts';
 import { distDirectory, kernelFiles, modulesDirectory } from './package-paths.ts';
 import { reserveCpu } from './reserve-cpu.ts';
@@ -69,8 +70,9 @@ async function spawnKernel(
   cpu: number | undefined,
 ): Promise<SandboxProcess> {
   const pinned = cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)];
+  const noAslr = canDisableAslr() ? ['setarch', '-R'] : [];
   const guest = guestArguments({ ...options, kernel, engine: engineCommand(options) });
-  const [starter, ...argv] = dieWithParent([...pinned, ...noAslrPrefix(), kernel.path, ...guest]);
+  const [starter, ...argv] = dieWithParent([...pinned, ...noAslr, kernel.path, ...guest]);
   const directories = openGuestDescriptors(options);
   try {
     const child = spawn(starter, argv, {
@@ -98,20 +100,6 @@ async function spawnKernel(
   } finally {
     for (const fd of directories) closeSync(fd);
   }
-}
-
-let setarch: readonly string[] | undefined;
-
-/**
- * If personality(2) is blocked, as in Docker's default seccomp profile, runs are not reproducible. `chaos doctor`
- * reports this.
- */
-function noAslrPrefix(): readonly string[] {
-  if (setarch === undefined) {
-    const result = spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' });
-    setarch = result.status === 0 ? ['setarch', '-R'] : [];
-  }
-  return setarch;
 }
 
 /** Opens the directories and files, in the order of their numbers in `GUEST_FD`. */

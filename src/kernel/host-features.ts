@@ -87,6 +87,14 @@ export function detectHostFeatures(features: readonly KernelFeature[] = []): Hos
   };
 }
 
+let aslrCanBeDisabled: boolean | undefined;
+
+/** Returns false if personality(2) is blocked, as in Docker's default seccomp profile. Runs are then not reproducible. */
+export function canDisableAslr(): boolean {
+  aslrCanBeDisabled ??= spawnSync('setarch', ['-R', 'true'], { stdio: 'ignore' }).status === 0;
+  return aslrCanBeDisabled;
+}
+
 function featureKey({ type, name }: KernelFeature): string {
   return `${type}-${name}`;
 }

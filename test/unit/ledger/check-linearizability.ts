@@ -1,3 +1,4 @@
+import { groupBy } from '../../../src/collections/group-by.ts';
 import type { RegisterOperation, RegisterValue } from '../../../src/ledger/register-operation.ts';
 
 export type RegisterAction =
@@ -31,24 +32,12 @@ export function checkLinearizability(
 ): Linearizability {
   const budget = { steps: maxSteps };
   const results = new Set(
-    groupByRegister(operations).map((registerOperations) =>
+    [...groupBy(operations, ({ register }) => register).values()].map((registerOperations) =>
       searchOrder(withoutUnobservedWrites(registerOperations), budget),
     ),
   );
   if (results.has('no')) return 'no';
   return results.has('not-decided') ? 'not-decided' : 'yes';
-}
-
-function groupByRegister(
-  operations: readonly HistoryOperation[],
-): readonly (readonly HistoryOperation[])[] {
-  const registers = new Map<string, HistoryOperation[]>();
-  for (const operation of operations) {
-    const registerOperations = registers.get(operation.register);
-    if (registerOperations === undefined) registers.set(operation.register, [operation]);
-    else registerOperations.push(operation);
-  }
-  return [...registers.values()];
 }
 
 /**
