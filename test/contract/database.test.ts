@@ -4,7 +4,7 @@ import { readDocExamples, importWithExamples } from '../unit/docs/examples.ts';
 import { itIsAStore } from './database-contract.ts';
 import { toyStore } from './toy-database.ts';
 
-const PAGE = 'docs/contributing/writing-a-store.md';
+const PAGE = 'docs/contributing/writing-a-database-client.md';
 
 describe(`the database adapter in ${PAGE}`, () => {
   const store = toyStore();
@@ -12,10 +12,10 @@ describe(`the database adapter in ${PAGE}`, () => {
 
   before(async () => {
     const [path = ''] = [...readDocExamples()].find(([, { page }]) => page === PAGE) ?? [];
-    const { lines } = await importWithExamples<{ lines: DatabaseAdapter }>(
+    const { linesAdapter } = await importWithExamples<{ linesAdapter: DatabaseAdapter }>(
       `export * from '${path}'`,
     );
-    adapter = lines;
+    adapter = linesAdapter;
     await new Promise<void>((resolve) => store.server.listen(0, '127.0.0.1', resolve));
   });
 
