@@ -87,7 +87,7 @@ export class CounterVerification {
   }
 
   /** Records queued frames that the kernel discards because the receiving end loses carrier. */
-  flushed(state: SteeredState, frames: number): void {
+  recordFlushed(state: SteeredState, frames: number): void {
     for (const fault of state.carrier) {
       const key = tallyKey(state, fault);
       this.#flushed.set(key, (this.#flushed.get(key) ?? 0) + frames);

@@ -62,13 +62,13 @@ export class MeterWindow {
     this.#samplesFromNs = samplesFromNs;
   }
 
-  entered(tNs: number, key: string): void {
+  recordArrival(tNs: number, key: string): void {
     const arrival = this.#entered.get(key);
     if (arrival === undefined) this.#entered.set(key, { tNs, count: 1 });
     else arrival.count++;
   }
 
-  left(frame: FrameDeparture): void {
+  recordDeparture(frame: FrameDeparture): void {
     this.#left.push(frame);
     this.#departureCounts.set(frame.key, (this.#departureCounts.get(frame.key) ?? 0) + 1);
   }

@@ -170,8 +170,8 @@ export class TimingMeter {
     this.#tap.take(({ tNs, ifindex, isOutgoing, bytes, mark, key }) => {
       frames++;
       const device = window.devices.get(ifindex);
-      if (isOutgoing) device?.out?.left({ tNs, key, bytes, mark });
-      else device?.in?.entered(tNs, key);
+      if (isOutgoing) device?.out?.recordDeparture({ tNs, key, bytes, mark });
+      else device?.in?.recordArrival(tNs, key);
     });
     const isComplete = this.#tap.takeDrops() === 0;
     for (const [key, meterWindow] of window.byDirection) {

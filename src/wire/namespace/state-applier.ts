@@ -43,7 +43,6 @@ export interface StateApplierContext {
   readonly meter: TimingMeter;
 }
 
-
 /** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
 const MAX_WARM_STATES = 100;
 
@@ -236,7 +235,7 @@ export class StateApplier {
       // The frames queued toward this end are discarded when it loses carrier.
       if (lost && state !== undefined) {
         const location = rateLocation(end.deviceIndex);
-        this.#verification.flushed(state, queuedPackets(end.netns.socket, location));
+        this.#verification.recordFlushed(state, queuedPackets(end.netns.socket, location));
       }
       return [wire];
     });

@@ -63,7 +63,7 @@ function simulate(
     const t = table[(random.next() >>> 0) % Math.max(1, table.length)] ?? 0;
     const frameDelayNs = Math.max(0, delayNs + (jitterNs * t) / TABLE_SCALE);
     lastNs = Math.max(lastNs, tNs + frameDelayNs);
-    window.entered(tNs, key);
+    window.recordArrival(tNs, key);
     left.push({ tNs: lastNs + (mark === 0 ? 0 : classDelayNs), key, bytes, mark });
   }
   left.sort((a, b) => a.tNs - b.tNs);
@@ -75,7 +75,7 @@ function simulate(
     const waits = Math.max(0, (frame.bytes - filled) / bytesPerNs);
     tokensAt = ready + waits;
     tokens = filled + waits * bytesPerNs - frame.bytes;
-    window.left({ ...frame, tNs: tokensAt });
+    window.recordDeparture({ ...frame, tNs: tokensAt });
   }
   return evaluateWindow(effects, window);
 }
