@@ -41,3 +41,8 @@ export class AggregateSignal {
     for (const { value, fromNs } of later) this.set(value === false ? false : null, atNs, fromNs);
   }
 }
+
+/** Returns the value that all entries share, or null if they differ or the list is empty. */
+export function getCommonValue<T extends SignalValue>(values: readonly T[]): T | null {
+  return values.every((value) => value === values[0]) ? (values[0] ?? null) : null;
+}

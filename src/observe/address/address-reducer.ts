@@ -1,4 +1,5 @@
 import type { Topology } from '../../lab/topology.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import { getAddressNodes, type AddressParams } from './address.ts';
 import { BroadcastDomains, type LanIndex } from './broadcast-domains.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
@@ -71,7 +72,7 @@ export class AddressReducer {
   onAddress({ node, interface: name, address, present, tNs }: AddressObservation): void {
     const interfaces = this.#nodes.get(node);
     if (interfaces === undefined) return;
-    if (address.replace(/\/.*/, '') === this.#address) {
+    if (toHostAddress(address) === this.#address) {
       if (present) interfaces.withAddress.add(name);
       else interfaces.withAddress.delete(name);
     }

@@ -12,15 +12,16 @@ import {
   type NeighborMessage,
 } from '../../linux/rtnetlink/neighbor.ts';
 import { canonicalAddress } from '../../net/ip-address.ts';
+import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
 import type { StartWatch } from '../watch.ts';
 import { getArpHosts, getArpSwitches, type ArpParams } from './arp.ts';
 import { NeighborCacheReducer } from './neighbor-cache-reducer.ts';
 import { MacTablesReducer } from './mac-tables-reducer.ts';
-import type { BridgeEntry, ArpEntry } from './arp-entries.ts';
+import type { BridgeEntry } from './arp-entries.ts';
 
-type ArpTableEntry = ArpEntry | BridgeEntry;
+type ArpTableEntry = NeighborEntry | BridgeEntry;
 
 /** A single socket reports both the bridges and their entries, so that the events stay in order. */
 const NEIGHBORS: KernelTable<ArpTableEntry> = {
@@ -28,13 +29,13 @@ const NEIGHBORS: KernelTable<ArpTableEntry> = {
   dump: () => [
     ...listBridges().map(toBridgeEntry),
     ...listNeighbors()
-      .flatMap(toNeighborEntries)
+      .flatMap(toObservedEntries)
       .filter(({ present }) => present),
   ],
   decode: (event) =>
     isLinkMessage(event)
       ? decodeBridge(event).map(toBridgeEntry)
-      : decodeNeighbor(event).flatMap(toNeighborEntries),
+      : decodeNeighbor(event).flatMap(toObservedEntries),
   hasChanged: (before, after) => !isDeepStrictEqual(before, after),
   maxEventsPerSecond: 2500,
 };
@@ -65,19 +66,14 @@ function toBridgeEntry(bridge: BridgeMessage): BridgeEntry {
   return { key: `bridge ${bridge.index}`, ...bridge };
 }
 
-function toNeighborEntries(message: NeighborMessage): readonly ArpEntry[] {
-  const { address, index, mac, bridge, vlan, isPermanent, present } = message;
-  if (address !== null) {
-    return [{ key: `${index} ${address}`, address, mac, index, present: present && mac !== '' }];
-  }
-  // Skip the address lists of individual interfaces, which are not MAC tables.
-  if (bridge === 0) return [];
-  const key = `${bridge} ${vlan} ${mac}`;
-  return [{ key, address, mac, index, bridge, vlan, present: present && !isPermanent }];
+function toObservedEntries(message: NeighborMessage): readonly NeighborEntry[] {
+  // A permanent MAC table entry is one of the bridge's own addresses, which are not counted.
+  const isLocal = message.address === null && message.isPermanent;
+  return toNeighborEntries({ ...message, present: message.present && !isLocal });
 }
 
 function combineReducers(
-  reducers: readonly TableReducer<ArpEntry>[],
+  reducers: readonly TableReducer<NeighborEntry>[],
   switches: MacTablesReducer,
 ): TableReducer<ArpTableEntry> {
   return {

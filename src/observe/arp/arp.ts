@@ -15,7 +15,7 @@ import {
   validateNodeNames,
 } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { countSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
@@ -149,10 +149,6 @@ function switchSignals(id: string, params: ArpParams, topology: Topology): reado
 
 function withSpecialStates(stateNames: readonly string[]): readonly string[] {
   return [...new Set([...stateNames, 'none', 'other', 'several'])];
-}
-
-function countSignal(path: string, unit: string, about: string): SignalSpec {
-  return { path, about, unit, valueType: 'count', resolutionNs: EVENT_RESOLUTION_NS };
 }
 
 function stateSignal(path: string, states: readonly string[], about: string): SignalSpec {

@@ -1,10 +1,11 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
+import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import { getNodeEndpoints } from '../topology-queries.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { resolveTrackedMac, getArpSwitches, type ArpParams } from './arp.ts';
-import { summarizeNames, type BridgeEntry, type ArpEntry } from './arp-entries.ts';
+import { summarizeNames, type BridgeEntry } from './arp-entries.ts';
 
 interface SwitchMacState {
   readonly node: string;
@@ -13,7 +14,7 @@ interface SwitchMacState {
   /** The names of these interfaces, by ifindex. */
   readonly portNames: Map<number, string>;
   /** All entries that the kernel lists, by key. */
-  readonly entries: Map<string, ArpEntry>;
+  readonly entries: Map<string, NeighborEntry>;
   /** The ifindexes of the bridges that filter VLANs. */
   readonly filtering: Set<number>;
   /** The port ifindex of each entry in use, by MAC address and then by key. An address has one entry per VLAN. */
@@ -31,7 +32,7 @@ interface SwitchMacState {
  */
 function applyMacEntry(
   state: SwitchMacState,
-  { key, mac, index, bridge = 0, vlan = 0, present }: ArpEntry,
+  { key, mac, index, bridge, vlan, present }: NeighborEntry,
 ): void {
   const isUsed = present && state.filtering.has(bridge) === (vlan !== 0);
   const ports = state.table.get(mac) ?? new Map<string, number>();
@@ -43,7 +44,7 @@ function applyMacEntry(
 }
 
 /** Turns the MAC tables of switches into signals. */
-export class MacTablesReducer implements TableReducer<ArpEntry> {
+export class MacTablesReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
   readonly #set: SetSignal;
   readonly #switches = new Map<string, SwitchMacState>();
@@ -83,7 +84,7 @@ export class MacTablesReducer implements TableReducer<ArpEntry> {
     });
   }
 
-  onEntry(node: string, entry: ArpEntry, tNs: number): void {
+  onEntry(node: string, entry: NeighborEntry, tNs: number): void {
     if (entry.address !== null) return;
     this.#updateSwitch(node, tNs, (state) => {
       if (entry.present) state.entries.set(entry.key, entry);

@@ -5,8 +5,9 @@ import {
   type SetSignal,
 } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
+import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
-import { summarizeNames, type ArpEntry } from './arp-entries.ts';
+import { summarizeNames } from './arp-entries.ts';
 import { AddressOwners } from './address-owners.ts';
 
 interface HostNeighborCache {
@@ -20,7 +21,7 @@ interface HostNeighborCache {
 }
 
 /** Compares the hosts' neighbor cache entries for one IP address with the nodes that really have the address. */
-export class NeighborCacheReducer implements TableReducer<ArpEntry> {
+export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
   readonly #address: string;
   readonly #set: SetSignal;
@@ -51,7 +52,7 @@ export class NeighborCacheReducer implements TableReducer<ArpEntry> {
     this.#onOwnersChanged(report.tNs);
   }
 
-  onEntry(host: string, { key, address, mac, present }: ArpEntry, tNs: number): void {
+  onEntry(host: string, { key, address, mac, present }: NeighborEntry, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined || address !== this.#address) return;
     if (present) {

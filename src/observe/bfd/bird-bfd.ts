@@ -1,6 +1,6 @@
+import { NS_PER_S } from '../../scenario/units.ts';
 import { parseInstanceRows, isSameSinceTime, type BirdDialect } from '../clients/bird-dialect.ts';
-import { NS_PER_SECOND, type NeighborStateChange } from '../clients/dialect.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
+import { parseNeighborState, type NeighborStateChange } from '../clients/dialect.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState } from './bfd.ts';
@@ -30,8 +30,8 @@ function parseSessions(response: string): readonly BirdBfdSession[] {
       interface: via === '---' ? '' : via,
       state: parseNeighborState(STATES, state, 'BFD'),
       since,
-      intervalNs: Math.round(Number(interval) * NS_PER_SECOND),
-      detectionTimeNs: Math.round(Number(timeout) * NS_PER_SECOND),
+      intervalNs: Math.round(Number(interval) * NS_PER_S),
+      detectionTimeNs: Math.round(Number(timeout) * NS_PER_S),
       diagnostic: null,
     }),
   );

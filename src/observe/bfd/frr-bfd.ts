@@ -1,14 +1,13 @@
 import { z } from 'zod';
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
-  hasMinUptime,
   createJsonTimerRule,
-  NS_PER_MILLISECOND,
-  NS_PER_SECOND,
+  hasMinUptime,
+  parseNeighborState,
   type NeighborStateChange,
 } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
 import { parseDaemonJson } from '../clients/parse-json.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
@@ -58,8 +57,8 @@ function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
       interface: line.interface,
       vrf: line.vrf,
       state: parseNeighborState(STATES, line.status, 'BFD'),
-      uptimeNs: line.uptime === undefined ? undefined : line.uptime * NS_PER_SECOND,
-      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * NS_PER_MILLISECOND,
+      uptimeNs: line.uptime === undefined ? undefined : line.uptime * NS_PER_S,
+      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * NS_PER_MS,
       diagnostic: parseDiagnostic(line.diagnostic),
     };
   });
@@ -117,15 +116,15 @@ export const bfdd: FrrDialect<BfdSession> = {
     formatName: (row) => `session with ${row.neighbor}${row.interface && ` on ${row.interface}`}`,
     createLogParser: () => parseLogLine,
     hasStayedUp: hasMinUptime,
-    uptimeErrorNs: NS_PER_SECOND,
+    uptimeErrorNs: NS_PER_S,
     applyChange: (row, _before, { reason }) => ({ ...row, diagnostic: parseDiagnostic(reason) }),
   },
   stepDebugs: [],
   steps: [],
   timers: {
     [SHOW_PEERS]: [
-      createJsonTimerRule('transmit interval', 'transmit-interval', NS_PER_MILLISECOND),
-      createJsonTimerRule('receive interval', 'receive-interval', NS_PER_MILLISECOND),
+      createJsonTimerRule('transmit interval', 'transmit-interval', NS_PER_MS),
+      createJsonTimerRule('receive interval', 'receive-interval', NS_PER_MS),
       {
         name: 'detection time',
         readNs(text) {

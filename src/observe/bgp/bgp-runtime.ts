@@ -1,12 +1,12 @@
 import type { StartedNode } from '../../lab/lab.ts';
 import { openBirdSession } from '../clients/bird-control-runtime.ts';
 import type { DaemonSession } from '../clients/daemon-session.ts';
+import { describeUnobservedSpeaker } from '../clients/frr-dialect.ts';
 import { openFrrSession } from '../clients/frr-vty-runtime.ts';
 import { listListeningSockets } from '../clients/listening-sockets-runtime.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
-import { describeUnobservedSpeaker } from '../clients/protocol-speakers.ts';
 import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BgpReducer } from './bgp-reducer.ts';

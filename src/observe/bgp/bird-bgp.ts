@@ -1,4 +1,5 @@
 import { toNetworkPrefix } from '../../net/ip-prefix.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
 import {
   readBirdField,
   isSameSinceTime,
@@ -8,11 +9,10 @@ import {
   type BirdInstance,
 } from '../clients/bird-dialect.ts';
 import {
-  NS_PER_SECOND,
   createTextTimerRule,
+  parseNeighborState,
   type NeighborStateChange,
 } from '../clients/dialect.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import { DEFAULT_VRF_NAME, type NeighborRef } from '../peer-resolver.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
@@ -148,8 +148,8 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
   ],
   timers: {
     [SHOW_PROTOCOLS]: [
-      createTextTimerRule('keepalive', /^ +Keepalive timer: +\S+\/(\d+)/gm, NS_PER_SECOND),
-      createTextTimerRule('hold', /^ +Hold timer: +\S+\/(\d+)/gm, NS_PER_SECOND),
+      createTextTimerRule('keepalive', /^ +Keepalive timer: +\S+\/(\d+)/gm, NS_PER_S),
+      createTextTimerRule('hold', /^ +Hold timer: +\S+\/(\d+)/gm, NS_PER_S),
     ],
   },
 };

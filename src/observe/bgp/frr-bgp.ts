@@ -1,14 +1,13 @@
 import { z } from 'zod';
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
   createJsonTimerRule,
-  NS_PER_MILLISECOND,
-  NS_PER_SECOND,
   createTextTimerRule,
+  parseNeighborState,
   type NeighborStateChange,
 } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr-dialect.ts';
 import { parseDaemonJson } from '../clients/parse-json.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, type BgpState } from './bgp.ts';
 
@@ -107,7 +106,7 @@ const NOTIFICATION_LINE = /^%NOTIFICATION.*?: (sent|received) \w+ neighbor (\S+)
 /** Cease, Connection Collision Resolution. It closes the redundant connection, not the session. */
 const COLLISION = '6/7';
 /** Fast external failover stops the sessions of an interface at once. */
-const FAILOVER_WITHIN_NS = 100 * NS_PER_MILLISECOND;
+const FAILOVER_WITHIN_NS = 100 * NS_PER_MS;
 const REASONS: Readonly<Record<string, string>> = {
   Hold_Timer_expired: 'hold timer expired',
   TCP_connection_closed: 'the peer closed the connection',
@@ -172,7 +171,7 @@ function mergeLogDetails(
 
 const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean =>
   bgpState === 'Established';
-const COALESCE = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MILLISECOND)];
+const COALESCE = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MS)];
 const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
 export const bgpd: FrrDialect<FrrBgpSession> = {
@@ -213,19 +212,14 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
   ],
   timers: {
     [SHOW_NEIGHBORS]: [
-      createJsonTimerRule(
-        'keepalive',
-        'bgpTimerKeepAliveIntervalMsecs',
-        NS_PER_MILLISECOND,
-        isNegotiated,
-      ),
-      createJsonTimerRule('hold', 'bgpTimerHoldTimeMsecs', NS_PER_MILLISECOND, isNegotiated),
+      createJsonTimerRule('keepalive', 'bgpTimerKeepAliveIntervalMsecs', NS_PER_MS, isNegotiated),
+      createJsonTimerRule('hold', 'bgpTimerHoldTimeMsecs', NS_PER_MS, isNegotiated),
       createJsonTimerRule(
         'advertisement interval',
         'minBtwnAdvertisementRunsTimerMsecs',
-        NS_PER_MILLISECOND,
+        NS_PER_MS,
       ),
-      createJsonTimerRule('connect retry', 'connectRetryTimer', NS_PER_SECOND),
+      createJsonTimerRule('connect retry', 'connectRetryTimer', NS_PER_S),
     ],
     'show bgp ipv4 unicast update-groups': COALESCE,
     'show bgp ipv6 unicast update-groups': COALESCE,

@@ -1,4 +1,5 @@
 import type { StartedNode } from '../../lab/lab.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import { birdBfd } from '../bfd/bird-bfd.ts';
 import { birdBgp } from '../bgp/bird-bgp.ts';
 import { createBirdOspfDialect } from '../ospf/bird-ospf.ts';
@@ -13,7 +14,6 @@ import {
 import { BirdProtocolMonitor } from './bird-protocol-monitor-runtime.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import { DaemonDisconnectedError } from './daemon-session.ts';
-import { NS_PER_MILLISECOND } from './dialect.ts';
 import { TIMEOUT_POLLS } from './polling-runtime.ts';
 
 const DIALECTS: readonly BirdDialect[] = [
@@ -140,7 +140,7 @@ export class BirdMonitor {
     clearTimeout(this.#alarm?.timer);
     this.#alarm = {
       atNs,
-      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / NS_PER_MILLISECOND)),
+      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / NS_PER_MS)),
     };
   }
 

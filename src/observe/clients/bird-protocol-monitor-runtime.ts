@@ -1,8 +1,9 @@
 import type { RoutingStep } from '../../events/routing-events.ts';
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import type { BirdDialect, BirdInstance } from './bird-dialect.ts';
 import { BirdTickFinder } from './bird-tick-finder.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
-import { NS_PER_MILLISECOND, NS_PER_SECOND, type NeighborRow } from './dialect.ts';
+import type { NeighborRow } from './dialect.ts';
 import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
 import { RoutingTimerReader } from './routing-timer-reader.ts';
@@ -122,5 +123,5 @@ export class BirdProtocolMonitor {
 /** Returns the time until the first timer has expired. It adds a margin because BIRD rounds down to milliseconds. */
 function getMinRemainingNs(response: string, countdown: RegExp): number {
   const seconds = [...response.matchAll(countdown)].map(([, remaining]) => Number(remaining));
-  return Math.min(...seconds) * NS_PER_SECOND + 2 * NS_PER_MILLISECOND;
+  return Math.min(...seconds) * NS_PER_S + 2 * NS_PER_MS;
 }

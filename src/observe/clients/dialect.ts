@@ -1,5 +1,6 @@
 import type { RoutingStage } from '../../events/routing-events.ts';
 import { isMap } from '../../scenario/is-map.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
 import { parseJsonDocuments } from './parse-json.ts';
 
 /** A neighbor or session in a daemon's table. */
@@ -67,9 +68,6 @@ export interface RoutingTimerRule {
   readNs(response: string): readonly number[];
 }
 
-export const NS_PER_MILLISECOND = 1e6;
-export const NS_PER_SECOND = 1e9;
-
 /** Returns whether a row has been up for `forNs`, for tables that show an uptime. */
 export function hasMinUptime(
   { uptimeNs }: NeighborRow,
@@ -112,4 +110,20 @@ export function createJsonTimerRule(
     return isIncluded(json) ? [value * unitNs] : [];
   };
   return { name, readNs: (response) => find(parseJsonDocuments(response)) };
+}
+
+/**
+ * Translates a state name from a daemon's table. Log lines need no such validation, because the table is read after
+ * each of them.
+ * @throws UnsupportedStateError for a name that is not in `states`
+ */
+export function parseNeighborState<State>(
+  states: Readonly<Record<string, State>>,
+  name: string,
+  protocol: string,
+): State {
+  if (!Object.hasOwn(states, name)) {
+    throw new UnsupportedStateError(`reports the unknown ${protocol} state '${name}'`);
+  }
+  return states[name]!;
 }

@@ -1,6 +1,6 @@
 import type { RoutingProtocol } from '../../events/routing-events.ts';
+import { NS_PER_MS } from '../../scenario/units.ts';
 import {
-  NS_PER_MILLISECOND,
   createTextTimerRule,
   type NeighborRow,
   type RoutingStepRule,
@@ -38,7 +38,7 @@ export function createQueueTimerRule(name: string, queue: string): RoutingTimerR
   return createTextTimerRule(
     name,
     new RegExp(`^. +\\d+ +(\\d+)(?: +\\d+){6} ${queue}`, 'gm'),
-    NS_PER_MILLISECOND,
+    NS_PER_MS,
   );
 }
 
@@ -46,4 +46,35 @@ export function createQueueTimerRule(name: string, queue: string): RoutingTimerR
 export function isSupportedFrrVersion(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   return (major === 8 && minor >= 4) || major === 9 || (major === 10 && minor <= 3);
+}
+
+/**
+ * Finds a program that runs the protocol of an FRR daemon.
+ * @param sockets the paths of a node's listening sockets
+ * @returns the program's name and socket, for use in a notice
+ */
+export function findProtocolSpeaker(
+  sockets: readonly string[],
+  dialect: FrrDialect,
+): string | undefined {
+  const { daemon, otherSpeakers = [] } = dialect;
+  // The socket name of an OSPF instance contains the instance number.
+  const frrSpeaker: ProtocolSpeaker = {
+    socket: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
+    name: daemon,
+  };
+  for (const { socket, name } of [frrSpeaker, ...otherSpeakers]) {
+    const path = sockets.find((each) => socket.test(each));
+    if (path !== undefined) return `${name} (${path})`;
+  }
+  return undefined;
+}
+
+/** Explains why a node may have neighbors although its daemon has never responded. */
+export function describeUnobservedSpeaker(
+  sockets: readonly string[],
+  dialect: FrrDialect,
+): string | undefined {
+  const speaker = findProtocolSpeaker(sockets, dialect);
+  return speaker && `runs ${speaker}, but only /run/frr/${dialect.daemon}.vty is observed`;
 }

@@ -5,9 +5,12 @@ import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
 import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import { DaemonDisconnectedError } from './daemon-session.ts';
 import type { NeighborRow } from './dialect.ts';
-import { isSupportedFrrVersion, type FrrDialect } from './frr-dialect.ts';
+import {
+  describeUnobservedSpeaker,
+  isSupportedFrrVersion,
+  type FrrDialect,
+} from './frr-dialect.ts';
 import { decodeLogLine, openLiveLog } from './frr-log-runtime.ts';
-import { describeUnobservedSpeaker } from './protocol-speakers.ts';
 import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
 import { FrrVty, vtyPath } from './frr-vty-runtime.ts';

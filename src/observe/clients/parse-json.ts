@@ -1,5 +1,3 @@
-import { splitJsonObjects } from './split-json-objects.ts';
-
 /** Parses a daemon's JSON output. Returns undefined if the text is not JSON. */
 export function parseDaemonJson(text: string): unknown {
   try {
@@ -18,4 +16,23 @@ export function parseJsonDocuments(text: string): readonly unknown[] {
   if (single !== undefined) return [single];
   const { objects, rest } = splitJsonObjects(text);
   return [...objects, rest].filter((part) => part.trim() !== '').map(parseDaemonJson);
+}
+
+/** Matches a brace, or a string that may be truncated. */
+const TOKEN = /"(?:[^"\\]|\\.?)*"?|[{}]/gs;
+
+/** Splits concatenated JSON objects. `rest` is the start of the next, incomplete object. */
+export function splitJsonObjects(text: string): { objects: string[]; rest: string } {
+  const objects: string[] = [];
+  let start = 0;
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token === '{') depth += 1;
+    if (token !== '}') continue;
+    depth -= 1;
+    if (depth > 0) continue;
+    objects.push(text.slice(start, index + 1));
+    start = index + 1;
+  }
+  return { objects, rest: text.slice(start) };
 }

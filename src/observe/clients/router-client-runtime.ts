@@ -17,13 +17,12 @@ import type { DaemonMonitorContext } from './monitor-context-runtime.ts';
 import type { DaemonResponse } from './daemon-session.ts';
 import { FrrMonitor } from './frr-monitor-runtime.ts';
 import type { NeighborRow } from './dialect.ts';
-import type { FrrDialect } from './frr-dialect.ts';
+import { findProtocolSpeaker, type FrrDialect } from './frr-dialect.ts';
 import { vtyDirectory } from './frr-vty-runtime.ts';
 import { zebraDialect } from './frr-zebra.ts';
 import { listListeningSockets } from './listening-sockets-runtime.ts';
 import type { ResponseReducer } from './polling-runtime.ts';
 import { runsBird } from './router-nodes.ts';
-import { findProtocolSpeaker } from './protocol-speakers.ts';
 
 interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Called when changes may be missed until the node's next table. */

@@ -3,7 +3,7 @@ import type { Topology } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import type { ObserverKind, SignalSpec } from '../observer.ts';
+import { countSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
@@ -97,15 +97,6 @@ function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): reado
       pollNs,
     ),
   ];
-}
-
-function countSignal(
-  path: string,
-  unit: string,
-  about: string,
-  resolutionNs = EVENT_RESOLUTION_NS,
-): SignalSpec {
-  return { path, about, unit, valueType: 'count', resolutionNs };
 }
 
 function validateNodeCount(

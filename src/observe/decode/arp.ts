@@ -1,7 +1,5 @@
 import { readIpv4Address, readMacAddress, readUint16Be } from './bytes.ts';
-import type { FrameBody } from './frame.ts';
-
-type ArpBody = Extract<FrameBody, { readonly protocol: 'arp' }>;
+import type { ArpBody } from './frame.ts';
 
 const ARP_BYTES = 28;
 const ETHERNET_IPV4 = [0, 1, 8, 0, 6, 4] as const;

@@ -1,7 +1,5 @@
 import { readHexString, readUint16Be, readUint32Be } from './bytes.ts';
-import type { FrameBody } from './frame.ts';
-
-type BpduBody = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
+import type { BpduBody } from './frame.ts';
 
 /** Field offsets from the protocol identifier (802.1D-2004 9.3). */
 const OFFSET = {

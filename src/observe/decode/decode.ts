@@ -2,7 +2,7 @@ import type { Direction } from '../../desired-state/desired-effect.ts';
 import { decodeArp } from './arp.ts';
 import { decodeBpdu } from './bpdu.ts';
 import { readMacAddress, readUint16Be } from './bytes.ts';
-import type { ControlFrame, FrameBody } from './frame.ts';
+import type { ArpBody, BpduBody, ControlFrame, FrameBody } from './frame.ts';
 import { decodeIp } from './ip.ts';
 import { decodeOspf } from './ospf.ts';
 import { decodeVrrp } from './vrrp.ts';
@@ -102,7 +102,7 @@ function summarizeBody({ body, sourceMac }: ControlFrame): string {
   }
 }
 
-function summarizeBpdu(body: Extract<FrameBody, { protocol: 'bpdu' }>, sourceMac: string): string {
+function summarizeBpdu(body: BpduBody, sourceMac: string): string {
   if (body.bpduType === 'tcn') return `STP topology change notification from ${sourceMac}`;
   const name = body.bpduType === 'rst' ? 'RSTP' : 'STP';
   const flags = `${body.topologyChange ? ' TC' : ''}${body.topologyChangeAck ? ' TCA' : ''}`;
@@ -110,7 +110,7 @@ function summarizeBpdu(body: Extract<FrameBody, { protocol: 'bpdu' }>, sourceMac
   return `${name} root ${body.rootId} cost ${body.rootPathCost} from ${body.bridgeId} port ${port}${flags}`;
 }
 
-function summarizeArp(body: Extract<FrameBody, { protocol: 'arp' }>): string {
+function summarizeArp(body: ArpBody): string {
   switch (body.operation) {
     case 'request':
       return `ARP who has ${body.targetIp}, tell ${body.senderIp}`;

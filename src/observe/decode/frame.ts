@@ -74,3 +74,8 @@ export type FrameBody =
       readonly senderIp: string;
       readonly targetIp: string;
     };
+
+export type ArpBody = Extract<FrameBody, { readonly protocol: 'arp' }>;
+export type BpduBody = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
+export type OspfBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
+export type VrrpBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;

@@ -1,8 +1,6 @@
-import { readIpv4Address, onesComplementSum, readUint16Be } from './bytes.ts';
-import type { FrameBody } from './frame.ts';
+import { onesComplementSum, readIpv4Address, readUint16Be, readUint32Be } from './bytes.ts';
+import type { OspfBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
-
-type OspfBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
 
 /** The packet types of RFC 2328 A.3.1, in numeric order from 1. */
 const TYPES = [
@@ -75,9 +73,7 @@ function readAdjacencyParams(
     adjacencyParams: {
       'network mask': readIpv4Address(bytes, offset),
       'hello interval': interval(readUint16Be(bytes, offset + 4)),
-      'dead interval': interval(
-        readUint16Be(bytes, offset + 8) * 0x1_0000 + readUint16Be(bytes, offset + 10),
-      ),
+      'dead interval': interval(readUint32Be(bytes, offset + 8)),
       'authentication type': String(readUint16Be(bytes, 14)),
     },
   };

@@ -1,8 +1,6 @@
 import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
-import type { FrameBody } from './frame.ts';
+import type { VrrpBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
-
-type VrrpBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
 const HEADER_BYTES = 8;
 const ADVERTISEMENT = 1;
@@ -64,8 +62,8 @@ function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean
     GROUP_SUM,
   );
   return (
-    isValid(end, packet.pseudoHeaderSum(end)) || isValid(end) || isValid(end, toGroup + VRRP + end)
+    isValid(end, packet.pseudoHeaderSum(end)) ||
+    isValid(end) ||
+    isValid(end, toGroup + packet.ipProtocol + end)
   );
 }
-
-const VRRP = 112;

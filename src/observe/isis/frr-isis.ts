@@ -1,13 +1,12 @@
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
 import {
-  hasMinUptime,
-  NS_PER_MILLISECOND,
-  NS_PER_SECOND,
   createTextTimerRule,
+  hasMinUptime,
+  parseNeighborState,
   type NeighborStateChange,
   type RoutingTimerRule,
 } from '../clients/dialect.ts';
 import type { FrrDialect } from '../clients/frr-dialect.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
 
@@ -42,7 +41,7 @@ function parseMinUptimeNs(text: string): number | undefined {
   const parts = [...text.matchAll(/(\d+)(\D)/g)];
   return (
     parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_SECONDS[unit!]!, -1) *
-    NS_PER_SECOND
+    NS_PER_S
   );
 }
 
@@ -79,11 +78,11 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
 }
 
 /** The interval appears only in the configuration, which omits the default value. */
-const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_SECOND;
+const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_S;
 const configured = createTextTimerRule(
   'LSP generation',
   /^ lsp-.*gen-interval (?:level-\d )?(\d+)/gm,
-  NS_PER_SECOND,
+  NS_PER_S,
 );
 const lspGeneration: RoutingTimerRule = {
   ...configured,
@@ -107,7 +106,7 @@ export const isisd: FrrDialect<IsisAdjacency> = {
       `${row.lan ? `level-${row.lan.level} ` : ''}neighbor ${row.system} on ${row.interface}`,
     createLogParser: () => parseLogLine,
     hasStayedUp: hasMinUptime,
-    uptimeErrorNs: 2 * NS_PER_SECOND,
+    uptimeErrorNs: 2 * NS_PER_S,
     usesWallClock: true,
   },
   stepDebugs: ['debug isis spf-events'],
@@ -125,15 +124,15 @@ export const isisd: FrrDialect<IsisAdjacency> = {
   ],
   timers: {
     'show isis interface detail': [
-      createTextTimerRule('hello', /Hello interval: (\d+)/g, NS_PER_SECOND),
-      createTextTimerRule('hold', /Hello interval: (\d+), Holddown count: (\d+)/g, NS_PER_SECOND),
+      createTextTimerRule('hello', /Hello interval: (\d+)/g, NS_PER_S),
+      createTextTimerRule('hold', /Hello interval: (\d+), Holddown count: (\d+)/g, NS_PER_S),
     ],
     'show isis summary': [
-      createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_SECOND),
+      createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_S),
     ],
     'write terminal': [
       lspGeneration,
-      createTextTimerRule('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, NS_PER_MILLISECOND),
+      createTextTimerRule('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, NS_PER_MS),
     ],
   },
 };

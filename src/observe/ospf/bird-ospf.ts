@@ -1,11 +1,11 @@
 import { getIpFamily } from '../../net/ip-address.ts';
+import { NS_PER_S } from '../../scenario/units.ts';
 import { parseInstanceRows, type BirdDialect } from '../clients/bird-dialect.ts';
 import {
-  NS_PER_SECOND,
   createTextTimerRule,
+  parseNeighborState,
   type NeighborStateChange,
 } from '../clients/dialect.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { OspfNeighbor } from './ospf-neighbors.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
@@ -114,11 +114,11 @@ export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor>
     ],
     timers: {
       'show ospf interface': [
-        createTextTimerRule('hello', interfaceTimerPattern('Hello'), NS_PER_SECOND),
-        createTextTimerRule('dead', interfaceTimerPattern('Dead'), NS_PER_SECOND),
-        createTextTimerRule('retransmit', interfaceTimerPattern('Retransmit'), NS_PER_SECOND),
+        createTextTimerRule('hello', interfaceTimerPattern('Hello'), NS_PER_S),
+        createTextTimerRule('dead', interfaceTimerPattern('Dead'), NS_PER_S),
+        createTextTimerRule('retransmit', interfaceTimerPattern('Retransmit'), NS_PER_S),
       ],
-      'show ospf': [createTextTimerRule('SPF tick', /scheduler tick: (\d+)/g, NS_PER_SECOND)],
+      'show ospf': [createTextTimerRule('SPF tick', /scheduler tick: (\d+)/g, NS_PER_S)],
     },
   };
 }

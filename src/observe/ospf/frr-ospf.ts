@@ -1,10 +1,5 @@
-import {
-  hasMinUptime,
-  createJsonTimerRule,
-  NS_PER_MILLISECOND,
-  NS_PER_SECOND,
-  type NeighborStateChange,
-} from '../clients/dialect.ts';
+import { NS_PER_MS, NS_PER_S } from '../../scenario/units.ts';
+import { hasMinUptime, createJsonTimerRule, type NeighborStateChange } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr-dialect.ts';
 import {
   FRR_OSPF_STATES,
@@ -84,16 +79,16 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
   ],
   timers: {
     'show ip ospf vrf all interface json': [
-      createJsonTimerRule('hello', 'timerMsecs', NS_PER_MILLISECOND, sendsHellos),
-      createJsonTimerRule('dead', 'timerDeadSecs', NS_PER_SECOND, sendsHellos),
-      createJsonTimerRule('retransmit', 'timerRetransmitSecs', NS_PER_SECOND, sendsHellos),
+      createJsonTimerRule('hello', 'timerMsecs', NS_PER_MS, sendsHellos),
+      createJsonTimerRule('dead', 'timerDeadSecs', NS_PER_S, sendsHellos),
+      createJsonTimerRule('retransmit', 'timerRetransmitSecs', NS_PER_S, sendsHellos),
     ],
     'show ip ospf vrf all json': [
-      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('SPF hold', 'holdtimeMinMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('SPF maximum hold', 'holdtimeMaxMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('LSA interval', 'lsaMinIntervalMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('LSA arrival', 'lsaMinArrivalMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MS),
+      createJsonTimerRule('SPF hold', 'holdtimeMinMsecs', NS_PER_MS),
+      createJsonTimerRule('SPF maximum hold', 'holdtimeMaxMsecs', NS_PER_MS),
+      createJsonTimerRule('LSA interval', 'lsaMinIntervalMsecs', NS_PER_MS),
+      createJsonTimerRule('LSA arrival', 'lsaMinArrivalMsecs', NS_PER_MS),
     ],
   },
 };
@@ -114,7 +109,7 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
         ? { from: 'full', to: 'none', reason: 'interface down' }
         : toChange(NEIGHBOR6_LINE.exec(line)),
     hasStayedUp: hasMinUptime,
-    uptimeErrorNs: NS_PER_SECOND,
+    uptimeErrorNs: NS_PER_S,
   },
   stepDebugs: ['debug ospf6 spf time'],
   steps: [
@@ -128,25 +123,20 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
       line: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
       describe: () => 'SPF ran',
       tookNs: ([, seconds, microseconds]) =>
-        Number(seconds) * NS_PER_SECOND + Number(microseconds) * 1e3,
+        Number(seconds) * NS_PER_S + Number(microseconds) * 1e3,
     },
   ],
   timers: {
     'show ipv6 ospf6 vrf all interface json': [
-      createJsonTimerRule('hello', 'timerIntervalsConfigHello', NS_PER_SECOND, sendsHellos),
-      createJsonTimerRule('dead', 'timerIntervalsConfigDead', NS_PER_SECOND, sendsHellos),
-      createJsonTimerRule(
-        'retransmit',
-        'timerIntervalsConfigRetransmit',
-        NS_PER_SECOND,
-        sendsHellos,
-      ),
+      createJsonTimerRule('hello', 'timerIntervalsConfigHello', NS_PER_S, sendsHellos),
+      createJsonTimerRule('dead', 'timerIntervalsConfigDead', NS_PER_S, sendsHellos),
+      createJsonTimerRule('retransmit', 'timerIntervalsConfigRetransmit', NS_PER_S, sendsHellos),
     ],
     'show ipv6 ospf6 vrf all json': [
-      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('SPF hold', 'holdTimeMinMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('SPF maximum hold', 'holdTimeMaxMsecs', NS_PER_MILLISECOND),
-      createJsonTimerRule('LSA arrival', 'lsaMinimumArrivalMsecs', NS_PER_MILLISECOND),
+      createJsonTimerRule('SPF delay', 'spfScheduleDelayMsecs', NS_PER_MS),
+      createJsonTimerRule('SPF hold', 'holdTimeMinMsecs', NS_PER_MS),
+      createJsonTimerRule('SPF maximum hold', 'holdTimeMaxMsecs', NS_PER_MS),
+      createJsonTimerRule('LSA arrival', 'lsaMinimumArrivalMsecs', NS_PER_MS),
     ],
   },
 };

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { parseNeighborState } from '../clients/dialect.ts';
 import { parseJsonDocuments, parseDaemonJson } from '../clients/parse-json.ts';
-import { parseNeighborState } from '../clients/parse-neighbor-state.ts';
 import type { OspfNeighborState } from './ospf.ts';
 
 /** One row of a daemon's neighbor table. */

@@ -3,7 +3,7 @@ import { toHostAddress } from '../../net/ip-prefix.ts';
 import { endpointName, type Topology, type TopologyEndpoint } from '../../lab/topology.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
-import type { ControlFrame, FrameBody, OspfAdjacencyParams } from '../decode/frame.ts';
+import type { ControlFrame, OspfAdjacencyParams, OspfBody } from '../decode/frame.ts';
 import {
   findConnectedPairs,
   findLayer2Segments,
@@ -37,7 +37,6 @@ interface HelloSender {
   readonly location: LanLocation | undefined;
 }
 
-type OspfFrameBody = Extract<FrameBody, { readonly protocol: 'ospf' }>;
 type AnnouncedOspfParams = OspfAdjacencyParams & { readonly area: string };
 
 /** Turns neighbor tables, addresses and hellos into the signals of the `ospf` observer. */
@@ -221,7 +220,7 @@ export class OspfReducer {
     return '';
   }
 
-  #recordParams(end: TopologyEndpoint, { area, adjacencyParams = {} }: OspfFrameBody): void {
+  #recordParams(end: TopologyEndpoint, { area, adjacencyParams = {} }: OspfBody): void {
     const key = endpointName(end);
     this.#announcedParams.set(key, {
       ...this.#announcedParams.get(key),

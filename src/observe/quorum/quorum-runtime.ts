@@ -1,5 +1,6 @@
 import { isListening } from '../../linux/process/processes.ts';
 import type { StartedNode } from '../../lab/lab.ts';
+import { toHostAddress } from '../../net/ip-prefix.ts';
 import { openCorosync } from './corosync-runtime.ts';
 import { openEtcd } from './etcd-runtime.ts';
 import { openGalera } from './galera-runtime.ts';
@@ -64,7 +65,7 @@ export const startQuorum: StartWatch<QuorumParams> = (params, context) => {
     ...watch,
     onReport(report) {
       if (report.type !== 'address' || !report.present) return;
-      nodes.set(report.address.replace(/\/.*/, ''), report.node);
+      nodes.set(toHostAddress(report.address), report.node);
     },
   });
 };

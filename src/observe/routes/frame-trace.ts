@@ -1,9 +1,10 @@
 import { endpointName } from '../../lab/topology.ts';
 import type { Bond, NetworkDevice } from '../../net/node-network.ts';
+import { macKey } from '../tables/neighbor-entries.ts';
 import { enterVlan, leaveVlan } from './bridge-vlans.ts';
 import { matchTracedFrames, type TracedFrame } from './frame-match.ts';
 import type { LabNetwork, NodeKernelState, DevicePort, DirectedLink } from './lab-network.ts';
-import { toDependencyKey, macKey } from './neighbor-tables.ts';
+import { toDependencyKey } from './neighbor-tables.ts';
 import {
   mergeFloodedPaths,
   NOT_DELIVERED,

@@ -1,21 +1,4 @@
-import type { TableEntry } from '../tables/table-mirror.ts';
-
-/** An entry in a node's neighbor cache, or in the MAC table of one of its bridges. */
-export interface NeighborEntry extends TableEntry {
-  readonly mac: string;
-  /** The ifindex of the neighbor's interface, or of the bridge port. */
-  readonly index: number;
-  readonly isPermanent: boolean;
-}
-
-export function neighborKey(ifindex: number, address: string): string {
-  return `${ifindex} ${address}`;
-}
-
-/** `vlan` is 0 for a bridge without VLAN filtering. */
-export function macKey(bridge: number, vlan: number, mac: string): string {
-  return `${bridge} ${vlan} ${mac}`;
-}
+import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 
 /** Returns the key that identifies one entry of a node's tables as a dependency of a trace. */
 export function toDependencyKey(node: string, key: string): string {

@@ -1,9 +1,10 @@
 import type { IpFamily } from '../../net/ip-address.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
+import { neighborKey } from '../tables/neighbor-entries.ts';
 import type { TracedFrame } from './frame-match.ts';
 import { formatDevicePort, traceFrame, type TraceOptions } from './frame-trace.ts';
 import type { LabNetwork, DevicePort } from './lab-network.ts';
-import { toDependencyKey, neighborKey } from './neighbor-tables.ts';
+import { toDependencyKey } from './neighbor-tables.ts';
 import {
   isCertain,
   NOT_DELIVERED,

@@ -5,12 +5,13 @@ import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../net/rout
 import type { Obstacle } from '../../desired-state/obstacle.ts';
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
+import type { NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { TrackedPrefixes, type TrackedPrefix, type TracedPrefix } from './tracked-prefixes.ts';
 import type { ForwardingGraph } from './forwarding-graph.ts';
 import { ForwardingTable, getVertexNode, toVertexKey } from './forwarding-table.ts';
 import { LabNetwork, type NodeKernelState } from './lab-network.ts';
-import { toDependencyKey, type NeighborEntry } from './neighbor-tables.ts';
+import { toDependencyKey } from './neighbor-tables.ts';
 import { describeRouteChanges, isForOwnAddress, isLoggedRoute } from './route-log.ts';
 import { getSourceNodes, type RoutingOutcome, type RoutesParams } from './routes.ts';
 

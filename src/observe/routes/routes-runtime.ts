@@ -2,13 +2,12 @@ import {
   decodeNeighbor,
   listNeighbors,
   subscribeToNeighbors,
-  type NeighborMessage,
 } from '../../linux/rtnetlink/neighbor.ts';
 import { monitorRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
+import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
 import type { StartWatch } from '../watch.ts';
-import { macKey, neighborKey, type NeighborEntry } from './neighbor-tables.ts';
 import { RoutesReducer } from './routes-reducer.ts';
 import type { RoutesParams } from './routes.ts';
 
@@ -58,11 +57,3 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
     },
   };
 };
-
-function toNeighborEntries(message: NeighborMessage): readonly NeighborEntry[] {
-  const { address, index, mac, bridge, vlan, isPermanent, present } = message;
-  // An interface's own list of MAC addresses is not a MAC table.
-  if (address === null && bridge === 0) return [];
-  const key = address === null ? macKey(bridge, vlan, mac) : neighborKey(index, address);
-  return [{ key, mac, index, isPermanent, present: present && mac !== '' }];
-}

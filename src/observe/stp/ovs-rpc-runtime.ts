@@ -1,7 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
-import { parseDaemonJson } from '../clients/parse-json.ts';
-import { splitJsonObjects } from '../clients/split-json-objects.ts';
+import { parseDaemonJson, splitJsonObjects } from '../clients/parse-json.ts';
 
 const messageSchema = z.object({
   id: z.unknown(),

@@ -1,10 +1,10 @@
 import type { Topology, TopologyEndpoint } from '../../lab/topology.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
-import type { ControlFrame, FrameBody } from '../decode/frame.ts';
+import type { BpduBody, ControlFrame } from '../decode/frame.ts';
 import { createLinkEndsLookup, type LinkEndsLookup } from '../topology-queries.ts';
 import { REPORT_DELAY_NS } from '../time-resolution.ts';
 import { LanLocator, type LanLocation } from '../lan-locator.ts';
-import { AggregateSignal } from '../aggregate-signal.ts';
+import { AggregateSignal, getCommonValue } from '../aggregate-signal.ts';
 import { withMonotonicTime, type LinkObservation, type SetSignal } from '../observations.ts';
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
@@ -20,8 +20,6 @@ import {
   type PortState,
   type StpParams,
 } from './stp.ts';
-
-type Bpdu = Extract<FrameBody, { readonly protocol: 'bpdu' }>;
 
 /** A bridge as a member of one tree. */
 interface StpTreeMember {
@@ -224,7 +222,7 @@ export class StpReducer {
     return before === null ? null : 'disabled';
   }
 
-  #onBpduSent(end: TopologyEndpoint, location: LanLocation, bpdu: Bpdu, tNs: number): void {
+  #onBpduSent(end: TopologyEndpoint, location: LanLocation, bpdu: BpduBody, tNs: number): void {
     const bridge = this.#getTreeMember(location, end.node);
     if (bridge === undefined) return this.#checkSender(end.node, bpdu, tNs);
     if (bpdu.bpduType === 'tcn') {
@@ -245,7 +243,7 @@ export class StpReducer {
   }
 
   /** The default of `bridges` misses a node whose bridge is created by a script or a configuration file. */
-  #checkSender(node: string, bpdu: Bpdu, tNs: number): void {
+  #checkSender(node: string, bpdu: BpduBody, tNs: number): void {
     if (this.#otherMacs?.has(`${node} ${getBridgeMac(bpdu.bridgeId)}`) !== true) return;
     this.#isIncomplete = true;
     this.#reportUnknown(
@@ -265,7 +263,7 @@ export class StpReducer {
     this.#rapidChangeUntilNs = seenNs + helloNs + HELLO_JITTER_NS;
   }
 
-  #onBpduReceived(end: TopologyEndpoint, location: LanLocation, bpdu: Bpdu, tNs: number): void {
+  #onBpduReceived(end: TopologyEndpoint, location: LanLocation, bpdu: BpduBody, tNs: number): void {
     const bridge = this.#getTreeMember(location, end.node);
     const port = bridge?.ports.get(end.interface);
     if (bridge === undefined || port === undefined || bpdu.bpduType === 'tcn') return;
@@ -382,12 +380,7 @@ function findOvsRootPort(
   return names.every((name) => linked.has(name)) ? getCommonValue(names) : null;
 }
 
-/** Returns the value that all entries share, or null if they differ. */
-function getCommonValue(values: readonly (string | null)[]): string | null {
-  return values.every((value) => value === values[0]) ? (values[0] ?? null) : null;
-}
-
-function toRootVector(bpdu: Bpdu, tNs: number): RootVector {
+function toRootVector(bpdu: BpduBody, tNs: number): RootVector {
   const lifeMs = bpdu.maxAgeMs - bpdu.messageAgeMs + bpdu.helloTimeMs;
   const { rootId, rootPathCost, bridgeId, portId } = bpdu;
   const times = {

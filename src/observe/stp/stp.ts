@@ -59,6 +59,7 @@ export const stp: ObserverKind<StpParams> = {
     forwarding: 'depends',
     'root-port': 'depends',
     state: 'depends',
+    role: 'depends',
   },
   signals(id, params, topology) {
     const bridges = getStpBridges(params, topology);

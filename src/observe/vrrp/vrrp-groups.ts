@@ -1,8 +1,6 @@
-import type { ControlFrame, FrameBody } from '../decode/frame.ts';
+import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
 import { getIpFamily, type IpFamily } from '../../net/ip-address.ts';
 import type { LanLocation } from '../lan-locator.ts';
-
-type VrrpAdvertisement = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
 /** A router's claim to be master: its source address and its expiry, in lab time. */
 export interface VrrpMasterClaim {
@@ -68,7 +66,7 @@ export class VrrpGroups {
    */
   onSent(
     frame: ControlFrame,
-    advert: VrrpAdvertisement,
+    advert: VrrpBody,
     location: LanLocation,
   ): { group: VrrpGroup; isNew: boolean } {
     const known = this.#findGroup(location, advert.family);
@@ -85,7 +83,7 @@ export class VrrpGroups {
   }
 
   /** Handles an advertisement in transit or at its destination. Returns true if two groups were merged. */
-  onForwarded(advert: VrrpAdvertisement, location: LanLocation): boolean {
+  onForwarded(advert: VrrpBody, location: LanLocation): boolean {
     const existing = this.#findGroup(location, advert.family);
     const hasSender = (group: VrrpGroup): boolean =>
       group.family === advert.family &&
@@ -107,7 +105,7 @@ export class VrrpGroups {
    * The named group is in the location where its address is advertised. Until the address is advertised, any location
    * with the VRID matches.
    */
-  #matchNamedGroup(advert: VrrpAdvertisement, known: VrrpGroup | undefined): VrrpGroup | undefined {
+  #matchNamedGroup(advert: VrrpBody, known: VrrpGroup | undefined): VrrpGroup | undefined {
     const named = this.#named;
     if (named === null || advert.family !== named.family) return undefined;
     const isListed = advert.addresses.some((address) => named.addresses.has(address));

@@ -1,8 +1,9 @@
 import { findLinksByName, type Topology } from '../../lab/topology.ts';
-import type { SignalValue } from '../../scenario/expression/ast.ts';
-import type { ControlFrame, FrameBody } from '../decode/frame.ts';
-import { canonicalAddress } from '../../net/ip-address.ts';
 import { toHostAddress } from '../../net/ip-prefix.ts';
+import type { SignalValue } from '../../scenario/expression/ast.ts';
+import { getCommonValue } from '../aggregate-signal.ts';
+import type { ControlFrame, VrrpBody } from '../decode/frame.ts';
+import { canonicalAddress } from '../../net/ip-address.ts';
 import {
   getLanIndexByLink,
   createLinkEndsLookup,
@@ -20,8 +21,6 @@ import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { VrrpGroups, type VrrpGroup } from './vrrp-groups.ts';
 import { getVrrpNodes, type VrrpParams } from './vrrp.ts';
-
-type VrrpFrameBody = Extract<FrameBody, { readonly protocol: 'vrrp' }>;
 
 interface VrrpRouterState {
   /** The addresses without prefix length, by interface name. */
@@ -93,7 +92,7 @@ export class VrrpReducer {
     }
     const entries = router.addresses.get(report.interface) ?? new Set();
     router.addresses.set(report.interface, entries);
-    const address = report.address.replace(/\/.*/, '');
+    const address = toHostAddress(report.address);
     if (report.present) entries.add(address);
     else entries.delete(address);
     this.#initialize(report.tNs);
@@ -150,7 +149,7 @@ export class VrrpReducer {
   }
 
   /** The default of `nodes` misses a router that runs something other than keepalived, such as FRR's vrrpd. */
-  #checkSender(node: string, advert: VrrpFrameBody, location: LanLocation, tNs: number): void {
+  #checkSender(node: string, advert: VrrpBody, location: LanLocation, tNs: number): void {
     const has = (address: string): boolean => this.#otherAddresses.has(`${node} ${address}`);
     // A fault can forge the source address, but only a real router acquires the virtual address.
     const isOwnAdvert = has(advert.source) && advert.addresses.some(has);
@@ -228,7 +227,7 @@ export class VrrpReducer {
     const claims = this.#selected().map((group) => group.claims);
     for (const node of this.#routers.keys()) {
       const claiming = getCommonValue(claims.map((entries) => entries.has(node)));
-      this.#set(instancePath(`${this.#id}.advertising`, node), claiming ?? null, atNs, sinceNs);
+      this.#set(instancePath(`${this.#id}.advertising`, node), claiming, atNs, sinceNs);
     }
     this.#setTotal('claimants', getWorstCount(claims.map(({ size }) => size)), atNs, sinceNs);
   }
@@ -245,13 +244,13 @@ export class VrrpReducer {
     if (groups.length === 0) return;
     for (const node of this.#routers.keys()) {
       const holds = getCommonValue(groups.map(({ holders }) => holders.has(node)));
-      this.#set(instancePath(`${this.#id}.holds`, node), holds ?? null, tNs);
+      this.#set(instancePath(`${this.#id}.holds`, node), holds, tNs);
     }
     const masters = groups.map(({ holders: [first, ...others] }) =>
       others.length > 0 ? 'several' : (first ?? 'none'),
     );
     this.#setTotal('masters', getWorstCount(groups.map(({ holders }) => holders.size)), tNs);
-    this.#setTotal('master', getCommonValue(masters) ?? null, tNs);
+    this.#setTotal('master', getCommonValue(masters), tNs);
     const transitions = Math.max(...groups.map((group) => group.transitions));
     this.#setTotal('transitions', transitions, tNs);
   }
@@ -274,11 +273,6 @@ export class VrrpReducer {
     const locations = this.#locator.locateInterface(node, name);
     return locations.length === 0 || locations.some((location) => group.locations.has(location));
   }
-}
-
-/** Returns the value that all entries share, or undefined if they differ or the list is empty. */
-function getCommonValue<T extends SignalValue>(values: readonly T[]): T | undefined {
-  return values.every((value) => value === values[0]) ? values[0] : undefined;
 }
 
 /** Returns the count that is furthest from 1. Returns null if one group has none and another has several. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { findProtocolSpeaker } from '../../../../src/observe/clients/frr-dialect.ts';
 import { getRouterNodes } from '../../../../src/observe/clients/router-nodes.ts';
-import { findProtocolSpeaker } from '../../../../src/observe/clients/protocol-speakers.ts';
 import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
 import { createBirdOspfDialect } from '../../../../src/observe/ospf/bird-ospf.ts';
 import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { macKey, neighborKey } from '../../../../src/observe/routes/neighbor-tables.ts';
+import { macKey, neighborKey } from '../../../../src/observe/tables/neighbor-entries.ts';
 import {
   BRIDGE,
   routeVia,
@@ -47,7 +47,7 @@ function createBondedLab(sharing, spare) {
     lab.device(`${node}:eth3`, { master: 40, bondMember: { sends: spare, receives: spare } });
   }
   lab.table('r2', { [`${DESTINATION}/32`]: routeVia([40, '10.0.2.1']) });
-  assert.equal(lab.fate(), 'delivered');
+  assert.equal(lab.outcome(), 'delivered');
   return lab;
 }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { splitJsonObjects } from '../../../../src/observe/clients/split-json-objects.ts';
+import { splitJsonObjects } from '../../../../src/observe/clients/parse-json.ts';
 
 describe('splitJsonObjects', () => {
   it('finds the same objects for every split position, including strings with braces and quotes', () => {

@@ -1,0 +1,32 @@
+import type { TableEntry } from './table-mirror.ts';
+
+/** An entry in a node's neighbor cache, or in the MAC table of one of its bridges. */
+export interface NeighborEntry extends TableEntry {
+  /** Null for a MAC table entry. */
+  readonly address: string | null;
+  readonly mac: string;
+  /** The ifindex of the neighbor's interface, or of the bridge port. */
+  readonly index: number;
+  /** The ifindex of the bridge and the VLAN of a MAC table entry. Each is 0 if there is none. */
+  readonly bridge: number;
+  readonly vlan: number;
+  readonly isPermanent: boolean;
+}
+
+export function neighborKey(ifindex: number, address: string): string {
+  return `${ifindex} ${address}`;
+}
+
+/** `vlan` is 0 for a bridge without VLAN filtering. */
+export function macKey(bridge: number, vlan: number, mac: string): string {
+  return `${bridge} ${vlan} ${mac}`;
+}
+
+/** Converts a netlink neighbor message. An unresolved neighbor counts as absent. */
+export function toNeighborEntries(message: Omit<NeighborEntry, 'key'>): readonly NeighborEntry[] {
+  const { address, index, mac, bridge, vlan, present } = message;
+  // An interface's own list of MAC addresses is not a MAC table.
+  if (address === null && bridge === 0) return [];
+  const key = address === null ? macKey(bridge, vlan, mac) : neighborKey(index, address);
+  return [{ ...message, key, present: present && mac !== '' }];
+}
