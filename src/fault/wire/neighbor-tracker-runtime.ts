@@ -51,7 +51,7 @@ export class NeighborTracker implements ReactionListener {
 
   onReport({ type }: LinkNamespaceReport): void {
     const isDue = this.#listeners.size > 0 && this.#now() >= this.#readNs + READ_INTERVAL_NS;
-    if (isDue || type === 'edge') this.#read();
+    if (isDue || type === 'boundary') this.#read();
   }
 
   /**

@@ -43,7 +43,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   return {
     onReport(report) {
       neighbors.onReport(report);
-      if (report.type === 'edge') reducer.onObstacles(report.obstacles, report.toNs);
+      if (report.type === 'boundary') reducer.onObstacles(report.obstacles, report.toNs);
       else if (report.type === 'routes') {
         const event = reducer.onRoutes(report);
         if (event !== undefined) context.emit(report.tNs, event);
