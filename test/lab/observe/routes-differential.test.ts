@@ -11,7 +11,7 @@ const FIRST_SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 const SEEDS = Number(process.env['CHAOS_TEST_SEEDS'] ?? 4);
 /** Independent labs share a run, because booting the kernel costs more than a lab. */
 const LABS_PER_RUN = 10;
-const WITNESS = fileURLToPath(new URL('random-labs/witness.py', import.meta.url));
+const WITNESS = fileURLToPath(new URL('random-labs/send-flows.py', import.meta.url));
 const FLOWS = 48;
 const ROUND_S = 5;
 const ROUNDS = 12;
@@ -31,7 +31,7 @@ function runLabs(labs) {
     for (const [name, node] of Object.entries(lab.nodes)) {
       const batch = join(directory, `${name}.ip`);
       writeFileSync(batch, `${lab.batches[name].join('\n')}\n`);
-      const binds = [`${batch}:/opt/setup.ip:ro`, `${WITNESS}:/opt/witness.py:ro`];
+      const binds = [`${batch}:/opt/setup.ip:ro`, `${WITNESS}:/opt/send-flows.py:ro`];
       const exec = lab.batches[name].length > 0 ? ['ip -batch /opt/setup.ip', ...node.exec] : [];
       nodes[name] = { ...node, binds, exec };
     }
@@ -43,7 +43,7 @@ function runLabs(labs) {
         ...SERVICES[1 - side],
         ...(lab.vrfs.has(host) ? [VRF] : []),
       ];
-      const argv = ['python3', '-I', '-S', '/opt/witness.py', ...settings.map(String)];
+      const argv = ['python3', '-I', '-S', '/opt/send-flows.py', ...settings.map(String)];
       timeline.push({ id: host, at: `${WITNESS_AT_S}s`, act: { as: host, argv, within: '2m' } });
     });
     lab.faults = FAULT_ROUNDS.map((round) =>

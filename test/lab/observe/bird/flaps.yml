@@ -1,5 +1,5 @@
 name: bird-flaps
-about: both links of a BIRD flap while it is reconfigured; then it freezes, dies and boots
+about: both links of a BIRD router flap while it is reconfigured; then it is paused, killed and rebooted
 lab: bird.clab.yml
 observe:
   four: { ospf: {} }

@@ -1,5 +1,5 @@
 name: ipv6-stores
-about: stores that listen on IPv6 alone are observed and read back
+about: databases that listen only on IPv6 are observed and read back
 lab: ipv6-stores.clab.yml
 observe:
   copies: { replication: { poll: 500ms } }

@@ -1,5 +1,5 @@
 name: one-vrid
-about: each observer tells of its own group, whatever shares the VRID; an unnamed one of the worst of them
+about: each observer reports the group that it selects, or the worst group if it selects none
 lab: one-vrid.clab.yml
 observe:
   any: { vrrp: { group: 51 } }

@@ -1,5 +1,5 @@
 name: several-stores
-about: masters, leaders and majorities of installations that have nothing in common are no split
+about: unrelated installations with separate masters, leaders and majorities are not a split brain
 lab: several-stores.clab.yml
 observe:
   all: { replication: { poll: 500ms } }

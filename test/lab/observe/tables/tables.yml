@@ -71,24 +71,32 @@ recovery: 3s
 measure:
   lag: { max: state.lag, during: slow-sync }
 expect:
-  - { name: all agree, never: v4.conflict or v6.conflict, during: slow-sync }
+  - { name: no conflict at first, never: v4.conflict or v6.conflict, during: slow-sync }
   - {
-      name: a lie is a conflict,
+      name: spoofing causes a conflict,
       eventually: v4.conflict and v6.conflict,
       of: lies.start,
       within: 9s,
     }
   - { name: no takeover yet, always: state.survived == 0, during: slow-sync }
   - {
-      name: both survive,
+      name: both sessions survive,
       that: state.survived >= 2 and long4.answered and long6.answered,
       at: takeover.end - 100ms,
     }
-  - { name: no power, that: 'state.entries["fw-b"] == 0', at: stopped.start + 1s }
-  - { name: heard after a boot, that: 'state.entries["fw-b"] > 0', at: stopped.end + 1500ms }
   - {
-      name: lag is judged,
+      name: a stopped node has no entries,
+      that: 'state.entries["fw-b"] == 0',
+      at: stopped.start + 1s,
+    }
+  - {
+      name: entries return after a reboot,
+      that: 'state.entries["fw-b"] > 0',
+      at: stopped.end + 1500ms,
+    }
+  - {
+      name: the lag stays below 20 ms,
       always: state.lag < 20ms,
       during: slow-sync,
-      known: the copies take 30 ms,
+      known: synchronization takes 30 ms,
     }

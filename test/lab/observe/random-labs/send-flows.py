@@ -1,6 +1,6 @@
 """Sends a burst of UDP flows to the other host in each round, and counts the packets that arrive from it.
 
-Usage: witness.py ROUNDS ROUND_SECONDS FLOWS IPV4 IPV6 [VRF]
+Usage: send-flows.py ROUNDS ROUND_SECONDS FLOWS IPV4 IPV6 [VRF]
 Prints the counts for IPv4 and IPv6 by round.
 """
 import select
