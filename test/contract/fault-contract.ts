@@ -139,7 +139,7 @@ export function describeFault(kind: FaultKind<unknown>): void {
         ],
       };
       const last = computeBoundaries([step], 1).at(-1);
-      assert.deepEqual([last?.atNs, last?.wants], [span.toNs, []]);
+      assert.deepEqual([last?.atNs, last?.effects], [span.toNs, []]);
     });
   });
 }

@@ -11,7 +11,7 @@ export interface TimelineBoundary {
   /** In ns since ready. */
   readonly atNs: number;
   /** The complete desired state of all links until the next boundary. */
-  readonly wants: readonly DesiredEffect[];
+  readonly effects: readonly DesiredEffect[];
   /** The step changes, in the order off, end, start, on. Empty if only an active fault changes, as in a burst. */
   readonly changes: readonly StepChange[];
   /** The node fault changes. Heals (`on` is false) come before injections. */
@@ -168,7 +168,7 @@ class BoundaryBuilder {
       for (const part of starting) activePhases.add(part);
       boundaries.push({
         atNs,
-        wants: [...activePhases].flatMap((part) => part.wants),
+        effects: [...activePhases].flatMap((part) => part.wants),
         changes: changes.sort((a, b) => ORDER.indexOf(a.edge) - ORDER.indexOf(b.edge)),
         nodeChanges: nodeChanges.sort((a, b) => Number(a.on) - Number(b.on)),
       });

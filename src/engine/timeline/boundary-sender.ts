@@ -80,7 +80,7 @@ export class BoundarySender {
   #toScheduledBoundary({ boundary, key }: KeyedBoundary): ScheduledBoundary {
     const id = String(++this.#serial);
     this.#sent.set(id, { boundary, key });
-    return { id, key, atNs: this.#originNs + boundary.atNs, effects: boundary.wants };
+    return { id, key, atNs: this.#originNs + boundary.atNs, effects: boundary.effects };
   }
 }
 
@@ -97,7 +97,7 @@ export function warmUpDesiredStates(
   linkNamespace: LinkNamespace,
   boundaries: readonly TimelineBoundary[],
 ): void {
-  const distinct = new Map(boundaries.map(({ wants }) => [JSON.stringify(wants), wants]));
+  const distinct = new Map(boundaries.map(({ effects }) => [JSON.stringify(effects), effects]));
   // A trace has more states. The rest are prepared when their boundaries are sent.
   for (const each of [...distinct.values()].slice(0, MAX_SCHEDULED_AHEAD))
     if (each.length > 0) linkNamespace.warmUp(each);

@@ -44,10 +44,10 @@ const bursts = fault(
 
 /** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
-  return computeBoundaries(steps, seed).map(({ atNs, wants, changes, nodeChanges }) =>
+  return computeBoundaries(steps, seed).map(({ atNs, effects, changes, nodeChanges }) =>
     [
       `${String(atNs / 1e9)}s`,
-      wants.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
+      effects.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
       ...changes.map((change) => `${change.step}.${change.edge}`),
       ...nodeChanges.map((change) => `${change.id}:${change.on ? 'inject' : 'heal'}`),
     ].join(' '),
@@ -116,12 +116,17 @@ describe('computeBoundaries', () => {
     const inner = boundaries.slice(1, -1);
     assert.ok(inner.length > 100);
     assert.ok(inner.every(({ changes }) => changes.length === 0));
-    for (const { wants } of inner) {
-      assert.deepEqual(wants.map(({ kind }) => kind).sort(), ['drop', 'drop', 'impair', 'impair']);
+    for (const { effects } of inner) {
+      assert.deepEqual(effects.map(({ kind }) => kind).sort(), [
+        'drop',
+        'drop',
+        'impair',
+        'impair',
+      ]);
     }
     const lost = (direction: string): number[] =>
       inner
-        .map(({ wants }) => wants.find((w) => w.kind === 'drop' && w.direction === direction))
+        .map(({ effects }) => effects.find((w) => w.kind === 'drop' && w.direction === direction))
         .map((desired) => (desired?.kind === 'drop' ? desired.ratio : NaN));
     assert.notDeepEqual(lost('a>b'), lost('b>a'));
   });

@@ -12,12 +12,12 @@ describe('warmUpDesiredStates', () => {
   it('prepares each distinct desired state once', () => {
     const prepared: (readonly DesiredEffect[])[] = [];
     const linkNamespace: Pick<LinkNamespace, 'warmUp'> = {
-      warmUp: (wants) => prepared.push(wants),
+      warmUp: (effects) => prepared.push(effects),
     };
     const boundaries = [[cut], [cut, delay], [], [cut], [delay]].map(
-      (wants, k): TimelineBoundary => ({
+      (effects, k): TimelineBoundary => ({
         atNs: k,
-        wants,
+        effects,
         changes: [],
         nodeChanges: [],
       }),

@@ -4,7 +4,7 @@ import { toPlannedNs, shiftByPause, toActualNs } from '../../../../src/engine/ti
 
 const boundary = (atNs: number): TimelineBoundary => ({
   atNs,
-  wants: [],
+  effects: [],
   changes: [],
   nodeChanges: [],
 });

@@ -69,11 +69,11 @@ describe('impair with a trace', () => {
     const span = { fromNs: 2e9, toNs: 6e9 };
     const step = { id: 's', startNs: span.fromNs, endNs: span.toNs, active: [span] };
     const faults = [{ kind: 'impair', params, target: { directions, endpoints: [] } }];
-    const edges = computeBoundaries([{ ...step, faults }], 1);
+    const boundaries = computeBoundaries([{ ...step, faults }], 1);
     assert.deepEqual(
-      edges.map(({ atNs, wants, changes }) => [
+      boundaries.map(({ atNs, effects, changes }) => [
         atNs / 1e9,
-        wants.length,
+        effects.length,
         changes.map(({ edge, row }) => `${edge}${row === undefined ? '' : ` ${String(row)}`}`),
       ]),
       [

@@ -17,7 +17,7 @@ describe('mac-flapping verification', () => {
     monitor.onReport({ ...port, ifindex: 2 });
     for (const each of entries) {
       updates['sw-b'].push(each);
-      monitor.onReport({ type: 'edge' });
+      monitor.onReport({ type: 'boundary' });
       nowNs = 11 * S;
     }
     return measure();
