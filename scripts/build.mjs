@@ -108,7 +108,6 @@ const PROGRAMS = {
   'engine/lab-main': 'engine/lab-main',
   'wire/namespace/worker': 'engine/worker',
   'undo/watchdog-main': 'undo/watchdog-main',
-  'serve/reader-main': 'serve/reader-main',
   'observe/quorum/quorum-runtime': 'engine/quorum-run',
   'observe/replication/replication-runtime': 'engine/replication-run',
   ...Object.fromEntries(
@@ -318,6 +317,7 @@ const programs = await bundlePrograms();
 const commands = [
   ...(await bundleCommands('cli', ['dispatch', 'remote-command-main'])),
   ...(await bundleCommands('remote/server', ['agent-main', 'job-main'])),
+  ...(await bundleCommands('serve', ['reader-main'])),
 ];
 const bundled = await bundlePages();
 removeStale([...assets, ...bundled, ...programs, ...commands, 'build-id']);

@@ -10,8 +10,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { runInProcess } from './chaos.ts';
-import { ServeProcess, writeRun } from './serve-process.ts';
+import { ServeProcess, writeLogs, writeRun } from './serve-process.ts';
 
 describe('chaos serve', function () {
   this.timeout(60_000);
@@ -212,6 +214,28 @@ describe('chaos serve', function () {
     assert.equal((await one.get('/report.html')).status, 200);
     assert.equal((await one.get('/run.json')).status, 404);
     await one.stop();
+  });
+
+  it('renders a run whose compressed event log is too large to unpack in one call', async () => {
+    const directory = join(root, 'large', 'one');
+    const run = flakyWanRun(1);
+    writeLogs(directory, run);
+    rmSync(join(directory, 'events.ndjson'));
+    // Empty gzip members make the file large without changing its content.
+    const emptyMember = gzipSync('');
+    const padding = Buffer.alloc(emptyMember.length * 250_000, emptyMember);
+    writeFileSync(
+      join(directory, 'events.ndjson.gz'),
+      Buffer.concat([gzipSync(run.events), padding]),
+    );
+    const other = await ServeProcess.start(join(root, 'large'));
+    try {
+      const report = await other.get('/one/report.html?live');
+      assert.equal(report.status, 200);
+      assert.match(report.body, /flaky-wan/);
+    } finally {
+      await other.stop();
+    }
   });
 
   it('exits on Ctrl-C, even with an open connection', async () => {
