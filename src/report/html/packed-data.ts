@@ -124,7 +124,7 @@ function deduplicate<T>(
 ): { readonly distinct: readonly T[]; readonly indexes: readonly number[] } {
   const indexByKey = new Map<unknown, number>();
   const distinct: T[] = [];
-  const which = items.map((item) => {
+  const indexes = items.map((item) => {
     const key = getKey(item);
     const index = indexByKey.get(key) ?? distinct.push(item) - 1;
     indexByKey.set(key, index);
