@@ -104,7 +104,7 @@ export class WatchManager {
     const probes = this.#context.plan.probes.filter(({ id }) =>
       paths.some((path) => path.startsWith(`${id}.`)),
     );
-    await Promise.all(probes.flatMap(({ id }) => this.#byId.get(id)?.known?.(toNs) ?? []));
+    await Promise.all(probes.flatMap(({ id }) => this.#byId.get(id)?.waitUntilKnown?.(toNs) ?? []));
   }
 
   async stop(): Promise<void> {
