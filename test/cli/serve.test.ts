@@ -230,7 +230,7 @@ describe('chaos serve', function () {
     );
     const other = await ServeProcess.start(join(root, 'large'));
     try {
-      const report = await other.get('/one/report.html?live');
+      const report = await other.get('/one/report.html');
       assert.equal(report.status, 200);
       assert.match(report.body, /flaky-wan/);
     } finally {
