@@ -40,7 +40,7 @@ describe('links that do not end at another node', function () {
   const path = fileURLToPath(new URL(`../../../${LAB}`, import.meta.url));
   const lab = readTopology(readFileSync(path, 'utf8'), path, { environment: {} });
 
-  it('reports external links and who is reachable through them', () => {
+  it('reports external links and the nodes that are reachable through them', () => {
     assert.deepEqual(
       lab.notHonoured.map(({ node, key, message }) => `${node ?? ''} ${key}: ${message}`),
       [

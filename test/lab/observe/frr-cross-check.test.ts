@@ -70,7 +70,10 @@ function assertCounted(observed, run, node) {
   const [min, max] = [last.from, last.to].map(
     (until) => observed.filter(({ at }) => at < until).length,
   );
-  assert.ok(min <= counted && counted <= max, `bgpd of ${node} counted ${counted}, not ${max}`);
+  assert.ok(
+    min <= counted && counted <= max,
+    `bgpd on ${node} counted ${counted} transitions, expected ${min} to ${max}`,
+  );
 }
 
 describe('observers of FRR 8.4 and 10.3, compared with log files, counters and decoded frames', function () {

@@ -59,7 +59,7 @@ describe('fixCommands', () => {
 });
 
 describe('findProgram', () => {
-  it('finds system programs that are not on a user’s PATH', () => {
+  it('finds programs in a given PATH, and ignores files that are not executable', () => {
     assert.equal(findProgram('sh', '/nowhere:/bin'), '/bin/sh');
     assert.equal(findProgram('no-such-program'), undefined);
     assert.equal(findProgram('/etc/passwd'), undefined);

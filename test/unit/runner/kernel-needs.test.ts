@@ -44,7 +44,7 @@ describe('findLabKernelParts', () => {
       assert.deepEqual(partsOfLines(line), expected);
     });
 
-  it('names each part once', () => {
+  it('lists each feature once', () => {
     assert.deepEqual(partsOfLines('ip link add a type vlan id 1', 'ip link add b type vlan id 2'), [
       'link vlan',
     ]);
