@@ -28,13 +28,9 @@ const imageWithInit: ImageDefinition = {
   start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
 };
 
-type MeasuredTuple = readonly [upMs: number, downMs: number, kilobytes: number];
+type ChainTimes = readonly [upMs: number, downMs: number, kilobytes: number];
 
-async function measureChaos(
-  n: number,
-  image: string,
-  runDirectory: string,
-): Promise<MeasuredTuple> {
+async function measureChaos(n: number, image: string, runDirectory: string): Promise<ChainTimes> {
   const topology = chainTopology(n, image);
   const { trees } = JSON.parse(readFileSync(`${runDirectory}/images.json`, 'utf8')) as LabImages;
   const [key = ''] = Object.keys(trees);
@@ -61,7 +57,7 @@ async function measureChaos(
  * Creates the same nodes and links with iproute2, without a link namespace. A batch cannot switch namespaces, so each
  * node needs one `ip -n`.
  */
-function measureIproute(n: number): MeasuredTuple {
+function measureIproute(n: number): ChainTimes {
   const nodes = Array.from({ length: n }, (_, i) => i);
   const before = readKernelMemoryKb();
   const started = performance.now();

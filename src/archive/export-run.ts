@@ -61,7 +61,7 @@ export async function exportRun(
   const kernel = findRecordedKernel(run);
   caller.log('Verifying the kernel and images...');
   const layers = await findRecordedLayers(run, images, caller.environment, signal);
-  using _held = holdLayers([...layers.directories.values()]);
+  using _layerLocks = holdLayers([...layers.directories.values()]);
 
   caller.log(`Writing ${file}...`);
   const metadata = { run: { id: run.id, digest }, build: run.build, nodeLayer: layers.node };
@@ -108,11 +108,14 @@ function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly A
 /** Node images are described in run.json. The runner looks up the engine's two images by name. */
 function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
   const describe = (name: string, layer: string): ArchiveSource => {
-    const tree: ImageManifest = {
+    const manifest: ImageManifest = {
       ...{ name, release: ENGINE_RELEASE, recipe: 'archived' },
       ...{ layers: [layer], packages: {}, config: {} },
     };
-    return { name: join(ARCHIVE_PATHS.images, manifestFileName(tree)), text: toSafeJson(tree) };
+    return {
+      name: join(ARCHIVE_PATHS.images, manifestFileName(manifest)),
+      text: toSafeJson(manifest),
+    };
   };
   return [
     describe(BASE_IMAGE, base),

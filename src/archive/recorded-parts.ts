@@ -97,8 +97,8 @@ export async function findRecordedLayers(
     await nextTurn();
     signal.throwIfAborted();
   };
-  for (const tree of Object.values(images.trees)) {
-    for (const digest of tree.layers) await add(digest, formatImageName(tree));
+  for (const image of Object.values(images.trees)) {
+    for (const digest of image.layers) await add(digest, formatImageName(image));
   }
   const { base, node } = findEngineLayers(build.root, images, stores.flatMap(listDirectory));
   await add(base, 'base');

@@ -61,7 +61,7 @@ export class WireFaultTimeline {
     const timeline = this.#timelines.get(`${link} ${direction}`);
     if (timeline === undefined) return NO_FAULTS;
     return (
-      timeline.faults[partitionPoint(timeline.timesNs, (moment) => moment > tNs) - 1] ?? NO_FAULTS
+      timeline.faults[partitionPoint(timeline.timesNs, (timeNs) => timeNs > tNs) - 1] ?? NO_FAULTS
     );
   }
 }

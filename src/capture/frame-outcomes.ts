@@ -40,8 +40,8 @@ class DirectionTracker {
 
   recordDelay({ delaying }: ActiveWireFaults, delayNs: number): void {
     const steps = joinWithOr(delaying);
-    const usualNs = this.#typicalDelayNs.get(steps) ?? delayNs;
-    this.#typicalDelayNs.set(steps, usualNs + (delayNs - usualNs) / 8);
+    const typicalNs = this.#typicalDelayNs.get(steps) ?? delayNs;
+    this.#typicalDelayNs.set(steps, typicalNs + (delayNs - typicalNs) / 8);
     this.#maxDelayNs = Math.max(this.#maxDelayNs, delayNs);
   }
 

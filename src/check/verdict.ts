@@ -21,8 +21,9 @@ export function evaluateVerdict(
   events: readonly RunEvent[],
   times: RunTimes,
 ): VerdictAxis {
-  const [missing] = findSetupFailures(events);
-  const setupProblem = missing === undefined ? '' : `the lab setup was incomplete: ${missing}`;
+  const [setupFailure] = findSetupFailures(events);
+  const setupProblem =
+    setupFailure === undefined ? '' : `the lab setup was incomplete: ${setupFailure}`;
   if (!times.ready) {
     const reason = [explainNeverReady(events, times), setupProblem]
       .filter((text) => text !== '')
@@ -102,9 +103,9 @@ export function combineOutcomes({
     return { outcome: verdict.outcome satisfies Outcome, reason: verdict.reason };
   }
   // Missing evidence prevents a pass if it could hide a problem.
-  const [notCounted] = dose.outcome === 'unknown' ? dose.problems : [];
+  const [verificationProblem] = dose.outcome === 'unknown' ? dose.problems : [];
   const missingEvidence =
-    notCounted ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
+    verificationProblem ?? (unknown.text === '' ? '' : `it is not known ${unknown.text}`);
   if (missingEvidence !== '')
     return { outcome: 'inconclusive', reason: `${verdict.reason}, but ${missingEvidence}` };
   return { outcome: 'pass', reason: verdict.reason + describeIdleFaults(dose) };

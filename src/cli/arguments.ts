@@ -64,11 +64,11 @@ export type PositionalValues<P extends readonly PositionalSpec[]> = {
 };
 
 /** An option name as users type it: `-d`, `--out`. */
-export function flagOf(name: string): string {
+export function formatFlag(name: string): string {
   return name.length === 1 ? `-${name}` : `--${name}`;
 }
 
 /** All spellings of an option, the short one first. */
-export function flagsOf(name: string, { short }: OptionSpec): readonly string[] {
-  return (short === undefined ? [name] : [short, name]).map(flagOf);
+export function listFlagSpellings(name: string, { short }: OptionSpec): readonly string[] {
+  return (short === undefined ? [name] : [short, name]).map(formatFlag);
 }

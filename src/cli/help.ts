@@ -1,4 +1,4 @@
-import { flagsOf, type OptionSpec, type PositionalSpec } from './arguments.ts';
+import { listFlagSpellings, type OptionSpec, type PositionalSpec } from './arguments.ts';
 import type { Command, CommandGroup } from './command.ts';
 import { commands } from './commands.ts';
 
@@ -54,7 +54,7 @@ export function formatCommandHelp(path: string, command: Command): string {
 }
 
 function optionUsage(name: string, spec: OptionSpec): string {
-  const flag = flagsOf(name, spec).join(', ');
+  const flag = listFlagSpellings(name, spec).join(', ');
   return spec.type === 'boolean' ? flag : `${flag} ${spec.value ?? 'VALUE'}`;
 }
 

@@ -2,7 +2,7 @@ import yargs from 'yargs';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import {
-  flagOf,
+  formatFlag,
   type CommandSyntax,
   type OptionSpec,
   type OptionSpecs,
@@ -79,7 +79,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
   const words = argv.map((word, index) => {
     const short =
       word.startsWith('--') && argv[index + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
-    return short === undefined ? word : flagOf(short);
+    return short === undefined ? word : formatFlag(short);
   });
   // A list option takes one value per flag, so that `--set a=1 file.yml` does not consume the file.
   const parser = yargs()
@@ -107,16 +107,16 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
   const options = parser.parseSync(words) as YargsResult;
   for (const name of Object.keys(options)) {
     if (name === '_' || name === '$0' || names.includes(name)) continue;
-    const flag = flagOf(name);
+    const flag = formatFlag(name);
     throw new ChaosError('usage', `unknown option ${flag}`, {
-      hint: topologyOptionHint(flag, command) ?? didYouMean(name, names, flagOf),
+      hint: topologyOptionHint(flag, command) ?? didYouMean(name, names, formatFlag),
     });
   }
   return options;
 }
 
 function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
-  const flag = flagOf(name);
+  const flag = formatFlag(name);
   if (spec.type !== 'list' && Array.isArray(value)) {
     throw new ChaosError('usage', `${flag} is given more than once`);
   }

@@ -76,7 +76,8 @@ export async function runDoctor(
       faults,
       others: [program, checkCache(io.env), archive, ...images, ...containers],
       size: maxLabSize((plans ?? []).map(estimateLabSize)),
-      tryNode: build && ((place) => tryNode(place, plans, build.check.ok && archive.ok, io.env)),
+      tryNode:
+        build && ((location) => tryNode(location, plans, build.check.ok && archive.ok, io.env)),
     });
   };
   const commands = (): readonly (readonly string[])[] => [
@@ -116,15 +117,16 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
     disk: findContainerImages(process.env, names)?.disk,
   }));
   const imageSet = sets.find(({ disk }) => disk === undefined) ?? sets[0];
-  const offers = await checkDockerAvailability(
+  const availability = await checkDockerAvailability(
     { netem: false },
     imageSet?.names ?? [],
     process.env,
   );
-  const dockerChecks = Object.entries(DOCKER_LABELS).map(([place, name]) => {
-    const { works, detail } = offers[place as DockerLocationName];
+  const dockerChecks = Object.entries(DOCKER_LABELS).map(([location, name]) => {
+    const { works, detail } = availability[location as DockerLocationName];
     // Starting a Docker daemon takes too long for a check, so the line states that it was not tried.
-    const caveat = works && place !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
+    const caveat =
+      works && location !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
     return { name, ok: works, optional: true, detail: detail + caveat, onlyFor: FOR_CONTAINERS };
   });
   return [

@@ -75,7 +75,9 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
     if (hasQdiscImpairment(impairment)) netem.push({ fault, match, impairment: rest });
   }
   const rules = sortRules(netem);
-  const whole = rules.filter((rule) => matchesAllFrames(rule)).map((rule) => rule.impairment);
+  const wholeLinkImpairments = rules
+    .filter((rule) => matchesAllFrames(rule))
+    .map((rule) => rule.impairment);
   return {
     ...neutralState(first.link, first.direction),
     carrier: faultsOfKind(effects, 'carrier'),
@@ -85,9 +87,9 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
     joins: sortByFault(effects.filter((effect) => effect.kind === 'join').map(toJoinRule)),
     sends: sortByFault(effects.filter((effect) => effect.kind === 'send').map(toSendRule)),
     impairs: rules,
-    rateBitPerSec: minPositive(whole.map((each) => each.rateBitPerSec)),
-    limitPackets: minPositive(whole.map((each) => each.limitPackets)),
-    whole: { ...composeNetem(whole), rateBitPerSec: 0 },
+    rateBitPerSec: minPositive(wholeLinkImpairments.map((each) => each.rateBitPerSec)),
+    limitPackets: minPositive(wholeLinkImpairments.map((each) => each.limitPackets)),
+    whole: { ...composeNetem(wholeLinkImpairments), rateBitPerSec: 0 },
     classes: composeClasses(rules),
   };
 }

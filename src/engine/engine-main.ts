@@ -10,8 +10,8 @@ async function main(): Promise<number> {
   const runDirectory = process.argv[2];
   if (runDirectory === undefined) throw new ChaosError('usage', 'engine-main: no run directory');
   const run = JSON.parse(readFileSync(join(runDirectory, 'engine.json'), 'utf8')) as EngineFile;
-  const outer = createRunnerChannel();
-  await executeRunInEngine(run, runDirectory, outer);
+  const runner = createRunnerChannel();
+  await executeRunInEngine(run, runDirectory, runner);
   return 0;
 }
 

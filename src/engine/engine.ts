@@ -65,11 +65,11 @@ export async function executeRunInEngine(
   directory: string,
   runner: RunnerChannel,
 ): Promise<void> {
-  const site = openLabResources(directory, {
+  const resources = openLabResources(directory, {
     sendAhead: file.kernel === 'embedded',
     frames: chooseFrameWriter(file, directory),
   });
-  const { linkNamespace } = site;
+  const { linkNamespace } = resources;
   const isLiveEvent = createLiveEventFilter(file.plan);
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
     if (!isLiveEvent(event)) return;
@@ -77,7 +77,7 @@ export async function executeRunInEngine(
       event.type === 'signal' ? run.board.formatValue(event.signal, event.value) : undefined;
     runner.send({ type: 'event', event, ...(shown !== undefined && { shown }) });
   });
-  const run = createRun(file, site, runner, log);
+  const run = createRun(file, resources, runner, log);
   const stopHeartbeat = startHeartbeat(run);
   let lab: StartedLab | undefined;
   let reason: RunEndReason = 'completed';
@@ -116,11 +116,11 @@ function chooseFrameWriter(
 
 function createRun(
   file: EngineFile,
-  site: LabResources,
+  resources: LabResources,
   runner: RunnerChannel,
   log: EventLog,
 ): EngineRun {
-  const { linkNamespace, journal, undoContext } = site;
+  const { linkNamespace, journal, undoContext } = resources;
   const abort = new AbortController();
   const { plan } = file;
   const board = new SignalBoard(log, listSignals(plan));
@@ -142,11 +142,13 @@ function createRun(
     onFailure,
   });
   const nodeFaults = new NodeFaultInjector({ linkNamespace, log, journal, undoContext });
-  const programs = new ProgramWatch(site.directory, (event) => log.add(linkNamespace.now(), event));
+  const programs = new ProgramWatch(resources.directory, (event) =>
+    log.add(linkNamespace.now(), event),
+  );
   const timeline = new TimelinePlayer({ file, linkNamespace, log, board, nodeFaults });
   const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const hold = new LabHold({
-    ...{ file, runner, directory: site.directory },
+    ...{ file, runner, directory: resources.directory },
     freeze: () => timeline.freeze(),
     flushEvents: () => log.flush(linkNamespace.now()),
     end: (reason) => abort.abort(reason),
@@ -167,7 +169,7 @@ function createRun(
     }
   });
   return {
-    ...site,
+    ...resources,
     file,
     runner,
     abort,

@@ -29,7 +29,7 @@ async function main(): Promise<void> {
   const file = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
   const runner = createRunnerChannel();
   const { topology } = file.plan;
-  const site = openLabResources(directory, { sendAhead: false });
+  const resources = openLabResources(directory, { sendAhead: false });
   const abort = new AbortController();
   for (const { node, key, message } of mergeEqualNotices(
     settingsIgnoredBy(topology, file.driver),
@@ -39,7 +39,7 @@ async function main(): Promise<void> {
   let lab: StartedLab | undefined;
   const stopLab = async (): Promise<void> => {
     abort.abort(new ChaosError('interrupted', 'interrupted'));
-    await tearDownLab(site, lab, runner);
+    await tearDownLab(resources, lab, runner);
     runner.send({ type: 'done', reason: 'down', digest: '' });
   };
   let stopping: Promise<void> | undefined;
@@ -61,7 +61,7 @@ async function main(): Promise<void> {
     runner.send({ type: 'progress', text: `${event.node ?? 'lab'}: ${description}` });
   };
   try {
-    lab = await startLabWithDriver(site, topology, file.driver, {
+    lab = await startLabWithDriver(resources, topology, file.driver, {
       ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
       isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
       signal: abort.signal,

@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs';
 
 /** The settings of kernel patch 0018. They work only on the warp clock, and not from inside a node. */
-const SETTINGS = '/sys/module/um_time/parameters';
+const KERNEL_TIME_PARAMETERS = '/sys/module/um_time/parameters';
 
 /**
  * Switches a run on the warp clock to real time, or back. In real time the kernel waits while the lab is idle, and input from
  * the runner wakes it up.
  */
 export function setRealTime(on: boolean): void {
-  writeFileSync(`${SETTINGS}/real_time`, on ? 'Y' : 'N');
+  writeFileSync(`${KERNEL_TIME_PARAMETERS}/real_time`, on ? 'Y' : 'N');
 }
 
 /**
@@ -17,5 +17,5 @@ export function setRealTime(on: boolean): void {
  * @param monotonicNs a time of `process.hrtime`
  */
 export function setKernelTimeOrigin(monotonicNs: number): void {
-  writeFileSync(`${SETTINGS}/origin_ns`, String(Math.round(monotonicNs)));
+  writeFileSync(`${KERNEL_TIME_PARAMETERS}/origin_ns`, String(Math.round(monotonicNs)));
 }

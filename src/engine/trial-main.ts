@@ -7,10 +7,15 @@ import { mkdirSync, writeSync } from 'node:fs';
 import { mountLayers } from '../lab/netns/mount-layers.ts';
 import { prepareStagingDirectory } from '../lab/netns/node-root.ts';
 
-const SITE = '/run/trial';
+const TRIAL_DIRECTORY = '/run/trial';
 
 prepareStagingDirectory();
-for (const name of ['root', 'upper', 'work']) mkdirSync(`${SITE}/${name}`, { recursive: true });
-mountLayers((process.env['CHAOS_LAYERS'] ?? '').split(':').reverse(), `${SITE}/root`, SITE);
-execFileSync('chroot', [`${SITE}/root`, 'ip', 'link', 'add', 'cw0', 'type', 'veth']);
+for (const name of ['root', 'upper', 'work'])
+  mkdirSync(`${TRIAL_DIRECTORY}/${name}`, { recursive: true });
+mountLayers(
+  (process.env['CHAOS_LAYERS'] ?? '').split(':').reverse(),
+  `${TRIAL_DIRECTORY}/root`,
+  TRIAL_DIRECTORY,
+);
+execFileSync('chroot', [`${TRIAL_DIRECTORY}/root`, 'ip', 'link', 'add', 'cw0', 'type', 'veth']);
 writeSync(1, `${JSON.stringify({ type: 'trial-passed' })}\n`);

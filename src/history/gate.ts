@@ -69,11 +69,11 @@ export function evaluateGate(
     ...findLastingObjections(baseline.runs, candidate.runs, options),
   ];
   // Each check or measure is listed once, with its most severe finding.
-  const objected = [...groupBy(all, findingKey).values()].flatMap(
+  const objections = [...groupBy(all, findingKey).values()].flatMap(
     (group) => group.find(({ kind }) => kind === 'worse') ?? group.slice(0, 1),
   );
   const findings = (isWorse: boolean): GateFinding[] =>
-    objected
+    objections
       .filter(({ kind }) => (kind === 'worse') === isWorse)
       .map(({ scenario, what, why }) => ({ scenario, what, why }));
   const worse = findings(true);
@@ -84,7 +84,7 @@ export function evaluateGate(
     ...findIncompleteScenarios(comparison),
     ...findings(false),
   ];
-  const reported = new Set(objected.map(findingKey));
+  const reported = new Set(objections.map(findingKey));
   const accepted = (predicate: (after: CheckCount) => boolean): readonly GateFinding[] =>
     checksWhere(comparison, predicate).filter((finding) => !reported.has(findingKey(finding)));
   const details = {

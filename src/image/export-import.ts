@@ -94,7 +94,7 @@ export async function importExportArchive(
   ]);
   let manifests: readonly ImageManifest[];
   try {
-    manifests = readContents(join(workspace.work, ARCHIVE_INDEX_FILE));
+    manifests = readArchiveIndex(join(workspace.work, ARCHIVE_INDEX_FILE));
     for (const digest of listLayers(manifests)) checkLayer(workspace, join(workspace.work, digest));
   } catch (error) {
     if (error instanceof ChaosError) throw error;
@@ -119,7 +119,7 @@ function isPlain(layer: string): boolean {
   return existsSync(join(layer, ATTRIBUTES_FILE));
 }
 
-function readContents(path: string): readonly ImageManifest[] {
+function readArchiveIndex(path: string): readonly ImageManifest[] {
   // With a symbolic link, an archive could have any host file read and quoted in a message.
   if (!lstatSync(path).isFile()) throw new Error(`${ARCHIVE_INDEX_FILE} is not a regular file`);
   try {

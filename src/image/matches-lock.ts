@@ -14,16 +14,16 @@ export function matchesLock({ name, release, layers }: ImageManifest, store: str
   const statusFile = findStatusFile(layers.map((digest) => join(store, 'layers', digest)));
   if (statusFile === undefined) return false;
   const key = `${name}@${release} ${statusFile}`;
-  let matches = cache.get(key);
+  let matches = lockMatchCache.get(key);
   if (matches === undefined) {
     const installed = readInstalledVersions(statusFile);
     matches = Object.entries(getPackageLock(builtIn.release, builtIn.name).packages).every(
       ([each, { version }]) => (installed.get(each) ?? version) === version,
     );
-    cache.set(key, matches);
+    lockMatchCache.set(key, matches);
   }
   return matches;
 }
 
 /** Results can be cached, because a layer never changes. */
-const cache = new Map<string, boolean>();
+const lockMatchCache = new Map<string, boolean>();

@@ -92,13 +92,13 @@ export function readManifests(
     .filter((name) => name.endsWith('.json'))
     .sort()
     .flatMap((file) => {
-      const text = readTextIfAny(join(directory, file));
+      const text = readTextIfExists(join(directory, file));
       return text === undefined ? [] : [{ file, manifest: JSON.parse(text) as ImageManifest }];
     });
 }
 
 /** Another process may remove an image during the scan. */
-function readTextIfAny(path: string): string | undefined {
+function readTextIfExists(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

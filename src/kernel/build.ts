@@ -98,7 +98,7 @@ function buildLocked(
   mirror: DebianMirror,
   lock: number,
 ): Promise<EmbeddedKernel> {
-  const started = Date.now();
+  const startedMs = Date.now();
   const { config, series, into } = options;
   const recipe = kernelRecipeDigest(config);
   const prefix = getDieWithParentPrefix();
@@ -123,7 +123,7 @@ function buildLocked(
       version,
       seccomp: hasSeccompMode(work.tree),
       builtAt: new Date().toISOString(),
-      buildSeconds: Math.round((Date.now() - started) / 1000),
+      buildSeconds: Math.round((Date.now() - startedMs) / 1000),
       ...(failures.length > 0 && { fallbackReasons: failures.map(summarizeSeriesFailure) }),
     };
     const directory = join(cache, info.digest);

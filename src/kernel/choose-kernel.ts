@@ -24,7 +24,7 @@ export interface KernelRequirements {
   /** The devices and qdiscs that the lab's commands create. */
   readonly features?: readonly KernelFeature[];
   /** Returns the reason why the scenario cannot run with this kernel and clock, or undefined if it can. */
-  readonly findProblem?: (place: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
+  readonly findProblem?: (choice: Pick<KernelChoice, 'kernel' | 'clock'>) => string | undefined;
 }
 
 export interface KernelRequest {

@@ -54,11 +54,11 @@ const UNNEEDED_FLAGS = / -W(?!a,)\S+/g;
 function splitObjectCommand(object: ObjectCommand): ObjectParts {
   const [, text = ''] = /^\S+( .*) -c -o \S+ \S+$/.exec(expandMakeEscapes(object.command)) ?? [];
   const allFlags = text.replace(UNNEEDED_FLAGS, '');
-  const names = [...allFlags.matchAll(PER_FILE_DEFINES)].map(
+  const defines = [...allFlags.matchAll(PER_FILE_DEFINES)].map(
     ([, name = '', quoted, word = '']) => `#define ${name} ${quoted ?? word}\n`,
   );
   const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(INCLUDE_DIRECTORIES, '');
-  return { ...object, allFlags, sharedFlags: flags, defines: names.join('') };
+  return { ...object, allFlags, sharedFlags: flags, defines: defines.join('') };
 }
 
 /** Expands escapes as make does before it runs a command. */
@@ -82,8 +82,10 @@ const MESSAGE_PREFIX_MACROS = new Set(['pr_fmt', 'dev_fmt', 'KMSG_COMPONENT']);
 export function definesHeaderMacro(headers: ReadonlySet<string>, source: string): boolean {
   const includes = [...source.matchAll(/^[ \t]*#[ \t]*include\b/gm)];
   const before = source.slice(0, includes.at(-1)?.index ?? 0);
-  const names = before.matchAll(/^[ \t]*#[ \t]*(?:define|undef)[ \t]+(\w+)/gm);
-  return [...names].some(([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name));
+  const defines = before.matchAll(/^[ \t]*#[ \t]*(?:define|undef)[ \t]+(\w+)/gm);
+  return [...defines].some(
+    ([, name = '']) => headers.has(name) && !MESSAGE_PREFIX_MACROS.has(name),
+  );
 }
 
 /** Returns the text of all headers that `header` includes, as the compiler finds them in `cwd`. */
@@ -118,7 +120,7 @@ export function writeObjectMakefile(
       identifiers = collectIdentifiers(readIncludedHeaders(shared, flags, out));
       rules.push(formatRule(`${shared}.gch`, '', `${flags} -x c-header`, shared));
     }
-    for (const { target, source, command, allFlags, defines: names } of group) {
+    for (const { target, source, command, allFlags, defines } of group) {
       mkdirSync(join(out, dirname(target)), { recursive: true });
       writeFileSync(savedCommandPath(out, target), `savedcmd_${target} := ${command}\n`);
       if (!isShared || definesHeaderMacro(identifiers, readFileSync(source, 'utf8'))) {
@@ -126,7 +128,7 @@ export function writeObjectMakefile(
         continue;
       }
       const definesHeader = join(directory, `${target.replaceAll('/', ',')}.h`);
-      writeFileSync(definesHeader, names);
+      writeFileSync(definesHeader, defines);
       const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
       const first = ` -include ${shared} -include ${definesHeader}`;
       rules.push(formatRule(target, ` ${shared}.gch`, `${first}${flags} -c`, source));

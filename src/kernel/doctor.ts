@@ -35,7 +35,7 @@ export interface DoctorOptions {
   /** The size of the largest lab. */
   readonly size: LabSize;
   /** Absent if the labs do not use chaos images. */
-  readonly tryNode?: ((place: NodeTrialOptions) => Promise<NodeTrial>) | undefined;
+  readonly tryNode?: ((options: NodeTrialOptions) => Promise<NodeTrial>) | undefined;
 }
 
 /** Tests everything that a run needs on this machine. This takes a few seconds. */

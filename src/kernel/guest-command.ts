@@ -69,12 +69,12 @@ export function guestArguments(options: GuestOptions): readonly string[] {
   const time = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
   const fd = (number: number): string => `/proc/self/fd/${number}/.`;
   // A guest with its own Docker uses the host's Docker programs.
-  const isOnMachineRoot = layers.length === 0 || docker !== undefined;
+  const usesHostRoot = layers.length === 0 || docker !== undefined;
   return [
     `mem=${memoryMb}M`,
     'root=/dev/root',
     'rootfstype=hostfs',
-    `rootflags=${isOnMachineRoot ? '/' : fd(GUEST_FD.layers)}`,
+    `rootflags=${usesHostRoot ? '/' : fd(GUEST_FD.layers)}`,
     'ro',
     'quiet',
     // An unpatched kernel requires a directory. It cannot create files under /dev/null.
@@ -93,7 +93,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     ...(kernel.seccomp ? ['seccomp=on'] : []),
     ...(kernel.source === 'packaged' ? [`chaos_modules=${PACKAGED_MODULES}`] : []),
     // The machine's mount(8) may be 2.39 or later, whose new system calls cannot pass a path to hostfs.
-    ...(isOnMachineRoot ? ['LIBMOUNT_FORCE_MOUNT2=always'] : []),
+    ...(usesHostRoot ? ['LIBMOUNT_FORCE_MOUNT2=always'] : []),
     'init=/bin/sh',
     '--',
     '-c',

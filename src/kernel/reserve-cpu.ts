@@ -31,7 +31,7 @@ const MAX_RUNS_PER_CPU = 64;
  */
 export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuReservation> {
   const cpus = listCpusByIdleTime();
-  const [quietest] = cpus;
+  const [mostIdle] = cpus;
   let lock: CpuLock | undefined;
   let others = 0;
   while (cpus.length > 1 && lock === undefined && others < MAX_RUNS_PER_CPU) {
@@ -39,7 +39,7 @@ export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuRes
     if (lock === undefined) others++;
   }
   if (lock === undefined) {
-    const cpu = cpus.length > 1 ? quietest : undefined;
+    const cpu = cpus.length > 1 ? mostIdle : undefined;
     return { cpu, others, started: noop, release: noop };
   }
   const migrator = new CpuMigrator(lock, cpus, purpose);

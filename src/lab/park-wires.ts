@@ -11,7 +11,7 @@ import { Nftables } from '../linux/nftables/nftables.ts';
 import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
 
 /** Reads the wired interfaces and the loopback of the current network namespace, before the node can change them. */
-export function recordLinks(wired: readonly string[]): readonly LinkSettings[] {
+export function readInitialLinks(wired: readonly string[]): readonly LinkSettings[] {
   return withNetlink(readLinkSettings).filter(({ name }) => name === 'lo' || wired.includes(name));
 }
 

@@ -9,19 +9,19 @@ import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
 /** Tracks the stage that each node has reached, for nodes that wait for others (`stages`). */
 export class LabStages {
-  readonly #reached = new Set<string>();
+  readonly #markReached = new Set<string>();
   #waiting: readonly { readonly key: string; readonly resolve: () => void }[] = [];
 
-  reached(node: string, state: WaitFor['until']): void {
+  markReached(node: string, state: WaitFor['until']): void {
     const key = stageKey({ node, until: state });
-    this.#reached.add(key);
+    this.#markReached.add(key);
     for (const waiting of this.#waiting) if (waiting.key === key) waiting.resolve();
     this.#waiting = this.#waiting.filter((waiting) => waiting.key !== key);
   }
 
   async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
     const key = stageKey(wait);
-    if (this.#reached.has(key)) return;
+    if (this.#markReached.has(key)) return;
     let stopListening = (): void => undefined;
     await new Promise<void>((resolve, reject) => {
       const abort = (): void => {
@@ -58,9 +58,9 @@ export async function startNodeInStages(
   };
   await waitBefore('created');
   if (startupDelayS > 0) await sleep(startupDelayS * 1000, undefined, { signal });
-  stages.reached(node.name, 'created');
+  stages.markReached(node.name, 'created');
   await waitBefore('linked');
-  stages.reached(node.name, 'linked');
+  stages.markReached(node.name, 'linked');
   await waitBefore(undefined);
   await startNodeServices(
     node,
@@ -69,16 +69,16 @@ export async function startNodeInStages(
       ...context,
       onEvent: (event) => {
         if (event.type === 'service-exited' && event.service === COMMAND_SERVICE) {
-          stages.reached(node.name, 'exited');
+          stages.markReached(node.name, 'exited');
         }
         context.onEvent(event);
       },
     },
     () => {
-      stages.reached(node.name, 'configured');
+      stages.markReached(node.name, 'configured');
     },
   );
-  stages.reached(node.name, 'healthy');
+  stages.markReached(node.name, 'healthy');
 }
 
 /** Starts a node's daemons and `exec` lines without waiting for other nodes, as after a reboot. */

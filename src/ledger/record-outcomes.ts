@@ -50,7 +50,9 @@ export function parseMemberContents({ contents }: LedgerLog): readonly MemberCon
   return contents.flatMap(({ member, records }) => {
     if (records === null) return [];
     const order = new Map(
-      Object.entries(records).map(([client, runs]) => [client, parseNumberRanges(runs)] as const),
+      Object.entries(records).map(
+        ([client, ranges]) => [client, parseNumberRanges(ranges)] as const,
+      ),
     );
     return [
       {

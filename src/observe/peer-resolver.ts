@@ -121,8 +121,8 @@ export class PeerResolver {
 
   /** Returns the other nodes on the segments of an interface, which may be a VLAN or a bond. */
   #findNodesBehind(from: string, name: string): readonly string[] {
-    const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((wire) => {
-      const local = endpointName({ node: from, interface: wire.interface });
+    const ends = this.#locator.getUnderlyingPorts(from, name).flatMap((port) => {
+      const local = endpointName({ node: from, interface: port.interface });
       const remote = this.#remoteEnds.get(local);
       // A router that has a bridge, such as a VTEP, does not bridge the frames of its routed ports.
       if (remote !== undefined && this.#isRoutedPort(remote)) return [remote];

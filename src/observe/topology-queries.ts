@@ -81,9 +81,9 @@ function findFirstInvalid(
   validate: (name: string) => ParamRejection | undefined,
 ): ParamRejection | undefined {
   for (const [index, name] of [names ?? []].flat().entries()) {
-    const refusal = validate(name);
-    if (refusal !== undefined) {
-      return { ...refusal, path: typeof names === 'string' ? path : [...path, index] };
+    const rejection = validate(name);
+    if (rejection !== undefined) {
+      return { ...rejection, path: typeof names === 'string' ? path : [...path, index] };
     }
   }
   return undefined;

@@ -130,10 +130,10 @@ export class ChannelMultiplexer {
 
   /** Dispatches incoming frames until the input ends. */
   async listen(input: AsyncIterable<Buffer>, listener: ChannelListener): Promise<void> {
-    const { onOpen: opened, toError = deserializeError } = listener;
+    const { onOpen, toError = deserializeError } = listener;
     for await (const line of splitStreamLines(input)) {
       const [id, frame] = JSON.parse(line) as [number, ChannelFrame];
-      if (frame.type === 'open') opened?.(frame.name, frame.request, this.#add(id));
+      if (frame.type === 'open') onOpen?.(frame.name, frame.request, this.#add(id));
       else if (frame.type !== 'close') this.#open.get(id)?.handleFrame(frame, line.length);
       else {
         this.#open.get(id)?.handleEnd(frame.error === null ? undefined : toError(frame.error));

@@ -59,12 +59,12 @@ export function selectLogChunks(
   const violations = checks.flatMap((check) =>
     check.outcome === 'pass' ? [] : check.violations.slice(0, MAX_VIOLATIONS),
   );
-  const moments = [
+  const keyTimesMs = [
     ...faults.flatMap(({ startMs, endMs }) => [startMs, endMs]),
     ...violations.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
   ].filter((ms) => ms !== null);
   const distanceMs = (ms: number): number =>
-    moments.reduce((min, moment) => Math.min(min, Math.abs(moment - ms)), Infinity);
+    keyTimesMs.reduce((min, timeMs) => Math.min(min, Math.abs(timeMs - ms)), Infinity);
   const ranked = chunks.map((chunk, index) => ({
     chunk,
     index,

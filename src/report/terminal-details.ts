@@ -124,9 +124,9 @@ function checkLines(check: ReportCheck, paint: Paint): string[] {
   };
   row('expected', check.expected);
   row('observed', check.observed);
-  const spent = check.budget.filter((use) => use.allowed > 0);
+  const limits = check.budget.filter((use) => use.allowed > 0);
   if (check.outcome !== 'inconclusive' || check.margin !== null) {
-    row('measured', formatBudget(spent));
+    row('measured', formatBudget(limits));
     row('margin', formatMargin(check.margin));
   }
   row('when', formatViolationTimes(check.violations));

@@ -151,9 +151,9 @@ function expectedFailureLines(checks: readonly ReportCheck[], paint: Paint): str
     const exceeded = budget.filter(
       ({ observed, allowed }) => observed === null || observed > allowed,
     );
-    const spent = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
+    const limitText = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
     return [
-      `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${spent}. Reason: ${known}`)}`,
+      `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${limitText}. Reason: ${known}`)}`,
       ...indentedChainLines(chain),
     ];
   });

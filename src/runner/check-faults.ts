@@ -77,9 +77,9 @@ export function listNodeServices(name: string, topology: Topology): readonly str
 }
 
 /** Returns the reasons why faults of the plan are not supported with this kernel and clock. */
-export function findUnsupportedFaults(plan: Plan, runPlace: FaultRunTarget): readonly string[] {
+export function findUnsupportedFaults(plan: Plan, runTarget: FaultRunTarget): readonly string[] {
   return listNodeFaults(plan).flatMap(({ step, kind, params }) => {
-    const reason = kind.refuseWhere?.(params, runPlace);
+    const reason = kind.refuseWhere?.(params, runTarget);
     return reason === undefined ? [] : [`step '${step.id}': ${kind.name} ${reason}`];
   });
 }
@@ -88,14 +88,14 @@ export function findUnsupportedFaults(plan: Plan, runPlace: FaultRunTarget): rea
  * Checks that the host has the files that the faults need, and that the kernel and clock support the faults.
  * @throws ChaosError 'cannot-run-here' with all reasons
  */
-export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
+export function checkFaultNeeds(plan: Plan, runTarget?: FaultRunTarget): void {
   const faults = listNodeFaults(plan);
   const missing = faults.flatMap(({ step, kind }) =>
     (kind.needs?.() ?? [])
-      .filter((file) => isNeededOnHost(file, runPlace) && !exists(file.path))
+      .filter((file) => isNeededOnHost(file, runTarget) && !exists(file.path))
       .map((file) => ({ ...file, reason: `step '${step.id}': ${kind.name} needs ${file.path}` })),
   );
-  const unsupported = runPlace === undefined ? [] : findUnsupportedFaults(plan, runPlace);
+  const unsupported = runTarget === undefined ? [] : findUnsupportedFaults(plan, runTarget);
   const reasons = [...new Set([...missing.map(({ reason }) => reason), ...unsupported])];
   if (reasons.length === 0) return;
   const packages = [...new Set(missing.map((file) => file.package))];
@@ -107,9 +107,9 @@ export function checkFaultNeeds(plan: Plan, runPlace?: FaultRunTarget): void {
 }
 
 /** Returns true if the run takes this file from the host instead of an image. */
-function isNeededOnHost(file: RequiredFile, runPlace: FaultRunTarget | undefined): boolean {
-  if (runPlace === undefined) return false;
-  return runPlace.kernel === 'host' && (file.inNode !== true || runPlace.driver === 'attach');
+function isNeededOnHost(file: RequiredFile, runTarget: FaultRunTarget | undefined): boolean {
+  if (runTarget === undefined) return false;
+  return runTarget.kernel === 'host' && (file.inNode !== true || runTarget.driver === 'attach');
 }
 
 /** Lists every host file that a fault kind may use, for `chaos doctor`. */

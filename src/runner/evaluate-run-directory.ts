@@ -15,7 +15,7 @@ export interface EvaluateDirectoryOptions {
   /** The content of host.ndjson for a run of this process, including lines that did not fit on the disk. */
   readonly host?: string;
   /** True if the caller holds the directory's lock and has finished writing. */
-  readonly isOver?: boolean;
+  readonly isFinished?: boolean;
 }
 
 /** Evaluates a run directory from run.json, events.ndjson and host.ndjson. Writes nothing. */
@@ -36,7 +36,7 @@ export function evaluateRunDirectory(
     digest: log.digest,
     damage: log.damage,
     host: options.host ?? (exists(host) ? readText(host) : undefined),
-    isInProgress: options.isOver !== true && isRunDirectoryLocked(runDirectory),
+    isInProgress: options.isFinished !== true && isRunDirectoryLocked(runDirectory),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
 }

@@ -17,14 +17,14 @@ export function findKernelNeeds(
   plan: Plan,
   { driver, noFaults }: { readonly driver: string; readonly noFaults: boolean },
 ): KernelRequirements {
-  const parts = findLabKernelParts(plan.topology);
+  const features = findLabKernelFeatures(plan.topology);
   const isNetem = ({ type, name }: KernelFeature): boolean => type === 'qdisc' && name === 'netem';
   return {
     config: chooseKernelConfig(plan.topology),
     size: estimateLabSize(plan),
-    netem: (plan.needs.netem && !noFaults) || parts.some(isNetem),
-    features: parts.filter((part) => !isNetem(part)),
-    findProblem: (place) => findUnsupportedFaults(plan, { ...place, driver })[0],
+    netem: (plan.needs.netem && !noFaults) || features.some(isNetem),
+    features: features.filter((feature) => !isNetem(feature)),
+    findProblem: (target) => findUnsupportedFaults(plan, { ...target, driver })[0],
   };
 }
 
@@ -47,9 +47,13 @@ function isBpfOrDisk(words: readonly string[]): boolean {
 }
 
 /** Returns the distinct device types and qdiscs that the lab's commands create in its nodes. */
-export function findLabKernelParts(topology: Topology): readonly KernelFeature[] {
-  const parts = topology.nodes.flatMap((node) => listNodeCommands(node).flatMap(parseKernelParts));
-  return [...new Map(parts.map((part) => [`${part.type} ${part.name}`, part])).values()];
+export function findLabKernelFeatures(topology: Topology): readonly KernelFeature[] {
+  const features = topology.nodes.flatMap((node) =>
+    listNodeCommands(node).flatMap(parseKernelFeatures),
+  );
+  return [
+    ...new Map(features.map((feature) => [`${feature.type} ${feature.name}`, feature])).values(),
+  ];
 }
 
 /**
@@ -69,7 +73,7 @@ function readBoundScript(node: TopologyNode, word: string): string {
   return file && file.status.size <= MAX_SCRIPT_BYTES ? readNormalizedText(file.path) : '';
 }
 
-function parseKernelParts(words: readonly string[]): readonly KernelFeature[] {
+function parseKernelFeatures(words: readonly string[]): readonly KernelFeature[] {
   const programIndex = words.findIndex((word) => /^(.*\/)?(ip|tc)$/.test(word));
   const verb = words.findIndex(
     (word, i) => i > programIndex + 1 && /^(a|ad|add|replace)$/.test(word),

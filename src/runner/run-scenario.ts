@@ -124,8 +124,8 @@ async function runOnce(
 ): Promise<ScenarioRun> {
   const { seed, noFaults, out, signal, log = () => undefined } = options;
   const { driver, kernel, clock, docker } = options;
-  const place = { driver, kernel, clock, docker };
-  await checkDriver(place);
+  const placement = { driver, kernel, clock, docker };
+  await checkDriver(placement);
   const set = Object.fromEntries(
     Object.entries(options.set).map(([name, value]) => [name, String(value)]),
   );
@@ -140,7 +140,7 @@ async function runOnce(
     using _slot = await scheduler.acquire(plannedRun.inputs.plan, interrupts);
     // This module loads native code, which callers that only plan or evaluate do not need.
     const runner = await import('./run.ts');
-    const request = createRunRequest(plannedRun, place, { noFaults, pauseAt: null });
+    const request = createRunRequest(plannedRun, placement, { noFaults, pauseAt: null });
     const finished = await runner.executeRun(request, caller, out, (prepared) => {
       log(formatKernelChoice(prepared));
       return Promise.resolve({ ...silentProgress, print: log });

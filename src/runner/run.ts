@@ -122,7 +122,7 @@ export async function executeRun(
   hostLog.end(end.digest);
   const evaluated = evaluateRunDirectory(prepared.directory, {
     host: hostLog.text(),
-    isOver: true,
+    isFinished: true,
   });
   return { ...finishWithReports(prepared.directory, evaluated), bug: end.bug };
 }
@@ -131,23 +131,29 @@ export async function executeRun(
 export async function resolveRunSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
   const { plan, scenarioText, labText, noFaults, pauseAt } = request;
   const { environment } = caller;
-  const place = await choosePlacement(plan, request.place, noFaults, environment);
-  checkFaultNeeds(plan, place);
-  const dated = resolveLabDate(plan, place, Date.now(), request.repeats);
-  const images = await prepareLabImages(plan.topology, place, caller, request);
+  const placement = await choosePlacement(plan, request.place, noFaults, environment);
+  checkFaultNeeds(plan, placement);
+  const dated = resolveLabDate(plan, placement, Date.now(), request.repeats);
+  const images = await prepareLabImages(plan.topology, placement, caller, request);
   const provenance = await readProvenance(
-    { ...place, topology: plan.topology, images, client: request.home, repeats: request.repeats },
+    {
+      ...placement,
+      topology: plan.topology,
+      images,
+      client: request.home,
+      repeats: request.repeats,
+    },
     environment,
   );
   caller.interrupts.signal.throwIfAborted();
   return {
     ...{ ...dated, scenarioText, labText, noFaults, pauseAt },
-    ...place,
+    ...placement,
     ...(request.holdAtNs !== undefined && { holdAtNs: request.holdAtNs }),
     ...(request.repeats && { why: `replay of ${request.repeats.id}` }),
     ...(images && { images }),
     ...provenance,
-    command: request.repeats?.command ?? reproduceCommand(request, place),
+    command: request.repeats?.command ?? reproduceCommand(request, placement),
   };
 }
 

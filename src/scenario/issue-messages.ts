@@ -55,9 +55,9 @@ function formatIssue(issue: RawIssue): string {
     case 'too_big':
       return formatBound(issue.origin, 'most', issue.maximum);
     case 'invalid_format':
-      return formatExpected(FORMAT_NAMES[issue.format]);
+      return formatExpectedValue(FORMAT_NAMES[issue.format]);
     case 'invalid_union':
-      return formatExpected(describeAlternatives(issue.errors));
+      return formatExpectedValue(describeAlternatives(issue.errors));
     case 'invalid_value':
       return `expected ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.map(String).join(', ')}`;
     case 'unrecognized_keys':
@@ -68,13 +68,13 @@ function formatIssue(issue: RawIssue): string {
       return `the value must be a multiple of ${String(issue.divisor)}`;
     case 'invalid_element':
     case 'custom':
-      return formatExpected(undefined);
+      return formatExpectedValue(undefined);
     default:
       return issue satisfies never;
   }
 }
 
-function formatExpected(expected: string | undefined): string {
+function formatExpectedValue(expected: string | undefined): string {
   return expected === undefined ? 'the value is not valid' : `expected ${expected}`;
 }
 

@@ -22,8 +22,8 @@ export function addIssues(
   schema: z.ZodType,
   extraKeys: readonly string[] = [],
 ): void {
-  const reader = new IssueReporter(problems, base, schema, extraKeys);
-  reader.addAll(error.issues, []);
+  const reporter = new IssueReporter(problems, base, schema, extraKeys);
+  reporter.addAll(error.issues, []);
 }
 
 /** Reports a key that is not in `known`. */

@@ -63,7 +63,7 @@ export function withAddedDaemons(
   image: ImageDefinition,
   packages: readonly string[] = [],
 ): ImageDefinition {
-  const added = addedDaemons(image, packages);
+  const added = findAddedDaemons(image, packages);
   if (added.length === 0) return image;
   const others = added.map((daemon) => daemon.image);
   const directories = [image, ...others].flatMap((each) => each.privateDirectories);
@@ -107,7 +107,10 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((a, b) => a + b, 0);
 }
 
-function addedDaemons(image: ImageDefinition, packages: readonly string[]): readonly AddedDaemon[] {
+function findAddedDaemons(
+  image: ImageDefinition,
+  packages: readonly string[],
+): readonly AddedDaemon[] {
   return DAEMONS.filter(
     (daemon) => daemon.image !== image && daemon.packages.some((name) => packages.includes(name)),
   );
@@ -141,7 +144,7 @@ export function findIdleDaemons(
   packages: readonly string[],
   binds: readonly TopologyBind[],
 ): readonly IdleDaemon[] {
-  return addedDaemons(image, packages)
+  return findAddedDaemons(image, packages)
     .filter(({ files, directory }) => {
       const paths = directory === undefined ? files : [...files, directory];
       return !binds.some(({ target }) =>

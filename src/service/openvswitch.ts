@@ -14,7 +14,7 @@ const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
  * Version 3.1.0 detects no CPUs in the first 10 s of uptime. If it starts that early, as in the embedded kernel, it
  * never receives a frame.
  */
-const AWAIT_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
+const WAIT_FOR_UPTIME = 'IFS=. read -r up _ </proc/uptime; [ "$up" -ge 10 ] || sleep $((10 - up))';
 
 const LOG_WARNINGS: WarningPatterns = {
   stamp: /^\S+\|(?:WARN|ERR)\|/,
@@ -56,7 +56,7 @@ function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageS
     files: {},
     setUp: [
       ['ovsdb-tool', 'create', DATABASE],
-      ['sh', '-c', AWAIT_UPTIME],
+      ['sh', '-c', WAIT_FOR_UPTIME],
     ],
     services: [
       {

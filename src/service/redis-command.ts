@@ -1,10 +1,10 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { isDefaultCommand } from './public-images.ts';
 
-const SERVER = /\bredis-server\b/;
-const INSTALLED_SERVER = /^(?:\/usr\/bin\/)?redis-server$/;
+const REDIS_SERVER = /\bredis-server\b/;
+const INSTALLED_REDIS_SERVER = /^(?:\/usr\/bin\/)?redis-server$/;
 /** The built-in image writes its variables and `protected-mode no` to these files. */
-const GENERATED_FILES = ['/etc/redis/redis.conf', '/etc/redis/sentinel.conf'];
+const GENERATED_REDIS_FILES = ['/etc/redis/redis.conf', '/etc/redis/sentinel.conf'];
 
 /** How a Redis server that a node's `cmd` starts differs from the server that the built-in image starts. */
 export interface RedisCommand {
@@ -26,10 +26,10 @@ export function analyzeRedisCommand(
 ): RedisCommand | undefined {
   const { command = [] } = settings ?? {};
   const [program] = command;
-  if (program === undefined || !texts.some((text) => SERVER.test(text))) return undefined;
+  if (program === undefined || !texts.some((text) => REDIS_SERVER.test(text))) return undefined;
   // The built-in image starts as usual when the program of a default command is missing.
-  if (isDefaultCommand('redis', command) && !INSTALLED_SERVER.test(program)) return undefined;
-  const readsVariables = GENERATED_FILES.some(
+  if (isDefaultCommand('redis', command) && !INSTALLED_REDIS_SERVER.test(program)) return undefined;
+  const readsVariables = GENERATED_REDIS_FILES.some(
     (path) => !bound.has(path) && texts.some((text) => text.includes(path)),
   );
   const isConfigured = texts.some((text) =>

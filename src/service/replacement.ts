@@ -59,8 +59,8 @@ export function findIgnoredByBuiltIn(
       replaced !== undefined && !KNOWN_ENTRYPOINTS.includes(getRepository(replaced)),
     hasOwnCommand: command !== undefined && !isDefaultCommand(builtIn.name, command),
   };
-  return [ignoredVariables, ignoredFiles, ignoredDaemon, redisDifferences].flatMap((find) =>
-    find(replacement),
+  return [findIgnoredVariables, findIgnoredFiles, findIgnoredDaemon, findRedisDifferences].flatMap(
+    (find) => find(replacement),
   );
 }
 
@@ -83,7 +83,7 @@ function getPublicImage({ image, writtenImage = image }: TopologyNode): string |
   return isBuiltIn ? undefined : writtenImage;
 }
 
-function ignoredVariables(replacement: ImageReplacement): readonly IgnoredByImage[] {
+function findIgnoredVariables(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn } = replacement;
   const isHarmless = (name: string): boolean =>
     [HARMLESS_SETTINGS, PUBLIC_IMAGE_CONVENTIONS[builtIn.name]?.harmless].some(
@@ -117,11 +117,11 @@ function isVariableIgnored(name: string, replacement: ImageReplacement): boolean
   return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
 }
 
-function ignoredFiles(replacement: ImageReplacement): readonly IgnoredByImage[] {
+function findIgnoredFiles(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn, replaced, isEntrypointUnknown, hasOwnCommand, bound } = replacement;
   const conventions = PUBLIC_IMAGE_CONVENTIONS[builtIn.name];
   if (node.binds.length === 0 || (conventions === undefined && !isEntrypointUnknown)) return [];
-  const directory = ignoredDataDirectory(replacement);
+  const directory = findIgnoredDataDirectory(replacement);
   const isIgnoredData = (path: string): boolean =>
     directory !== undefined && path.startsWith(`${directory}/`);
   const paths = [...bound().keys()].filter((path) => {
@@ -139,13 +139,13 @@ function ignoredFiles(replacement: ImageReplacement): readonly IgnoredByImage[] 
 }
 
 /** The data directory of the public image, unless a command or a file outside the directory refers to it. */
-function ignoredDataDirectory(replacement: ImageReplacement): string | undefined {
+function findIgnoredDataDirectory(replacement: ImageReplacement): string | undefined {
   const { node, builtIn, replaced, hasOwnCommand, bound } = replacement;
   const directory = DATA_DIRECTORIES.get(getRepository(replaced ?? ''));
   if (directory === undefined) return undefined;
   const isRedis = builtIn.name === 'redis';
   // Without a `cmd`, `PUBLIC_IMAGE_CONVENTIONS` lists the files that Redis reads there.
-  if (isRedis ? redisCommand(replacement) === undefined : hasOwnCommand) return undefined;
+  if (isRedis ? findRedisCommand(replacement) === undefined : hasOwnCommand) return undefined;
   const files = [...bound()].flatMap(([path, text]) =>
     path.startsWith(`${directory}/`) ? [] : [text],
   );
@@ -154,16 +154,16 @@ function ignoredDataDirectory(replacement: ImageReplacement): string | undefined
   return texts.some((text) => reference.test(text)) ? undefined : directory;
 }
 
-function redisCommand(replacement: ImageReplacement): RedisCommand | undefined {
+function findRedisCommand(replacement: ImageReplacement): RedisCommand | undefined {
   const { node, builtIn, bound } = replacement;
   if (builtIn.name !== 'redis' || node.settings?.command === undefined) return undefined;
   return analyzeRedisCommand(node, collectStartupTexts(replacement), bound());
 }
 
 /** Finds the settings that a Redis server loses when the node's `cmd` starts it. */
-function redisDifferences(replacement: ImageReplacement): readonly IgnoredByImage[] {
+function findRedisDifferences(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, builtIn, replaced } = replacement;
-  const command = redisCommand(replacement);
+  const command = findRedisCommand(replacement);
   if (command === undefined) return [];
   const words = collectStartupTexts(replacement).flatMap((text) => text.split(/\W+/));
   const lost = Object.keys(node.env).filter(
@@ -189,7 +189,7 @@ function isFileUsed(path: string, { node, bound }: ImageReplacement): boolean {
   return [...commands, ...scripts].some((text) => text.includes(path) || text.includes(wildcard));
 }
 
-function ignoredDaemon(replacement: ImageReplacement): readonly IgnoredByImage[] {
+function findIgnoredDaemon(replacement: ImageReplacement): readonly IgnoredByImage[] {
   const { node, replaced, hasOwnCommand } = replacement;
   if (replaced === undefined || hasOwnCommand) return [];
   const daemon = DEFAULT_DAEMONS.find((each) => each.images.test(getRepository(replaced)));

@@ -5,7 +5,7 @@ import { isRestartAction } from './restart-tracker.ts';
 import { UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
 
 /** The runner waits 20 s for an interrupted run to end. This limit leaves part of that time for undoing. */
-const ACTION_WAIT_TIMEOUT_MS = 10_000;
+const APPLY_TIMEOUT_MS = 10_000;
 
 /** A change and the action that undoes it. The change must be idempotent. */
 export interface UndoStep {
@@ -164,7 +164,7 @@ export class UndoJournal {
    */
   async #waitUntilApplied({ applying }: PendingUndoStep): Promise<void> {
     try {
-      await withUndoTimeout(() => applying, this.#budgetMs ?? ACTION_WAIT_TIMEOUT_MS);
+      await withUndoTimeout(() => applying, this.#budgetMs ?? APPLY_TIMEOUT_MS);
     } catch {
       // The change is still in progress. Undo as much as possible anyway.
     }

@@ -13,7 +13,7 @@ const TOTAL_TIMEOUT_MS = 15_000;
 const RESPONSE_TIMEOUT_MS = 4000;
 const RETRY_INTERVAL_MS = 500;
 
-type RemoveRecordsRequest = UndoActionOf<'remove-records'>;
+type RemoveRecordsUndo = UndoActionOf<'remove-records'>;
 
 /** 'held' means that the member still has records. `problem` is the reason why it could not be queried. */
 type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
@@ -24,7 +24,7 @@ type RecordRemovalStatus = 'none' | 'held' | { readonly problem: string };
  * @throws if records remain, or no member could be queried
  */
 export async function removeRecords(
-  action: RemoveRecordsRequest,
+  action: RemoveRecordsUndo,
   context: UndoContext,
 ): Promise<string> {
   const adapter = await databaseKinds[action.store].load();
@@ -64,7 +64,7 @@ function formatStatuses(statuses: ReadonlyMap<string, RecordRemovalStatus>): str
 async function removeFromNode(
   node: UndoNode,
   addresses: readonly string[],
-  { ledger, port }: RemoveRecordsRequest,
+  { ledger, port }: RemoveRecordsUndo,
   adapter: DatabaseAdapter,
 ): Promise<RecordRemovalStatus> {
   let problem = 'it has no address';

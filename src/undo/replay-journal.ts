@@ -110,8 +110,8 @@ class JournalReplay {
     const message = await executeUndo(action, this.#context);
     const restarts = new RestartTracker(this.#context);
     await restarts.track(action);
-    const [ended] = await restarts.findExited();
-    if (ended !== undefined) throw new Error(ended);
+    const [exitMessage] = await restarts.findExited();
+    if (exitMessage !== undefined) throw new Error(exitMessage);
     return message;
   }
 

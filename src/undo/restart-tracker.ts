@@ -104,7 +104,7 @@ export class RestartTracker {
 
   #listRestartedBy(action: UndoAction): readonly RestartedProgram[] {
     const { engine } = this.#context;
-    const daemon = (name: string, service: string): RestartedProgram => ({
+    const toRestartedDaemon = (name: string, service: string): RestartedProgram => ({
       node: { name, init: null },
       name: service,
       isRunning: () => engine?.servicePid(name, service) !== null,
@@ -126,9 +126,11 @@ export class RestartTracker {
         return [{ node, name: starts, isRunning: (undoNode) => hasProcessNamed(starts, undoNode) }];
       }
       case 'start-service':
-        return [daemon(action.node, action.service)];
+        return [toRestartedDaemon(action.node, action.service)];
       case 'turn-on':
-        return (engine?.daemons(action.node) ?? []).map((service) => daemon(action.node, service));
+        return (engine?.daemons(action.node) ?? []).map((service) =>
+          toRestartedDaemon(action.node, service),
+        );
       default:
         return [];
     }

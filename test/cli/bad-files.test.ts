@@ -130,7 +130,7 @@ const cases: readonly BadFileCase[] = [
 ];
 
 /** Returns the 1-based `line:column` of the first occurrence of `text`. */
-function positionOf(text: string, source: string): string {
+function findPosition(text: string, source: string): string {
   const at = source.indexOf(text);
   assert.notEqual(at, -1, `the test is wrong: no ${JSON.stringify(text)}`);
   const before = source.slice(0, at).split('\n');
@@ -155,9 +155,9 @@ describe('a bad scenario or lab file', () => {
       );
       assert.equal(code, 64, stderr);
       assert.equal(stdout, '');
-      const place = `${file}:${positionOf(at, wrong)}: `;
-      const line = stderr.split('\n').find((one) => one.startsWith(place));
-      assert(line !== undefined, `no error at ${place}in\n${stderr}`);
+      const location = `${file}:${findPosition(at, wrong)}: `;
+      const line = stderr.split('\n').find((one) => one.startsWith(location));
+      assert(line !== undefined, `no error at ${location}in\n${stderr}`);
       assert.match(line, message);
       if (near !== undefined) assert.match(stderr, new RegExp(`did you mean: ${near}\\?`));
       assert.doesNotMatch(stderr, /\n {4}at |internal error/);

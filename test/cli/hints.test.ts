@@ -7,7 +7,7 @@ import { runInProcess } from './chaos.ts';
 describe('hints for new users', () => {
   const directory = useTempDirectory();
   const at = (name) => join(directory.path(), name);
-  async function errorOf(...argv) {
+  async function runForError(...argv) {
     const { code, stdout, stderr } = await runInProcess(argv, directory.path());
     assert.deepEqual([code, stdout], [64, ''], stderr);
     return stderr;
@@ -35,7 +35,7 @@ describe('hints for new users', () => {
     [['images', 'inspect'], 'available commands: build'],
   ]) {
     it(`chaos ${argv.join(' ')}: ${hint}`, async () => {
-      const stderr = await errorOf(...argv);
+      const stderr = await runForError(...argv);
       assert.ok(stderr.split('  hint: ')[1]?.includes(hint), stderr);
     });
   }
@@ -55,7 +55,7 @@ describe('hints for new users', () => {
   ]) {
     it(`suggests ${near} for ${to}`, async () => {
       await initWith('two-nodes.yml', from, to);
-      const stderr = await errorOf('validate', 'two-nodes.yml');
+      const stderr = await runForError('validate', 'two-nodes.yml');
       assert.match(stderr, /^two-nodes\.yml:\d+:\d+: unknown key/m);
       assert.ok(stderr.includes(`did you mean: ${near}?`), stderr);
     });
@@ -63,7 +63,7 @@ describe('hints for new users', () => {
 
   it('suggests rate for the bandwidth of a link in a lab', async () => {
     await initWith('two-nodes.clab.yml', 'name: wire', 'name: wire, bandwidth: 1mbit');
-    assert.match(await errorOf('validate', 'two-nodes.yml'), /did you mean: rate\?/);
+    assert.match(await runForError('validate', 'two-nodes.yml'), /did you mean: rate\?/);
   });
 
   it('recognizes a Docker Compose file as a lab and as a scenario', async () => {
@@ -79,14 +79,14 @@ describe('hints for new users', () => {
       ['lab', 'import', 'compose.yaml'],
     ]) {
       assert.match(
-        await errorOf(...argv),
+        await runForError(...argv),
         /^compose\.yaml:2:1: this is a Docker Compose file.*\n.*\n.*chaos init\n/,
       );
     }
   });
 
   it('points from a subcommand to its group', async () => {
-    assert.match(await errorOf('shell', 'left'), /did you mean chaos lab shell\?/);
+    assert.match(await runForError('shell', 'left'), /did you mean chaos lab shell\?/);
   });
 
   it('recognizes a Chaos Toolkit experiment', async () => {
@@ -95,7 +95,7 @@ describe('hints for new users', () => {
       JSON.stringify({ title: 'x', method: [{ type: 'action' }] }),
     );
     assert.match(
-      await errorOf('run', 'experiment.json'),
+      await runForError('run', 'experiment.json'),
       /^experiment\.json:1:\d+: this is a Chaos Toolkit/,
     );
   });
@@ -103,30 +103,36 @@ describe('hints for new users', () => {
   it('recognizes several manifests in one file, and leaves them out of a directory', async () => {
     await runInProcess(['init'], directory.path());
     writeFileSync(at('mesh.yml'), '---\napiVersion: v1\nkind: Pod\n'.repeat(2));
-    assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:2:1: this is a Kubernetes manifest/);
+    assert.match(
+      await runForError('run', 'mesh.yml'),
+      /^mesh\.yml:2:1: this is a Kubernetes manifest/,
+    );
     const { code, stderr } = await runInProcess(['validate', '.'], directory.path());
     assert.equal(code, 0, stderr);
   });
 
   it('reports that a run does not exist, or that a file is not a run directory', async () => {
     assert.match(
-      await errorOf('replay', 'missing.tar.gz', '--trust'),
+      await runForError('replay', 'missing.tar.gz', '--trust'),
       /missing\.tar\.gz does not exist/,
     );
     writeFileSync(at('run.zip'), 'PK');
-    assert.match(await errorOf('check', 'run.zip'), /is a file, not a run directory\n.*unpack/);
+    assert.match(await runForError('check', 'run.zip'), /is a file, not a run directory\n.*unpack/);
   });
 
   it('recognizes a Chaos Mesh experiment', async () => {
     const manifest =
       'apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nspec: { action: delay }\n';
     writeFileSync(at('mesh.yml'), manifest);
-    assert.match(await errorOf('run', 'mesh.yml'), /^mesh\.yml:1:1: this is a Kubernetes manifest/);
+    assert.match(
+      await runForError('run', 'mesh.yml'),
+      /^mesh\.yml:1:1: this is a Kubernetes manifest/,
+    );
   });
 
   it('does not mistake a scenario with a stray services key for a Compose file', async () => {
     await initWith('two-nodes.yml', 'probes:', 'services: { a: {} }\nprobes:');
-    assert.match(await errorOf('validate', 'two-nodes.yml'), /unknown key 'services'/);
+    assert.match(await runForError('validate', 'two-nodes.yml'), /unknown key 'services'/);
   });
 
   for (const verb of ['plan', 'validate', 'list signals', 'lab graph']) {

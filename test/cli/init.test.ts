@@ -27,7 +27,7 @@ describe('chaos init', () => {
    * Returns the plan with paths relative to `root`. Omits the former check names and the scenario positions, which
    * differ in a copy.
    */
-  async function planOf(file, root) {
+  async function readComparablePlan(file, root) {
     const { code, stdout, stderr } = await runInProcess(['plan', file, '--json'], root);
     assert.equal(code, 0, stderr);
     return JSON.parse(
@@ -46,8 +46,8 @@ describe('chaos init', () => {
       // Validation covers the sweep and fails if a bound file is missing.
       const validated = await runInProcess(['validate', `./${name}.yml`], copy);
       assert.equal(validated.code, 0, validated.stderr);
-      const plan = await planOf(`${name}.yml`, copy);
-      const original = await planOf(relative(packageRoot, file), packageRoot);
+      const plan = await readComparablePlan(`${name}.yml`, copy);
+      const original = await readComparablePlan(relative(packageRoot, file), packageRoot);
       // A copy has no history, so it does not keep the former names of its checks.
       for (const check of original.checks) delete check.formerly;
       assert.deepEqual(plan, original);

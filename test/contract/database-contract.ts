@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import type { DatabaseAdapter, DatabaseSession } from '../../src/database/database.ts';
 
 /** Defines the contract tests for a database adapter. The optional `makeReadOnly` makes the database reject writes. */
-export function itIsAStore(
+export function defineDatabaseTests(
   adapter: () => DatabaseAdapter,
   port: () => number,
   makeReadOnly?: (session: DatabaseSession) => Promise<void>,

@@ -1,13 +1,13 @@
 import type { AddressInfo } from 'node:net';
 import type { DatabaseAdapter } from '../../src/database/database.ts';
 import { readDocExamples, importWithExamples } from '../unit/docs/examples.ts';
-import { itIsAStore } from './database-contract.ts';
-import { toyStore } from './toy-database.ts';
+import { defineDatabaseTests } from './database-contract.ts';
+import { createToyDatabase } from './toy-database.ts';
 
 const PAGE = 'docs/contributing/writing-a-database-client.md';
 
 describe(`the database adapter in ${PAGE}`, () => {
-  const store = toyStore();
+  const database = createToyDatabase();
   let adapter: DatabaseAdapter;
 
   before(async () => {
@@ -16,16 +16,16 @@ describe(`the database adapter in ${PAGE}`, () => {
       `export * from '${path}'`,
     );
     adapter = linesAdapter;
-    await new Promise<void>((resolve) => store.server.listen(0, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => database.server.listen(0, '127.0.0.1', resolve));
   });
 
-  after(() => store.server.close());
+  after(() => database.server.close());
 
-  itIsAStore(
+  defineDatabaseTests(
     () => adapter,
-    () => (store.server.address() as AddressInfo).port,
+    () => (database.server.address() as AddressInfo).port,
     () => {
-      store.setReadOnly(true);
+      database.setReadOnly(true);
       return Promise.resolve();
     },
   );

@@ -3,7 +3,7 @@ import { load } from 'js-yaml';
 import type { ObserverKind, SignalSpec } from '../../src/observe/observer.ts';
 import { lab as twoSites, node } from '../unit/observe/two-site-lab.ts';
 import { checkDirections } from './directions.ts';
-import { checkShown, checkSignals, withExtraKey } from './signals.ts';
+import { checkDiagramSignals, checkSignals, withExtraKey } from './signals.ts';
 
 /** Includes database nodes for the observers that query them. */
 const lab = {
@@ -55,7 +55,7 @@ export function describeObserver(kind: ObserverKind<unknown>): void {
     });
 
     it('maps only valid signal values to parts of the lab', () => {
-      checkShown(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
+      checkDiagramSignals(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
     });
 
     for (const [key, name] of Object.entries(UNKNOWN_NAMES)) {

@@ -4,7 +4,7 @@ import type { Topology } from '../../src/lab/topology.ts';
 import type { ProbeKind } from '../../src/probe/probe.ts';
 import { lab as bare } from '../unit/observe/two-site-lab.ts';
 import { checkDirections } from './directions.ts';
-import { checkShown, checkSignals, withExtraKey } from './signals.ts';
+import { checkDiagramSignals, checkSignals, withExtraKey } from './signals.ts';
 
 /** The lab of the examples, with an added server. */
 export const probeLab: Topology = {
@@ -59,17 +59,17 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     it('maps only valid signal values to parts of the lab', () => {
       const specs = kind.signals(id, parsed, probeLab);
-      checkShown(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
+      checkDiagramSignals(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
     });
 
     if (accepts({ rate: '8/s' })) {
       it('derives the resolution of `ok` from its rate', () => {
-        const resolutionAt = (rate: string): number | undefined =>
+        const getResolutionNs = (rate: string): number | undefined =>
           kind
             .signals(id, kind.schema.parse({ ...params, rate }), probeLab)
             .find((spec) => spec.path === `${id}.ok`)?.resolutionNs;
-        assert.equal(resolutionAt('100/s'), 10_000_000);
-        assert.equal(resolutionAt('8/s'), 125_000_000);
+        assert.equal(getResolutionNs('100/s'), 10_000_000);
+        assert.equal(getResolutionNs('8/s'), 125_000_000);
       });
     }
 

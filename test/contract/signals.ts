@@ -64,14 +64,14 @@ export function checkValues({ path, valueType, states, format, range }: SignalSp
 /**
  * Asserts that a kind's diagram annotations refer to existing signals, possible values and existing parts of the lab.
  */
-export function checkShown(
-  shown: readonly DiagramSignal[],
+export function checkDiagramSignals(
+  diagramSignals: readonly DiagramSignal[],
   specs: readonly SignalSpec[],
   { nodes, links }: Topology,
 ): void {
   const ends = links.flatMap(({ a, b }) => [a, b]);
   const hasNode = (name: string): boolean => nodes.some((node) => node.name === name);
-  for (const { signal, at, as } of shown) {
+  for (const { signal, at, as } of diagramSignals) {
     const spec = specs.find(({ path }) => path === signal);
     assert.ok(spec !== undefined, `${signal} is not a signal of this kind`);
     const values = spec.valueType === 'boolean' ? ['true', 'false'] : (spec.states ?? []);

@@ -1,7 +1,10 @@
 import { createServer, type Server } from 'node:net';
 
 /** Creates the toy database that the adapter in docs/contributing/writing-a-database-client.md connects to. */
-export function toyStore(): { server: Server; setReadOnly: (isReadOnly: boolean) => void } {
+export function createToyDatabase(): {
+  server: Server;
+  setReadOnly: (isReadOnly: boolean) => void;
+} {
   const records = new Map<string, string[]>();
   const registers = new Map<string, string>();
   let isReadOnly = false;

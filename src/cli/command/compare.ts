@@ -134,15 +134,15 @@ function writeComparisonPage(
     );
   }
   const pageDirectory = dirname(resolve(file));
-  const toPagePlace = (name: string): ComparedLocation => ({
+  const toComparedLocation = (name: string): ComparedLocation => ({
     name,
     path: relative(pageDirectory, resolve(parseRunSelector(name).directory)),
   });
   makeDirectory(pageDirectory);
   const page = {
     comparison,
-    before: toPagePlace(before),
-    after: toPagePlace(after),
+    before: toComparedLocation(before),
+    after: toComparedLocation(after),
     style: assets.style,
   };
   writeFileSync(file, renderComparisonHtml(page));

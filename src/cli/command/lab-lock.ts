@@ -28,7 +28,7 @@ export const command = defineCommand({
     const nodes = await withImages(io, async (options) =>
       withAddedPackages(await ensureNodeImages(topology, options), lock, options, true),
     );
-    const added = Object.assign({}, ...nodes.map(({ tree }) => tree.added)) as Record<
+    const added = Object.assign({}, ...nodes.map(({ manifest }) => manifest.added)) as Record<
       string,
       { readonly version: string }
     >;

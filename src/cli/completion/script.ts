@@ -1,4 +1,4 @@
-import { flagsOf } from '../arguments.ts';
+import { listFlagSpellings } from '../arguments.ts';
 import type { Command, CommandEntry } from '../command.ts';
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const;
@@ -40,7 +40,7 @@ export async function completionScript(
 
 function formatFlags(command: Command): string {
   const optionFlags = Object.entries(command.options).flatMap(([name, spec]) =>
-    flagsOf(name, spec),
+    listFlagSpellings(name, spec),
   );
   return [...optionFlags, '--help'].join(' ');
 }
@@ -70,7 +70,7 @@ function bashScript(
     Object.entries(command.options)
       .filter(([, spec]) => spec.choices !== undefined)
       .flatMap(([name, spec]) =>
-        flagsOf(name, spec).map(
+        listFlagSpellings(name, spec).map(
           (flag) => `    "${path} ${flag}") words="${spec.choices?.join(' ') ?? ''}" ;;`,
         ),
       ),
@@ -134,7 +134,7 @@ function fishCommand(program: string, path: string, command: Command): string[] 
     );
   }
   for (const [name, spec] of Object.entries(command.options)) {
-    const flag = flagsOf(name, spec)
+    const flag = listFlagSpellings(name, spec)
       .map((spelling) =>
         spelling.startsWith('--') ? `-l ${spelling.slice(2)}` : `-s ${spelling.slice(1)}`,
       )

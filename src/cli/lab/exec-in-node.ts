@@ -23,7 +23,7 @@ export async function execInNode(
   io: Io,
   host?: LabHost,
 ): Promise<number> {
-  const connection = host?.talkTo(lab) ?? (await connectToLab(findHeldLab(io.env, lab)));
+  const connection = host?.connectToLab(lab) ?? (await connectToLab(findHeldLab(io.env, lab)));
   const argv = command.terminal ? withTerminalSize(command.argv) : command.argv;
   connection.send({ type: 'exec', ...command, argv });
   const raw = command.terminal && process.stdin.isTTY;

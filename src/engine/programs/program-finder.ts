@@ -62,7 +62,7 @@ export class ProgramFinder {
 
   /** Returns the programs that have appeared since the last call. */
   findNew(): readonly FoundProgram[] {
-    const isFromSetUp = this.#lastPid === undefined;
+    const isFromSetup = this.#lastPid === undefined;
     const candidates = this.#candidates();
     this.#commandProcesses = [];
     if (candidates.length === 0) return [];
@@ -76,7 +76,7 @@ export class ProgramFinder {
       if (process.state === 'Z' || parents.has(process.pid) || this.#found.has(process.pid))
         continue;
       const node = parents.get(process.parent) ?? this.#found.get(process.parent)?.node;
-      const program = node && this.#describe(node, process, isFromSetUp);
+      const program = node && this.#describe(node, process, isFromSetup);
       if (program === undefined) others.push(process);
       else {
         this.#found.set(process.pid, program);
@@ -117,7 +117,7 @@ export class ProgramFinder {
   #describe(
     node: StartedNode,
     candidate: ProcessInfo,
-    isFromSetUp: boolean,
+    isFromSetup: boolean,
   ): FoundProgram | undefined {
     const init = node.initPid === null ? undefined : readProcess(node.initPid);
     if (init === undefined || !isAlive(init)) return undefined;
@@ -128,7 +128,7 @@ export class ProgramFinder {
     const isBackground =
       candidate.parent === init.pid ? isOrphan(node, init, candidate) : isShellJob(candidate);
     const output = findOutputSources(candidate.pid, init.pid, logs);
-    const mayBeHelper = !isFromSetUp && node.services.some(({ name }) => name !== COMMAND_SERVICE);
+    const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
     const role = isBackground ? 'background' : 'child';
     return { node, init, process: candidate, role, output, helperUntilMs };

@@ -101,7 +101,7 @@ export class ProgramWatch {
     this.#report(node, name, 'service', status, isCommand ? [log] : []);
   }
 
-  #processExited({ subject, end }: MonitoredExit<FoundProgram>): void {
+  #processExited({ subject, status: end }: MonitoredExit<FoundProgram>): void {
     this.#finder?.forget(subject);
     const { node, init, process, output, helperUntilMs } = subject;
     const role = performance.now() < helperUntilMs ? 'child' : subject.role;

@@ -63,8 +63,10 @@ export class VerificationCollector {
   #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
     const { fault, link, direction, quantity, seen, hit, near } = report;
     const { step, index } = parseFaultName(fault);
-    const asked = this.#expectedEffects.get(fault)?.find((effect) => effect.quantity === quantity);
-    const estimate = computeMeasuredEffect(asked, { seen, hit }, activeNs);
+    const expectedEffect = this.#expectedEffects
+      .get(fault)
+      ?.find((effect) => effect.quantity === quantity);
+    const estimate = computeMeasuredEffect(expectedEffect, { seen, hit }, activeNs);
     const measured = report.measured === undefined ? estimate.measured : report.measured;
     const interval = report.interval ?? estimate.interval;
     return {
@@ -80,7 +82,8 @@ export class VerificationCollector {
       seen,
       hit,
       ...(near !== undefined && { near }),
-      ...(asked !== undefined && 'dependence' in asked && { dependence: asked.dependence }),
+      ...(expectedEffect !== undefined &&
+        'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
     };
   }
 }

@@ -19,7 +19,7 @@ export interface DaemonBgpSession {
 
 export interface BgpDaemon {
   /** Returns the sessions of all VRFs. */
-  sessions(): Promise<readonly DaemonBgpSession[]>;
+  listSessions(): Promise<readonly DaemonBgpSession[]>;
   reset(sessions: readonly DaemonBgpSession[], isAll: boolean): Promise<void>;
   isSameIncarnation(a: string, b: string): boolean;
 }
@@ -46,7 +46,7 @@ const frrVrfsSchema = z.record(
 
 function createFrrDaemon(node: StartedNode): BgpDaemon {
   return {
-    async sessions() {
+    async listSessions() {
       const { stdout } = await execOrThrow(node, [
         ...VTYSH,
         '-c',
@@ -82,7 +82,7 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
 
 function createBirdDaemon(node: StartedNode): BgpDaemon {
   return {
-    async sessions() {
+    async listSessions() {
       return (await listBirdInstances(node)).flatMap(({ name, type, text }) => {
         // A protocol with a neighbor range has no session. It spawns a protocol for each neighbor.
         const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];

@@ -15,7 +15,7 @@ export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, con
   const daemon = getBgpDaemon(node);
   const isAll = neighbor === '*';
   const neighborAddress = isIP(neighbor) === 0 ? neighbor : canonicalAddress(neighbor);
-  const matching = (await daemon.sessions()).filter(
+  const matching = (await daemon.listSessions()).filter(
     ({ address }) => isAll || address === neighborAddress,
   );
   if (matching.length === 0) {
@@ -46,7 +46,7 @@ async function findSurvivingSessions(
 ): Promise<readonly DaemonBgpSession[]> {
   let survivors = sessions;
   for (let poll = 1; ; poll++) {
-    const established = (await daemon.sessions()).filter(({ isEstablished }) => isEstablished);
+    const established = (await daemon.listSessions()).filter(({ isEstablished }) => isEstablished);
     survivors = survivors.filter(({ name, vrf, incarnation }) => {
       const current = established.find((each) => each.name === name && each.vrf === vrf);
       return current !== undefined && daemon.isSameIncarnation(current.incarnation, incarnation);

@@ -38,8 +38,8 @@ export function loadTrace(
     return { message, path: ['distribution'] };
   }
   const file = trace.file.split('/').at(-1) ?? trace.file;
-  const others = unused.length > 0 && { unused };
-  return { params: { ...params, trace: { ...trace, file, rows, ...others } } };
+  const unusedField = unused.length > 0 && { unused };
+  return { params: { ...params, trace: { ...trace, file, rows, ...unusedField } } };
 }
 
 /**

@@ -223,8 +223,8 @@ class TraceReader {
   #readRow(columns: readonly TraceHeaderColumn[], cells: readonly CsvCell[], width: number): void {
     const [first] = cells;
     if (first === undefined) return;
-    const needed = Math.max(...columns.map(({ index }) => index)) + 1;
-    if (cells.length > width || cells.length < needed) {
+    const minWidth = Math.max(...columns.map(({ index }) => index)) + 1;
+    if (cells.length > width || cells.length < minWidth) {
       const expected = columns.map(({ name }) => name).join(', ');
       const at = cells[width] ?? first;
       const decimal = this.#table.separator === ',' && cells.length > width;

@@ -98,11 +98,11 @@ function resolveLoop(
 ): ResolvedFaultParams<LoopParams> | ParamRejection {
   const { join, deaf } = params;
   if (join === undefined) {
-    const found = resolvePort(deaf ?? '', ['deaf'], topology);
-    if ('message' in found) return found;
+    const deafPort = resolvePort(deaf ?? '', ['deaf'], topology);
+    if ('message' in deafPort) return deafPort;
     const rejection = validateLoopRates(findRingLinks(topology));
     if (rejection !== undefined) return rejection;
-    return { params: { ...params, inLab: { type: 'deaf' } }, directions: [found.into] };
+    return { params: { ...params, inLab: { type: 'deaf' } }, directions: [deafPort.into] };
   }
   const first = resolvePort(join[0], ['join', 0], topology);
   if ('message' in first) return first;

@@ -126,8 +126,8 @@ export async function waitForServiceExit(
   killed: readonly ProcessInfo[],
   signal: AbortSignal,
 ): Promise<void> {
-  const isKnown = (): boolean => killed.every(({ pid }) => pid !== service.pid);
-  for (let waitedMs = 0; !isKnown(); waitedMs += POLL_INTERVAL_MS) {
+  const hasNoticedExit = (): boolean => killed.every(({ pid }) => pid !== service.pid);
+  for (let waitedMs = 0; !hasNoticedExit(); waitedMs += POLL_INTERVAL_MS) {
     if (waitedMs >= PROCESS_EXIT_TIMEOUT_MS)
       throw new Error(`${service.name} did not exit in time`);
     await wait(POLL_INTERVAL_MS, undefined, { signal });

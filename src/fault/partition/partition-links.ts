@@ -27,12 +27,12 @@ export function findPartitionCuts(
   members: readonly string[],
   topology: Topology,
 ): readonly PartitionCut[] | PartitionBypass {
-  const found: PartitionCut[] = [];
+  const cuts: PartitionCut[] = [];
   for (const [receiver, blockedSenders] of blocked) {
     if (blockedSenders.size === 0) continue;
     for (const { link, peer, direction } of getTopologyIndex(topology).ports.get(receiver) ?? []) {
       if (blockedSenders.has(peer)) {
-        found.push({ link: link.id, direction, from: null });
+        cuts.push({ link: link.id, direction, from: null });
         continue;
       }
       if (members.includes(peer)) continue;
@@ -50,11 +50,11 @@ export function findPartitionCuts(
         from.push(reached.mac);
       }
       if (from.length > 0) {
-        found.push({ link: link.id, direction, from: [...new Set(from)].sort() });
+        cuts.push({ link: link.id, direction, from: [...new Set(from)].sort() });
       }
     }
   }
-  return found;
+  return cuts;
 }
 
 interface PeerPort {

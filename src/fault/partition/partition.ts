@@ -119,8 +119,8 @@ function toDesiredState({ link, direction, from }: PartitionCut, fault: string):
   return { kind: 'drop', link, direction, fault, match: { sourceMacs: from }, ratio: 1 };
 }
 
-function getExpectedEffects({ inLab: found }: PartitionParams): readonly ExpectedEffect[] {
-  const all = found?.silences ?? [{ from: null }, { from: [] }];
+function getExpectedEffects({ inLab: resolved }: PartitionParams): readonly ExpectedEffect[] {
+  const all = resolved?.silences ?? [{ from: null }, { from: [] }];
   return [
     ...(all.some(({ from }) => from === null) ? [{ quantity: 'cut' } as const] : []),
     ...(all.some(({ from }) => from !== null) ? [{ quantity: 'loss', ratio: 1 } as const] : []),
@@ -145,20 +145,20 @@ function resolvePartition(
     }
     blockedPairs = restrictToReceivers(blocked, receivers);
   }
-  const found = findPartitionCuts(blockedPairs, members, lab.topology);
-  if ('router' in found) {
-    const { receiver, sender, router } = found;
+  const cuts = findPartitionCuts(blockedPairs, members, lab.topology);
+  if ('router' in cuts) {
+    const { receiver, sender, router } = cuts;
     return {
       message: `${sender} can also reach ${receiver} through ${router}, which is not on any side of the partition`,
       hint: `add ${router} to one of the sides; routed frames do not carry the MAC address of the original sender`,
     };
   }
-  if (found.length === 0) return { message: 'no link connects the sides of the partition' };
-  const directions: WireDirection[] = found.map(({ link, direction }) => ({ link, direction }));
+  if (cuts.length === 0) return { message: 'no link connects the sides of the partition' };
+  const directions: WireDirection[] = cuts.map(({ link, direction }) => ({ link, direction }));
   const pairs = [...blockedPairs]
     .filter(([, blockedSenders]) => blockedSenders.size > 0)
     .map(([receiver, blockedSenders]) => [receiver, [...blockedSenders]] as const);
-  return { params: { ...params, inLab: { deaf: pairs, silences: found } }, directions };
+  return { params: { ...params, inLab: { deaf: pairs, silences: cuts } }, directions };
 }
 
 function resolveGroups(
@@ -212,14 +212,15 @@ function resolveMembers(
   return found.includes(undefined) ? undefined : [...new Set(nodes)];
 }
 
-function describe({ groups, of = [], into, toward, inLab: found }: PartitionParams): string {
+function describe({ groups, of = [], into, toward, inLab: resolved }: PartitionParams): string {
   const directionLabel = toward === undefined ? '' : `, only toward ${toward}`;
   if (groups !== undefined)
     return groups.map((side) => side.join(' ')).join(' | ') + directionLabel;
   const nodeList = of.join(' ');
   const blockedPairs =
-    found?.deaf.map(([receiver, blockedSenders]) => `${receiver} ✗ ${blockedSenders.join(' ')}`) ??
-    [];
+    resolved?.deaf.map(
+      ([receiver, blockedSenders]) => `${receiver} ✗ ${blockedSenders.join(' ')}`,
+    ) ?? [];
   const detail = blockedPairs.length === 0 ? '' : ` (${blockedPairs.join(', ')})`;
   return `${nodeList} into ${into ?? 'halves'}${detail}${directionLabel}`;
 }

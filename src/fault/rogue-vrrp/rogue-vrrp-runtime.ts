@@ -22,10 +22,10 @@ type VirtualAddressChanges = {
 class VrrpRouters implements ReactionListener {
   readonly #groups = new Map<
     string,
-    { readonly reducer: VrrpReducer; readonly holders: VirtualAddressChanges }
+    { readonly reducer: VrrpReducer; readonly trackHolders: VirtualAddressChanges }
   >();
   /** The last advertised priority of each router, by LAN, VRID and IP version. */
-  readonly #priorities = new Map<string, Map<string, number>>();
+  readonly #getPriorities = new Map<string, Map<string, number>>();
   readonly #lans: ReadonlyMap<string, number>;
   readonly #topology: Topology;
 
@@ -51,22 +51,22 @@ class VrrpRouters implements ReactionListener {
   onFrame(frame: ControlFrame): void {
     const { body } = frame;
     if (body.protocol !== 'vrrp') return;
-    this.priorities(body.vrid, body.source, frame.link).set(body.source, body.priority);
+    this.getPriorities(body.vrid, body.source, frame.link).set(body.source, body.priority);
     for (const { reducer } of this.#groups.values()) reducer.onFrame(frame);
   }
 
-  priorities(group: number, source: string, link: string): Map<string, number> {
+  getPriorities(group: number, source: string, link: string): Map<string, number> {
     const key = `${String(this.#lans.get(link))} ${String(group)} ${getIpFamily(source)}`;
-    const routers = this.#priorities.get(key) ?? new Map<string, number>();
-    this.#priorities.set(key, routers);
+    const routers = this.#getPriorities.get(key) ?? new Map<string, number>();
+    this.#getPriorities.set(key, routers);
     return routers;
   }
 
-  holders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {
+  trackHolders({ group, source }: VrrpAdvert, link: string): VirtualAddressChanges {
     const family = getIpFamily(source);
     const key = `${link} ${String(group)} ${family}`;
     const existing = this.#groups.get(key);
-    if (existing !== undefined) return existing.holders;
+    if (existing !== undefined) return existing.trackHolders;
     const holders: VirtualAddressChanges = [];
     const set: SetSignal = (path, value, tNs) => {
       const [, node] = /^x\.holds\["(.*)"\]$/.exec(path) ?? [];
@@ -74,7 +74,7 @@ class VrrpRouters implements ReactionListener {
         holders.push({ tNs, node, holds: value });
     };
     const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, set);
-    this.#groups.set(key, { reducer, holders });
+    this.#groups.set(key, { reducer, trackHolders: holders });
     return holders;
   }
 }
@@ -88,10 +88,10 @@ class VrrpRouters implements ReactionListener {
  */
 export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
   const vrrpRouters = getListener(VrrpRouters);
-  const holders = vrrpRouters.holders(advert, link);
+  const holders = vrrpRouters.trackHolders(advert, link);
   return ({ fromNs, toNs }) => {
     if (toNs - fromNs < REACTION_TIME_NS) return null;
-    const routers = vrrpRouters.priorities(advert.group, advert.source, link);
+    const routers = vrrpRouters.getPriorities(advert.group, advert.source, link);
     const others = [...routers].filter(([router]) => router !== advert.source);
     if (others.length === 0) return vrrpRouters.isComplete ? { seen: 0, hit: 0 } : null;
     if (others.some(([, priority]) => priority >= advert.priority)) return null;

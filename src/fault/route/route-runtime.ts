@@ -84,10 +84,10 @@ async function leakPrefix(
   const family = `address-family ${getIpFamily(prefix)} unicast`;
   const network: FrrConfigLine = { blocks: [router, family], text: `network ${prefix}` };
   const isAnnounced = async (): Promise<boolean> => {
-    const found = runsFrrDaemon(node, 'bgpd')
+    const announcements = runsFrrDaemon(node, 'bgpd')
       ? await queryBgpAnnouncements(node, [router], prefix)
       : [];
-    return found.some(
+    return announcements.some(
       ({ isLocallyOriginated, neighbors }) => isLocallyOriginated && neighbors.length > 0,
     );
   };

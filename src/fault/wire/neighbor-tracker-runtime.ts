@@ -68,9 +68,9 @@ export class NeighborTracker implements ReactionListener {
     if (this.#listeners.size === 0) return null;
     this.#read();
     const learned = this.#learned.filter(({ readNs }) => readNs >= fromNs);
-    const isHit = hasReacted(learned, [...this.#present.values()]);
+    const hasAccepted = hasReacted(learned, [...this.#present.values()]);
     // If updates were lost, the reaction may have been among them.
-    return isHit || this.#isComplete ? { seen: 1, hit: isHit ? 1 : 0 } : null;
+    return hasAccepted || this.#isComplete ? { seen: 1, hit: hasAccepted ? 1 : 0 } : null;
   }
 
   #read(): void {

@@ -22,7 +22,7 @@ function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): 
       return node;
     case 'sequence': {
       const element = getElementShape(shape);
-      const items = node.items.map((item) => decodeUse(undefined, item, element));
+      const items = node.items.map((item) => decodeRef(undefined, item, element));
       return { ...node, items };
     }
     case 'mapping':
@@ -32,8 +32,8 @@ function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): 
   }
 }
 
-function decodeUse(into: YamlNode | undefined, use: YamlNodeRef, shape: ValueShape): YamlNodeRef {
-  return { ...use, node: decode(into, use.node, shape) };
+function decodeRef(into: YamlNode | undefined, ref: YamlNodeRef, shape: ValueShape): YamlNodeRef {
+  return { ...ref, node: decode(into, ref.node, shape) };
 }
 
 function decodeMapping(
@@ -61,14 +61,14 @@ function decodeMapping(
     const before = entries.get(name);
     if (fields !== undefined) {
       const field = Object.hasOwn(fields, name) ? (fields[name] ?? 'any') : 'any';
-      entries.set(name, { ...entry, ...decodeUse(before?.node, entry, field) });
+      entries.set(name, { ...entry, ...decodeRef(before?.node, entry, field) });
     } else if (before !== undefined) {
       throw new YamlParseError(
         entry.keyOffset,
         `'${name}' was already merged in with '<<' and cannot be set again in this map`,
         'containerlab also rejects this, with the error "already set in map"',
       );
-    } else entries.set(name, { ...entry, ...decodeUse(undefined, entry, element) });
+    } else entries.set(name, { ...entry, ...decodeRef(undefined, entry, element) });
     index += 1;
     merge(index);
   }

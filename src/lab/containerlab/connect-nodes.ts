@@ -72,7 +72,7 @@ function createPowerControl(
   const { linkNamespace } = context;
   const ends = wires.flatMap(({ a, b }) => [a, b]);
   return new ContainerPower(node, node.handle, events, {
-    wired: ends.filter((end) => end.node === name).map((end) => end.interface),
+    wiredInterfaces: ends.filter((end) => end.node === name).map((end) => end.interface),
     disks: persistentDirectories(node.topology),
     setAlive: (alive) => {
       linkNamespace.setNodeAlive(name, alive);
@@ -92,18 +92,18 @@ function createPowerControl(
       await linkNamespace.addWires(wires);
     },
     // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
-    serve: () => {
+    startServices: () => {
       const start = prepareContainerFiles(node, topology, context);
       return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
     },
-    changed: (isOn, end) => {
+    onPowerChange: (isOn, end) => {
       context.onEvent(
         isOn
           ? { type: 'node-up', node: name, level }
           : { type: 'node-down', node: name, ...(end !== undefined && { end }) },
       );
     },
-    failed: (message) => {
+    onRestartFailure: (message) => {
       context.onEvent({ type: 'notice', node: name, message: `failed to restart: ${message}` });
     },
   });

@@ -5,14 +5,20 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodeInitExit, NodePower } from '../lab.ts';
-import { emptyNamespace, moveWires, setWiresUp, recordLinks, resetLinks } from '../park-wires.ts';
+import {
+  emptyNamespace,
+  moveWires,
+  setWiresUp,
+  readInitialLinks,
+  resetLinks,
+} from '../park-wires.ts';
 import type { ContainerEvents } from './container-events.ts';
 import type { ContainerNode } from './container-node.ts';
 
 /** The driver's part in powering a container off and on. */
 export interface ContainerPowerHooks {
   /** The node's interfaces that are link endpoints. */
-  readonly wired: readonly string[];
+  readonly wiredInterfaces: readonly string[];
   /** The directories whose files survive a power loss. */
   readonly disks: readonly string[];
   /** Sets whether the peers of the node's links have carrier. */
@@ -24,15 +30,15 @@ export interface ContainerPowerHooks {
   /** Registers the node's new network namespace with the link namespace. Resolves when its links have carrier. */
   connect(): Promise<void>;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
-  serve(): Promise<void>;
+  startServices(): Promise<void>;
   /** Logs a power change. `end` is the cause if chaos did not turn the node off. */
-  changed(isOn: boolean, end?: NodeInitExit): void;
+  onPowerChange(isOn: boolean, end?: NodeInitExit): void;
   /** Reports that a restart from outside chaos did not fully restore the node. */
-  failed(message: string): void;
+  onRestartFailure(message: string): void;
 }
 
 interface PowerWaiter {
-  readonly forOn: boolean;
+  readonly targetIsOn: boolean;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -64,7 +70,7 @@ export class ContainerPower implements NodePower {
     this.#node = node;
     this.#container = container;
     this.#hooks = hooks;
-    this.#links = node.inNet(() => recordLinks(hooks.wired));
+    this.#links = node.inNet(() => readInitialLinks(hooks.wiredInterfaces));
     events.onLifecycle(container.id, {
       died: (end) => {
         this.#handleDeath(end);
@@ -107,7 +113,7 @@ export class ContainerPower implements NodePower {
     this.#isOn = false;
     // Open descriptors keep the namespace's interfaces up, so remove the neighbors' carrier explicitly.
     this.#hooks.setAlive(false);
-    this.#hooks.changed(false, this.#isTurningOff ? undefined : end);
+    this.#hooks.onPowerChange(false, this.#isTurningOff ? undefined : end);
     this.#isTurningOff = false;
     this.#enqueue(false, () => {
       this.#park();
@@ -136,45 +142,45 @@ export class ContainerPower implements NodePower {
     });
     inNetns(parking, () => {
       resetLinks(this.#links);
-      moveWires(this.#node.netnsFd, this.#hooks.wired);
+      moveWires(this.#node.netnsFd, this.#hooks.wiredInterfaces);
     });
     closeNamespaces({ net: parking });
     this.#parking = null;
     this.#node.inNet(() => {
-      setWiresUp(this.#hooks.wired);
+      setWiresUp(this.#hooks.wiredInterfaces);
     });
     this.#isOn = true;
     await this.#hooks.connect();
     // The interfaces can have different indexes in the new namespace.
-    this.#links = this.#node.inNet(() => recordLinks(this.#hooks.wired));
-    this.#hooks.changed(true);
-    await this.#hooks.serve();
+    this.#links = this.#node.inNet(() => readInitialLinks(this.#hooks.wiredInterfaces));
+    this.#hooks.onPowerChange(true);
+    await this.#hooks.startServices();
   }
 
-  #enqueue(forOn: boolean, body: () => void | Promise<void>): void {
+  #enqueue(targetIsOn: boolean, body: () => void | Promise<void>): void {
     this.#queue = this.#queue
       .then(() => (this.#released ? undefined : body()))
       .then(
         () => {
-          for (const waiting of this.#takeWaiters(forOn)) waiting.resolve();
+          for (const waiting of this.#takeWaiters(targetIsOn)) waiting.resolve();
         },
         (error: unknown) => {
-          const waiting = this.#takeWaiters(forOn);
-          if (waiting.length === 0) this.#hooks.failed(errorMessage(error));
+          const waiting = this.#takeWaiters(targetIsOn);
+          if (waiting.length === 0) this.#hooks.onRestartFailure(errorMessage(error));
           for (const each of waiting) each.reject(error);
         },
       );
   }
 
-  #waitForState(forOn: boolean): Promise<void> {
+  #waitForState(targetIsOn: boolean): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#waiting = [...this.#waiting, { forOn, resolve, reject }];
+      this.#waiting = [...this.#waiting, { targetIsOn, resolve, reject }];
     });
   }
 
-  #takeWaiters(forOn: boolean): readonly PowerWaiter[] {
-    const waiters = this.#waiting.filter((waiting) => waiting.forOn === forOn);
-    this.#waiting = this.#waiting.filter((waiting) => waiting.forOn !== forOn);
+  #takeWaiters(targetIsOn: boolean): readonly PowerWaiter[] {
+    const waiters = this.#waiting.filter((waiting) => waiting.targetIsOn === targetIsOn);
+    this.#waiting = this.#waiting.filter((waiting) => waiting.targetIsOn !== targetIsOn);
     return waiters;
   }
 }

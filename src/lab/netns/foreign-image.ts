@@ -10,7 +10,7 @@ export function createForeignImage(
   foreign: ForeignImageSettings,
   config: ImageConfig,
 ): ImageDefinition {
-  const argv = resolveCommand(foreign, config);
+  const argv = resolveForeignCommand(foreign, config);
   const user = foreign.user ?? config.user;
   const service = {
     ...{ name: COMMAND_SERVICE, argv, readyPath: null },
@@ -27,7 +27,10 @@ export function createForeignImage(
 }
 
 /** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */
-function resolveCommand(foreign: ForeignImageSettings, config: ImageConfig): readonly string[] {
+function resolveForeignCommand(
+  foreign: ForeignImageSettings,
+  config: ImageConfig,
+): readonly string[] {
   const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
   const cmd = foreign.cmd && splitCommand(foreign.cmd);
   if (entrypoint) return [...entrypoint, ...(cmd || [])];

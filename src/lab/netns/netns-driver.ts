@@ -75,7 +75,7 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
   const { node, image, links } = created;
   const ends = links.flatMap(({ a, b }) => [a, b]);
   return new NetnsNodePower(node, {
-    wired: ends.filter((end) => end.node === node.name).map((end) => end.interface),
+    wiredInterfaces: ends.filter((end) => end.node === node.name).map((end) => end.interface),
     setAlive: (alive) => {
       context.linkNamespace.setNodeAlive(node.name, alive);
     },
@@ -86,15 +86,15 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
         setSysctl(key, value, configured, context);
     },
     // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
-    serve: () => {
+    startServices: () => {
       const start = prepareFiles(created);
       return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
     },
-    notRestored: (problems) => {
+    onIncompleteReset: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
       context.onEvent({ type: 'notice', node: node.name, key: 'boot', message, otherLab: true });
     },
-    changed: (isOn) => {
+    onPowerChange: (isOn) => {
       const { name, level } = node;
       context.onEvent(
         isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name },

@@ -147,7 +147,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   #notifyOnDeath(init: VforkProcess, listener: (end: NodeInitExit | undefined) => void): void {
-    init.onEnd(({ code, signal }) => {
+    init.onExit(({ code, signal }) => {
       // OOM kills are visible only in the kernel log.
       listener(this.#isKilling ? undefined : { code, signal, outOfMemory: false });
     });
@@ -236,9 +236,9 @@ export class NetnsNode implements StartedNode, ServiceNode {
   async #killInit(): Promise<void> {
     const init = this.#init;
     this.#closeReadyFd();
-    if (init === null || init.end !== null) return;
+    if (init === null || init.exitStatus !== null) return;
     const exited = new Promise<ProcessExitStatus>((resolve) => {
-      init.onEnd(resolve);
+      init.onExit(resolve);
     });
     this.#isKilling = true;
     init.kill('SIGKILL');

@@ -12,7 +12,7 @@ import {
   missingLinks,
   moveWires,
   setWiresUp,
-  recordLinks,
+  readInitialLinks,
   resetLinks,
 } from '../park-wires.ts';
 import type { NetnsNode } from './netns-node.ts';
@@ -21,17 +21,17 @@ import { resetSysctls } from './reset-sysctls.ts';
 /** The driver's part in powering a node off and on. */
 export interface NetnsPowerHooks {
   /** The node's interfaces that are link endpoints. */
-  readonly wired: readonly string[];
+  readonly wiredInterfaces: readonly string[];
   /** Sets whether the peers of the node's links have carrier. */
   setAlive(alive: boolean): void;
   /** Sets the sysctls, before the interfaces exist. */
   prepare(): void;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
-  serve(): Promise<void>;
+  startServices(): Promise<void>;
   /** Reports that the node boots in a different state than at the start of the lab. */
-  notRestored(problems: readonly string[]): void;
+  onIncompleteReset(problems: readonly string[]): void;
   /** Logs a power change. */
-  changed(isOn: boolean): void;
+  onPowerChange(isOn: boolean): void;
 }
 
 /** The IPv6 address labels of a new network namespace (RFC 6724, 2.1), with the numbers that Linux uses. */
@@ -92,7 +92,7 @@ export class NetnsNodePower implements NodePower {
   constructor(node: NetnsNode, hooks: NetnsPowerHooks) {
     this.#node = node;
     this.#hooks = hooks;
-    this.#links = node.inNet(() => recordLinks(hooks.wired));
+    this.#links = node.inNet(() => readInitialLinks(hooks.wiredInterfaces));
   }
 
   /** The wired interfaces that the running node has deleted or moved to another network namespace. */
@@ -116,7 +116,7 @@ export class NetnsNodePower implements NodePower {
       resetLinks(this.#links);
     });
     await resetRouting(this.#node.netnsFd);
-    this.#hooks.changed(false);
+    this.#hooks.onPowerChange(false);
     this.#keptSysctls = resetSysctls(this.#node.netnsFd, parking);
   }
 
@@ -128,21 +128,21 @@ export class NetnsNodePower implements NodePower {
     });
     inNetns(parking, () => {
       resetLinks(this.#links);
-      moveWires(this.#node.netnsFd, this.#hooks.wired);
+      moveWires(this.#node.netnsFd, this.#hooks.wiredInterfaces);
     });
     this.#node.inNet(() => {
-      setWiresUp(this.#hooks.wired);
+      setWiresUp(this.#hooks.wiredInterfaces);
     });
     closeNamespaces({ net: parking });
     this.#parking = null;
     this.#hooks.setAlive(true);
-    this.#hooks.changed(true);
+    this.#hooks.onPowerChange(true);
     const problems = [
       ...this.missingWires().map((name) => `${name} was deleted or moved to another namespace`),
       ...this.#keptSysctls.map((sysctl) => `cannot reset ${sysctl}`),
     ];
-    if (problems.length > 0) this.#hooks.notRestored(problems);
-    await this.#hooks.serve();
+    if (problems.length > 0) this.#hooks.onIncompleteReset(problems);
+    await this.#hooks.startServices();
   }
 
   /** Frees the parking namespace when the lab ends. */

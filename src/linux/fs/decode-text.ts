@@ -7,10 +7,10 @@ import { ChaosError } from '../../errors/chaos-error.ts';
  * @throws ChaosError 'invalid' with the position of the first invalid byte
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  const marked = BYTE_ORDER_MARKS.find(({ mark }) =>
+  const byteOrderMark = BYTE_ORDER_MARKS.find(({ mark }) =>
     mark.every((byte, index) => bytes[index] === byte),
   );
-  if (marked?.encoding === 'utf-32') {
+  if (byteOrderMark?.encoding === 'utf-32') {
     throw decodeError(
       file,
       '',
@@ -18,7 +18,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
       `save it as UTF-8, or run: ${iconvCommand('UTF-32', file)}`,
     );
   }
-  const encoding = marked?.encoding ?? (detectUtf16(bytes) || 'utf-8');
+  const encoding = byteOrderMark?.encoding ?? (detectUtf16(bytes) || 'utf-8');
   const text = tryDecode(bytes, encoding);
   if (text === undefined) throw invalidTextError(bytes, file, encoding);
   const nul = text.indexOf('\0');
@@ -81,15 +81,15 @@ function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncodin
   }
   const { before, byte } = findFirstInvalidByte(bytes, lossy);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
-  const letter = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
-  if (letter === ' ') {
+  const character = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
+  if (character === ' ') {
     const hint = `save it as UTF-8, or run: ${iconvCommand('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
     return decodeError(file, before, `the file is not UTF-8: ${hex}`, hint);
   }
   return decodeError(
     file,
     before,
-    `the file is not UTF-8: ${hex}, which is '${letter}' in Windows-1252 (Latin-1)`,
+    `the file is not UTF-8: ${hex}, which is '${character}' in Windows-1252 (Latin-1)`,
     `save it as UTF-8, or if the file uses that code page, run: ${iconvCommand('WINDOWS-1252', file)}`,
   );
 }

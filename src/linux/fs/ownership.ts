@@ -15,7 +15,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from './read-or-default.ts';
 import { makeDirectory } from './make-directory.ts';
 
-const OTHERS_WRITE = 0o022;
+const GROUP_OR_OTHERS_WRITE = 0o022;
 const STICKY = 0o1000;
 
 /**
@@ -39,7 +39,7 @@ export function makePrivateDirectory(path: string): void {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }
   const stats = lstatSync(path);
-  if (!isOwnedByUser(stats) || !stats.isDirectory() || (stats.mode & OTHERS_WRITE) !== 0) {
+  if (!isOwnedByUser(stats) || !stats.isDirectory() || (stats.mode & GROUP_OR_OTHERS_WRITE) !== 0) {
     throw ownershipError(path, stats);
   }
 }
@@ -52,7 +52,7 @@ export function makePrivateDirectory(path: string): void {
 export function listOwnedEntries(directory: string): readonly string[] {
   const stats = readOrDefault(undefined, () => lstatSync(directory));
   if (stats?.isDirectory() !== true || !isOwnedByUser(stats)) return [];
-  if ((stats.mode & OTHERS_WRITE) !== 0) throw ownershipError(directory, stats);
+  if ((stats.mode & GROUP_OR_OTHERS_WRITE) !== 0) throw ownershipError(directory, stats);
   return readOrDefault([], () =>
     readdirSync(directory)
       .filter((name) => isOwnedEntry(join(directory, name)))
@@ -95,7 +95,7 @@ export function isTrustedDirectory(directory: string): boolean {
   const trusted = [process.geteuid?.(), 0, statSync('/').uid];
   for (let current = directory; ; current = dirname(current)) {
     const { uid, mode } = statSync(current);
-    if (!trusted.includes(uid) || ((mode & OTHERS_WRITE) !== 0 && (mode & STICKY) === 0)) {
+    if (!trusted.includes(uid) || ((mode & GROUP_OR_OTHERS_WRITE) !== 0 && (mode & STICKY) === 0)) {
       return false;
     }
     if (current === dirname(current)) return true;

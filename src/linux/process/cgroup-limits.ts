@@ -68,10 +68,11 @@ export function cgroupAncestry(
       v1Mount === undefined ? found?.[1] === '' : found?.[1]?.split(',').includes(controller),
     );
   const path = group?.[2] ?? mount.root;
-  const below = relative(mount.root, path);
+  const relativePath = relative(mount.root, path);
   // A cgroup outside the mounted subtree is not visible.
-  const isVisible = below !== '' && ![path, below].some((each) => /^\/?\.\./.test(each));
-  const names = isVisible ? below.split('/') : [];
+  const isVisible =
+    relativePath !== '' && ![path, relativePath].some((each) => /^\/?\.\./.test(each));
+  const names = isVisible ? relativePath.split('/') : [];
   return [mount.at, ...names.map((_, k) => join(mount.at, ...names.slice(0, k + 1)))];
 }
 

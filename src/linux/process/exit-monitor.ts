@@ -21,7 +21,7 @@ const MAX_DESCRIPTORS = 512;
 export interface MonitoredExit<T> {
   readonly subject: T;
   /** Undefined if the kernel does not report the exit status of another process's child. */
-  readonly end: ProcessExitStatus | undefined;
+  readonly status: ProcessExitStatus | undefined;
 }
 
 /** Detects the exit of processes that are not children of this process. */
@@ -40,13 +40,13 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
   takeExits(): readonly MonitoredExit<T>[] {
     const exits: MonitoredExit<T>[] = [];
     for (const [subject, fd] of this.#readable()) {
-      exits.push({ subject, end: readZombieStatus(subject.process) ?? readReapedStatus(fd) });
+      exits.push({ subject, status: readZombieStatus(subject.process) ?? readReapedStatus(fd) });
       this.#pidfds.delete(subject);
       closeSync(fd);
     }
     for (const subject of this.#withoutPidfd) {
       if (isAlive(subject.process)) continue;
-      exits.push({ subject, end: readZombieStatus(subject.process) });
+      exits.push({ subject, status: readZombieStatus(subject.process) });
       this.#withoutPidfd.delete(subject);
     }
     return exits;
@@ -71,8 +71,8 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
 }
 
 function readZombieStatus({ pid, startTicks }: ProcessInfo): ProcessExitStatus | undefined {
-  const now = readProcess(pid);
-  if (now?.startTicks !== startTicks || now.state !== 'Z') return undefined;
+  const current = readProcess(pid);
+  if (current?.startTicks !== startTicks || current.state !== 'Z') return undefined;
   const status = splitStatFields(readProcFile(pid, 'stat'))[STAT_EXIT_CODE];
   return status === undefined ? undefined : decodeWaitStatus(Number(status));
 }

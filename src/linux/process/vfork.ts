@@ -23,8 +23,8 @@ const running = new Set<VforkProcess>();
  */
 export class VforkProcess {
   readonly pid: number;
-  #end: ProcessExitStatus | null = null;
-  readonly #listeners: ((end: ProcessExitStatus) => void)[] = [];
+  #exitStatus: ProcessExitStatus | null = null;
+  readonly #listeners: ((status: ProcessExitStatus) => void)[] = [];
 
   /**
    * @param stdio the child's descriptors 0, 1 and 2
@@ -47,27 +47,27 @@ export class VforkProcess {
   }
 
   /** Null while the process is running. */
-  get end(): ProcessExitStatus | null {
-    return this.#end;
+  get exitStatus(): ProcessExitStatus | null {
+    return this.#exitStatus;
   }
 
-  onEnd(listener: (end: ProcessExitStatus) => void): void {
+  onExit(listener: (status: ProcessExitStatus) => void): void {
     this.#listeners.push(listener);
   }
 
   kill(signal: NodeJS.Signals): void {
     // The pid can be reused once the process has been reaped.
-    if (this.#end === null) process.kill(this.pid, signal);
+    if (this.#exitStatus === null) process.kill(this.pid, signal);
   }
 
   /** Reaps the process and notifies the listeners if it has exited. */
   tryReap(): void {
     const status = Buffer.alloc(4);
     if (libcProcesses.waitpid(this.pid, status, WNOHANG) !== this.pid) return;
-    this.#end = decodeWaitStatus(status.readInt32LE());
+    this.#exitStatus = decodeWaitStatus(status.readInt32LE());
     running.delete(this);
     if (running.size === 0) process.off('SIGCHLD', reapExited);
-    for (const listener of this.#listeners) listener(this.#end);
+    for (const listener of this.#listeners) listener(this.#exitStatus);
   }
 }
 

@@ -9,10 +9,10 @@ const MAX_PATH_BYTES = 107;
  * Returns a name for the Unix socket at `path` that is short enough to listen on or connect to.
  * @param user the server or socket that uses the name. The name is valid until its `close` event.
  */
-export function shortSocketPath(path: string, user: EventEmitter): string {
+export function shortSocketPath(path: string, owner: EventEmitter): string {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return path;
   const fd = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
-  user.once('close', () => {
+  owner.once('close', () => {
     closeSync(fd);
   });
   return `/proc/self/fd/${String(fd)}/${basename(path)}`;

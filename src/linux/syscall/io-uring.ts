@@ -196,8 +196,8 @@ export class IoUring {
   #enter(waitFor: number, flags: number): void {
     const submit = this.#queued;
     this.#queued = 0;
-    const done = loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
-    if (done < 0 && lastErrno() !== ERRNO.EINTR) {
+    const result = loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
+    if (result < 0 && lastErrno() !== ERRNO.EINTR) {
       throw new SystemCallError('io_uring_enter', [submit], lastErrno());
     }
   }

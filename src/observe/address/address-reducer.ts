@@ -70,24 +70,24 @@ export class AddressReducer {
   }
 
   onAddress({ node, interface: name, address, present, tNs }: AddressObservation): void {
-    const interfaces = this.#nodes.get(node);
-    if (interfaces === undefined) return;
+    const state = this.#nodes.get(node);
+    if (state === undefined) return;
     if (toHostAddress(address) === this.#address) {
-      if (present) interfaces.withAddress.add(name);
-      else interfaces.withAddress.delete(name);
+      if (present) state.withAddress.add(name);
+      else state.withAddress.delete(name);
     }
-    this.#publish(interfaces, tNs);
+    this.#publish(state, tNs);
   }
 
   onLink(link: LinkObservation): void {
     this.#domains?.onLink(link);
     const { node, interface: name, gone, adminUp, carrier, tNs } = link;
-    const interfaces = this.#nodes.get(node);
-    if (interfaces === undefined) return;
-    if (gone) interfaces.withAddress.delete(name);
-    if (gone || (adminUp && carrier)) interfaces.down.delete(name);
-    else interfaces.down.add(name);
-    this.#publish(interfaces, tNs);
+    const state = this.#nodes.get(node);
+    if (state === undefined) return;
+    if (gone) state.withAddress.delete(name);
+    if (gone || (adminUp && carrier)) state.down.delete(name);
+    else state.down.add(name);
+    this.#publish(state, tNs);
   }
 
   #publish(changed: NodeAddressState, tNs: number): void {

@@ -46,20 +46,20 @@ const peersSchema = z.array(
 
 /** Parses the response to `show bfd peers json`. Returns undefined if the text has another format. */
 function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
-  return peersSchema.safeParse(parseDaemonJson(text)).data?.map((line) => {
+  return peersSchema.safeParse(parseDaemonJson(text)).data?.map((peer) => {
     // See RFC 5880 6.8.4.
-    const intervalMs = Math.max(line['receive-interval'], line['remote-transmit-interval']);
+    const intervalMs = Math.max(peer['receive-interval'], peer['remote-transmit-interval']);
     return {
-      name: `${line.vrf} ${line.peer} ${line.multihop ? line.local : line.interface}`,
+      name: `${peer.vrf} ${peer.peer} ${peer.multihop ? peer.local : peer.interface}`,
       // bgpd starts a session without an interface, and replaces it once it is connected.
-      target: `${line.vrf} ${line.peer}`,
-      neighbor: line.peer,
-      interface: line.interface,
-      vrf: line.vrf,
-      state: parseNeighborState(STATES, line.status, 'BFD'),
-      uptimeNs: line.uptime === undefined ? undefined : line.uptime * NS_PER_S,
-      detectionTimeNs: line['remote-detect-multiplier'] * intervalMs * NS_PER_MS,
-      diagnostic: parseDiagnostic(line.diagnostic),
+      target: `${peer.vrf} ${peer.peer}`,
+      neighbor: peer.peer,
+      interface: peer.interface,
+      vrf: peer.vrf,
+      state: parseNeighborState(STATES, peer.status, 'BFD'),
+      uptimeNs: peer.uptime === undefined ? undefined : peer.uptime * NS_PER_S,
+      detectionTimeNs: peer['remote-detect-multiplier'] * intervalMs * NS_PER_MS,
+      diagnostic: parseDiagnostic(peer.diagnostic),
     };
   });
 }

@@ -74,12 +74,19 @@ export function parseBgpSessions(text: string): readonly FrrBgpSession[] | undef
   );
 }
 
-function toSession(vrf: string, host: string, line: z.infer<typeof neighborSchema>): FrrBgpSession {
-  const ends = [`${line.hostLocal} ${line.portLocal}`, `${line.hostForeign} ${line.portForeign}`];
-  const families = Object.values(line.addressFamilyInfo);
-  const isDynamic = line.peerSubnetRangeGroup !== undefined;
+function toSession(
+  vrf: string,
+  host: string,
+  neighbor: z.infer<typeof neighborSchema>,
+): FrrBgpSession {
+  const ends = [
+    `${neighbor.hostLocal} ${neighbor.portLocal}`,
+    `${neighbor.hostForeign} ${neighbor.portForeign}`,
+  ];
+  const families = Object.values(neighbor.addressFamilyInfo);
+  const isDynamic = neighbor.peerSubnetRangeGroup !== undefined;
   const isUnnumbered = !ADDRESS.test(host);
-  const connected = line.hostForeign === 'Unknown' ? undefined : line.hostForeign;
+  const connected = neighbor.hostForeign === 'Unknown' ? undefined : neighbor.hostForeign;
   return {
     name: `${vrf} ${host}`,
     host,
@@ -87,14 +94,14 @@ function toSession(vrf: string, host: string, line: z.infer<typeof neighborSchem
       address: isUnnumbered ? connected : host,
       interface: isUnnumbered ? host : undefined,
       vrf,
-      hostname: line.hostname,
+      hostname: neighbor.hostname,
     },
     isDynamic,
-    state: parseNeighborState(STATES, line.bgpState, 'BGP'),
+    state: parseNeighborState(STATES, neighbor.bgpState, 'BGP'),
     connection: ends.sort().join(', '),
     // The counter of a dynamic neighbor is deleted together with the neighbor.
-    drops: isDynamic ? undefined : line.connectionsDropped,
-    reason: line.lastNotificationReason ?? line.lastResetDueTo,
+    drops: isDynamic ? undefined : neighbor.connectionsDropped,
+    reason: neighbor.lastNotificationReason ?? neighbor.lastResetDueTo,
     received: families.reduce((sum, family) => sum + family.acceptedPrefixCounter, 0),
     sent: families.reduce((sum, family) => sum + family.sentPrefixCounter, 0),
   };
@@ -123,9 +130,9 @@ function createLogParser(): (
 ) => NeighborStateChange<FrrBgpSession> | undefined {
   const reasons = new Map<string, string>();
   let interfaceDownNs = -Infinity;
-  let isEnding = false;
+  let isTerminating = false;
   return (line, tNs) => {
-    isEnding ||= line.startsWith('Terminating on signal');
+    isTerminating ||= line.startsWith('Terminating on signal');
     if (line.startsWith('Rx Intf down')) interfaceDownNs = tNs;
     const [, direction = '', peer, code, meaning = ''] = NOTIFICATION_LINE.exec(line) ?? [];
     if (peer !== undefined && code !== COLLISION) {
@@ -138,7 +145,7 @@ function createLogParser(): (
     }
     const [, key, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (key === undefined) return undefined;
-    const reason = isEnding ? 'the daemon is ending' : reasons.get(key);
+    const reason = isTerminating ? 'the daemon is ending' : reasons.get(key);
     reasons.delete(key);
     return { key, from: STATES[from] ?? 'idle', to: STATES[to] ?? 'idle', reason };
   };

@@ -62,12 +62,12 @@ const isStale = ({ stale, community }: FrrBgpPath): boolean =>
   stale || community?.string.split(' ').includes('llgr-stale') === true;
 /** bgpd presents a leaked path as local, even if a neighbor sent it. */
 const isLocal = ({ sourced, aggregated }: FrrBgpPath): boolean => sourced || aggregated;
-const isLeaked = (each: FrrBgpPath): boolean => isLocal(each) && each.nhVrfName !== undefined;
+const isLeaked = (path: FrrBgpPath): boolean => isLocal(path) && path.nhVrfName !== undefined;
 const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';
 
-function getSender(each: FrrBgpPath, vrf: string): NeighborRef | null {
-  if (isLocal(each)) return null;
-  const { peerId, interface: name, hostname } = each.peer;
+function getSender(path: FrrBgpPath, vrf: string): NeighborRef | null {
+  if (isLocal(path)) return null;
+  const { peerId, interface: name, hostname } = path.peer;
   // An unnumbered neighbor loses its address when its session ends, but its stale paths remain.
   const hasAddress = /[1-9a-f]/.test(peerId) && /^[\d.:a-f]+$/.test(peerId);
   return { address: hasAddress ? peerId : undefined, interface: name, vrf, hostname };

@@ -183,7 +183,7 @@ export class BirdMonitor {
     }
     for (const protocol of this.#protocols) {
       const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
-      const hidden = protocol.dialect.findUnobserved?.(
+      const incompleteReason = protocol.dialect.findUnobserved?.(
         (name) =>
           this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
       );
@@ -191,7 +191,7 @@ export class BirdMonitor {
         sentNs,
         async (command) =>
           isError ? null : this.#queryInstances(connection, protocolInstances, command),
-        hidden,
+        incompleteReason,
       );
     }
   }

@@ -130,8 +130,8 @@ export class NeighborHistory<Row extends NeighborRow> {
     if (this.#needsRecheck) this.#markUnknown(this.#reportedNs);
     if (this.#lostSinceNs !== undefined) this.#markUnknown(this.#lostSinceNs);
     this.#replay([...this.#beforeQuery.splice(0), ...this.#sinceQuery.splice(0)], []);
-    const unplaced = this.#unassigned.splice(0).find((change) => this.#involvesUpState(change));
-    if (unplaced !== undefined) this.#markUnknown(unplaced.tNs);
+    const unassigned = this.#unassigned.splice(0).find((change) => this.#involvesUpState(change));
+    if (unassigned !== undefined) this.#markUnknown(unassigned.tNs);
     this.#needsRecheck = false;
     this.#lostSinceNs = undefined;
   }
@@ -170,9 +170,9 @@ export class NeighborHistory<Row extends NeighborRow> {
 
   /** Accepts a response as the current table. The lines that identified no row give its time. */
   #accept(response: readonly Row[], tNs: number): void {
-    const unplaced = this.#unassigned.splice(0);
-    const major = unplaced.filter((change) => this.#involvesUpState(change));
-    const [first, last] = [major[0], major.at(-1) ?? unplaced.at(-1)];
+    const unassigned = this.#unassigned.splice(0);
+    const upOrDown = unassigned.filter((change) => this.#involvesUpState(change));
+    const [first, last] = [upOrDown[0], upOrDown.at(-1) ?? unassigned.at(-1)];
     if (
       first &&
       last &&

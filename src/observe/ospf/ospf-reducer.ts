@@ -115,16 +115,16 @@ export class OspfReducer {
   onFrame(frame: ControlFrame): void {
     const { body } = frame;
     if (body.protocol !== 'ospf' || body.version !== this.#version) return;
-    const wire = this.#getLinkEnds(frame);
-    if (wire === undefined) return;
-    if (frame.stage === 'in') this.#recordParams(wire.from, body);
+    const ends = this.#getLinkEnds(frame);
+    if (ends === undefined) return;
+    if (frame.stage === 'in') this.#recordParams(ends.from, body);
     if (body.packetType !== 'hello') return;
     const location = this.#locator.locateFrame(frame);
-    if (frame.stage === 'in') this.#onHelloSent(wire.from, location, body.routerId);
+    if (frame.stage === 'in') this.#onHelloSent(ends.from, location, body.routerId);
     else
       this.#onHelloReceived(
-        wire.to,
-        this.#findNodeByRouterId(wire.to.node, [location], body.routerId),
+        ends.to,
+        this.#findNodeByRouterId(ends.to.node, [location], body.routerId),
         frame.tNs,
       );
   }
@@ -211,10 +211,10 @@ export class OspfReducer {
       for (const [other] of others) {
         const [a, b] = [this.#announcedParams.get(name), this.#announcedParams.get(other)];
         if (a !== undefined && b !== undefined) return describeMismatch(a, b);
-        const unresponsive = [a === undefined ? name : '', b === undefined ? other : ''].filter(
+        const silentEnds = [a === undefined ? name : '', b === undefined ? other : ''].filter(
           Boolean,
         );
-        return `no hellos were seen from ${unresponsive.join(' and ')}`;
+        return `no hellos were seen from ${silentEnds.join(' and ')}`;
       }
     }
     return '';
@@ -339,9 +339,9 @@ export class OspfReducer {
       const other = this.#findNeighborNode(node, neighbor);
       const otherTable = other === undefined ? undefined : this.#tables.get(other);
       const mutual = otherTable?.find(
-        (response) =>
-          matchesState(response.state) &&
-          this.#isSameAdjacency([node, neighbor], [other, response]),
+        (remoteRow) =>
+          matchesState(remoteRow.state) &&
+          this.#isSameAdjacency([node, neighbor], [other, remoteRow]),
       );
       if (otherTable !== undefined && mutual === undefined) continue;
       const { address, routerId } = neighbor;
@@ -365,23 +365,23 @@ export class OspfReducer {
 
   /** Returns whether two rows from the tables of two routers describe the same adjacency. */
   #isSameAdjacency(
-    [node, line]: readonly [string, OspfNeighbor],
-    [other, response]: readonly [string | undefined, OspfNeighbor],
+    [node, row]: readonly [string, OspfNeighbor],
+    [other, remoteRow]: readonly [string | undefined, OspfNeighbor],
   ): boolean {
     if (other === undefined) return false;
     const isMutual =
-      line.localAddress === ''
-        ? this.#findNeighborNode(other, response) === node
-        : response.address === line.localAddress;
+      row.localAddress === ''
+        ? this.#findNeighborNode(other, remoteRow) === node
+        : remoteRow.address === row.localAddress;
     if (!isMutual) return false;
     // VRFs and unnumbered links reuse addresses, so the location must match too, unless a switch changes the tags.
     const [localLocations, remoteLocations] = [
-      this.#getLocations(node, line.interface),
-      this.#getLocations(other, response.interface),
+      this.#getLocations(node, row.interface),
+      this.#getLocations(other, remoteRow.interface),
     ];
     if (localLocations.some((location) => remoteLocations.includes(location))) return true;
     const sharesTags = localLocations.some(
-      (location) => this.#nodeByRouterId.get(`${location} ${line.routerId}`) === other,
+      (location) => this.#nodeByRouterId.get(`${location} ${row.routerId}`) === other,
     );
     return (
       !sharesTags &&
@@ -402,11 +402,11 @@ export class OspfReducer {
     const everFull = new Set([...(this.#everFull.get(node) ?? []), ...up]);
     this.#everFull.set(node, everFull);
     const settled = this.#adjacencies(node, isSettled);
-    const fullWires = table.flatMap((row) =>
+    const fullPorts = table.flatMap((row) =>
       row.state === 'full' ? this.#locator.getUnderlyingPorts(node, row.interface) : [],
     );
     const hasFull = (helloSender: HelloSender): boolean =>
-      fullWires.some((wire) => carries(wire, helloSender));
+      fullPorts.some((port) => carries(port, helloSender));
     // An adjacency with an unresponsive router is not confirmed, but it is not known to be lost either.
     const unconfirmed = table.filter(
       (row) => this.#tables.get(this.#findNeighborNode(node, row) ?? '') === null,
@@ -436,10 +436,10 @@ export class OspfReducer {
 }
 
 function carries(
-  wire: UnderlyingPort,
-  { interface: name, location = wire.location }: HelloSender,
+  port: UnderlyingPort,
+  { interface: name, location = port.location }: HelloSender,
 ): boolean {
-  return wire.interface === name && wire.location === location;
+  return port.interface === name && port.location === location;
 }
 
 type OspfNeighborTable = readonly OspfNeighbor[] | null | undefined;

@@ -92,12 +92,12 @@ export const quorum: ObserverKind<QuorumParams> = {
       id,
     ),
   refuse(params, topology) {
-    const refusal = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
+    const rejection = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
       getQuorumImage(node) === undefined
         ? `'${node.name}' does not run any of ${QUORUM_IMAGES.join(', ')} (its image is '${node.image}')`
         : undefined,
     );
-    if (refusal !== undefined) return refusal;
+    if (rejection !== undefined) return rejection;
     const members = getMemberNodes(params, topology);
     if (members.length === 0) {
       return { message: `no node in the lab runs ${QUORUM_IMAGES.join(' or ')}` };

@@ -100,12 +100,12 @@ export const replication: ObserverKind<ReplicationParams> = {
     ),
   refuse(params, topology) {
     const images = REPLICATING_IMAGES.join(', ');
-    const refusal = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
+    const rejection = validateNodeNames(params.nodes, topology, ['nodes'], (node) =>
       getReplicatingImage(node) === undefined
         ? `'${node.name}' does not run any of ${images} (its image is '${node.image}')`
         : undefined,
     );
-    if (refusal !== undefined) return refusal;
+    if (rejection !== undefined) return rejection;
     const servers = getServerNodes(params, topology);
     if (servers.length === 0) return { message: `no node in the lab runs any of ${images}` };
     return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));

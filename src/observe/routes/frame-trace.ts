@@ -33,9 +33,9 @@ export function traceFrame(
   options: TraceOptions,
 ): FrameDelivery {
   const trace = new FrameTrace(options);
-  const passage = trace.send(from, frame);
+  const delivery = trace.send(from, frame);
   return trace.loopAt === undefined
-    ? passage
+    ? delivery
     : untraceable(`a layer 2 loop through ${trace.loopAt}`);
 }
 

@@ -13,8 +13,8 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
   const reducer = new StpReducer(id, params, lab.topology, context.set, unknowns.report);
   const monitors = getOvsBridges(params, lab.topology).map(
     (node) =>
-      new OvsMonitor(lab.node(node), now, (answer, sinceNs) => {
-        reducer.onOvs(node, answer, now(), sinceNs);
+      new OvsMonitor(lab.node(node), now, (response, sinceNs) => {
+        reducer.onOvs(node, response, now(), sinceNs);
       }),
   );
   context.every(TICK_NS, () => {

@@ -66,9 +66,13 @@ export class TrafficReducer {
       const values = segments
         .filter((each) => each.link === link)
         .map((each) => each.amplification);
-      const times = Math.max(0, ...values);
-      max = Math.max(max, times);
-      this.#set(instancePath(`${this.#id}.amplification`, link), roundToThousandths(times), tNs);
+      const amplification = Math.max(0, ...values);
+      max = Math.max(max, amplification);
+      this.#set(
+        instancePath(`${this.#id}.amplification`, link),
+        roundToThousandths(amplification),
+        tNs,
+      );
     }
     this.#set(`${this.#id}.amplification`, roundToThousandths(max), tNs);
   }

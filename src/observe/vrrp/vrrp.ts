@@ -107,11 +107,11 @@ export const vrrp: ObserverKind<VrrpParams> = {
     ),
   refuse(params, topology) {
     const { nodes, on, address, family } = params;
-    const refusal =
+    const rejection =
       validateNodeNames(nodes, topology, ['nodes'], (node) =>
         isBridge(node) ? `'${node.name}' is a bridge and cannot be a VRRP router` : undefined,
       ) ?? validateLinkNames(on, topology, ['on']);
-    if (refusal !== undefined) return refusal;
+    if (rejection !== undefined) return rejection;
     if (address !== undefined && family !== undefined && getIpFamily(address) !== family) {
       return { message: `${address} is not an ${family} address`, path: ['address'] };
     }

@@ -77,9 +77,10 @@ function combineLossRatios(a: number, b: number): number {
 }
 
 function formatImpairment({ delayNs, jitterNs, lossRatio }: PathImpairment): string {
-  const ms = (ns: number): string => formatDuration(Math.round(ns / 1e5) * 1e5);
+  const formatRounded = (ns: number): string => formatDuration(Math.round(ns / 1e5) * 1e5);
   const parts: string[] = [];
-  if (delayNs > 0) parts.push(`+${ms(delayNs)}${jitterNs > 0 ? ` ±${ms(jitterNs)}` : ''}`);
+  if (delayNs > 0)
+    parts.push(`+${formatRounded(delayNs)}${jitterNs > 0 ? ` ±${formatRounded(jitterNs)}` : ''}`);
   if (lossRatio >= 1) parts.push('100% lost');
   else if (lossRatio > 0) {
     const value = Number(lossRatio.toPrecision(3));

@@ -65,10 +65,10 @@ export function evaluateCommand(
     checkExitCode(code, exit) ??
     matchOutput(result, expect);
   if (failure === null) return null;
-  const exitText = `exit code ${code}, ${failure.detail ?? ''}`;
+  const detail = `exit code ${code}, ${failure.detail ?? ''}`;
   return {
     problem: failure.problem,
-    detail: exitText,
+    detail,
     exitCode: code,
     output: failure.output ?? output,
   };

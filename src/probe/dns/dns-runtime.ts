@@ -45,8 +45,8 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
     );
     set(`${id}.moved`, moved, nowNs);
     for (const site of sites) {
-      const share = caches.ratioWhere(({ address }) => address === site.address);
-      set(site.signal, share, nowNs);
+      const ratio = caches.ratioWhere(({ address }) => address === site.address);
+      set(site.signal, ratio, nowNs);
     }
   };
 

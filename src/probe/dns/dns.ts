@@ -65,7 +65,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
   better: { ...REQUEST_DIRECTIONS, answer: { bad: ['none'] }, moved: 'depends' },
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
-    const share = { valueType: 'ratio', unit: '%', resolutionNs } as const;
+    const ratioSpec = { valueType: 'ratio', unit: '%', resolutionNs } as const;
     return [
       ...requestSignals(id, params, `lookups of ${params.name} at ${params.to}`),
       {
@@ -77,12 +77,12 @@ export const dns: ProbeKind<DnsProbeParams> = {
         resolutionNs,
       },
       {
-        ...share,
+        ...ratioSpec,
         path: `${id}.moved`,
         about: 'percentage of clients that no longer use their first address',
       },
       ...Object.keys(params.sites).map((site) => ({
-        ...share,
+        ...ratioSpec,
         path: instancePath(`${id}.share`, site),
         about: 'percentage of clients that use the address of this site',
       })),

@@ -155,8 +155,8 @@ function isList(to: LedgerParams['to']): to is readonly string[] {
 
 /** Returns the nodes whose data is checked at the end of the run. */
 export function getLedgerMembers(params: LedgerParams): readonly string[] {
-  const written = params.from.flatMap((client) => getClientTargets(params, client));
-  return params.members ?? [...new Set(written)].filter((name) => !isAddress(name));
+  const targets = params.from.flatMap((client) => getClientTargets(params, client));
+  return params.members ?? [...new Set(targets)].filter((name) => !isAddress(name));
 }
 
 function validateLedger(params: LedgerParams, topology: Topology): ParamRejection | undefined {

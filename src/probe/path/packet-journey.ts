@@ -44,8 +44,8 @@ export class PacketJourney {
   #isUncertain = false;
   #copies = 0;
 
-  constructor(lab: JourneyContext) {
-    this.#context = lab;
+  constructor(context: JourneyContext) {
+    this.#context = context;
   }
 
   /**

@@ -100,7 +100,7 @@ async function fetchRun(
     // Drop setuid and setgid, so that no program from the lab host gets this user's privileges.
     modeMask: 0o1777,
   });
-  const evaluated = evaluateRunDirectory(directory, { isOver: true });
+  const evaluated = evaluateRunDirectory(directory, { isFinished: true });
   if (evaluated.report.digest !== end.digest) {
     throw new ChaosError(
       'cannot-run-here',

@@ -21,14 +21,14 @@ import { uploadFiles } from './upload-files.ts';
 export class LabHostInstaller {
   readonly #connection: LabHostConnection;
   readonly #kernels: readonly string[];
-  readonly #trees: LabHostFacts['trees'];
+  readonly #images: LabHostFacts['trees'];
   readonly #installed: ImageManifest[] = [];
   #queue: Promise<void> = Promise.resolve();
 
   constructor(connection: LabHostConnection, { kernels, trees }: LabHostFacts) {
     this.#connection = connection;
     this.#kernels = kernels;
-    this.#trees = trees;
+    this.#images = trees;
   }
 
   async installKernels(print: (line: string) => void): Promise<void> {
@@ -60,7 +60,7 @@ export class LabHostInstaller {
     kernel: KernelName,
     { environment, interrupts, log: print }: Caller,
   ): Promise<void> {
-    const present = [...this.#trees[kernel], ...this.#installed];
+    const present = [...this.#images[kernel], ...this.#installed];
     const missing = listStoredImages(environment)
       .map(({ manifest: tree }) => tree)
       .filter(

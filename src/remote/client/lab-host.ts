@@ -26,7 +26,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   readonly connection: LabHostConnection;
   readonly lost: AbortSignal;
   readonly reports: RemoteReportsDirectory;
-  readonly trees: readonly ImageManifest[];
+  readonly installedImages: readonly ImageManifest[];
   readonly #facts: LabHostFacts;
   readonly #labs: LabUploader;
   readonly #installer: LabHostInstaller | undefined;
@@ -61,7 +61,10 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     this.connection = connection;
     this.lost = connection.lost;
     this.reports = reports;
-    this.trees = [...facts.trees.embedded, ...(install ? listUsableImages(process.env) : [])];
+    this.installedImages = [
+      ...facts.trees.embedded,
+      ...(install ? listUsableImages(process.env) : []),
+    ];
     this.#facts = facts;
     this.#labs = new LabUploader(connection);
     this.#installer = install ? new LabHostInstaller(connection, facts) : undefined;
@@ -143,7 +146,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   }
 
   /** Connects to a running lab. An undefined name selects the only lab. */
-  talkTo(lab: string | undefined): LabConnection {
+  connectToLab(lab: string | undefined): LabConnection {
     const channel = this.connection.open('connectLab', lab ?? null);
     return {
       send: (request) => channel.send(request),

@@ -37,14 +37,14 @@ export class LabUploader {
   }
 
   async upload(lab: Topology, signal: AbortSignal): Promise<UploadedLab> {
-    const clientInfo: ClientContext = {
+    const clientContext: ClientContext = {
       git: await (this.#git ??= readGitState(process.cwd())),
       kernels: listDefaultKernels().map(({ digest }) => digest),
       packages: {},
       links: [],
     };
     // The files of an existing lab are already on the lab host.
-    if (lab.attached !== undefined) return { topology: lab, home: clientInfo };
+    if (lab.attached !== undefined) return { topology: lab, home: clientContext };
     const topology = withoutSpecialFiles(lab);
     const { copies } = planCopies(topology);
     const uploaded = new Map<string, UploadedSource>();
@@ -63,10 +63,10 @@ export class LabUploader {
         .links.map(({ name, target }) => ({ name: join(dirname(to), name), target })),
     );
     const hasPackages = topology.nodes.some(({ packages }) => packages !== undefined);
-    const { packages } = hasPackages ? readLabLock(topology.file) : clientInfo;
+    const { packages } = hasPackages ? readLabLock(topology.file) : clientContext;
     return {
       topology: mapBindSources(topology, (source) => uploaded.get(source)!.path),
-      home: { ...clientInfo, packages, links },
+      home: { ...clientContext, packages, links },
     };
   }
 

@@ -144,8 +144,8 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
 
 /** Prefers the engine's Node, a single file from nodejs.org. A distribution's Node may need shared libraries. */
 async function findPortableNode(): Promise<string> {
-  const { findEngineNodeDirectory: engineNode } = await import('../../runner/images/lab-images.ts');
-  const directory = engineNode(process.env);
+  const { findEngineNodeDirectory } = await import('../../runner/images/lab-images.ts');
+  const directory = findEngineNodeDirectory(process.env);
   return realpathSync(directory === undefined ? process.execPath : join(directory, 'node'));
 }
 

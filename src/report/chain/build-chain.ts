@@ -101,16 +101,16 @@ function findShortHold(
   const planned = run.plan.checks.find((check) => check.name === name);
   if (planned?.form !== 'eventually') return undefined;
   const { endNs } = times;
-  const edge = resolveBoundary(planned.of, times);
-  if (!edge.found) return undefined;
-  const stretches = getExpressionIntervals(planned.expression, histories, {
+  const boundary = resolveBoundary(planned.of, times);
+  if (!boundary.found) return undefined;
+  const intervals = getExpressionIntervals(planned.expression, histories, {
     fromNs,
     toNs: endNs,
     endNs,
   });
-  return spansWhere(stretches, (value) => value === true).find(
+  return spansWhere(intervals, (value) => value === true).find(
     (span) =>
-      span.fromNs <= edge.atNs + planned.withinNs &&
+      span.fromNs <= boundary.atNs + planned.withinNs &&
       span.toNs - span.fromNs < planned.holdNs &&
       span.toNs < endNs,
   );

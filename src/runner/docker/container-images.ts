@@ -58,11 +58,11 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
     const builtIn = resolveContainerImage(node);
     if (builtIn === undefined) return [];
     // The build may have replaced a locked version.
-    const tree = stored.find((image) => formatImageName(image) === formatImageName(builtIn));
+    const manifest = stored.find((image) => formatImageName(image) === formatImageName(builtIn));
     const { packages } = getPackageLock(builtIn.release, builtIn.name);
     const names = RECIPES[builtIn.name]?.packages ?? [];
     return names.flatMap((name) => {
-      const version = tree?.packages[name] ?? packages[name]?.version;
+      const version = manifest?.packages[name] ?? packages[name]?.version;
       return version === undefined ? [] : [[name, version] as const];
     });
   });
@@ -184,12 +184,14 @@ async function prepareImageLayers(
   const builtImages = await ensureBuiltInImages(builtInNames, { environment, progress });
   return names.map((name) => {
     const builtIn = parseBuiltInName(name);
-    const tree = builtIn
+    const manifest = builtIn
       ? builtImages[builtInNames.indexOf(name)]
       : findPulledImage(name, environment);
-    const layers = (tree?.layers ?? []).map((layer) => layerDirectory(layer, environment) ?? '');
+    const layers = (manifest?.layers ?? []).map(
+      (layer) => layerDirectory(layer, environment) ?? '',
+    );
     return builtIn
       ? { tag: builtInDockerTag(builtIn.name, builtIn.release), layers }
-      : { tag: canonicalReference(name), layers, config: tree?.config ?? {} };
+      : { tag: canonicalReference(name), layers, config: manifest?.config ?? {} };
   });
 }

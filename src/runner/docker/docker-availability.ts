@@ -31,14 +31,14 @@ export async function checkDockerAvailability(
 ): Promise<DockerAvailabilities> {
   const host = hostKernelProblems(needs);
   const kernel = await findKernel('full');
-  const machine = await queryHostDocker(environment);
+  const hostDocker = await queryHostDocker(environment);
   const isolation = detectDockerIsolation();
   const { containerlab, missingImages, dockerd } = installationProblems(images, environment);
   return {
     host:
-      'problem' in machine
-        ? unavailable([{ message: machine.problem }])
-        : availability(`Docker ${machine.version} is running at ${machine.socket}`, [
+      'problem' in hostDocker
+        ? unavailable([{ message: hostDocker.problem }])
+        : availability(`Docker ${hostDocker.version} is running at ${hostDocker.socket}`, [
             ...privilegeProblems(),
             ...host,
             ...containerlab,

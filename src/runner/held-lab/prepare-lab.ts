@@ -44,7 +44,7 @@ export function createLabRunRequest(
 /** Performs the first steps of a lab run. `holdLab` performs the rest. */
 export async function prepareLab(request: RunRequest, caller: Caller): Promise<PreparedLab> {
   const { name, command, home: client } = request;
-  const parts = await resolveRunSetup(request, caller);
+  const setup = await resolveRunSetup(request, caller);
   const path = join(makeLabsDirectory(caller.environment), name);
   const lock = tryLockLab(path);
   if (lock === undefined) {
@@ -56,11 +56,11 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   const startedAt = new Date().toISOString();
   const prepared = fillRunDirectory(
     path,
-    { ...parts, command, id: name, startedAt },
+    { ...setup, command, id: name, startedAt },
     client?.links,
   );
-  if (parts.kernel === 'embedded') caller.log(`embedded kernel: ${parts.why}`);
-  if (parts.docker) caller.log(`docker: ${parts.docker.why}`);
+  if (setup.kernel === 'embedded') caller.log(`embedded kernel: ${setup.why}`);
+  if (setup.docker) caller.log(`docker: ${setup.docker.why}`);
   prepareDocker(prepared, caller.environment);
   return { ...prepared, lock };
 }

@@ -110,7 +110,7 @@ export class RunHolds implements Disposable {
     }
     const { verdict, endReason } = evaluateRunDirectory(directory, {
       host: hostLog.text(),
-      isOver: true,
+      isFinished: true,
     }).result;
     return verdict.outcome === 'fail' || endReason !== 'completed' ? verdict.reason : undefined;
   }

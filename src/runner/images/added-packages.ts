@@ -13,7 +13,7 @@ import type { TopologyNode } from '../../lab/topology.ts';
 
 export interface NodeWithImage {
   readonly node: TopologyNode;
-  readonly tree: ImageManifest;
+  readonly manifest: ImageManifest;
 }
 
 /**
@@ -29,20 +29,20 @@ export async function withAddedPackages(
   const builtImages = new Map<string, ImageManifest>();
   let updatedLock = shouldUpdate ? { ...lock, packages: {} } : lock;
   const result: NodeWithImage[] = [];
-  for (const { node, tree } of nodes) {
-    const packages = packagesNotInImage(tree.name, node.packages ?? []);
+  for (const { node, manifest } of nodes) {
+    const packages = packagesNotInImage(manifest.name, node.packages ?? []);
     if (packages.length === 0) {
-      result.push({ node, tree });
+      result.push({ node, manifest });
       continue;
     }
-    const key = JSON.stringify([tree.layers, packages]);
-    const locked = getLockedPackages(withGuessedTimes(updatedLock), tree.release);
+    const key = JSON.stringify([manifest.layers, packages]);
+    const locked = getLockedPackages(withGuessedTimes(updatedLock), manifest.release);
     const extended =
       builtImages.get(key) ??
-      (await ensureImageWithPackages({ below: tree, packages }, locked, options, shouldUpdate));
+      (await ensureImageWithPackages({ below: manifest, packages }, locked, options, shouldUpdate));
     builtImages.set(key, extended);
     updatedLock = addToLabLock(updatedLock, extended, storedAtMs(extended, options.environment));
-    result.push({ node, tree: extended });
+    result.push({ node, manifest: extended });
   }
   if (updatedLock !== lock && builtImages.size > 0)
     writeLabLock(updatedLock, options.progress, shouldUpdate);

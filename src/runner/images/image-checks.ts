@@ -48,12 +48,12 @@ export function imageChecks(
   const neededImages =
     plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
   const findStored = (builtIn: BuiltInImageName): ImageManifest | undefined =>
-    stored.find((tree) => formatImageName(tree) === formatImageName(builtIn));
+    stored.find((manifest) => formatImageName(manifest) === formatImageName(builtIn));
   const missing = neededImages.filter((builtIn) => findStored(builtIn) === undefined);
   return neededImages.map((builtIn): DoctorCheck => {
-    const tree = findStored(builtIn);
+    const manifest = findStored(builtIn);
     const name = `image ${builtIn.release === DEFAULT_RELEASE ? builtIn.name : formatImageName(builtIn)}`;
-    if (tree !== undefined) {
+    if (manifest !== undefined) {
       const version = builtInImageVersion(builtIn);
       const detail = `installed${version === undefined ? '' : `: ${version}`}`;
       return { name, ok: true, optional: true, detail };

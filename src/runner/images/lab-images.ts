@@ -42,15 +42,15 @@ export async function prepareLabImages(
   }: { readonly repeats?: RunFile; readonly home?: ClientContext | undefined },
 ): Promise<LabImages | undefined> {
   if (driver === 'containerlab' || driver === 'attach') return undefined;
-  const trees = Object.values(storedRun?.images?.trees ?? {});
+  const manifests = Object.values(storedRun?.images?.trees ?? {});
   const isInstalled = (layer: string): boolean =>
     layerDirectory(layer, environment, kernel) !== undefined;
-  if (storedRun?.images && trees.every(({ layers }) => layers.every(isInstalled)))
+  if (storedRun?.images && manifests.every(({ layers }) => layers.every(isInstalled)))
     return storedRun.images;
   const progress = (line: string): void => log(`images: ${line}`);
   const options = { environment, progress, signal: interrupts.signal, kernel };
   const lock = storedRun
-    ? lockFromManifests(trees)
+    ? lockFromManifests(manifests)
     : client && { file: undefined, packages: client.packages };
   return ensureLabImages(topology, options, lock);
 }
@@ -72,9 +72,9 @@ export async function ensureLabImages(
     : nodes;
   const trees: Record<string, ImageManifest> = {};
   const ofNode: Record<string, string> = {};
-  for (const { node, tree } of nodesWithPackages) {
-    const key = tree.layers.at(-1) ?? '';
-    trees[key] = tree;
+  for (const { node, manifest } of nodesWithPackages) {
+    const key = manifest.layers.at(-1) ?? '';
+    trees[key] = manifest;
     ofNode[node.name] = key;
   }
   return { trees, ofNode };
@@ -102,38 +102,39 @@ export async function ensureNodeImages(
   );
   return nodeImages.map(({ node, builtIn }) => {
     const reference = canonicalReference(node.image);
-    const tree =
+    const manifest =
       builtIn === undefined
         ? stored.find(({ name }) => canonicalReference(name) === reference)
         : builtImages[imageNames.indexOf(formatImageName(builtIn))];
-    if (tree === undefined) {
+    if (manifest === undefined) {
       throw new ChaosError('cannot-run-here', `image ${node.image} is not installed`, {
         hint: `chaos images pull ${node.image}`,
       });
     }
-    return { node, tree };
+    return { node, manifest };
   });
 }
 
 /**
  * Returns true if a run of the lab uses the image: for a node, with or without its extra packages, or for the engine.
  */
-export function isImageUsedBy({ nodes }: Topology, tree: ImageManifest): boolean {
-  if (tree.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(tree.name))
+export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boolean {
+  if (manifest.release === ENGINE_RELEASE && [BASE_IMAGE, ENGINE_IMAGE].includes(manifest.name))
     return true;
   return nodes.some((node) => {
     const builtIn = resolveBuiltInImage(node, builtInImageVersion);
     if (builtIn === undefined) {
       return (
-        tree.release === '' && canonicalReference(tree.name) === canonicalReference(node.image)
+        manifest.release === '' &&
+        canonicalReference(manifest.name) === canonicalReference(node.image)
       );
     }
     const packages = packagesNotInImage(builtIn.name, node.packages ?? []);
     const names = [
       builtIn.name,
-      extendedImageName({ below: { ...tree, name: builtIn.name }, packages }),
+      extendedImageName({ below: { ...manifest, name: builtIn.name }, packages }),
     ];
-    return tree.release === builtIn.release && names.includes(tree.name);
+    return manifest.release === builtIn.release && names.includes(manifest.name);
   });
 }
 
@@ -165,13 +166,13 @@ export function holdImages(
 export function layerDirectories(
   images: LabImages,
   environment: Environment,
-  seenBy?: ImageKernel,
+  kernel?: ImageKernel,
 ): readonly string[] {
-  const base = listUsableImages(environment, seenBy).find(
+  const base = listUsableImages(environment, kernel).find(
     ({ name, release }) => name === BASE_IMAGE && release === ENGINE_RELEASE,
   );
   return layerOrder(base?.layers ?? [], images).map((digest) => {
-    const path = layerDirectory(digest, environment, seenBy);
+    const path = layerDirectory(digest, environment, kernel);
     if (path !== undefined) return path;
     throw new ChaosError(
       'cannot-run-here',

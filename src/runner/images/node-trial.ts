@@ -17,13 +17,13 @@ const TIMEOUT_MS = 120_000;
  * @param canBuild whether a run could build the images that are missing
  */
 export async function tryNode(
-  place: NodeTrialOptions,
+  options: NodeTrialOptions,
   plans: readonly Plan[] | undefined,
   canBuild: boolean,
   environment: Environment,
 ): Promise<NodeTrial> {
   // An ordinary user cannot use root's images on the host's kernel.
-  const stored = new Set(listUsableImages(environment, place.kernel).map(formatImageName));
+  const stored = new Set(listUsableImages(environment, options.kernel).map(formatImageName));
   const missing = requiredImages(plans).filter((image) => !stored.has(formatImageName(image)));
   if (missing.length > 0 && !canBuild) {
     const names = missing.map(({ name }) => name).join(', ');
@@ -34,7 +34,7 @@ export async function tryNode(
       'not tested: the images base and engine will be built by the first run on this kernel';
     return { outcome: 'not-tried', detail };
   }
-  const problem = await runTrial(place, environment).catch(errorMessage);
+  const problem = await runTrial(options, environment).catch(errorMessage);
   return problem === undefined
     ? { outcome: 'passed', detail: 'started, and ran a program from the base image' }
     : { outcome: 'failed', detail: problem };
@@ -42,15 +42,15 @@ export async function tryNode(
 
 /** Returns why the trial failed, or undefined. */
 async function runTrial(
-  place: NodeTrialOptions,
+  options: NodeTrialOptions,
   environment: Environment,
 ): Promise<string | undefined> {
   const runDirectory = mkdtempSync(join(tmpdir(), 'chaos-doctor-'));
   let images: ReturnType<typeof holdImages> | undefined;
   try {
-    images = holdImages({ trees: {}, ofNode: {} }, environment, place.kernel);
+    images = holdImages({ trees: {}, ofNode: {} }, environment, options.kernel);
     const sandbox = await startSandbox({
-      ...{ ...place, ...images.sandboxOptions, runDirectory, seed: 1, stallAfterMs: TIMEOUT_MS },
+      ...{ ...options, ...images.sandboxOptions, runDirectory, seed: 1, stallAfterMs: TIMEOUT_MS },
       ...{ module: 'engine/trial-main.js', args: [] },
     });
     const lines: string[] = [];

@@ -37,10 +37,10 @@ export interface HostState {
 
 export async function readHostState(
   runDirectory: string,
-  readFacts: () => Promise<HostSettings> = readHostSettings,
+  readSettings: () => Promise<HostSettings> = readHostSettings,
 ): Promise<HostState> {
   return {
-    facts: await readFacts(),
+    facts: await readSettings(),
     interfaces: listDirectory('/sys/class/net').filter((name) => CHAOS_INTERFACE.test(name)),
     namespaces: listDirectory('/run/netns').filter((name) => name.startsWith('chaos')),
     mounts: listChaosMounts(runDirectory),

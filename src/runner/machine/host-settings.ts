@@ -17,9 +17,9 @@ export const CHAOS_INTERFACE: RegExp = /^(cw-|chaos|w\d+[ab]$)/;
 type CommandJsonObject = Readonly<Record<string, unknown>>;
 
 export async function readHostSettings(): Promise<HostSettings> {
-  const facts = await collectSettings();
-  latest = { facts, atMs: performance.now() };
-  return facts;
+  const settings = await collectSettings();
+  latest = { facts: settings, atMs: performance.now() };
+  return settings;
 }
 
 /** For consecutive runs, the state after one run is reused as the state before the next. */
@@ -43,7 +43,7 @@ async function collectSettings(): Promise<HostSettings> {
     runForJson(['nft', '-j', 'list', 'ruleset'], 'nftables'),
   ]);
   const filters = await Promise.all((qdiscs ?? []).map(filterLines));
-  const parts: Readonly<Record<string, readonly string[] | undefined>> = {
+  const values: Readonly<Record<string, readonly string[] | undefined>> = {
     link: links?.map(linkLine),
     address: links?.flatMap(addressLines),
     route: v4 && v6 && [...v4.routes, ...v6.routes].map(routeLine),
@@ -55,7 +55,7 @@ async function collectSettings(): Promise<HostSettings> {
     mount: mountLines(),
   };
   return Object.fromEntries(
-    Object.entries(parts).flatMap(([name, lines]) =>
+    Object.entries(values).flatMap(([name, lines]) =>
       lines === undefined ? [] : [[name, [...new Set(lines)].sort()]],
     ),
   );
@@ -80,8 +80,8 @@ export function diffHostSettings(before: HostSettings, after: HostSettings): rea
   });
 }
 
-function listDevices(facts: HostSettings): readonly string[] {
-  return (facts['link'] ?? []).map((line) => line.split(' ')[0] ?? '');
+function listDevices(settings: HostSettings): readonly string[] {
+  return (settings['link'] ?? []).map((line) => line.split(' ')[0] ?? '');
 }
 
 /**
@@ -265,8 +265,8 @@ function mountLines(): readonly string[] {
     });
 }
 
-function joinFields(...parts: readonly unknown[]): string {
-  return parts
+function joinFields(...values: readonly unknown[]): string {
+  return values
     .filter((part) => part !== undefined && part !== '')
     .map((part) => String(part))
     .join(' ');

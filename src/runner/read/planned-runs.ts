@@ -78,14 +78,14 @@ function toFileName(text: string): string {
 
 export function createRunRequest(
   { name, inputs, set, images }: PlannedRun,
-  place: PlacementRequest,
+  placement: PlacementRequest,
   { noFaults, pauseAt }: Pick<RunRequest, 'noFaults' | 'pauseAt'>,
 ): RunRequest {
   const { plan, scenario, labText } = inputs;
   const options = (option: string, values: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
-    ...{ name, plan, scenarioText: scenario.text, labText, place, noFaults, pauseAt },
+    ...{ name, plan, scenarioText: scenario.text, labText, place: placement, noFaults, pauseAt },
     command: [
       ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
       ...options('--set', set),

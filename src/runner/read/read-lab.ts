@@ -27,7 +27,7 @@ export interface LoadedLab {
 
 /** The machine that will run a lab. Reading a lab requires its installed images and its existing labs. */
 export interface TargetMachine {
-  readonly trees: readonly ImageManifest[];
+  readonly installedImages: readonly ImageManifest[];
   readRunningLab(name: string, environment: Readonly<Record<string, string>>): Promise<LoadedLab>;
 }
 
@@ -78,7 +78,7 @@ export function readLab(
     foreignImages: driver === 'containerlab',
     mapImage: map.map,
     ...(driver !== 'containerlab' && {
-      isPulled: createPulledImageCheck(host?.trees ?? listUsableImages(process.env)),
+      isPulled: createPulledImageCheck(host?.installedImages ?? listUsableImages(process.env)),
     }),
     readFile: readTextFileIfExists,
     packageNames: (node) => {

@@ -106,26 +106,27 @@ function findNumberProblem(
 ): LiteralProblem | undefined {
   if (range === undefined || valueType === 'boolean' || valueType === 'state') return undefined;
   const { min, max = Infinity, isInteger = false } = range;
-  const text = (number: number): string => formatQuantity({ dimension: valueType, value: number });
+  const format = (number: number): string =>
+    formatQuantity({ dimension: valueType, value: number });
   const expected = formatRange(range, valueType);
   const isEquality = operator === '==' || operator === '!=';
   if (value < min || value > max || (isEquality && isInteger && !Number.isInteger(value))) {
     const nearest = Math.min(max, Math.max(min, isInteger ? Math.round(value) : value));
-    return { message: `${path} can never be ${text(value)}`, expected, near: text(nearest) };
+    return { message: `${path} can never be ${format(value)}`, expected, near: format(nearest) };
   }
   const isNeverTrue = (operator === '<' && value === min) || (operator === '>' && value === max);
   if (!isNeverTrue || isComputed) return undefined;
   return {
-    message: `${path} can never be ${operator === '<' ? 'below' : 'above'} ${text(value)}`,
+    message: `${path} can never be ${operator === '<' ? 'below' : 'above'} ${format(value)}`,
     expected,
-    near: `${operator}= ${text(value)}`,
+    near: `${operator}= ${format(value)}`,
   };
 }
 
 function formatRange({ min, max, isInteger }: ValueRange, dimension: Dimension): string {
-  const text = (value: number): string => formatQuantity({ dimension, value });
+  const format = (value: number): string => formatQuantity({ dimension, value });
   const noun = isInteger === true ? 'a whole number' : 'a value';
   return max === undefined
-    ? `${noun} of at least ${text(min)}`
-    : `${noun} from ${text(min)} to ${text(max)}`;
+    ? `${noun} of at least ${format(min)}`
+    : `${noun} from ${format(min)} to ${format(max)}`;
 }

@@ -36,15 +36,19 @@ export class InterfaceTable {
     // A bridge uses the same message format for itself and for its ports.
     if (message.fromBridge && before === undefined) return undefined;
     const leftBridge = message.fromBridge && message.removed;
-    const aboutItself = message.fromBridge && message.portState === null;
+    const isAboutBridge = message.fromBridge && message.portState === null;
     const after: InterfaceState = {
       index: message.index,
       name: message.name,
       adminUp: message.adminUp,
       carrier: message.carrier,
       mac: message.mac ?? before?.mac ?? '',
-      master: leftBridge ? 0 : aboutItself ? (before?.master ?? 0) : message.master,
-      portState: leftBridge ? null : aboutItself ? (before?.portState ?? null) : message.portState,
+      master: leftBridge ? 0 : isAboutBridge ? (before?.master ?? 0) : message.master,
+      portState: leftBridge
+        ? null
+        : isAboutBridge
+          ? (before?.portState ?? null)
+          : message.portState,
       stack: message.stack ?? before?.stack ?? NOT_STACKED,
     };
     if (before !== undefined && isSameState(before, after)) return undefined;
@@ -52,12 +56,12 @@ export class InterfaceTable {
     return { before, after };
   }
 
-  dumpBegan(nsid: number): void {
+  startDump(nsid: number): void {
     this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
   /** Removes and returns the interfaces that disappeared without an event. */
-  dumpEnded(nsid: number): InterfaceChange[] {
+  endDump(nsid: number): InterfaceChange[] {
     const gone = [...(this.#unseen.get(nsid) ?? [])];
     this.#unseen.delete(nsid);
     return gone.flatMap((index) => this.#remove(nsid, index) ?? []);
@@ -140,12 +144,12 @@ export class AddressTable {
     return state;
   }
 
-  dumpBegan(nsid: number): void {
+  startDump(nsid: number): void {
     this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
   /** Removes and returns the addresses that disappeared without an event. */
-  dumpEnded(nsid: number): AddressState[] {
+  endDump(nsid: number): AddressState[] {
     const addresses = this.#byNsid.get(nsid);
     const gone = [...(this.#unseen.get(nsid) ?? [])];
     this.#unseen.delete(nsid);

@@ -16,7 +16,7 @@ export interface NetnsHandle {
   readonly rules: RuleLocation;
   readonly socket: NetlinkSocket;
   /** A socket of the NETFILTER family. */
-  readonly filter: NetlinkSocket;
+  readonly netfilter: NetlinkSocket;
   readonly nft: Nftables;
   /** Changes the jump targets of chains in the fault table, in one transaction. */
   switchChains(switches: readonly ChainSwitch[]): void;
@@ -37,7 +37,7 @@ export class NetnsHandles {
   }
 
   close(): void {
-    for (const { socket, filter, nft } of [this.linkNamespace, ...this.#nodes.values()])
+    for (const { socket, netfilter: filter, nft } of [this.linkNamespace, ...this.#nodes.values()])
       for (const part of [socket, filter, nft]) part.close();
   }
 }
@@ -48,7 +48,7 @@ function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle 
   const filter = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   const nft = new Nftables();
   return {
-    ...{ node, rules, socket, filter, nft },
+    ...{ node, rules, socket, netfilter: filter, nft },
     switchChains: (switches) => {
       // An owned table accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));

@@ -114,15 +114,15 @@ export class NetworkMonitor implements RtnetlinkHandler {
     // A dump follows a new namespace or lost events.
     const node = this.nodes.byNsid(nsid);
     if (node !== undefined) this.#routes?.markStale(node);
-    if (kind === 'links') this.interfaces.dumpBegan(nsid);
-    else this.#addresses.dumpBegan(nsid);
+    if (kind === 'links') this.interfaces.startDump(nsid);
+    else this.#addresses.startDump(nsid);
   }
 
   dumpEnded(nsid: number, kind: DumpKind): void {
     if (kind === 'links') {
-      for (const change of this.interfaces.dumpEnded(nsid)) this.#reportInterface(nsid, change);
+      for (const change of this.interfaces.endDump(nsid)) this.#reportInterface(nsid, change);
     } else {
-      for (const state of this.#addresses.dumpEnded(nsid)) this.#reportAddress(nsid, state, false);
+      for (const state of this.#addresses.endDump(nsid)) this.#reportAddress(nsid, state, false);
     }
   }
 

@@ -60,7 +60,7 @@ export class CounterVerification {
     for (const { fault, ratio } of rules) {
       const name = faultCounterNames.find((each) => each.fault === fault)?.seen;
       if (name === undefined) continue;
-      const counted = readNftCounters(netns.filter, netns.rules.table, [name]);
+      const counted = readNftCounters(netns.netfilter, netns.rules.table, [name]);
       const seen = counted.get(name) ?? 0;
       const key = tallyKey(state, fault);
       const tally = this.#expected.get(key) ?? { seen: 0, hits: 0 };
@@ -124,7 +124,7 @@ export class CounterVerification {
       isSelected(fault),
     );
     const names = faultCounterNames.flatMap(flattenCounterNames);
-    const counters = readNftCounters(netns.filter, netns.rules.table, [...new Set(names)]);
+    const counters = readNftCounters(netns.netfilter, netns.rules.table, [...new Set(names)]);
     return faultCounterNames.map(({ fault, quantity, seen, hit, near }) => {
       const key = tallyKey(state, fault);
       const dropped = this.#netems.get(key)?.dropped ?? 0;

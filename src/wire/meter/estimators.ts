@@ -46,18 +46,18 @@ export class DelayEstimator {
    * @param weight the fraction of any extra delay that would show in this frame: 1, or less if the previous frame held
    * it up
    */
-  addSample(part: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
+  addSample(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
     this.#used++;
-    this.#configuredNs += part.delayNs;
+    this.#configuredNs += timing.delayNs;
     this.#variance += varianceNs2;
     this.#residualSum += residualNs;
     this.#weightSum += weight;
     this.#residualSquares += residualNs ** 2;
     this.#residualWeightProducts += residualNs * weight;
     this.#weightSquares += weight ** 2;
-    if (part.jitterNs === 0 || weight < 1) return;
-    addResidual(this.#jittered, part.jitterNs, residualNs, varianceNs2);
-    this.#ownVariance += part.varianceNs2;
+    if (timing.jitterNs === 0 || weight < 1) return;
+    addResidual(this.#jittered, timing.jitterNs, residualNs, varianceNs2);
+    this.#ownVariance += timing.varianceNs2;
   }
 
   delay(): TimingEstimate {
@@ -146,13 +146,13 @@ export class RateEstimator {
   }
 
   /** Adds a queued frame that left `ns` after the previous one. */
-  addSample(part: FaultTiming, bytes: number, ns: number): void {
+  addSample(timing: FaultTiming, bytes: number, ns: number): void {
     this.#used++;
     this.#bits += bytes * 8;
     this.#ns += ns;
-    this.#expectedBits += (part.rateBitPerSec * ns) / 1e9;
+    this.#expectedBits += (timing.rateBitPerSec * ns) / 1e9;
     this.#windowBits += bytes * 8;
-    this.#windowExpectedBits += (part.rateBitPerSec * ns) / 1e9;
+    this.#windowExpectedBits += (timing.rateBitPerSec * ns) / 1e9;
   }
 
   /** Ends a window. The variation between windows gives the confidence interval. */

@@ -43,7 +43,7 @@ export interface ExpectedTransit {
   /** The netem that causes the `whole` delay. */
   readonly wholeNetem: NetemSettings;
   readonly byMark: ReadonlyMap<number, TransitModel>;
-  readonly parts: readonly FaultTiming[];
+  readonly timings: readonly FaultTiming[];
   readonly link: LinkRate;
 }
 
@@ -71,10 +71,10 @@ function cacheKey({ whole, steered, impairs }: SteeredState, link: LinkRate): st
 }
 
 function computeExpectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
-  const parts = state.impairs.map((rule) => toFaultTiming(rule, state));
+  const timings = state.impairs.map((rule) => toFaultTiming(rule, state));
   const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean =>
     delayNs > 0 || rateBitPerSec > 0;
-  if (!parts.some(affectsTiming)) return undefined;
+  if (!timings.some(affectsTiming)) return undefined;
   const whole = expectedNetemDelay(state.whole);
   const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
   const bands = bandNetems(state.steered);
@@ -82,13 +82,13 @@ function computeExpectedTransit(state: SteeredState, link: LinkRate): ExpectedTr
     const band = bands.get(markToBand(mark));
     if (band !== undefined) byMark.set(mark, toTransitModel(state.whole, band));
   }
-  const timingParts = parts.filter(affectsTiming);
+  const measurable = timings.filter(affectsTiming);
   return {
     key: cacheKey(state, link),
     whole,
     wholeNetem: state.whole,
     byMark,
-    parts: timingParts,
+    timings: measurable,
     link,
   };
 }

@@ -21,11 +21,11 @@ export class MeterStats {
   readonly #stats = new Map<string, FaultMeterStats>();
 
   /** Registers an active fault, so that it is reported even if no frame hits it. */
-  register(at: WireDirection, part: FaultTiming): void {
-    const stats = this.#statsFor(at, part);
-    stats.hasDelay ||= part.delayNs > 0;
-    stats.hasJitter ||= part.jitterNs > 0;
-    stats.hasRate ||= part.rateBitPerSec > 0;
+  register(at: WireDirection, timing: FaultTiming): void {
+    const stats = this.#statsFor(at, timing);
+    stats.hasDelay ||= timing.delayNs > 0;
+    stats.hasJitter ||= timing.jitterNs > 0;
+    stats.hasRate ||= timing.rateBitPerSec > 0;
   }
 
   #statsFor(at: WireDirection, { fault }: FaultTiming): FaultMeterStats {
@@ -42,16 +42,16 @@ export class MeterStats {
 
   createSink(at: WireDirection): MeterSink {
     return {
-      countFrame: (part) => {
-        const { delay, rate } = this.#statsFor(at, part);
+      countFrame: (timing) => {
+        const { delay, rate } = this.#statsFor(at, timing);
         delay.countFrame();
         rate.countFrame();
       },
-      delay: (part, residualNs, varianceNs2, weight) => {
-        this.#statsFor(at, part).delay.addSample(part, residualNs, varianceNs2, weight);
+      delay: (timing, residualNs, varianceNs2, weight) => {
+        this.#statsFor(at, timing).delay.addSample(timing, residualNs, varianceNs2, weight);
       },
-      rate: (part, bytes, ns) => {
-        this.#statsFor(at, part).rate.addSample(part, bytes, ns);
+      rate: (timing, bytes, ns) => {
+        this.#statsFor(at, timing).rate.addSample(timing, bytes, ns);
       },
       close: () => {
         for (const stats of this.#stats.values()) {

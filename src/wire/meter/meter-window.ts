@@ -27,12 +27,12 @@ export interface TransitEpoch {
 /** Receives the samples of a window. */
 export interface MeterSink {
   /** Counts a frame that the fault applied to. */
-  countFrame(part: FaultTiming): void;
+  countFrame(timing: FaultTiming): void;
   /**
    * `weight` is the fraction of any extra delay that would show in this frame. It is 1 if no earlier frame held it up.
    */
-  delay(part: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
-  rate(part: FaultTiming, bytes: number, ns: number): void;
+  delay(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
+  rate(timing: FaultTiming, bytes: number, ns: number): void;
   /** Ends the window. */
   close(): void;
 }
@@ -114,7 +114,7 @@ class SampleExtractor {
     const transit = expected?.byMark.get(mark);
     if (enteredNs !== undefined && expected !== undefined && transit !== undefined) {
       if (enteredNs >= this.#samplesFromNs) {
-        for (const part of timingsForMark(expected, mark)) this.#sink.countFrame(part);
+        for (const timing of timingsForMark(expected, mark)) this.#sink.countFrame(timing);
         if (hadTokens) this.#readDelay(frame, enteredNs, expected, transit);
       }
       this.#readRates(frame, enteredNs, transit, atDeparture);
@@ -173,15 +173,15 @@ class SampleExtractor {
     if (expected.whole.maxNs > 0 && this.#lastLeftNs > enteredNs + expected.whole.minNs) return;
     const serializationNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
     const residualNs = frame.tNs - enteredNs - delay.meanNs - serializationNs;
-    for (const part of timingsForMark(expected, mark)) {
-      if (part.delayNs > 0) this.#sink.delay(part, residualNs, delay.varianceNs2, 1);
+    for (const timing of timingsForMark(expected, mark)) {
+      if (timing.delayNs > 0) this.#sink.delay(timing, residualNs, delay.varianceNs2, 1);
     }
   }
 
   #readBlockedDelay(
     frame: FrameDeparture,
     enteredNs: number,
-    { wholeNetem, parts }: ExpectedTransit,
+    { wholeNetem, timings: parts }: ExpectedTransit,
     blockedNs: number,
   ): void {
     const { meanNs, varianceNs2, unblockedProbability } = expectedBlockedDelay(
@@ -190,9 +190,9 @@ class SampleExtractor {
     );
     if (unblockedProbability < MIN_UNBLOCKED_PROBABILITY) return;
     const residualNs = frame.tNs - enteredNs - meanNs;
-    for (const part of parts) {
-      if (part.bit === null && part.delayNs > 0)
-        this.#sink.delay(part, residualNs, varianceNs2, unblockedProbability);
+    for (const timing of parts) {
+      if (timing.bit === null && timing.delayNs > 0)
+        this.#sink.delay(timing, residualNs, varianceNs2, unblockedProbability);
     }
   }
 
@@ -210,14 +210,14 @@ class SampleExtractor {
     const readyNs = enteredNs + transit.delay.maxNs;
     const inBand = transit.rateBitPerSec > 0;
     const waitedOnLink = !inBand && readyNs <= this.#lastLeftNs;
-    const behindNs = this.#lastByMark.get(mark) ?? -Infinity;
-    const waitedInBand = inBand && readyNs <= behindNs;
-    for (const part of atDeparture === undefined ? [] : timingsForMark(atDeparture, mark)) {
-      if (part.rateBitPerSec === 0) continue;
-      if (part.bit === null && waitedOnLink && this.#waitedOnLink)
-        this.#sink.rate(part, frame.bytes, frame.tNs - this.#lastLeftNs);
-      if (part.bit !== null && waitedInBand && this.#waitedInBand.has(mark))
-        this.#sink.rate(part, frame.bytes, frame.tNs - behindNs);
+    const previousInBandNs = this.#lastByMark.get(mark) ?? -Infinity;
+    const waitedInBand = inBand && readyNs <= previousInBandNs;
+    for (const timing of atDeparture === undefined ? [] : timingsForMark(atDeparture, mark)) {
+      if (timing.rateBitPerSec === 0) continue;
+      if (timing.bit === null && waitedOnLink && this.#waitedOnLink)
+        this.#sink.rate(timing, frame.bytes, frame.tNs - this.#lastLeftNs);
+      if (timing.bit !== null && waitedInBand && this.#waitedInBand.has(mark))
+        this.#sink.rate(timing, frame.bytes, frame.tNs - previousInBandNs);
     }
     // The token level is unknown for the first queued frame, so a burst starts only with a frame that clearly lacked
     // tokens.
@@ -229,6 +229,6 @@ class SampleExtractor {
   }
 }
 
-function timingsForMark({ parts }: ExpectedTransit, mark: number): readonly FaultTiming[] {
-  return parts.filter((part) => appliesToMark(part, mark));
+function timingsForMark({ timings: parts }: ExpectedTransit, mark: number): readonly FaultTiming[] {
+  return parts.filter((timing) => appliesToMark(timing, mark));
 }

@@ -87,7 +87,7 @@ export class TimingMeter {
       );
       direction.epochs = [...epochs, { fromNs: toNs, untilNs: Infinity, expected }];
       this.#directions.set(key, direction);
-      for (const part of expected?.parts ?? []) this.#stats.register(direction.at, part);
+      for (const part of expected?.timings ?? []) this.#stats.register(direction.at, part);
     }
     if (!selectionChanged) return;
     this.#finish(toNs);

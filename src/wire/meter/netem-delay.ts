@@ -74,15 +74,15 @@ export function expectedBlockedDelay(
   // end of the sorted table.
   const [a, b] = [delayNs - blockedNs, jitterNs / TABLE_SCALE];
   const first = partitionPoint(table, (quantile) => a + b * quantile > 0);
-  const free = n - first;
+  const unblockedCount = n - first;
   const sums = suffixSums(table);
   const [values, squares] = [sums.values[first] ?? 0, sums.squares[first] ?? 0];
-  const mean = (free * a + b * values) / n;
-  const meanOfSquares = (free * a ** 2 + 2 * a * b * values + b ** 2 * squares) / n;
+  const mean = (unblockedCount * a + b * values) / n;
+  const meanOfSquares = (unblockedCount * a ** 2 + 2 * a * b * values + b ** 2 * squares) / n;
   return {
     meanNs: blockedNs + mean,
     varianceNs2: meanOfSquares - mean ** 2,
-    unblockedProbability: free / n,
+    unblockedProbability: unblockedCount / n,
   };
 }
 

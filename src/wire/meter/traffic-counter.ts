@@ -94,7 +94,7 @@ export class TrafficCounter {
   #stormCounts(): ReadonlyMap<string, number> {
     const devices = this.#devices();
     const found = readNftCounters(
-      this.#context.linkNamespace.filter,
+      this.#context.linkNamespace.netfilter,
       'traffic',
       devices.map(stormCounter),
     );
@@ -106,7 +106,7 @@ export class TrafficCounter {
     const ends = [...this.#segments()].map(({ end }) => end);
     const found = [...groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
       const names = group.map(({ device }) => `seen_${device}`);
-      return [...readNftCounters(netns.filter, netns.rules.table, names)];
+      return [...readNftCounters(netns.netfilter, netns.rules.table, names)];
     });
     return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
   }

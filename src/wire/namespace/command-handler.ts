@@ -9,7 +9,7 @@ import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './pro
 const WARM_AHEAD = 8;
 
 export interface LinkCommandContext {
-  readonly parts: LinkNamespaceComponents;
+  readonly components: LinkNamespaceComponents;
   readonly epoll: Epoll;
   readonly now: () => number;
   readonly report: (report: LinkNamespaceReport) => void;
@@ -41,40 +41,41 @@ export class LinkCommandHandler {
   }
 
   #handleOneWay(command: Exclude<LinkWorkerCommand, LinkWorkerCall>): void {
-    const { parts, now, report } = this.#context;
+    const { components, now, report } = this.#context;
     switch (command.type) {
       case 'set-node-alive':
-        parts.network.nodes.setAlive(command.node, command.alive);
-        parts.wires.nodeChanged(command.node);
+        components.network.nodes.setAlive(command.node, command.alive);
+        components.wires.nodeChanged(command.node);
         return;
       case 'schedule':
-        parts.applier.warmUp(command.boundary.effects);
-        parts.boundaries.add(command.boundary);
+        components.applier.warmUp(command.boundary.effects);
+        components.boundaries.add(command.boundary);
         return;
       case 'replace-boundaries':
-        parts.boundaries.replace(command.boundaries, now());
-        for (const { effects } of parts.boundaries.peek(WARM_AHEAD)) parts.applier.warmUp(effects);
+        components.boundaries.replace(command.boundaries, now());
+        for (const { effects } of components.boundaries.peek(WARM_AHEAD))
+          components.applier.warmUp(effects);
         return;
       case 'warm-up':
-        parts.applier.warmUp(command.effects);
+        components.applier.warmUp(command.effects);
         return;
       case 'start-stream':
-        parts.streams.start(command.stream, now());
+        components.streams.start(command.stream, now());
         return;
       case 'watch-traffic':
-        parts.traffic.watch(command.everyNs, now());
+        components.traffic.watch(command.everyNs, now());
         return;
       case 'watch-logs':
-        parts.logTimes.start(command);
+        components.logTimes.start(command);
         return;
       case 'watch-netlink':
-        parts.subscriptions.add(command.id, command.fd);
+        components.subscriptions.add(command.id, command.fd);
         return;
       case 'close-netlink':
-        parts.subscriptions.remove(command.fd);
+        components.subscriptions.remove(command.fd);
         return;
       case 'stop-stream':
-        parts.streams.stop(command.id, now(), report);
+        components.streams.stop(command.id, now(), report);
         return;
       default:
         command satisfies never;
@@ -82,7 +83,7 @@ export class LinkCommandHandler {
   }
 
   #handleCall(command: LinkWorkerCall): void {
-    const { parts, post, close } = this.#context;
+    const { components, post, close } = this.#context;
     const { call } = command;
     const done = (failure?: string): void => {
       if (failure === undefined) post({ type: 'returned', call });
@@ -90,17 +91,17 @@ export class LinkCommandHandler {
     };
     switch (command.type) {
       case 'watch-node':
-        parts.network.watch(command.node, command.netnsFd, done);
+        components.network.watch(command.node, command.netnsFd, done);
         return;
       case 'add-wires':
         this.#addWires(command.wires, done);
         return;
       case 'watch-routes':
-        parts.network.watchRoutes(this.#context.epoll);
+        components.network.watchRoutes(this.#context.epoll);
         done();
         return;
       case 'drain-netlink':
-        parts.subscriptions.drain(command.fd);
+        components.subscriptions.drain(command.fd);
         done();
         return;
       case 'close':
@@ -113,8 +114,8 @@ export class LinkCommandHandler {
   }
 
   #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {
-    const { parts, now } = this.#context;
-    const { network, wires, carrierWait } = parts;
+    const { components, now } = this.#context;
+    const { network, wires, carrierWait } = components;
     for (const end of specs.flatMap(({ a, b }) => [a, b])) {
       network.ensureWatched(end.node, end.netnsFd);
     }

@@ -35,7 +35,7 @@ export interface LinkNamespaceComponents {
   readonly applier: StateApplier;
   readonly capture: ControlCapture;
   readonly streams: StreamScheduler;
-  readonly senders: FrameInjector;
+  readonly injector: FrameInjector;
   readonly rejecter: Rejecter;
   readonly traffic: TrafficCounter;
   readonly meter: TimingMeter;
@@ -87,10 +87,10 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
     },
   });
   const traffic = new TrafficCounter({ linkNamespace, wires, qdiscSupport });
-  const senders = new FrameInjector({ wires, traffic, now, report });
+  const injector = new FrameInjector({ wires, traffic, now, report });
   const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
   const meter = new TimingMeter({ clock, wires, now });
-  const applier = new StateApplier({ wires, qdiscSupport, now, senders, rejecter, meter });
+  const applier = new StateApplier({ wires, qdiscSupport, now, injector, rejecter, meter });
   const capture = new ControlCapture(clock, context.epoll);
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
@@ -109,7 +109,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
     applier,
     capture,
     streams,
-    senders,
+    injector,
     rejecter,
     traffic,
     meter,
@@ -120,7 +120,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
       const closables = [
         streams,
         tracer,
-        senders,
+        injector,
         rejecter,
         meter,
         capture,

@@ -25,7 +25,7 @@ export class LinkNamespaceLoop {
   readonly #epoll = new Epoll();
   readonly #timer = new DeadlineTimer();
   readonly #clock: TimestampConverter;
-  readonly #parts: LinkNamespaceComponents;
+  readonly #components: LinkNamespaceComponents;
   readonly #commands: LinkCommandHandler;
   #reports: LinkNamespaceReport[] = [];
   #nextClockSyncNs: number;
@@ -40,7 +40,7 @@ export class LinkNamespaceLoop {
     this.#clock = new TimestampConverter(start.originNs);
     this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
     const report = this.#report;
-    this.#parts = createComponents({
+    this.#components = createComponents({
       clock: this.#clock,
       now: this.#now,
       report,
@@ -49,7 +49,7 @@ export class LinkNamespaceLoop {
       options: start.options,
     });
     this.#commands = new LinkCommandHandler({
-      parts: this.#parts,
+      components: this.#components,
       epoll: this.#epoll,
       now: this.#now,
       report,
@@ -60,12 +60,12 @@ export class LinkNamespaceLoop {
       },
     });
     raiseThreadPriority();
-    this.#post({ type: 'started', qdiscSupport: this.#parts.qdiscSupport });
+    this.#post({ type: 'started', qdiscSupport: this.#components.qdiscSupport });
   }
 
   /** Runs until the link namespace is closed or the process exits. */
   run(): void {
-    const { network, streams, logTimes } = this.#parts;
+    const { network, streams, logTimes } = this.#components;
     this.#epoll.add(this.#start.eventFd, EPOLL.IN);
     this.#epoll.add(network.fd, EPOLL.IN);
     if (logTimes.fd !== undefined) this.#epoll.add(logTimes.fd, EPOLL.IN + EPOLL.EDGE);
@@ -76,7 +76,7 @@ export class LinkNamespaceLoop {
       this.#guarded(this.#runDueWork);
       this.#flush();
     }
-    this.#parts.close();
+    this.#components.close();
     this.#timer.close();
     this.#epoll.close();
   }
@@ -99,7 +99,7 @@ export class LinkNamespaceLoop {
   }
 
   readonly #onReady = (fd: number): void => {
-    const { network, capture, rejecter, logTimes, subscriptions } = this.#parts;
+    const { network, capture, rejecter, logTimes, subscriptions } = this.#components;
     if (fd === this.#timer.fd) this.#armedNs = Infinity;
     else if (capture.has(fd)) capture.onReadable(this.#now());
     else if (rejecter.has(fd)) this.#guarded(this.#sendRejectReplies);
@@ -110,19 +110,27 @@ export class LinkNamespaceLoop {
   };
 
   readonly #drainNetworkEvents = (): void => {
-    this.#parts.network.drain();
-    this.#parts.carrierWait.poll(this.#now());
+    this.#components.network.drain();
+    this.#components.carrierWait.poll(this.#now());
   };
 
   readonly #sendRejectReplies = (): void => {
-    this.#parts.rejecter.sendReplies();
+    this.#components.rejecter.sendReplies();
   };
 
   /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
-    const { boundaries, applier, streams, capture, carrierWait, senders, traffic, meter } =
-      this.#parts;
-    const { logTimes, fullCapture, network } = this.#parts;
+    const {
+      boundaries,
+      applier,
+      streams,
+      capture,
+      carrierWait,
+      injector: senders,
+      traffic,
+      meter,
+    } = this.#components;
+    const { logTimes, fullCapture, network } = this.#components;
     let nowNs = this.#now();
     for (;;) {
       const boundary = boundaries.takeDue(nowNs);
@@ -147,7 +155,7 @@ export class LinkNamespaceLoop {
   };
 
   #drainCapture(nowNs: number): void {
-    this.#parts.capture.drain(nowNs, this.#report);
+    this.#components.capture.drain(nowNs, this.#report);
   }
 
   #arm(): void {
@@ -157,11 +165,11 @@ export class LinkNamespaceLoop {
       streams,
       capture,
       carrierWait,
-      senders,
+      injector: senders,
       traffic,
       meter,
       logTimes,
-    } = this.#parts;
+    } = this.#components;
     const at = Math.min(
       streams.nextNs,
       boundaries.nextNs,
@@ -172,7 +180,7 @@ export class LinkNamespaceLoop {
       traffic.dueNs,
       meter.dueNs,
       logTimes.dueNs,
-      this.#parts.network.dueNs,
+      this.#components.network.dueNs,
     );
     if (this.#armedNs === at) return;
     this.#armedNs = at;

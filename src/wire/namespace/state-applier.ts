@@ -38,7 +38,7 @@ export interface StateApplierContext {
   readonly wires: WireSet;
   readonly qdiscSupport: QdiscSupport;
   readonly now: () => number;
-  readonly senders: FrameInjector;
+  readonly injector: FrameInjector;
   readonly rejecter: Rejecter;
   readonly meter: TimingMeter;
 }
@@ -94,7 +94,7 @@ export class StateApplier {
     const states = [...composeStates(effects).values()];
     for (const state of states) DirectionQueue.warmUp(state);
     this.#rules.warmUp(states.map((state) => ({ ...state, steered: assignClassBits([], state) })));
-    this.#context.senders.warmUp(states);
+    this.#context.injector.warmUp(states);
     this.#context.rejecter.prepare(states.map((state) => ({ ...state, steered: [] })));
   }
 
@@ -110,7 +110,7 @@ export class StateApplier {
     sendRequests(transition.requests);
     this.#rules.change(this.#states, transition.states);
     this.#setCarrier(transition);
-    this.#context.senders.update(transition.states, boundary.atNs);
+    this.#context.injector.update(transition.states, boundary.atNs);
     const toNs = now();
     const before = this.#states;
     this.#states = transition.states;
@@ -123,7 +123,7 @@ export class StateApplier {
       .map((at) => ({
         link: at.link,
         direction: at.direction,
-        readBack: [at.readBack(this.#rules, wires), this.#context.senders.readBack(at)]
+        readBack: [at.readBack(this.#rules, wires), this.#context.injector.readBack(at)]
           .filter((text) => text !== '')
           .join('; '),
       }));
@@ -151,8 +151,9 @@ export class StateApplier {
         reports.push(...this.#verification.read([old], (fault) => ended.includes(fault)));
         const isEnded = (fault: string, where: WireDirection): boolean =>
           ended.includes(fault) && key === directionKey(where);
-        const { senders, rejecter, meter } = this.#context;
-        for (const part of [senders, rejecter, meter]) reports.push(...part.verifications(isEnded));
+        const { injector, rejecter, meter } = this.#context;
+        for (const part of [injector, rejecter, meter])
+          reports.push(...part.verifications(isEnded));
       }
     }
     return reports;
@@ -162,7 +163,9 @@ export class StateApplier {
   cleanUpDrained(): void {
     const { now } = this.#context;
     sendRequests(
-      [...this.#directions.values()].flatMap((queue) => toQueueRequests(queue, queue.relax())),
+      [...this.#directions.values()].flatMap((queue) =>
+        toQueueRequests(queue, queue.resetDrained()),
+      ),
     );
     const { states } = this.#prepare(this.#desired);
     this.#rules.change(this.#states, states);
@@ -249,8 +252,8 @@ export class StateApplier {
  */
 function wireDevices(wire: Wire, direction: Direction): WireDevices {
   const { device, deviceIndex, netns } = entryEnd(wire, direction);
-  const leaves = isDirect(wire) ? String(deviceIndex) : `"${exitEnd(wire, direction).device}"`;
-  return { enters: device, leaves, location: netns.rules };
+  const exitDevice = isDirect(wire) ? String(deviceIndex) : `"${exitEnd(wire, direction).device}"`;
+  return { enters: device, leaves: exitDevice, location: netns.rules };
 }
 
 function toQueueRequests(

@@ -185,14 +185,14 @@ export class DirectionQueue {
   }
 
   /** Returns the requests that reset the netems that have finished draining. */
-  relax(): NetlinkRequest[] {
+  resetDrained(): NetlinkRequest[] {
     const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
     if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0)
       return this.#uninstall();
     for (const netem of this.#netems()) {
       if (netem.draining && queuedPackets(socket, netem.location) === 0)
-        pushIfDefined(requests, netem.relax());
+        pushIfDefined(requests, netem.finishReset());
     }
     return requests;
   }

@@ -46,7 +46,7 @@ export class NetemQdisc {
   }
 
   /** Performs the second step of the reset. Call it when the queue is empty. */
-  relax(): NetlinkRequest | undefined {
+  finishReset(): NetlinkRequest | undefined {
     this.#keepsOrder = false;
     return this.#request(encodeNetemOptions(this.#desired));
   }

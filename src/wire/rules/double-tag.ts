@@ -118,9 +118,9 @@ const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   esp: [
     { protocol: 50 },
     { protocol: 51, has: [[0, 1, '50']] },
-    ...eitherDirection(UDP, '4500').map(({ has = [] }): InnerMatch => ({
+    ...eitherDirection(UDP, '4500').map(({ has: fields = [] }): InnerMatch => ({
       protocol: UDP,
-      has: [...has, [4, 2, '> 9'], [8, 4, '!= 0']],
+      has: [...fields, [4, 2, '> 9'], [8, 4, '!= 0']],
     })),
   ],
   tcp: [{ protocol: TCP }],
@@ -179,16 +179,16 @@ export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): read
 }
 
 function innerMatches(
-  { protocol, has = [] }: InnerMatch,
+  { protocol, has: fields = [] }: InnerMatch,
   family: IpHeaderLayout,
 ): readonly string[] {
   if (protocol === undefined) return [];
   const isProtocol = `${field(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
-  if (has.length === 0) return [isProtocol];
+  if (fields.length === 0) return [isProtocol];
   const transport = NETWORK_OFFSET + family.transportOffset;
   return [
     `${isProtocol}${family.noOptions}`,
-    ...has.map(([offset, bytes, match]) => `${field(transport + offset, bytes)} ${match}`),
+    ...fields.map(([offset, bytes, match]) => `${field(transport + offset, bytes)} ${match}`),
   ];
 }
 

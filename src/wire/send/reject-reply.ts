@@ -45,7 +45,7 @@ interface RejectedPacket {
  * frames, multicast, broadcast, later fragments, resets and ICMP errors.
  * @param frame starts at the Ethernet header, and may be truncated after the transport header
  */
-export function buildRejectReply(frame: Buffer, answer: RejectReply): Buffer | null {
+export function buildRejectReply(frame: Buffer, replyType: RejectReply): Buffer | null {
   if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
   let typeOffset = 12;
   while (typeOffset + 2 <= frame.length && TAGS.includes(frame.readUInt16BE(typeOffset))) {
@@ -55,7 +55,7 @@ export function buildRejectReply(frame: Buffer, answer: RejectReply): Buffer | n
   if (networkOffset + 20 > frame.length) return null;
   const packet = parsePacket(frame.readUInt16BE(typeOffset), frame.subarray(networkOffset));
   if (packet === null) return null;
-  const payload = buildPayload(packet, answer);
+  const payload = buildPayload(packet, replyType);
   if (payload === null) return null;
   const reply = Buffer.concat([
     frame.subarray(6, 12),
@@ -94,19 +94,19 @@ interface ReplyPayload {
   readonly bytes: Buffer;
 }
 
-function buildPayload(packet: RejectedPacket, answer: RejectReply): ReplyPayload | null {
+function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayload | null {
   const { protocol, bytes, transportOffset, version } = packet;
   if (protocol === PROTOCOL.tcp) {
     if (transportOffset + 20 > bytes.length) return null;
     // A reset never gets a reply.
     if (((bytes[transportOffset + 13] ?? 0) & FLAG.RST) !== 0) return null;
-    if (answer === 'reset') return buildTcpReset(packet);
+    if (replyType === 'reset') return buildTcpReset(packet);
   }
   const type = bytes[transportOffset] ?? 0;
   if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
   // Reply only to echo messages. Types below 128 are errors, and neighbor discovery and MLD are not user traffic.
   if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
-  const code = CODES[answer === 'reset' ? 'port-unreachable' : answer];
+  const code = CODES[replyType === 'reset' ? 'port-unreachable' : replyType];
   const quoted = bytes.subarray(0, QUOTED_BYTES);
   const head = Buffer.alloc(8);
   head.writeUInt8(version === 4 ? 3 : 1, 0);

@@ -56,8 +56,8 @@ export class Rejecter {
   /** Call this before the rules of these states become active, so that no rejected packet goes without a reply. */
   prepare(states: Iterable<SteeredState>): void {
     for (const { link, direction, drops } of states) {
-      for (const { fault, answer } of drops) {
-        if (answer === undefined) continue;
+      for (const { fault, answer: reply } of drops) {
+        if (reply === undefined) continue;
         const key = `${link} ${direction} ${faultHash(fault)}`;
         if (this.#tallies.has(key)) continue;
         this.#tallies.set(key, { at: { link, direction }, fault, seen: 0, replied: 0 });
@@ -86,11 +86,11 @@ export class Rejecter {
   sendReplies(): void {
     for (const [netns, logger] of this.#loggers) {
       logger.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
-        const [answerName, mark = ''] = prefix.split(' ');
-        const answer = REJECT_REPLIES.find((each) => each === answerName);
-        const tally = this.#findTally(netns, ifindex, mark);
-        if (tally === undefined || answer === undefined) return;
-        const frame = buildRejectReply(bytes, answer);
+        const [replyName, hash = ''] = prefix.split(' ');
+        const reply = REJECT_REPLIES.find((each) => each === replyName);
+        const tally = this.#findTally(netns, ifindex, hash);
+        if (tally === undefined || reply === undefined) return;
+        const frame = buildRejectReply(bytes, reply);
         if (frame === null) return;
         tally.seen++;
         if (this.#send(tally.at, frame)) tally.replied++;
@@ -101,9 +101,9 @@ export class Rejecter {
     }
   }
 
-  #findTally(netns: NetnsHandle, ifindex: number, mark: string): RejectTally | undefined {
+  #findTally(netns: NetnsHandle, ifindex: number, hash: string): RejectTally | undefined {
     for (const [key, tally] of this.#tallies) {
-      if (!key.endsWith(` ${mark}`)) continue;
+      if (!key.endsWith(` ${hash}`)) continue;
       const { link, direction } = tally.at;
       const end = entryEnd(this.#context.wires.get(link), direction);
       if (end.netns === netns && end.deviceIndex === ifindex) return tally;

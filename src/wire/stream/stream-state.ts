@@ -81,8 +81,8 @@ export class StreamState {
     this.#sendErrors.push({ sequence, errno });
   }
 
-  recordReceived(sequence: number, atNs: number, by: number): void {
-    this.#receivedBy.push(by);
+  recordReceived(sequence: number, atNs: number, socketIndex: number): void {
+    this.#receivedBy.push(socketIndex);
     this.#receivedSequence.push(sequence);
     this.#received.push(atNs);
   }
@@ -101,7 +101,7 @@ export class StreamState {
     this.#sendErrors = [];
     this.#maxLateNs = 0;
     this.#lateSends = 0;
-    const { sequences, times, by } = this.#takeReceived();
+    const { sequences, times, by: socketIndex } = this.#takeReceived();
     return {
       type: 'stream',
       id: this.spec.id,
@@ -110,7 +110,7 @@ export class StreamState {
       sendErrors,
       receivedSequence: Uint32Array.from(sequences),
       receivedNs: times,
-      receivedBy: by,
+      receivedBy: socketIndex,
       completeToNs,
       maxLateNs,
       lateSends,
@@ -121,16 +121,17 @@ export class StreamState {
   #takeReceived(): { sequences: Float64Array; times: Float64Array; by: Float64Array } {
     const sequences = this.#receivedSequence.take();
     const times = this.#received.take();
-    const by = this.#receivedBy.take();
+    const socketIndex = this.#receivedBy.take();
     const isSendReported = (sequence: number | undefined): boolean =>
       (sequence ?? 0) < this.#reported;
-    if (sequences.every(isSendReported)) return { sequences, times, by };
+    if (sequences.every(isSendReported)) return { sequences, times, by: socketIndex };
     for (const [k, sequence] of sequences.entries()) {
-      if (!isSendReported(sequence)) this.recordReceived(sequence, times[k] ?? 0, by[k] ?? 0);
+      if (!isSendReported(sequence))
+        this.recordReceived(sequence, times[k] ?? 0, socketIndex[k] ?? 0);
     }
     return {
       sequences: sequences.filter(isSendReported),
-      by: by.filter((_, k) => isSendReported(sequences[k])),
+      by: socketIndex.filter((_, k) => isSendReported(sequences[k])),
       times: times.filter((_, k) => isSendReported(sequences[k])),
     };
   }
@@ -151,10 +152,11 @@ export class StreamReceiver {
 
   /** Reads all packets queued in the stream's sockets. */
   receive(stream: StreamState): void {
-    for (const [by, fd] of stream.spec.receiveFds.entries()) this.#receiveFrom(fd, stream, by);
+    for (const [socketIndex, fd] of stream.spec.receiveFds.entries())
+      this.#receiveFrom(fd, stream, socketIndex);
   }
 
-  #receiveFrom(fd: number, stream: StreamState, by: number): void {
+  #receiveFrom(fd: number, stream: StreamState, socketIndex: number): void {
     const { receiveOffset } = stream.spec;
     const receiver = this.#receiver;
     for (let errors = 0; errors < MAX_ERRORS;) {
@@ -170,7 +172,11 @@ export class StreamReceiver {
         const timestampOffset = receiver.timestampOffset(k);
         if (timestampOffset < 0) continue;
         const sequence = receiver.data.readUInt32BE(receiver.dataOffset(k) + receiveOffset);
-        stream.recordReceived(sequence, this.#clock.toLabNs(receiver.control, timestampOffset), by);
+        stream.recordReceived(
+          sequence,
+          this.#clock.toLabNs(receiver.control, timestampOffset),
+          socketIndex,
+        );
       }
       if (count < BATCH) return;
     }

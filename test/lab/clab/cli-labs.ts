@@ -22,7 +22,7 @@ export class CliLabs {
   readonly #up = new Set<string>();
 
   /** Returns why the host cannot run labs, if so. In CI that is a failure. */
-  static missing(): string | undefined {
+  static findSkipReason(): string | undefined {
     const missingFeatures = findMissingHostFeatures({ netem: false }, detectHostFeatures());
     if (missingFeatures.length === 0) return undefined;
     assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'the host cannot run labs');
@@ -67,7 +67,7 @@ export class CliLabs {
     this.#up.delete(lab);
   }
 
-  end(): void {
+  cleanUp(): void {
     for (const lab of this.#up) this.down(lab);
     rmSync(this.#runtime, { recursive: true, force: true });
   }

@@ -10,11 +10,11 @@ describe('public labs on the host kernel', function () {
   let labs: CliLabs;
 
   before(function () {
-    if (CliLabs.missing() !== undefined) this.skip();
+    if (CliLabs.findSkipReason() !== undefined) this.skip();
     labs = new CliLabs();
   });
   after(() => {
-    labs.end();
+    labs.cleanUp();
   });
 
   it('ospf-ring: hosts behind two routers of a ring reach each other', async () => {

@@ -48,10 +48,11 @@ const VIP = '10.0.0.254';
 const ADD = ['ip', 'address', 'add', '10.7.7.7/32', 'dev', 'lo'];
 const DELETE = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
 
-const kindOf = ({ at: _at, for: _for, ...fault }: FaultStep): string => Object.keys(fault)[0] ?? '';
+const getFaultKind = ({ at: _at, for: _for, ...fault }: FaultStep): string =>
+  Object.keys(fault)[0] ?? '';
 
 /** The fault kinds in the scenario. */
-export const allFaultNames: readonly string[] = createSteps(false).map(kindOf);
+export const allFaultNames: readonly string[] = createSteps(false).map(getFaultKind);
 
 /**
  * Returns a short scenario with every fault kind, most of them at the same time. `netem` adds the impairments that need

@@ -34,7 +34,7 @@ export class TestCgroup {
     });
   }
 
-  commandOf(pid: number): string {
+  describeProcess(pid: number): string {
     const words = readOrEmpty(`/proc/${String(pid)}/cmdline`)
       .replaceAll('\0', ' ')
       .trim();
@@ -46,7 +46,7 @@ export class TestCgroup {
     for (let waited = 0; ; waited += 20) {
       const left = this.members();
       if (left.length === 0) return [];
-      if (waited > EXIT_TIMEOUT_MS) return left.map((pid) => this.commandOf(pid));
+      if (waited > EXIT_TIMEOUT_MS) return left.map((pid) => this.describeProcess(pid));
       await sleep(20);
     }
   }

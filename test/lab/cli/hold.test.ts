@@ -64,7 +64,7 @@ describe('a held run', function () {
   const labs = (): { name: string; pid: number }[] =>
     JSON.parse(chaos('lab', 'list', '--json').stdout) as { name: string; pid: number }[];
   const read = (path: string): string => readFileSync(join(work, path), 'utf8');
-  const reportOf = (out: string): Report => JSON.parse(read(`${out}/report.json`)) as Report;
+  const readReport = (out: string): Report => JSON.parse(read(`${out}/report.json`)) as Report;
 
   /** Starts a run in a pseudo-terminal and waits for its prompt. */
   async function hold(argv: string): Promise<HeldRunHandle> {
@@ -98,7 +98,7 @@ describe('a held run', function () {
     assert.equal(chaos('lab', 'exec', 'no-such-node', '--', 'true').status, 64);
     first.type('\n');
     assert.equal(await first.code, 0, first.screen());
-    assert.deepEqual(reportOf('early').run.variant, ['--pause-at hole']);
+    assert.deepEqual(readReport('early').run.variant, ['--pause-at hole']);
     assert.match(first.screen(), /note: The run was paused before its first step/);
     assert.match(first.screen(), /reproduce +chaos run /);
     assert.deepEqual(labs(), []);
@@ -123,7 +123,7 @@ describe('a held run', function () {
     run.type('\n');
     assert.equal(await run.code, 2, run.screen());
     assert.match(
-      reportOf('touched').verdict.judgement,
+      readReport('touched').verdict.judgement,
       /^the lab was changed manually: .* in left/,
     );
     const events = read('touched/events.ndjson')
@@ -144,7 +144,7 @@ describe('a held run', function () {
     assert.match(chaos('lab', 'exec', 'left', '--', 'ip', '-br', 'address').stdout, /10\.0\.0\.1/);
     run.type('\x03');
     assert.equal(await run.code, 1, run.screen());
-    const [kept, plain] = [reportOf('kept'), reportOf('plain')];
+    const [kept, plain] = [readReport('kept'), readReport('plain')];
     assert.deepEqual(
       [kept.digest, kept.verdict, kept.notes],
       [plain.digest, plain.verdict, plain.notes],
@@ -156,7 +156,7 @@ describe('a held run', function () {
     const run = await hold('unready.yml --keep-on-failure --out unready');
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());
-    assert.match(reportOf('unready').verdict.judgement, /^the lab never became ready/);
+    assert.match(readReport('unready').verdict.judgement, /^the lab never became ready/);
     assert.equal(
       chaos('run', 'good.yml', '--clock', 'warp', '--keep-on-failure', '--out', 'good').status,
       0,

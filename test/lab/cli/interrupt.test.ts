@@ -220,13 +220,13 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       try {
         const run = start();
         const starting = /setpriv --pdeathsig/;
-        while (!run.group.members().some((pid) => starting.test(run.group.commandOf(pid)))) {
+        while (!run.group.members().some((pid) => starting.test(run.group.describeProcess(pid)))) {
           assert.equal(run.child.exitCode, null, run.stderr());
           await sleep(5);
         }
         run.child.kill('SIGKILL');
         for (;;) {
-          const left = run.group.members().map((pid) => run.group.commandOf(pid));
+          const left = run.group.members().map((pid) => run.group.describeProcess(pid));
           assert.deepEqual(
             left.filter((command) => /^\d+ (unshare|\S*\/linux) /.test(command)),
             [],
@@ -266,7 +266,7 @@ async function interruptOrKill(run: StartedRun, n: number, random: () => number)
   }
   const victim = n % 3 === 1 ? run.child.pid : pickRandom(run.group.members(), random());
   if (victim === undefined) return 'nothing';
-  const how = `SIGKILL of ${run.group.commandOf(victim)}`;
+  const how = `SIGKILL of ${run.group.describeProcess(victim)}`;
   killNow(victim);
   // The run may survive the loss of a daemon, so kill the command too after a random delay.
   await sleep(random() * 200);

@@ -63,10 +63,10 @@ describe('node fault contract in containers', function () {
     it(name, () => {
       const result = results.get(name);
       assert.equal(result?.failed, undefined, name);
-      for (const [promise, about] of Object.entries(NODE_FAULT_CHECKS)) {
+      for (const [checkName, about] of Object.entries(NODE_FAULT_CHECKS)) {
         // Journal replay is tested without containers (test/lab/fault/node-contract.test.ts).
-        if (promise === 'replayed') continue;
-        assert.equal(result?.[promise as NodeFaultCheckName], 'yes', about);
+        if (checkName === 'replayed') continue;
+        assert.equal(result?.[checkName as NodeFaultCheckName], 'yes', about);
       }
     });
   }

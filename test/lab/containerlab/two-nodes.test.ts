@@ -8,7 +8,7 @@ it('--driver containerlab runs the smallest lab, twice at once', async function 
   if (findTestGuestDocker() === undefined) this.skip();
   const containers = ['--driver', 'containerlab', '--kernel', 'embedded', '--seed', '1'];
   const run = (): ReturnType<typeof chaosRun> => chaosRun('scenarios/two-nodes.yml', ...containers);
-  for (const done of await Promise.all([run(), run()])) {
-    assertRunPassed(onlyReport(done), done);
+  for (const result of await Promise.all([run(), run()])) {
+    assertRunPassed(onlyReport(result), result);
   }
 });

@@ -229,8 +229,8 @@ describe('foreign images', function () {
   });
 
   const hasStartedPull = (store: string): boolean => {
-    const work = readdirIfAny(store).find((one) => one.startsWith('work-'));
-    return work !== undefined && readdirIfAny(join(store, work)).length > 0;
+    const work = readdirIfExists(store).find((one) => one.startsWith('work-'));
+    return work !== undefined && readdirIfExists(join(store, work)).length > 0;
   };
 
   const assertEmpty = (store: string, env: Readonly<Record<string, string>>): void => {
@@ -240,7 +240,7 @@ describe('foreign images', function () {
   };
 });
 
-function readdirIfAny(path: string): readonly string[] {
+function readdirIfExists(path: string): readonly string[] {
   try {
     return readdirSync(path);
   } catch {

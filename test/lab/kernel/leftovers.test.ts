@@ -143,12 +143,12 @@ describe('a killed sandbox', function () {
   });
 
   const kinds: readonly Victim[] = ['starter', 'sandbox', 'any'];
-  for (const [who, user, instants] of [
+  for (const [userLabel, user, instants] of [
     ['root', 0, INSTANTS],
     ['an ordinary user', NOBODY, Math.ceil(INSTANTS / 3)],
   ] as const)
     for (const kernel of ['host', 'embedded'] as const)
-      it(`leaves nothing behind at ${instants} kill times: ${kernel}, as ${who}`, async function () {
+      it(`leaves nothing behind at ${instants} kill times: ${kernel}, as ${userLabel}`, async function () {
         if (user === NOBODY && kernel === 'host' && !hasUserNamespaces()) this.skip();
         assert(machine !== undefined);
         for (let n = 0; n < instants; n++) {

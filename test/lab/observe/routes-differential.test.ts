@@ -11,12 +11,12 @@ const FIRST_SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 const SEEDS = Number(process.env['CHAOS_TEST_SEEDS'] ?? 4);
 /** Independent labs share a run, because booting the kernel costs more than a lab. */
 const LABS_PER_RUN = 10;
-const WITNESS = fileURLToPath(new URL('random-labs/send-flows.py', import.meta.url));
+const GENERATOR = fileURLToPath(new URL('random-labs/send-flows.py', import.meta.url));
 const FLOWS = 48;
 const ROUND_S = 5;
 const ROUNDS = 12;
 /** Spanning tree and LACP have settled by then. The traffic generators send their first burst one round later. */
-const WITNESS_AT_S = 4;
+const GENERATOR_AT_S = 4;
 /** Each fault starts one second before a burst and lasts for two. The second and the fourth overlap with the next one. */
 const FAULT_ROUNDS = [1, 4, 5, 8, 9];
 /** A packet waits for ARP or NDP for up to 3 s, and may still arrive if the path opens in that time. */
@@ -31,7 +31,7 @@ function runLabs(labs) {
     for (const [name, node] of Object.entries(lab.nodes)) {
       const batch = join(directory, `${name}.ip`);
       writeFileSync(batch, `${lab.batches[name].join('\n')}\n`);
-      const binds = [`${batch}:/opt/setup.ip:ro`, `${WITNESS}:/opt/send-flows.py:ro`];
+      const binds = [`${batch}:/opt/setup.ip:ro`, `${GENERATOR}:/opt/send-flows.py:ro`];
       const exec = lab.batches[name].length > 0 ? ['ip -batch /opt/setup.ip', ...node.exec] : [];
       nodes[name] = { ...node, binds, exec };
     }
@@ -44,13 +44,13 @@ function runLabs(labs) {
         ...(lab.vrfs.has(host) ? [VRF] : []),
       ];
       const argv = ['python3', '-I', '-S', '/opt/send-flows.py', ...settings.map(String)];
-      timeline.push({ id: host, at: `${WITNESS_AT_S}s`, act: { as: host, argv, within: '2m' } });
+      timeline.push({ id: host, at: `${GENERATOR_AT_S}s`, act: { as: host, argv, within: '2m' } });
     });
     lab.faults = FAULT_ROUNDS.map((round) =>
       randomFault(
         lab,
         `s${lab.seed}-f${round}`,
-        WITNESS_AT_S + (round + 1) * ROUND_S - 1,
+        GENERATOR_AT_S + (round + 1) * ROUND_S - 1,
         2 * ROUND_S - 0.25,
       ),
     );

@@ -66,16 +66,16 @@ describe('commands with --on', () => {
       'mkdir /srv/only-there; mount -t tmpfs none /srv/only-there; echo of-the-host >/srv/only-there/file',
     );
     bind('étc x:/opt/x');
-    const home = assertPassed(await testbed.chaos('run two-nodes.yml --out out --frames'));
+    const local = assertPassed(await testbed.chaos('run two-nodes.yml --out out --frames'));
     await testbed.sh('laptop', 'cp -a out home');
     const remote = assertPassed(
       await testbed.chaos('run two-nodes.yml --out out --frames --on behind', {
         TOKEN: 'not-to-be-sent',
       }),
     );
-    assert.equal(remote.out, home.out.replace('replay out', 'replay out --on behind'));
+    assert.equal(remote.out, local.out.replace('replay out', 'replay out --on behind'));
     const withoutTiming = ({ err }) => err.replace(/ready after .*/, '');
-    assert.equal(withoutTiming(remote), withoutTiming(home));
+    assert.equal(withoutTiming(remote), withoutTiming(local));
     const files = (directory) =>
       testbed.sh(
         'root',
@@ -193,13 +193,13 @@ describe('commands with --on', () => {
       assert.equal(testbed.json(`${directory}/report.json`).clean.outcome, 'clean');
     });
 
-    for (const [what, user, pattern] of [
+    for (const [victim, user, pattern] of [
       ['the command', 'laptop', /cli\/main\.js/],
       ['ssh', 'laptop', /^ssh -T/],
       ['the server relay', 'lab', /server-relay-main/],
       ['the agent', 'lab', /agent-main/],
     ]) {
-      it(`leave nothing behind after kill -9 of ${what}`, async () => {
+      it(`leave nothing behind after kill -9 of ${victim}`, async () => {
         testbed.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
         const run = await waitUntilReady(
           testbed.begin(
@@ -207,7 +207,7 @@ describe('commands with --on', () => {
           ),
         );
         kill(user, pattern);
-        if (what !== 'the command')
+        if (victim !== 'the command')
           assertFailed(await run.ended, 69, /lost the connection to labhost/);
         await testbed.waitUntilClean();
         assert.deepEqual(remoteRuns(), []);
@@ -216,11 +216,11 @@ describe('commands with --on', () => {
 
     it('resume a batch where it stopped', async () => {
       const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
-      const loop = testbed.begin(commandLine);
-      await loop.waitForOutput(/pass {2}two-nodes seed 1/);
+      const batch = testbed.begin(commandLine);
+      await batch.waitForOutput(/pass {2}two-nodes seed 1/);
       kill('laptop', /client-relay-main/);
-      assertFailed(await loop.ended, 69, /lost the connection/);
-      assert.match((await loop.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
+      assertFailed(await batch.ended, 69, /lost the connection/);
+      assert.match((await batch.ended).out, /NOT RUN {2}two-nodes seed 2 {2}no result/);
       assertFailed(await testbed.chaos(`${commandLine}:9`), 69, /cannot reach /);
       assert.match(
         assertPassed(await testbed.chaos(commandLine)).err,

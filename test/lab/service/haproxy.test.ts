@@ -61,10 +61,14 @@ describe('HAProxy as an added package next to keepalived', function () {
     assert.match(haproxy?.version ?? '', /^2\.6\./);
     assert.match(haproxy?.sha256 ?? '', /^[\da-f]{64}$/);
     // The build must not modify the lower layers, which other images share.
-    const tree = listUsableImages(process.env).find(({ name }) => name === 'keepalived+haproxy');
-    const above = tree?.layers.slice(1) ?? [];
-    const digests = above.map((digest) => layerDigest(layerDirectory(digest, process.env) ?? ''));
-    assert.equal(above.length, 2);
-    assert.deepEqual(digests, above);
+    const manifest = listUsableImages(process.env).find(
+      ({ name }) => name === 'keepalived+haproxy',
+    );
+    const upperLayers = manifest?.layers.slice(1) ?? [];
+    const digests = upperLayers.map((digest) =>
+      layerDigest(layerDirectory(digest, process.env) ?? ''),
+    );
+    assert.equal(upperLayers.length, 2);
+    assert.deepEqual(digests, upperLayers);
   });
 });

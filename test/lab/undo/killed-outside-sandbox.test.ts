@@ -215,13 +215,13 @@ describe('a killed run outside a sandbox', function () {
   /** Cleans up after all processes were killed: a dry run, a real run, and a last run that must find nothing. */
   function cleanUp(run: StartedRun, when: string): void {
     while (run.group.members().some((pid) => Object.values(run.pids).includes(pid)));
-    const left = cleanup('--dry-run');
-    const steps = left.split('\n').filter((line) => line.startsWith('would undo'));
+    const dryRunOutput = cleanup('--dry-run');
+    const steps = dryRunOutput.split('\n').filter((line) => line.startsWith('would undo'));
     const text = cleanup();
-    const undid = text.split('\n').filter((line) => line.startsWith('undone for'));
+    const undoneLines = text.split('\n').filter((line) => line.startsWith('undone for'));
     // Some steps print no message, so there may be fewer lines than steps.
-    assert(undid.length <= steps.length, `${when}: ${left} ${text}`);
-    assert.equal(undid.length > 0, steps.length > 0, `${when}: ${left} ${text}`);
+    assert(undoneLines.length <= steps.length, `${when}: ${dryRunOutput} ${text}`);
+    assert.equal(undoneLines.length > 0, steps.length > 0, `${when}: ${dryRunOutput} ${text}`);
     assert.match(cleanup(), /^nothing to clean up/, when);
   }
 

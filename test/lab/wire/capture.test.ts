@@ -29,7 +29,7 @@ describe('control frame capture', () => {
     return all;
   }
 
-  const vrrp = [
+  const controlFrames = [
     ipv4(112, Buffer.alloc(20)),
     ipv6(112, Buffer.alloc(32)),
     arp(1, '10.0.0.1', '10.0.0.2'),
@@ -38,7 +38,7 @@ describe('control frame capture', () => {
 
   for (const tag of tags) {
     it(`preserves a frame's VLAN tags: ${tag === '' ? 'none' : tag}`, () => {
-      for (const plain of vrrp) {
+      for (const plain of controlFrames) {
         const frame = Buffer.concat([
           plain.subarray(0, 12),
           Buffer.from(tag, 'hex'),

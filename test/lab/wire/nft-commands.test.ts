@@ -119,8 +119,8 @@ const SYN = 0x02;
 const ACK = 0x10;
 
 /** The same frames must give the same counts on link namespace ingress and on node egress. */
-for (const where of ['the link namespace', 'a node'] as const)
-  describe(`nft rules in ${where}`, () => {
+for (const location of ['the link namespace', 'a node'] as const)
+  describe(`nft rules in ${location}`, () => {
     let namespace: SingleWireNamespace;
     let handles: NetnsHandles;
     let netns: NetnsHandle;
@@ -131,7 +131,7 @@ for (const where of ['the link namespace', 'a node'] as const)
         handles = new NetnsHandles();
       });
       netns = handles.linkNamespace;
-      if (where === 'a node') {
+      if (location === 'a node') {
         netns = handles.forNode('n', namespace.netnsFd);
         const ends = [
           { name: 'w1a', interface: 'n1' },
@@ -151,10 +151,10 @@ for (const where of ['the link namespace', 'a node'] as const)
     function lookUpDevices(_: string, direction: Direction): WireDevices {
       const [enters, leaves] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
       const own = direction === 'a>b' ? 'n1' : 'n2';
-      return { enters, leaves: `"${where === 'a node' ? own : leaves}"`, location: netns.rules };
+      return { enters, leaves: `"${location === 'a node' ? own : leaves}"`, location: netns.rules };
     }
 
-    const drop = where === 'a node' ? 'fwd to 2147483647' : 'drop';
+    const drop = location === 'a node' ? 'fwd to 2147483647' : 'drop';
 
     /** Switches the rules from one set of effects to another. */
     function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
@@ -175,7 +175,7 @@ for (const where of ['the link namespace', 'a node'] as const)
       return [counters.get(own?.seen ?? '') ?? NaN, counters.get(own?.hit ?? '') ?? NaN];
     }
 
-    for (const [tags, hex] of where === 'a node' ? TAGS.slice(0, 1) : TAGS)
+    for (const [tags, hex] of location === 'a node' ? TAGS.slice(0, 1) : TAGS)
       it(`selects exactly the frames of each class, ${tags}`, () => {
         const effects = PROTOCOL_CLASSES.map((protocol): DesiredEffect => ({
       ...at, kind: 'drop', fault: protocol, match: { protocol }, ratio: 0,
@@ -250,7 +250,7 @@ for (const where of ['the link namespace', 'a node'] as const)
         namespace.send('n1', [inside, outside, inside, outside, outside]);
         assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [2, 2]);
         assert.equal(namespace.counters().get('n2'), 3);
-        if (match.protocol === 'garp' || where === 'a node') return;
+        if (match.protocol === 'garp' || location === 'a node') return;
         const twice = [outside, inside, outside].map((frame) => tagged(frame, '88a800648100000a'));
         namespace.send('n1', twice);
         assert.deepEqual(seenAndHit(effects, 'f', 'loss'), [3, 3]);

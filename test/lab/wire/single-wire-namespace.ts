@@ -15,11 +15,11 @@ export class SingleWireNamespace {
 
   constructor() {
     this.#fds = createNamespaces({ files: false, pid: false }, () => undefined);
-    for (const [near, far] of [
+    for (const [nodeEnd, wireEnd] of [
       ['n1', 'w1a'],
       ['n2', 'w1b'],
     ] as const) {
-      this.run('ip', ['link', 'add', near, 'type', 'veth', 'peer', 'name', far]);
+      this.run('ip', ['link', 'add', nodeEnd, 'type', 'veth', 'peer', 'name', wireEnd]);
     }
     this.run('sysctl', ['-qw', 'net.ipv6.conf.all.disable_ipv6=1']);
     for (const device of ['n1', 'n2', 'w1a', 'w1b']) {

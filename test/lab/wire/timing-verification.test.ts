@@ -40,8 +40,8 @@ describe('verification of delay, jitter and rate in the embedded kernel', functi
   /** The interval misses one time in a thousand. Widened by half, it misses one time in a million. */
   function assertInInterval({ interval }: VerificationReport, value: number): void {
     const [low, high] = interval ?? [NaN, NaN];
-    const off = Math.abs(value - (low + high) / 2);
-    assert.ok(off <= 0.75 * (high - low), `${String(value)}: ${String(low)}..${String(high)}`);
+    const distance = Math.abs(value - (low + high) / 2);
+    assert.ok(distance <= 0.75 * (high - low), `${String(value)}: ${String(low)}..${String(high)}`);
   }
 
   it('measures the configured delay and agrees with the receiver', () => {

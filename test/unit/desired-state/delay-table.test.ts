@@ -74,9 +74,11 @@ describe('buildDelayTable', () => {
     const { jitterNs, table } = buildDelayTable([part, part]);
     for (const p of [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99]) {
       const k = Math.round(p * TABLE_LENGTH - 0.5);
-      const share = (k + 0.5) / TABLE_LENGTH;
+      const probability = (k + 0.5) / TABLE_LENGTH;
       const exact =
-        share < 0.5 ? 1e7 * (Math.sqrt(2 * share) - 1) : 1e7 * (1 - Math.sqrt(2 * (1 - share)));
+        probability < 0.5
+          ? 1e7 * (Math.sqrt(2 * probability) - 1)
+          : 1e7 * (1 - Math.sqrt(2 * (1 - probability)));
       near(((table[k] ?? NaN) / TABLE_SCALE) * jitterNs, exact, 10_000);
     }
   });

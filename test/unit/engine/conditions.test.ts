@@ -21,7 +21,7 @@ function startWaiting(withinNs = 60e9) {
     resolve: (): void => undefined,
     reject: (_error: Error): void => undefined,
   };
-  const held = waitForConditions({
+  const result = waitForConditions({
     conditions: [{ text: 'ping.ok', expression: parseExpression('ping.ok') }],
     board,
     holdNs: 0,
@@ -31,36 +31,36 @@ function startWaiting(withinNs = 60e9) {
     confirm: () =>
       new Promise((resolve, reject) => Object.assign(confirmation, { resolve, reject })),
   });
-  const state = () => Promise.race([held, wait(5, 'waiting')]);
-  return { set, confirmation, held, state };
+  const state = () => Promise.race([result, wait(5, 'waiting')]);
+  return { set, confirmation, held: result, state };
 }
 
 describe('waiting for conditions that probes must confirm', () => {
   it('ends only after the confirmation', async () => {
-    const { confirmation, held, state } = startWaiting();
+    const { confirmation, held: result, state } = startWaiting();
     assert.equal(await state(), 'waiting');
     confirmation.resolve();
-    assert.equal(await held, 0);
+    assert.equal(await result, 0);
   });
 
   it('waits for the end of an outage that is detected during the confirmation', async () => {
-    const { set, confirmation, held, state } = startWaiting();
+    const { set, confirmation, held: result, state } = startWaiting();
     set(false, 1.5e9);
     confirmation.resolve();
     assert.equal(await state(), 'waiting');
     set(true, 5e9);
-    assert.equal(await held, 5e9);
+    assert.equal(await result, 5e9);
   });
 
   it('gives up if the outage is detected after the time limit', async () => {
-    const { set, held } = startWaiting(1e9);
+    const { set, held: result } = startWaiting(1e9);
     set(false, 1.5e9);
-    assert.equal(await held, null);
+    assert.equal(await result, null);
   });
 
   it('passes on an error of the confirmation', async () => {
-    const { confirmation, held } = startWaiting();
+    const { confirmation, held: result } = startWaiting();
     confirmation.reject(new Error('interrupted'));
-    await assert.rejects(held, /interrupted/);
+    await assert.rejects(result, /interrupted/);
   });
 });

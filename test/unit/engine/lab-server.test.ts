@@ -60,15 +60,15 @@ describe('serveLab', () => {
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line) as LabReply);
-    const outputOf = (stream: string): string =>
+    const readOutput = (stream: string): string =>
       replies
         .flatMap((reply) => (reply.type === 'output' && reply.stream === stream ? [reply] : []))
         .map(({ base64 }) => Buffer.from(base64, 'base64').toString())
         .join('');
-    const backgroundPid = Number(outputOf('stderr'));
+    const backgroundPid = Number(readOutput('stderr'));
     try {
       assert.deepEqual(replies.at(-1), { type: 'exit', code: 3, signal: null });
-      const counted = outputOf('stdout').replaceAll('more\n', '').trimEnd().split('\n');
+      const counted = readOutput('stdout').replaceAll('more\n', '').trimEnd().split('\n');
       assert.deepEqual([counted.length, counted.at(-1)], [50_000, '50000']);
       await sleep(200);
       process.kill(backgroundPid, 0); // Throws ESRCH if it is not running.

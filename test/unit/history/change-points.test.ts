@@ -69,9 +69,12 @@ describe('findChangePoints', () => {
     for (const [name, next] of Object.entries(createNoiseSources(6))) {
       for (const length of [6, 12, 30]) {
         const all = series(300, () => findChangePoints(series(length, next)));
-        const alarms = all.filter((found) => found.length > 0).length;
+        const falsePositives = all.filter((found) => found.length > 0).length;
         // At a rate of 1/30, 300 series give more than 18 false positives once in 100 tries.
-        assert.ok(alarms <= 18, `${name}, ${String(length)} values: ${String(alarms)} of 300`);
+        assert.ok(
+          falsePositives <= 18,
+          `${name}, ${String(length)} values: ${String(falsePositives)} of 300`,
+        );
       }
     }
   });
@@ -79,13 +82,13 @@ describe('findChangePoints', () => {
   it('gives mirrored results for a reversed series', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(3), { maxLength: 14 }), (values) => {
-        const held = findChangePoints(values.flatMap((value) => [value, value, value]));
-        const back = findChangePoints(
+        const forward = findChangePoints(values.flatMap((value) => [value, value, value]));
+        const backward = findChangePoints(
           values.toReversed().flatMap((value) => [value, value, value]),
         );
         assert.deepEqual(
-          back.toReversed().map((index) => 3 * values.length - index),
-          held,
+          backward.toReversed().map((index) => 3 * values.length - index),
+          forward,
         );
       }),
       { seed: 1 },

@@ -50,10 +50,10 @@ describe('compareMeans', () => {
     const series = (length, next) => Array.from({ length }, next);
     const [rounds, sizes] = [150, [8, 12]];
     for (const next of [normal, count]) {
-      let [alarms, covered] = [0, 0];
+      let [falsePositives, covered] = [0, 0];
       for (let i = 0; i < rounds; i++) {
         const [from, to] = sizes.map((size) => series(size, next));
-        if (compareMeans(from, to).chance <= 0.05) alarms++;
+        if (compareMeans(from, to).chance <= 0.05) falsePositives++;
         const moved = compareMeans(
           from,
           to.map((value) => value + 2),
@@ -61,7 +61,7 @@ describe('compareMeans', () => {
         if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) covered++;
       }
       // 5 % of 150 is 7.5. More than 15 occurs once in 300 tries.
-      assert.ok(alarms <= 15, `${String(alarms)} alarms`);
+      assert.ok(falsePositives <= 15, `${String(falsePositives)} alarms`);
       assert.ok(covered >= rounds - 15, `${String(covered)} of ${String(rounds)} intervals`);
     }
   });
@@ -117,8 +117,8 @@ describe('compareMeans', () => {
 describe('benjaminiHochberg', () => {
   // The reference is false_discovery_control(pValues) <= 0.05 in scipy 1.17.
   it('matches scipy', () => {
-    const chances = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];
-    assert.deepEqual([...benjaminiHochberg(chances, 0.05)], [1, 0]);
+    const pValues = [0.01, 0.001, 0.2, 0.03, 0.025, 0.9, 0.04, 0.5];
+    assert.deepEqual([...benjaminiHochberg(pValues, 0.05)], [1, 0]);
     assert.deepEqual([...benjaminiHochberg([], 0.05)], []);
   });
 });

@@ -65,11 +65,11 @@ describe('compareRuns', () => {
   });
 
   it('treats inconclusive runs as unknown, never as zero', () => {
-    const spoiled = makeBatchEntries('b', 10, () => null, {
+    const inconclusive = makeBatchEntries('b', 10, () => null, {
       isAsAsked: false,
       outcome: 'inconclusive',
     });
-    const one = singleScenario(compare(makeBatchEntries('a', 10, usual), spoiled));
+    const one = singleScenario(compare(makeBatchEntries('a', 10, usual), inconclusive));
     assert.equal(one.after.proofs, 0);
     assert.deepEqual(one.measures[0].after, []);
     assert.equal(one.measures[0].judged, 'unknown');
@@ -100,7 +100,7 @@ describe('compareRuns', () => {
 
   it('finds no change in pure noise, even with many measures', () => {
     const rounds = 40;
-    let alarms = 0;
+    let falsePositives = 0;
     for (let round = 0; round < rounds; round++) {
       const measures = () =>
         Array.from({ length: 20 }, (_, i) => ({ name: `m${i}`, unit: 's', value: normal() }));
@@ -109,10 +109,10 @@ describe('compareRuns', () => {
           makeRunEntry({ batch: name, seed: i, measures: measures() }),
         );
       const { measures: all } = singleScenario(compare(batch('a'), batch('b')));
-      if (all.some(({ judged }) => judged === 'moved')) alarms++;
+      if (all.some(({ judged }) => judged === 'moved')) falsePositives++;
     }
     // At 1 %, 40 rounds give more than 3 false positives once in 1,000 tries.
-    assert.ok(alarms <= 3, `${alarms} of ${rounds}`);
+    assert.ok(falsePositives <= 3, `${falsePositives} of ${rounds}`);
   });
 
   it('lists the scenarios that are on one side only', () => {

@@ -205,8 +205,8 @@ describe('the text of gate and compare', () => {
   it('lists the matched names in a comparison that has no other finding', () => {
     const comparison = compareRuns([failing], [renamed], options);
     assert.ok(renderComparisonText(comparison).endsWith(matched));
-    const place = { name: '', path: '' };
-    const html = renderComparisonHtml({ comparison, before: place, after: place, style: '' });
+    const location = { name: '', path: '' };
+    const html = renderComparisonHtml({ comparison, before: location, after: location, style: '' });
     assert.match(html, /matched through “formerly”<\/dt><dd>flaky-wan: .*b.* → .*c/);
   });
 

@@ -12,8 +12,8 @@ describe('findStoredImages', () => {
     storedImage('quay.io/frrouting/frr:10.5.1', ''),
   ];
   const find = (name) =>
-    findStoredImages([name], stored).map(({ manifest: tree }) =>
-      stored.findIndex((each) => each.manifest === tree),
+    findStoredImages([name], stored).map(({ manifest }) =>
+      stored.findIndex((each) => each.manifest === manifest),
     );
 
   it('finds an image with or without the default release', () => {

@@ -4,7 +4,7 @@ import { extractLedgerLogs, type LedgerLog } from '../../../src/ledger/ledger-lo
 import { parseNumberRanges, formatNumberRanges } from '../../../src/ledger/number-ranges.ts';
 import { toRunEvents, generateHistory, type HistoryAnomaly } from './generate-history.ts';
 
-const FAULTS: readonly HistoryAnomaly[] = ['none', 'lost', 'duplicated', 'stale', 'reordered'];
+const ANOMALIES: readonly HistoryAnomaly[] = ['none', 'lost', 'duplicated', 'stale', 'reordered'];
 const S = 1e9;
 
 function computeStats(log: LedgerLog) {
@@ -15,22 +15,22 @@ describe('computeLedgerStats', () => {
   it('finds exactly the planted anomalies in 1,000 histories', () => {
     const found = new Map<HistoryAnomaly, number>();
     for (let seed = 1; seed <= 1000; seed += 1) {
-      const fault = FAULTS[seed % FAULTS.length]!;
-      const { log, planted } = generateHistory(seed, fault);
+      const anomaly = ANOMALIES[seed % ANOMALIES.length]!;
+      const { log, planted } = generateHistory(seed, anomaly);
       const stats = computeStats(log);
-      const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [fault]: planted };
+      const expected = { lost: 0, duplicated: 0, stale: 0, reordered: 0, [anomaly]: planted };
       const { classes, reordered, registers } = stats;
       const actual = { lost: classes.lost, duplicated: classes.duplicated, stale: registers?.stale, reordered }; // prettier-ignore
       delete (expected as Record<string, number>)['none'];
-      assert.deepEqual(actual, expected, `seed ${String(seed)}, ${fault}`);
+      assert.deepEqual(actual, expected, `seed ${String(seed)}, ${anomaly}`);
       assert.equal(
         registers?.linearizable,
         expected.stale > 0 ? 'no' : 'yes',
         `seed ${String(seed)}`,
       );
-      if (planted > 0) found.set(fault, (found.get(fault) ?? 0) + 1);
+      if (planted > 0) found.set(anomaly, (found.get(anomaly) ?? 0) + 1);
     }
-    for (const fault of FAULTS.slice(1)) assert.ok((found.get(fault) ?? 0) > 150, fault);
+    for (const anomaly of ANOMALIES.slice(1)) assert.ok((found.get(anomaly) ?? 0) > 150, anomaly);
   });
 
   it('depends only on the event log', () => {
@@ -43,8 +43,8 @@ describe('computeLedgerStats', () => {
   const request = { type: 'store-request', ledger: 'l', client: 'a', member: 'm1' } as const;
   const append = (record: number, atS: number, told: 'acked' | 'failed' | 'unknown' = 'acked') =>
     ({ ...request, does: 'append', record, since: atS * S, t: atS * S + 1, told }) as const;
-  const content = (member: string, runs: string | null) =>
-    ({ type: 'store-content', ledger: 'l', member, since: 0, t: 60 * S, records: runs === null ? null : { a: runs } }) as const; // prettier-ignore
+  const content = (member: string, ranges: string | null) =>
+    ({ type: 'store-content', ledger: 'l', member, since: 0, t: 60 * S, records: ranges === null ? null : { a: ranges } }) as const; // prettier-ignore
 
   it('classifies records as unknown when a member was not read', () => {
     const requests = [append(1, 1), append(2, 2), append(3, 3, 'failed')];
@@ -67,10 +67,10 @@ describe('computeLedgerStats', () => {
 
   it('counts an outage that is still open at the end', () => {
     const requests = [append(1, 1), append(2, 5), append(3, 6), append(4, 40, 'unknown')];
-    const outageOf = (closedNs: number) =>
+    const getOutage = (closedNs: number) =>
       computeStats({ ledger: 'l', requests, contents: [], closedNs }).clients[0]?.outage;
-    assert.deepEqual(outageOf(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOpen: true });
-    assert.deepEqual(outageOf(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
+    assert.deepEqual(getOutage(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOpen: true });
+    assert.deepEqual(getOutage(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
   });
 
   it('names the member that kept acknowledging after another had taken over', () => {

@@ -62,8 +62,8 @@ describe('diagram signals', () => {
     const ends = { from: 'client-a', to: '10.0.0.1' };
     assert.deepEqual(getLabels('icmp', ends, { 'x.ok': 'false' }), ['client-a 10.0.0.1: failing']);
     const ledger = { store: 'postgres', from: ['client-a', 'client-b'], to: 'pg-a' };
-    const told = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
-    assert.deepEqual(getLabels('ledger', ledger, told), [
+    const results = { 'x.told["client-a"]': 'acked', 'x.told["client-b"]': 'unknown' };
+    assert.deepEqual(getLabels('ledger', ledger, results), [
       'client-a pg-a: acknowledged',
       'client-b pg-a: no response',
     ]);

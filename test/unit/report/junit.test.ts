@@ -129,14 +129,14 @@ describe('junit.xml', () => {
       details: [],
     } satisfies Report['verdict'];
     assert.equal(parseJunit({ ...report, verdict }).cases[0]?.error?.['@type'], 'not-clean');
-    const spoiled = {
+    const invalid = {
       outcome: 'inconclusive',
       checks: 'fail',
       reason: 'stall',
       details: ['by mariadbd'],
     } satisfies Report['verdict'];
     assert.equal(
-      parseJunit({ ...report, verdict: spoiled }).cases[0]?.error?.['@message'],
+      parseJunit({ ...report, verdict: invalid }).cases[0]?.error?.['@message'],
       'stall',
     );
   });

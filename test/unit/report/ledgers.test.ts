@@ -41,7 +41,7 @@ describe('the ledger report', () => {
   it('has a lane for each client that marks the writes that were lost later', () => {
     const json = /<script id="data" type="application\/json">([^]*?)<\/script>/.exec(reports.files['report.html'] ?? '')?.[1]; // prettier-ignore
     const { lanes } = unpackPageData(JSON.parse(json ?? ''));
-    const steps = lanes.map(({ name, steps: own }) => [name, ...own]);
+    const steps = lanes.map(({ name, steps: laneSteps }) => [name, ...laneSteps]);
     assert.deepEqual(steps, [
       ['orders: client-a', 0, 'acknowledged', 30_000, 'lost', 80_000, 'unknown', 81_000, 'rejected'], // prettier-ignore
       ['orders: client-b', 0, 'acknowledged', 30_000, 'rejected', 40_000, 'acknowledged'],

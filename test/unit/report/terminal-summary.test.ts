@@ -72,12 +72,12 @@ describe('the terminal summary', () => {
   });
 
   it('always lists problems with the faults and the host', () => {
-    const spoiled = {
+    const withProblems = {
       ...passed,
       dose: { outcome: 'unknown', problems: ['deaf: not counted'] },
       host: { ...report.host, problems: ['stalled for 3 s'] },
     } as const;
-    const text = renderTerminalSummary(spoiled, plain);
+    const text = renderTerminalSummary(withProblems, plain);
     assert.match(text, /^fault: deaf: not counted$/m);
     assert.match(text, /^host: stalled for 3 s$/m);
     assert.match(text, /^note: core-a image: asked frr:10\.x, ran 8\.4\.4$/m);

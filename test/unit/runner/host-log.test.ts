@@ -21,11 +21,11 @@ describe('HostLog', () => {
     const text = readFileSync(join(directory, 'host.ndjson'), 'utf8');
     assert.equal(text, log.text());
     assert.deepEqual(readdirSync(directory), ['host.ndjson']);
-    const stateOf = (changed) =>
+    const getState = (changed) =>
       getHostFileState({ records: ['seal'] }, changed, readHostEvents(changed));
-    assert.equal(stateOf(text), 'whole');
-    assert.equal(stateOf(text.split('\n').slice(1).join('\n')), 'changed');
-    assert.equal(stateOf(text.replace('SIGINT', 'SIGTERM')), 'changed');
-    assert.equal(stateOf(text.slice(0, 40)), 'cut');
+    assert.equal(getState(text), 'whole');
+    assert.equal(getState(text.split('\n').slice(1).join('\n')), 'changed');
+    assert.equal(getState(text.replace('SIGINT', 'SIGTERM')), 'changed');
+    assert.equal(getState(text.slice(0, 40)), 'cut');
   });
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Topology, TopologyNode } from '../../../src/lab/topology.ts';
-import { chooseKernelConfig, findLabKernelParts } from '../../../src/runner/kernel-needs.ts';
+import { chooseKernelConfig, findLabKernelFeatures } from '../../../src/runner/kernel-needs.ts';
 
 const position = { file: 'x.clab.yml', line: 1, column: 1 };
 
@@ -16,8 +16,8 @@ function lab(node: Partial<TopologyNode>): Topology {
   return { name: 'x', file: 'x.clab.yml', nodes, links: [], notHonoured: [] };
 }
 
-const partsOfLines = (...lines: readonly string[]): readonly string[] =>
-  findLabKernelParts(lab({ exec: lines.map((line) => line.split(' ')) })).map(
+const findFeatures = (...lines: readonly string[]): readonly string[] =>
+  findLabKernelFeatures(lab({ exec: lines.map((line) => line.split(' ')) })).map(
     ({ type, name }) => `${type} ${name}`,
   );
 
@@ -41,11 +41,11 @@ describe('findLabKernelParts', () => {
   ];
   for (const [line, expected] of lines)
     it(`${line}: ${expected.join(', ') || 'nothing'}`, () => {
-      assert.deepEqual(partsOfLines(line), expected);
+      assert.deepEqual(findFeatures(line), expected);
     });
 
   it('lists each feature once', () => {
-    assert.deepEqual(partsOfLines('ip link add a type vlan id 1', 'ip link add b type vlan id 2'), [
+    assert.deepEqual(findFeatures('ip link add a type vlan id 1', 'ip link add b type vlan id 2'), [
       'link vlan',
     ]);
   });
@@ -55,7 +55,7 @@ describe('findLabKernelParts', () => {
     try {
       writeFileSync(join(directory, 'up.sh'), '#!/bin/sh\nip link add red type vrf table 10\n');
       const binds = [{ source: directory, target: '/setup', readOnly: true }];
-      const parts = findLabKernelParts(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
+      const parts = findLabKernelFeatures(lab({ binds, exec: [['bash', '/setup/up.sh']] }));
       assert.deepEqual(parts, [{ type: 'link', name: 'vrf' }]);
     } finally {
       rmSync(directory, { recursive: true });
@@ -64,7 +64,8 @@ describe('findLabKernelParts', () => {
 });
 
 describe('chooseKernelConfig', () => {
-  const configOf = (line: string): string => chooseKernelConfig(lab({ exec: [line.split(' ')] }));
+  const chooseConfig = (line: string): string =>
+    chooseKernelConfig(lab({ exec: [line.split(' ')] }));
 
   for (const line of [
     'ip vrf exec red ping -c 1 10.0.0.1',
@@ -73,10 +74,10 @@ describe('chooseKernelConfig', () => {
     'mkfs.ext4 /data/disk',
     '/sbin/losetup -f disk',
   ])
-    it(`chooses the full kernel for ${line}`, () => assert.equal(configOf(line), 'full'));
+    it(`chooses the full kernel for ${line}`, () => assert.equal(chooseConfig(line), 'full'));
 
   for (const line of ['ip vrf show', 'ip link add red type vrf table 10', 'tcpdump -i eth1 -d arp'])
-    it(`chooses the default kernel for ${line}`, () => assert.equal(configOf(line), 'lab'));
+    it(`chooses the default kernel for ${line}`, () => assert.equal(chooseConfig(line), 'lab'));
 
   it('chooses the full kernel only if Docker runs inside it', () => {
     const bare = lab({});

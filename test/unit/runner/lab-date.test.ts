@@ -17,7 +17,7 @@ const REAL = { clock: 'real', why: 'requested' } as const;
 describe('the date of a lab', () => {
   const work = useTempDirectory();
 
-  function planOf(date?: string, bound: string | Buffer = PEM) {
+  function createPlan(date?: string, bound: string | Buffer = PEM) {
     const directory = work.path();
     writeFileSync(join(directory, 'file'), bound);
     const lab =
@@ -26,8 +26,8 @@ describe('the date of a lab', () => {
     const text = `name: s\nlab: lab.yml\n${date === undefined ? '' : `date: ${date}`}\n`;
     return makePlan(readScenario(text, 's.yml'), topology, { seed: 1 });
   }
-  const noticesOf = (plan, place = WARP) =>
-    resolveLabDate(plan, place, NOW_MS).plan.topology.notHonoured;
+  const findNotices = (plan, placement = WARP) =>
+    resolveLabDate(plan, placement, NOW_MS).plan.topology.notHonoured;
 
   for (const [date, expected] of [
     [undefined, undefined],
@@ -36,50 +36,50 @@ describe('the date of a lab', () => {
     ['2030-01-31T12:30+02:00', '2030-01-31T10:30:00Z'],
   ]) {
     it(`stores ${expected ?? 'nothing'} for ${date ?? 'the default date'}`, () => {
-      assert.equal(resolveLabDate(planOf(date), WARP, NOW_MS).labDate, expected);
+      assert.equal(resolveLabDate(createPlan(date), WARP, NOW_MS).labDate, expected);
     });
   }
 
   for (const date of ['tomorrow', '2030-02-30', '2030-01-31T12:00:00', '1969-01-01', '2030']) {
     it(`rejects ${date} at its position`, () => {
       assert.throws(
-        () => planOf(date),
+        () => createPlan(date),
         ({ problems: [{ position }] }) => position.line === 3 && position.column === 7,
       );
     });
   }
 
   it('gives a replay the same date and the same plan', () => {
-    const first = resolveLabDate(planOf('now'), WARP, Date.parse('2030-01-01'));
+    const first = resolveLabDate(createPlan('now'), WARP, Date.parse('2030-01-01'));
     assert.equal(first.plan.topology.notHonoured.length, 1);
     assert.deepEqual(resolveLabDate(first.plan, WARP, NOW_MS, first), first);
   });
 
   it('rejects a fixed date on the real clock', () => {
     assert.throws(
-      () => noticesOf(planOf('2030-01-31'), REAL),
+      () => findNotices(createPlan('2030-01-31'), REAL),
       /cannot start the lab at 2030-01-31/,
     );
-    assert.deepEqual(noticesOf(planOf('now'), REAL), []);
-    assert.deepEqual(noticesOf(planOf(), REAL), []);
+    assert.deepEqual(findNotices(createPlan('now'), REAL), []);
+    assert.deepEqual(findNotices(createPlan(), REAL), []);
   });
 
   it('makes a run inconclusive if a certificate is too new for the default date', () => {
     for (const bound of [PEM, `<ca>\n${PEM}</ca>\n`, new X509Certificate(PEM).raw]) {
-      const [{ message, otherLab }] = noticesOf(planOf(undefined, bound));
+      const [{ message, otherLab }] = findNotices(createPlan(undefined, bound));
       assert.match(message, /\/tls \(CN=web\) is not yet valid at the lab's date, 2023-11-14/);
       assert.equal(otherLab, true);
     }
   });
 
   it('only warns about a certificate that is invalid at a date that the scenario chose', () => {
-    const [{ message, otherLab }] = noticesOf(planOf('2033-01-01'));
+    const [{ message, otherLab }] = findNotices(createPlan('2033-01-01'));
     assert.match(message, /has expired at the lab's date, 2033-01-01.*valid until 2032-01-01/);
     assert.equal(otherLab, undefined);
-    assert.deepEqual(noticesOf(planOf('2031-06-01')), []);
+    assert.deepEqual(findNotices(createPlan('2031-06-01')), []);
   });
 
   it('skips files that are not certificates', () => {
-    assert.deepEqual(noticesOf(planOf(undefined, '0 is the first byte of DER')), []);
+    assert.deepEqual(findNotices(createPlan(undefined, '0 is the first byte of DER')), []);
   });
 });

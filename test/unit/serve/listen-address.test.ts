@@ -10,7 +10,7 @@ describe('the listen address of chaos serve', () => {
   });
 
   it('accepts an address with or without a port, and is public unless it is loopback', () => {
-    for (const [listen, host, port, isOpen] of [
+    for (const [listen, host, port, isPublic] of [
       ['0.0.0.0', '0.0.0.0', 8642, true],
       ['10.0.0.7:81', '10.0.0.7', 81, true],
       ['::', '::', 8642, true],
@@ -21,7 +21,7 @@ describe('the listen address of chaos serve', () => {
     ] as const) {
       assert.deepEqual(
         parseServeListenAddress(listen, undefined),
-        { hosts: [host], port, isPublic: isOpen },
+        { hosts: [host], port, isPublic },
         listen,
       );
     }

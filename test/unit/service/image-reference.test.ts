@@ -7,17 +7,17 @@ import {
 } from '../../../src/service/image-reference.ts';
 
 describe('image references', () => {
-  const same = [
+  const spellings = [
     ['nginx', 'docker.io/library/nginx:latest'],
     ['acme/box:7', 'docker.io/acme/box:7'],
     ['quay.io/frrouting/frr', 'quay.io/frrouting/frr:latest'],
     ['localhost:5000/box', 'localhost:5000/box:latest'],
     ['box@sha256:12', 'docker.io/library/box@sha256:12'],
   ] as const;
-  for (const [written, whole] of same) {
-    it(`normalizes ${written} to ${whole}`, () => {
-      assert.equal(canonicalReference(written), whole);
-      assert.equal(canonicalReference(whole), whole);
+  for (const [written, canonical] of spellings) {
+    it(`normalizes ${written} to ${canonical}`, () => {
+      assert.equal(canonicalReference(written), canonical);
+      assert.equal(canonicalReference(canonical), canonical);
     });
   }
 

@@ -282,8 +282,8 @@ describe('etcd image', () => {
     assert.deepEqual(validate('etcd-a=http://10.0.0.1:2380'), [
       "ETCD_INITIAL_CLUSTER has no member 'n'",
     ]);
-    for (const wrong of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
-      assert.match(validate(wrong)[0] ?? '', /is not a valid cluster member/);
+    for (const findProblems of ['n', 'n=10.0.0.2', 'n=http://10.0.0.2']) {
+      assert.match(validate(findProblems)[0] ?? '', /is not a valid cluster member/);
     }
   });
 });
@@ -291,7 +291,7 @@ describe('etcd image', () => {
 describe('postgres image', () => {
   const files = (env: Record<string, string>): Readonly<Record<string, string>> =>
     start('postgres', {}, node(env)).files;
-  const wrong = (env: Record<string, string>): readonly string[] =>
+  const findProblems = (env: Record<string, string>): readonly string[] =>
     (image('postgres').refuse?.(node(env), []) ?? []).map(({ message }) => message);
 
   it("writes the lab's settings last, so that they override the defaults", () => {
@@ -308,16 +308,19 @@ describe('postgres image', () => {
   });
 
   it('rejects invalid settings and addresses', () => {
-    assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }), []);
-    assert.deepEqual(wrong({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is not a valid setting"]);
-    assert.deepEqual(wrong({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is not a valid address"]);
+    assert.deepEqual(
+      findProblems({ POSTGRES_SETTINGS: 'jit=off;', POSTGRES_FOLLOWS: 'pg-a:5433' }),
+      [],
+    );
+    assert.deepEqual(findProblems({ POSTGRES_SETTINGS: 'jit' }), ["'jit' is not a valid setting"]);
+    assert.deepEqual(findProblems({ POSTGRES_FOLLOWS: 'a b' }), ["'a b' is not a valid address"]);
   });
 });
 
 describe('redis image', () => {
   const services = (env: Record<string, string>): readonly string[] =>
     names(start('redis', {}, node(env)));
-  const wrong = (env: Record<string, string>): readonly (string | undefined)[] =>
+  const findProblems = (env: Record<string, string>): readonly (string | undefined)[] =>
     (image('redis').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
 
   it('runs a server, a sentinel, or both', () => {
@@ -342,20 +345,20 @@ describe('redis image', () => {
   });
 
   it('rejects a node without services, an invalid address and an invalid quorum', () => {
-    assert.deepEqual(wrong({ REDIS_SERVER: 'off' }), ['REDIS_SERVER']);
-    assert.deepEqual(wrong({ REDIS_FOLLOWS: 'a b' }), ['REDIS_FOLLOWS']);
-    assert.deepEqual(wrong({ SENTINEL_QUORUM: '0' }), ['SENTINEL_QUORUM']);
+    assert.deepEqual(findProblems({ REDIS_SERVER: 'off' }), ['REDIS_SERVER']);
+    assert.deepEqual(findProblems({ REDIS_FOLLOWS: 'a b' }), ['REDIS_FOLLOWS']);
+    assert.deepEqual(findProblems({ SENTINEL_QUORUM: '0' }), ['SENTINEL_QUORUM']);
   });
 });
 
 describe('mariadb image', () => {
-  const wrong = (env: Record<string, string>): readonly string[] =>
+  const findProblems = (env: Record<string, string>): readonly string[] =>
     (image('mariadb').refuse?.(node(env), []) ?? []).map(({ variable }) => variable);
 
   it('rejects an invalid restart delay and a node that is not a member', () => {
     const member = { GALERA_MEMBERS: '10.0.0.1,10.0.0.2', GALERA_ADDRESS: '10.0.0.2' };
-    assert.deepEqual(wrong({ ...member, MARIADB_RESTART: '5' }), []);
-    assert.deepEqual(wrong({ ...member, MARIADB_RESTART: '5s' }), ['MARIADB_RESTART']);
-    assert.deepEqual(wrong({ ...member, GALERA_ADDRESS: '10.0.0.3' }), ['GALERA_ADDRESS']);
+    assert.deepEqual(findProblems({ ...member, MARIADB_RESTART: '5' }), []);
+    assert.deepEqual(findProblems({ ...member, MARIADB_RESTART: '5s' }), ['MARIADB_RESTART']);
+    assert.deepEqual(findProblems({ ...member, GALERA_ADDRESS: '10.0.0.3' }), ['GALERA_ADDRESS']);
   });
 });

@@ -164,7 +164,9 @@ async function runOrReuse(
   if (interruptedBefore !== undefined) return interruptedBefore;
   if (kept !== undefined) {
     const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
-    batchProgress?.ended(`${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`);
+    batchProgress?.reportFinished(
+      `${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`,
+    );
     return {
       plannedRun,
       code: exitCodeForRun(kept, context),
@@ -239,7 +241,7 @@ function printFinishedRun(
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
-  batchProgress?.ended(
+  batchProgress?.reportFinished(
     `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
   );
   if (settings.json) return;

@@ -17,7 +17,7 @@ export interface BatchProgress extends Disposable {
   /** Returns the progress listener for a run. */
   follow(label: string, run: RunFile): RunProgress;
   /** Reports a run that has finished or will not start. */
-  ended(line: string): void;
+  reportFinished(line: string): void;
 }
 
 export async function openBatchProgress(
@@ -27,7 +27,7 @@ export async function openBatchProgress(
 ): Promise<BatchProgress> {
   if (quiet) {
     return {
-      ...{ io, follow: () => silentProgress, ended: () => undefined },
+      ...{ io, follow: () => silentProgress, reportFinished: () => undefined },
       [Symbol.dispose]: () => undefined,
     };
   }
@@ -88,7 +88,7 @@ function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgre
         [Symbol.dispose]: () => void activeRuns.delete(label),
       };
     },
-    ended(line) {
+    reportFinished(line) {
       done += 1;
       // A log file gets the full line.
       screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);

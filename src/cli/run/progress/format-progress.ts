@@ -56,7 +56,7 @@ export function formatLiveLines(
   const upcoming = tracker.steps.filter(
     ({ fromNs, toNs, skipped }) => fromNs === null && toNs === null && skipped === undefined,
   );
-  const unusual = tracker.signals.now();
+  const unusual = tracker.signals.describeCurrent();
   const lines = running.map(({ name, fromNs, maxDurationNs }, i) => {
     const progress = `${formatClockDuration((now - (fromNs ?? now)) / 1e6).padStart(6)} of ${formatClockDuration(maxDurationNs / 1e6)}`;
     return appendWhileFitting(

@@ -17,7 +17,7 @@ interface UnusualPeriod extends DisplayedValue {
 /** Records the baseline value of each signal at ready, and the periods in which the signal differed from it. */
 export class UnusualSignals {
   readonly #paths: readonly string[];
-  readonly #now = new Map<string, DisplayedValue>();
+  readonly #describeCurrent = new Map<string, DisplayedValue>();
   readonly #baseline = new Map<string, DisplayedValue>();
   readonly #periods = new Map<string, UnusualPeriod[]>();
 
@@ -30,7 +30,7 @@ export class UnusualSignals {
     const atNs = since ?? t;
     const last = this.#periods.get(signal)?.at(-1);
     if (last?.toNs === Infinity) last.toNs = atNs;
-    this.#now.set(signal, { value, shown });
+    this.#describeCurrent.set(signal, { value, shown });
     const baseline = this.#baseline.get(signal);
     if (baseline === undefined || value === null || value === baseline.value) return;
     const periods = this.#periods.get(signal) ?? [];
@@ -40,18 +40,18 @@ export class UnusualSignals {
 
   /** Uses the current values as the baseline. */
   setBaseline(): void {
-    for (const [path, value] of this.#now)
+    for (const [path, value] of this.#describeCurrent)
       if (value.value !== null) this.#baseline.set(path, value);
   }
 
   value(path: string): SignalValue {
-    return this.#now.get(path)?.value ?? null;
+    return this.#describeCurrent.get(path)?.value ?? null;
   }
 
   /** Describes the signals that currently differ from the baseline: 'gw.masters = 2', 'ping-b.ok = false'. */
-  now(): readonly string[] {
+  describeCurrent(): readonly string[] {
     return this.#paths.flatMap((path) => {
-      const [value, baseline] = [this.#now.get(path), this.#baseline.get(path)];
+      const [value, baseline] = [this.#describeCurrent.get(path), this.#baseline.get(path)];
       if (value === undefined || baseline === undefined) return [];
       if (value.value === null || value.value === baseline.value) return [];
       return [formatState(path, [value])];

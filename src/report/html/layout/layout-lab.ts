@@ -88,7 +88,7 @@ function tryTieredLayout(
       const level = Number.parseFloat(labels['graph-level'] ?? '');
       return {
         role: labels['role'] ?? labels['graph-icon'] ?? '',
-        isServed: users.has(name),
+        isProbeSource: users.has(name),
         image,
         ...(Number.isFinite(level) && { tier: level }),
       };

@@ -6,7 +6,7 @@ const USER_ROLES = /client|user|host|desktop|phone/iu;
 export interface TieredNode {
   readonly role: string;
   /** True if the run tests whether this node gets service. */
-  readonly isServed: boolean;
+  readonly isProbeSource: boolean;
   readonly image: string;
   /** The tier from the lab's labels, if any. */
   readonly tier?: number;
@@ -32,8 +32,10 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   };
   const byRole = nodes.flatMap(({ role }, i) => (USER_ROLES.test(role) ? [i] : []));
   // Single-link nodes with the same image as a served node also count as users.
-  const images = new Set(nodes.flatMap(({ isServed, image }) => (isServed ? image : [])));
-  const served = nodes.flatMap(({ isServed, image }, i) =>
+  const images = new Set(
+    nodes.flatMap(({ isProbeSource: isServed, image }) => (isServed ? image : [])),
+  );
+  const served = nodes.flatMap(({ isProbeSource: isServed, image }, i) =>
     isServed || (images.has(image) && neighbors[i]?.length === 1) ? [i] : [],
   );
   const users = byRole.length > 0 ? byRole : served;

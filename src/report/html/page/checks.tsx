@@ -196,11 +196,11 @@ function WindowStrip({ check }: { readonly check: ReportCheck }) {
         `M${formatPx(x(fromMs))} 1h${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}v10h-${formatPx(Math.max(1.5, x(toMs) - x(fromMs)))}z`,
     )
     .join('');
-  const isMoment = window.fromMs === window.toMs;
-  const label = `Evaluated ${isMoment ? 'at' : 'during'} ${formatSpanMs(window)}: ${formatBudget(check.budget) || check.observed}`;
+  const isInstant = window.fromMs === window.toMs;
+  const label = `Evaluated ${isInstant ? 'at' : 'during'} ${formatSpanMs(window)}: ${formatBudget(check.budget) || check.observed}`;
   return (
     <div class="meter">
-      <span class="meter-name">{isMoment ? 'At' : 'Window'}</span>
+      <span class="meter-name">{isInstant ? 'At' : 'Window'}</span>
       <svg
         class="strip"
         viewBox="0 0 400 12"

@@ -111,7 +111,7 @@ export function EventList() {
 
 function NodeFilter({
   node,
-  choose,
+  choose: onSelect,
 }: {
   readonly node: string;
   readonly choose: (to: string) => void;
@@ -124,7 +124,7 @@ function NodeFilter({
       <select
         value={node}
         onChange={(event) => {
-          choose(event.currentTarget.value);
+          onSelect(event.currentTarget.value);
         }}
       >
         <option value="">all</option>

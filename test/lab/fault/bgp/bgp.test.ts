@@ -160,13 +160,13 @@ describe('BGP faults with FRR and BIRD', function () {
     ]);
   });
 
-  for (const [node, atS, own, inVrf] of [
+  for (const [node, atS, inDefaultVrf, inVrf] of [
     ['frr', 30, '10.0.1.2', '10.0.2.2'],
     ['bird', 40, '10.0.1.1', '10.0.2.1'],
   ] as const) {
     it(`resets the sessions of ${node} in all VRFs, including a dynamic one`, () => {
       assert.deepEqual(run.nodeFaultEvent(`reset-${node}`).readBack.split('; ').sort(), [
-        `${node}: session with ${own} dropped`,
+        `${node}: session with ${inDefaultVrf} dropped`,
         `${node}: session with ${inVrf} in VRF red dropped`,
       ]);
       assert.equal(minSessions(atS), 0);

@@ -53,7 +53,7 @@ describe('Agenda', () => {
 
   it('starts each task once and on time, without waiting for others', async () => {
     schedule(['slow', 1], ['next', 2]);
-    const played = agenda.run(runTask, neverAborted);
+    const running = agenda.run(runTask, neverAborted);
     await clock.advanceTo(2);
     assert.deepEqual(lines, ['slow 1', 'next 2']);
     schedule(['slow', 1], ['next', 2], ['last', 3]);
@@ -61,7 +61,7 @@ describe('Agenda', () => {
     await clock.advanceTo(3);
     assert.deepEqual(lines.slice(2), ['last 3']);
     for (const end of ends.values()) end();
-    await played;
+    await running;
     assert.deepEqual(lines.slice(3).sort(), ['last over', 'next over', 'slow over']);
   });
 
@@ -71,7 +71,7 @@ describe('Agenda', () => {
       notifications += agenda.isDone ? 1 : 0;
     });
     schedule(['only', 1]);
-    const played = agenda.run(runTask, neverAborted);
+    const running = agenda.run(runTask, neverAborted);
     assert.equal(agenda.isDone, false);
     await clock.advanceTo(1);
     assert.equal(agenda.isDone, false);
@@ -79,18 +79,18 @@ describe('Agenda', () => {
     await clock.advanceTo(1);
     assert.deepEqual([agenda.isDone, notifications], [true, 1]);
     agenda.finish();
-    await played;
+    await running;
   });
 
   it('replaces the schedule', async () => {
     schedule(['late', 9]);
-    const played = agenda.run(runTask, neverAborted);
+    const running = agenda.run(runTask, neverAborted);
     await clock.advanceTo(1);
     schedule(['early', 1]);
     await clock.advanceTo(1);
     ends.get('early')?.();
     agenda.finish();
-    await played;
+    await running;
     assert.deepEqual(lines, ['early 1', 'early over']);
   });
 

@@ -32,23 +32,28 @@ function guarded(then: 'heal' | 'stop'): PlannedStep {
 }
 
 /** Formats a placed step as 'a 1..9', and any other step by its state. */
-function formatPlacement(live: StepTracker, nowS: number): string[] {
-  return [...live.place(nowS * S)].map(([id, placed]) => {
+function formatPlacement(tracker: StepTracker, nowS: number): string[] {
+  return [...tracker.place(nowS * S)].map(([id, placed]) => {
     if (placed.type !== 'placed') return `${id} ${placed.type}`;
     return `${id} ${String(placed.step.startNs / S)}..${String(placed.step.endNs / S)}`;
   });
 }
 
 /** Sets the signal's value from `atS` on. */
-function set(signals: SignalBoard, live: StepTracker, value: number | string, atS: number): void {
+function set(
+  signals: SignalBoard,
+  tracker: StepTracker,
+  value: number | string,
+  atS: number,
+): void {
   signals.set(typeof value === 'string' ? 'x.name' : 'x.n', value, atS * S);
-  live.settle(atS * S);
+  tracker.settle(atS * S);
 }
 
-function startStep(live: StepTracker, id: string, nowS: number): boolean {
-  const placed = live.place(nowS * S).get(id);
+function startStep(tracker: StepTracker, id: string, nowS: number): boolean {
+  const placed = tracker.place(nowS * S).get(id);
   assert.ok(placed?.type === 'placed');
-  return live.markStarted(placed.step);
+  return tracker.markStarted(placed.step);
 }
 
 describe('StepTracker', () => {

@@ -42,7 +42,7 @@ describe('decodeText', () => {
     assert.equal(decodeText(Buffer.from('a\uFFFDb'), 'a'), 'a\uFFFDb');
   });
 
-  for (const [what, bytes, expected] of [
+  for (const [name, bytes, expected] of [
     [
       'Windows-1252',
       Buffer.from('a: b\nname: Zürich', 'latin1'),
@@ -75,7 +75,7 @@ describe('decodeText', () => {
       /:2:2: this is not a text file: it contains a NUL byte/,
     ],
   ] as const) {
-    it(`rejects ${what} with a specific message`, () => {
+    it(`rejects ${name} with a specific message`, () => {
       const [problem = ''] = decodeProblems(bytes);
       assert.match(problem, expected);
     });

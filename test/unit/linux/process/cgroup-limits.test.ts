@@ -34,9 +34,9 @@ describe('cgroupAncestry', () => {
     ],
     ['returns only the mount point for a cgroup outside the mount', '0::/../other', V2, [''], ''],
   ];
-  for (const [what, groups, mounts, expected, below] of cases)
-    it(what, () => {
-      const paths = expected.map((path) => `/sys/fs/cgroup${below}${path}`);
+  for (const [title, groups, mounts, expected, hierarchy] of cases)
+    it(title, () => {
+      const paths = expected.map((path) => `/sys/fs/cgroup${hierarchy}${path}`);
       assert.deepEqual(cgroupAncestry('memory', groups, mounts), paths);
     });
 

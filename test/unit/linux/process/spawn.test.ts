@@ -34,7 +34,7 @@ describe('collectCommandResult', () => {
     assert.equal(result.signal, 'SIGKILL');
   });
 
-  for (const [what, script] of [
+  for (const [name, script] of [
     ['a child', 'sleep 1000 & echo $! >&3'],
     ['an orphan', '(sleep 1000 & echo $! >&3)'],
     [
@@ -43,7 +43,7 @@ describe('collectCommandResult', () => {
     ],
     ['a child in another session', 'setsid sh -c "echo \\$$ >&3; exec sleep 1000" &'],
   ]) {
-    it(`kills ${what} of a command that times out`, async () => {
+    it(`kills ${name} of a command that times out`, async () => {
       const argv = ['sh', '-c', `${script}\nexec sleep 1000`];
       const stdio = ['pipe', 'pipe', 'pipe', 'pipe'];
       const child = spawnInCurrentNamespaces({}, argv, { stdio, ownSession: true });

@@ -44,46 +44,46 @@ const LOCATION = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
 describe('rtnetlink requests, compared with iproute2', () => {
   it('creates a veth pair', () => {
     const end = { netnsFd: 9, mtu: 9500 };
-    const ours = roundTrip(
+    const actual = roundTrip(
       createVeth(
         { ...end, name: 'eth1', index: 1000, mac: 'aa:c1:ab:00:00:01' },
         { ...end, name: 'w1a', index: 1001, mac: '06:ca:05:00:03:e9' },
       ),
     );
-    const theirs = decodeSingle(captured.createVeth);
-    assert.equal(ours.type, theirs.type);
+    const expected = decodeSingle(captured.createVeth);
+    assert.equal(actual.type, expected.type);
     // The captured request also sets NLM_F_ACK.
-    assert.equal(ours.flags | 4, theirs.flags);
-    assert.deepEqual(ours.body.subarray(0, 16), theirs.body.subarray(0, 16));
+    assert.equal(actual.flags | 4, expected.flags);
+    assert.deepEqual(actual.body.subarray(0, 16), expected.body.subarray(0, 16));
     const without = [IFLA_LINKINFO, IFLA_NET_NS_FD];
     assert.deepEqual(
-      attributesAsHex(ours.body, 16, without),
-      attributesAsHex(theirs.body, 16, without),
+      attributesAsHex(actual.body, 16, without),
+      attributesAsHex(expected.body, 16, without),
     );
-    const [peer, theirPeer] = [ours, theirs].map(({ body }) => {
+    const [peer, expectedPeer] = [actual, expected].map(({ body }) => {
       const info = decodeAttributes(decodeAttributes(body, 16).get(IFLA_LINKINFO) ?? body);
       assert.match(info.get(1)?.toString() ?? '', /^veth\0?$/);
       return decodeAttributes(info.get(2) ?? body).get(1) ?? body;
     });
-    assert.ok(peer !== undefined && theirPeer !== undefined);
-    assert.deepEqual(peer.subarray(0, 16), theirPeer.subarray(0, 16));
+    assert.ok(peer !== undefined && expectedPeer !== undefined);
+    assert.deepEqual(peer.subarray(0, 16), expectedPeer.subarray(0, 16));
     assert.deepEqual(
       attributesAsHex(peer, 16, [IFLA_NET_NS_FD]),
-      attributesAsHex(theirPeer, 16, [IFLA_NET_NS_FD]),
+      attributesAsHex(expectedPeer, 16, [IFLA_NET_NS_FD]),
     );
   });
 
   it('sets a link down', () => {
-    const ours = roundTrip(setLinkUp(1001, false, 'w1a'));
-    assert.deepEqual(ours.body, decodeSingle(captured.linkDown).body);
-    assert.equal(ours.type, decodeSingle(captured.linkDown).type);
+    const actual = roundTrip(setLinkUp(1001, false, 'w1a'));
+    assert.deepEqual(actual.body, decodeSingle(captured.linkDown).body);
+    assert.equal(actual.type, decodeSingle(captured.linkDown).type);
   });
 
   it('assigns a namespace ID', () => {
-    const theirs = decodeSingle(captured.assignNsid);
-    const ours = roundTrip(assignNsid(6, 7));
-    assert.equal(ours.type, theirs.type);
-    assert.deepEqual(attributesAsHex(ours.body, 4), attributesAsHex(theirs.body, 4));
+    const expected = decodeSingle(captured.assignNsid);
+    const actual = roundTrip(assignNsid(6, 7));
+    assert.equal(actual.type, expected.type);
+    assert.deepEqual(attributesAsHex(actual.body, 4), attributesAsHex(expected.body, 4));
   });
 
   it('adds pfifo and prio qdiscs', () => {
@@ -95,26 +95,28 @@ describe('rtnetlink requests, compared with iproute2', () => {
     const bands = roundTrip(
       addQdisc({ ...LOCATION, handle: classId(0xca05, 0) }, priorityBands(16)),
     );
-    const theirs = decodeSingle(captured.priorityBands);
-    assert.deepEqual(bands.body.subarray(0, 20), theirs.body.subarray(0, 20));
-    const [our, their] = [bands, theirs].map(({ body }) => decodeAttributes(body, 20).get(2));
+    const expected = decodeSingle(captured.priorityBands);
+    assert.deepEqual(bands.body.subarray(0, 20), expected.body.subarray(0, 20));
+    const [actualOptions, expectedOptions] = [bands, expected].map(({ body }) =>
+      decodeAttributes(body, 20).get(2),
+    );
     // Ignore the empty attribute that iproute2 appends.
-    assert.deepEqual(our, their?.subarray(0, 20));
+    assert.deepEqual(actualOptions, expectedOptions?.subarray(0, 20));
   });
 
   it('adds a token bucket with the same rate, limit and burst', () => {
     const bucket = tokenBucket({ rateBitPerSec: 100e6, burstBytes: 12500, queueBytes: 5000 });
-    const [ours, theirs] = [
+    const [actual, expected] = [
       roundTrip(addQdisc(LOCATION, bucket)),
       decodeSingle(captured.tokenBucket),
     ].map(({ body }) => decodeAttributes(decodeAttributes(body, 20).get(2) ?? body));
-    assert.deepEqual(ours?.get(6), theirs?.get(6), 'burst');
-    const [parameters, theirParameters] = [ours?.get(1), theirs?.get(1)];
-    assert.equal(parameters?.length, theirParameters?.length);
+    assert.deepEqual(actual?.get(6), expected?.get(6), 'burst');
+    const [parameters, expectedParameters] = [actual?.get(1), expected?.get(1)];
+    assert.equal(parameters?.length, expectedParameters?.length);
     // Compare the link layer, rate and limit. Cell size and buffer time matter only to kernels without TCA_TBF_BURST.
-    assert.equal(parameters?.readUInt8(1), theirParameters?.readUInt8(1));
-    assert.equal(parameters?.readUInt32LE(8), theirParameters?.readUInt32LE(8));
-    assert.equal(parameters?.readUInt32LE(24), theirParameters?.readUInt32LE(24));
+    assert.equal(parameters?.readUInt8(1), expectedParameters?.readUInt8(1));
+    assert.equal(parameters?.readUInt32LE(8), expectedParameters?.readUInt32LE(8));
+    assert.equal(parameters?.readUInt32LE(24), expectedParameters?.readUInt32LE(24));
   });
 
   it('encodes rates above 2^32 bytes per second', () => {

@@ -6,22 +6,22 @@ import { addressObservation, SignalRecorder, lab, linkObservation } from '../two
 const PAIR = { address: '10.0.0.100', nodes: ['fw-a', 'fw-b'] };
 
 function start(params: AddressParams): { board: SignalRecorder; reducer: AddressReducer } {
-  const board = new SignalRecorder(address.signals('vip', params, lab));
-  return { board, reducer: new AddressReducer('vip', params, lab, board.set) };
+  const recorder = new SignalRecorder(address.signals('vip', params, lab));
+  return { board: recorder, reducer: new AddressReducer('vip', params, lab, recorder.set) };
 }
 
 describe('AddressReducer', () => {
   it('leaves the totals unset until every node has reported', () => {
-    const { board, reducer } = start(PAIR);
+    const { board: recorder, reducer } = start(PAIR);
     reducer.onAddress(addressObservation(1, 'fw-a:eth1', '10.0.0.100/24'));
-    assert.equal(board.get('vip.holds["fw-a"]'), true);
-    assert.equal(board.get('vip.holders'), undefined);
+    assert.equal(recorder.get('vip.holds["fw-a"]'), true);
+    assert.equal(recorder.get('vip.holders'), undefined);
     reducer.onLink(linkObservation(2, 'fw-b:eth1'));
-    assert.equal(board.get('vip.holder'), 'fw-a');
+    assert.equal(recorder.get('vip.holder'), 'fw-a');
   });
 
   it('reports two holders and no holder', () => {
-    const { board, reducer } = start(PAIR);
+    const { board: recorder, reducer } = start(PAIR);
     reducer.onLink(linkObservation(1, 'fw-a:eth1'));
     reducer.onLink(linkObservation(1, 'fw-b:eth1'));
     reducer.onAddress(addressObservation(2, 'fw-a:eth1', '10.0.0.100/24'));
@@ -29,21 +29,21 @@ describe('AddressReducer', () => {
     reducer.onAddress(addressObservation(3, 'fw-b:eth1', '10.0.0.10/32'));
     reducer.onAddress(addressObservation(4, 'fw-a:eth1', '10.0.0.100/24', false));
     reducer.onLink(linkObservation(5, 'fw-b:eth1', { gone: true }));
-    assert.deepEqual(board.history('vip.holders'), [[0, 1], [1, 2], [2, 3], [1, 4], [0, 5]]); // prettier-ignore
+    assert.deepEqual(recorder.history('vip.holders'), [[0, 1], [1, 2], [2, 3], [1, 4], [0, 5]]); // prettier-ignore
     assert.deepEqual(
-      board.history('vip.holder').map(([holder]) => holder),
+      recorder.history('vip.holder').map(([holder]) => holder),
       ['none', 'fw-a', 'several', 'fw-b', 'none'],
     );
   });
 
   it('does not count an interface without carrier', () => {
-    const { board, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
+    const { board: recorder, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
     reducer.onLink(linkObservation(1, 'fw-a:eth1'));
     reducer.onLink(linkObservation(1, 'fw-b:eth1'));
     reducer.onAddress(addressObservation(2, 'fw-a:eth1', 'fd00::1/64'));
     reducer.onLink(linkObservation(3, 'fw-a:eth1', { carrier: false }));
     reducer.onLink(linkObservation(4, 'fw-a:eth1'));
-    assert.deepEqual(board.history('vip.holders'), [[0, 1], [1, 2], [0, 3], [1, 4]]); // prettier-ignore
+    assert.deepEqual(recorder.history('vip.holders'), [[0, 1], [1, 2], [0, 3], [1, 4]]); // prettier-ignore
   });
 
   describe('without a node list', () => {
@@ -55,40 +55,41 @@ describe('AddressReducer', () => {
       for (const { name } of lab.nodes) started.reducer.onLink(linkObservation(0, `${name}:eth1`));
       return started;
     };
-    const holders = (board: SignalRecorder) => board.history('vip.holders').map(([count]) => count);
+    const holders = (recorder: SignalRecorder) =>
+      recorder.history('vip.holders').map(([count]) => count);
 
     it('does not report a conflict for the same address in separate networks', () => {
-      const { board, reducer } = startWithAllNodes();
+      const { board: recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth2');
       setAddress(reducer, 2, 'fw-b:eth2');
-      assert.deepEqual(holders(board), [0, 1]);
-      assert.equal(board.get('vip.holder'), null);
+      assert.deepEqual(holders(recorder), [0, 1]);
+      assert.equal(recorder.get('vip.holder'), null);
       assert.match(
         reducer.notices.get('apart') ?? '',
         /^fw-a, fw-b have 10\.0\.0\.100 in separate networks/,
       );
       // Only one of the two networks has the address now, so neither 1 nor 0 describes both.
       setAddress(reducer, 3, 'fw-a:eth2', false);
-      assert.equal(board.get('vip.holders'), null);
+      assert.equal(recorder.get('vip.holders'), null);
       setAddress(reducer, 4, 'fw-b:eth2', false);
-      assert.equal(board.get('vip.holders'), 0);
+      assert.equal(recorder.get('vip.holders'), 0);
     });
 
     it('counts one holder when the address moves between networks', () => {
-      const { board, reducer } = startWithAllNodes();
+      const { board: recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth2');
       setAddress(reducer, 2, 'fw-a:eth2', false);
       setAddress(reducer, 3, 'fw-b:eth2');
-      assert.deepEqual(holders(board), [0, 1, 0, 1]);
-      assert.equal(board.get('vip.holder'), 'fw-b');
+      assert.deepEqual(holders(recorder), [0, 1, 0, 1]);
+      assert.equal(recorder.get('vip.holder'), 'fw-b');
     });
 
     it('counts two holders in a bridged LAN and adds a notice', () => {
-      const { board, reducer } = startWithAllNodes();
+      const { board: recorder, reducer } = startWithAllNodes();
       setAddress(reducer, 1, 'fw-a:eth1');
       setAddress(reducer, 2, 'fw-b:eth1');
-      assert.deepEqual(holders(board), [0, 1, 2]);
-      assert.equal(board.get('vip.holder'), 'several');
+      assert.deepEqual(holders(recorder), [0, 1, 2]);
+      assert.equal(recorder.get('vip.holder'), 'several');
       assert.match(reducer.notices.get('together') ?? '', /counted together\. If VLANs or tunnels/);
     });
 
@@ -97,15 +98,15 @@ describe('AddressReducer', () => {
       const bridged = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:eth2', 'r2:eth1', 'r2:eth2'])
         bridged.reducer.onLink(linkObservation(1, end, port));
-      const tunnelled = startWithAllNodes();
+      const tunneled = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:vxlan0', 'r2:eth1', 'r2:vxlan0'])
-        tunnelled.reducer.onLink(linkObservation(1, end, port));
+        tunneled.reducer.onLink(linkObservation(1, end, port));
       const onLoopback = startWithAllNodes();
       setAddress(onLoopback.reducer, 1, 'r1:lo');
-      for (const { board, reducer } of [bridged, tunnelled, onLoopback]) {
+      for (const { board: recorder, reducer } of [bridged, tunneled, onLoopback]) {
         setAddress(reducer, 2, 'fw-a:eth2');
         setAddress(reducer, 3, 'fw-b:eth2');
-        assert.equal(board.get('vip.holder'), 'several');
+        assert.equal(recorder.get('vip.holder'), 'several');
         assert.equal(reducer.notices.get('apart'), undefined);
       }
     });

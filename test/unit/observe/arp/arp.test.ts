@@ -16,18 +16,18 @@ describe('arp', () => {
 });
 
 describe('NeighborCacheReducer', () => {
-  let board, reducer;
+  let recorder, reducer;
   const learn = (host, mac) =>
     reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
   const setAddress = (end, present = true) =>
     reducer.onAddress(addressObservation(1, end, `${address}/24`, present));
   const readSignals = () =>
-    ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => board.get(`gw.${name}`));
+    ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => recorder.get(`gw.${name}`));
 
   beforeEach(() => {
     const nodes = ['r1', 'r2'];
-    board = new SignalRecorder(arp.signals('gw', { address, nodes }, lab));
-    reducer = new NeighborCacheReducer('gw', address, nodes, board.set);
+    recorder = new SignalRecorder(arp.signals('gw', { address, nodes }, lab));
+    reducer = new NeighborCacheReducer('gw', address, nodes, recorder.set);
     reducer.onLink(linkObservation(0, 'fw-a:eth1', { mac: A }));
     reducer.onLink(linkObservation(0, 'fw-b:eth1', { mac: B }));
     setAddress('fw-a:eth1');
@@ -73,8 +73,8 @@ describe('NeighborCacheReducer', () => {
 
 describe('MacTablesReducer', () => {
   it('distinguishes VLANs, and reports unknown for a switch that is not a Linux bridge', () => {
-    const board = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
-    const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
+    const recorder = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
+    const reducer = new MacTablesReducer('l2', { mac: A }, lab, recorder.set);
     const learn = (key, index) =>
       reducer.onEntry(
         'sw-a',
@@ -82,7 +82,7 @@ describe('MacTablesReducer', () => {
         S,
       );
     const readSignals = (node) =>
-      ['port', 'macs', 'mac-moves'].map((name) => board.get(`l2.${name}["${node}"]`));
+      ['port', 'macs', 'mac-moves'].map((name) => recorder.get(`l2.${name}["${node}"]`));
     reducer.onLink(linkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
     reducer.onLink(linkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
     reducer.onLink(linkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
@@ -97,15 +97,16 @@ describe('MacTablesReducer', () => {
   });
 
   it('uses only the entries that the bridge looks up, with and without VLAN filtering', () => {
-    const board = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
-    const reducer = new MacTablesReducer('l2', { mac: A }, lab, board.set);
+    const recorder = new SignalRecorder(arp.signals('l2', { mac: A }, lab));
+    const reducer = new MacTablesReducer('l2', { mac: A }, lab, recorder.set);
     const learn = (vlan, index) =>
       reducer.onEntry(
         'sw-a',
         { key: `${vlan}`, address: null, mac: A, index, bridge: 5, vlan, present: true },
         S,
       );
-    const readSignals = () => ['port', 'mac-moves'].map((name) => board.get(`l2.${name}["sw-a"]`));
+    const readSignals = () =>
+      ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
       reducer.onLink(linkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
     reducer.onKnown('sw-a', 0);

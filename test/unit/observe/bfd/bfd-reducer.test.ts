@@ -9,12 +9,12 @@ const session = (neighbor, overrides = {}) => ({
 });
 
 describe('BfdReducer', () => {
-  let board, reducer;
-  const readTotals = () => [board.get('fast.sessions'), board.get('fast.up')];
+  let recorder, reducer;
+  const readTotals = () => [recorder.get('fast.sessions'), recorder.get('fast.up')];
   beforeEach(() => {
     const params = { nodes: ['r1', 'r2'], poll: S };
-    board = new SignalRecorder(bfd.signals('fast', params, lab));
-    reducer = new BfdReducer('fast', params, lab, board.set);
+    recorder = new SignalRecorder(bfd.signals('fast', params, lab));
+    reducer = new BfdReducer('fast', params, lab, recorder.set);
     reducer.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
     reducer.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
     reducer.onResponse('r1', [session('10.0.12.2'), session('10.0.9.9')], S);
@@ -26,21 +26,21 @@ describe('BfdReducer', () => {
     reducer.onResponse('r2', [session('10.0.12.1', { state: 'down' })], 2 * S);
     assert.deepEqual(readTotals(), [1, false]);
     reducer.resetFlaps(3 * S);
-    assert.deepEqual(board.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
+    assert.deepEqual(recorder.history('fast.flaps["r2","r1"]'), [[0, 1], [1, 2], [0, 3]]); // prettier-ignore
   });
 
   it('retracts true values while a router was unresponsive, and keeps false values', () => {
     reducer.onResponse('r2', [session('10.0.12.1', { state: 'down' })], 4 * S);
     reducer.onResponse('r1', null, 5 * S, 2 * S);
-    assert.deepEqual(board.history('fast.up').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
-    assert.deepEqual(board.history('fast.sessions').at(-1), [null, 2]);
+    assert.deepEqual(recorder.history('fast.up').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
+    assert.deepEqual(recorder.history('fast.sessions').at(-1), [null, 2]);
   });
 
   it('keeps the flap count after an unresponsive period, but not after a gap', () => {
     const flapsAfter = (seconds) => {
       reducer.onResponse('r2', null, seconds * S);
       reducer.onResponse('r2', [session('10.0.12.1')], (seconds + 1) * S);
-      return board.get('fast.flaps["r2","r1"]');
+      return recorder.get('fast.flaps["r2","r1"]');
     };
     assert.equal(flapsAfter(2), 0);
     reducer.onGap('r2');
@@ -54,7 +54,7 @@ describe('BfdReducer', () => {
   ]) {
     it(`reports the diagnostic ${expected} when the daemon gives none`, () => {
       reducer.onResponse('r2', response, 2 * S);
-      assert.equal(board.get('fast.diagnostic["r2","r1"]'), expected);
+      assert.equal(recorder.get('fast.diagnostic["r2","r1"]'), expected);
     });
   }
 
@@ -70,11 +70,11 @@ describe('BfdReducer', () => {
 describe('BfdReducer with parallel links to one address', () => {
   it('counts the session on one link as missing while the other stays up', () => {
     const params = { nodes: ['r1'], poll: S };
-    const board = new SignalRecorder(bfd.signals('fast', params, lab));
-    const reducer = new BfdReducer('fast', params, lab, board.set);
+    const recorder = new SignalRecorder(bfd.signals('fast', params, lab));
+    const reducer = new BfdReducer('fast', params, lab, recorder.set);
     const on = (name) => session('10.0.9.9', { name, target: '10.0.9.9', interface: name });
     reducer.onResponse('r1', [on('eth2'), on('eth3')], S);
     reducer.onResponse('r1', [on('eth2')], 2 * S);
-    assert.deepEqual(board.history('fast.up'), [[true, 1], [false, 2]]); // prettier-ignore
+    assert.deepEqual(recorder.history('fast.up'), [[true, 1], [false, 2]]); // prettier-ignore
   });
 });

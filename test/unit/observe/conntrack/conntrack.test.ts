@@ -27,16 +27,16 @@ describe('conntrack', () => {
 });
 
 describe('ConntrackReducer', () => {
-  let board, reducer;
+  let recorder, reducer;
   const reportEntry = (tS, node, overrides = {}) =>
     reducer.onEntry(node, { ...SESSION, ...overrides }, tS * S);
   const reportEgress = (tS, node, flows, isComplete = true) =>
     reducer.onEgress(node, { flows: new Set(flows), isComplete }, tS * S);
-  const readSignals = (...names) => names.map((name) => board.get(`ct.${name}`));
+  const readSignals = (...names) => names.map((name) => recorder.get(`ct.${name}`));
 
   beforeEach(() => {
-    board = new SignalRecorder(conntrack.signals('ct', params, lab));
-    reducer = new ConntrackReducer('ct', params, lab, board.set);
+    recorder = new SignalRecorder(conntrack.signals('ct', params, lab));
+    reducer = new ConntrackReducer('ct', params, lab, recorder.set);
     for (const node of params.pair) reducer.onKnown(node, 0);
   });
 
@@ -44,8 +44,8 @@ describe('ConntrackReducer', () => {
     reportEntry(1, 'fw-a');
     reducer.onKnown('fw-a', 2 * S);
     reportEntry(2.5, 'fw-b');
-    assert.deepEqual(board.history('ct.lag').slice(-3), [[S, 1], [1.5 * S, 2], [0, 2.5]]); // prettier-ignore
-    assert.deepEqual(board.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
+    assert.deepEqual(recorder.history('ct.lag').slice(-3), [[S, 1], [1.5 * S, 2], [0, 2.5]]); // prettier-ignore
+    assert.deepEqual(recorder.history('ct.missing').slice(-2), [[1, 1], [0, 2.5]]); // prettier-ignore
   });
 
   it('counts a flushed session as missing, but not an ended session', () => {
@@ -89,7 +89,7 @@ describe('ConntrackReducer', () => {
     reportEgress(4, 'fw-b', ['answer']);
     reportEgress(5, 'fw-b', ['request', 'answer']);
     reportEntry(5, 'fw-b', { packets: [9, 9] });
-    assert.deepEqual(board.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
+    assert.deepEqual(recorder.history('ct.survived').slice(-2), [[0, 0], [1, 4]]); // prettier-ignore
   });
 
   it('does not count a session whose replies a firewall counts and then drops', () => {
@@ -106,7 +106,7 @@ describe('ConntrackReducer', () => {
     reportEgress(2, 'fw-b', ['request'], false);
     reportEntry(2, 'fw-b', { packets: [9, 9] });
     reportEgress(3, 'fw-b', ['answer']);
-    assert.deepEqual(board.history('ct.survived').slice(-3), [[0, 0], [null, 2], [1, 3]]); // prettier-ignore
+    assert.deepEqual(recorder.history('ct.survived').slice(-3), [[0, 0], [null, 2], [1, 3]]); // prettier-ignore
   });
 
   it('does not treat a reset as a reply', () => {

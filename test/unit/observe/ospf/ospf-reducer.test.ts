@@ -27,7 +27,7 @@ function start(): { board: SignalRecorder; core: OspfReducer } {
 type State = OspfNeighbor['state'];
 
 /** Returns r1's table row for r2 on one of the two networks between them. */
-function r1Sees(state: State, net = 12): OspfNeighbor {
+function rowOnR1(state: State, net = 12): OspfNeighbor {
   const [address, localAddress] = [`10.0.${net}.2`, `10.0.${net}.1`];
   return {
     routerId: '2.2.2.2',
@@ -38,7 +38,7 @@ function r1Sees(state: State, net = 12): OspfNeighbor {
   };
 }
 
-function r2Sees(state: State, net = 12): OspfNeighbor {
+function rowOnR2(state: State, net = 12): OspfNeighbor {
   const [address, localAddress] = [`10.0.${net}.1`, `10.0.${net}.2`];
   return {
     routerId: '1.1.1.1',
@@ -65,11 +65,11 @@ describe('OspfReducer', () => {
   it('treats a router with two addresses in one network as one neighbor', () => {
     const { board, core } = start();
     // The shared address of a gateway pair is on an interface on top of eth2, where no adjacency forms.
-    const duplicate = { ...r1Sees('init'), localAddress: '10.0.12.100' };
-    core.onResponse('r1', [r1Sees('full'), duplicate], 1 * S);
-    core.onResponse('r2', [r2Sees('full')], 1 * S);
+    const duplicate = { ...rowOnR1('init'), localAddress: '10.0.12.100' };
+    core.onResponse('r1', [rowOnR1('full'), duplicate], 1 * S);
+    core.onResponse('r2', [rowOnR2('full')], 1 * S);
     assert.equal(board.get('core.full'), true);
-    core.onResponse('r1', [r1Sees('loading'), duplicate], 2 * S);
+    core.onResponse('r1', [rowOnR1('loading'), duplicate], 2 * S);
     assert.equal(board.get('core.full'), false);
   });
 
@@ -80,7 +80,7 @@ describe('OspfReducer', () => {
       return body;
     };
     core.onResponse('r1', [], 1 * S);
-    core.onResponse('r2', [r2Sees('init')], 1 * S);
+    core.onResponse('r2', [rowOnR2('init')], 1 * S);
     core.onFrame(
       frame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')),
     );
@@ -93,19 +93,19 @@ describe('OspfReducer', () => {
     assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
     ]);
-    core.onResponse('r1', [r1Sees('full')], 2 * S);
-    core.onResponse('r2', [r2Sees('full')], 2 * S);
+    core.onResponse('r1', [rowOnR1('full')], 2 * S);
+    core.onResponse('r2', [rowOnR2('full')], 2 * S);
     assert.deepEqual(core.describeMissing(), []);
   });
 
   it('counts an adjacency once, and only when both ends have it Full', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full')], 1 * S);
+    core.onResponse('r1', [rowOnR1('full')], 1 * S);
     assert.equal(board.get('core.neighbors'), null);
-    core.onResponse('r2', [r2Sees('loading')], 1.1 * S);
+    core.onResponse('r2', [rowOnR2('loading')], 1.1 * S);
     assert.equal(board.get('core.neighbors'), 0);
     assert.equal(board.get('core.full'), false);
-    core.onResponse('r2', [r2Sees('full')], 2.1 * S);
+    core.onResponse('r2', [rowOnR2('full')], 2.1 * S);
     assert.equal(board.get('core.neighbors'), 1);
     assert.equal(board.get('core.full'), true);
     assert.deepEqual(board.history('core.state["r2","r1"]'), [['loading', 1.1], ['full', 2.1]]); // prettier-ignore
@@ -113,8 +113,8 @@ describe('OspfReducer', () => {
 
   it('is unknown from when a router stops responding until its neighbor loses it', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full')], 1 * S);
-    core.onResponse('r2', [r2Sees('full')], 1 * S);
+    core.onResponse('r1', [rowOnR1('full')], 1 * S);
+    core.onResponse('r2', [rowOnR2('full')], 1 * S);
     core.onResponse('r2', [], 4 * S);
     core.onResponse('r1', null, 5 * S, 2 * S);
     assert.deepEqual(board.history('core.full').slice(-2), [[null, 2], [false, 4]]); // prettier-ignore
@@ -122,10 +122,10 @@ describe('OspfReducer', () => {
 
   it('counts two links between two routers as two', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full'), r1Sees('full', 13)], 1 * S);
-    core.onResponse('r2', [r2Sees('full'), r2Sees('full', 13)], 1 * S);
+    core.onResponse('r1', [rowOnR1('full'), rowOnR1('full', 13)], 1 * S);
+    core.onResponse('r2', [rowOnR2('full'), rowOnR2('full', 13)], 1 * S);
     assert.equal(board.get('core.neighbors'), 2);
-    core.onResponse('r1', [r1Sees('full')], 2 * S);
+    core.onResponse('r1', [rowOnR1('full')], 2 * S);
     assert.equal(board.get('core.neighbors'), 1);
     assert.equal(board.get('core.state["r1","r2"]'), 'full');
     assert.equal(board.get('core.full'), false);
@@ -133,7 +133,7 @@ describe('OspfReducer', () => {
 
   it('counts an adjacency with an unobserved router from its observed end', () => {
     const { board, core } = start();
-    const unobserved = { ...r1Sees('full'), routerId: '9.9.9.9', address: '10.0.12.9' };
+    const unobserved = { ...rowOnR1('full'), routerId: '9.9.9.9', address: '10.0.12.9' };
     core.onResponse('r1', [unobserved], 1 * S);
     core.onResponse('r2', [], 1 * S);
     assert.equal(board.get('core.neighbors'), 1);
@@ -143,8 +143,8 @@ describe('OspfReducer', () => {
   it('is not full while an earlier adjacency is missing or still forming again', () => {
     const { board, core } = start();
     for (const state of ['full', 'none', 'init', 'full'] as const) {
-      core.onResponse('r1', state === 'none' ? [] : [r1Sees(state)], 1 * S);
-      core.onResponse('r2', state === 'none' ? [] : [r2Sees(state)], 1 * S);
+      core.onResponse('r1', state === 'none' ? [] : [rowOnR1(state)], 1 * S);
+      core.onResponse('r2', state === 'none' ? [] : [rowOnR2(state)], 1 * S);
     }
     const values = board.history('core.full').map(([value]) => value);
     assert.deepEqual(values, [null, true, false, true]);
@@ -152,8 +152,8 @@ describe('OspfReducer', () => {
 
   it('accepts 2-Way between two routers that are neither DR nor BDR', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full'), r1Sees('two-way', 13)], 1 * S);
-    core.onResponse('r2', [r2Sees('full'), r2Sees('two-way', 13)], 1 * S);
+    core.onResponse('r1', [rowOnR1('full'), rowOnR1('two-way', 13)], 1 * S);
+    core.onResponse('r2', [rowOnR2('full'), rowOnR2('two-way', 13)], 1 * S);
     assert.equal(board.get('core.neighbors'), 1);
     assert.equal(board.get('core.full'), true);
   });
@@ -162,26 +162,26 @@ describe('OspfReducer', () => {
     const { board, core } = start();
     core.onFrame(frame(1, ['spare', 'a>b', 'in'], hello('1.1.1.1')));
     core.onFrame(frame(1, ['spare', 'b>a', 'in'], hello('2.2.2.2')));
-    core.onResponse('r1', [r1Sees('full')], 2 * S);
-    core.onResponse('r2', [r2Sees('full')], 2 * S);
+    core.onResponse('r1', [rowOnR1('full')], 2 * S);
+    core.onResponse('r2', [rowOnR2('full')], 2 * S);
     assert.equal(board.get('core.full'), false);
-    core.onResponse('r1', [r1Sees('full'), r1Sees('full', 13)], 3 * S);
-    core.onResponse('r2', [r2Sees('full'), r2Sees('full', 13)], 3 * S);
+    core.onResponse('r1', [rowOnR1('full'), rowOnR1('full', 13)], 3 * S);
+    core.onResponse('r2', [rowOnR2('full'), rowOnR2('full', 13)], 3 * S);
     assert.equal(board.get('core.full'), true);
   });
 
   it('does not wait for an endpoint on a stub network', () => {
     const { board, core } = start();
     core.onFrame(frame(1, ['fw-a~r1', 'b>a', 'in'], hello('1.1.1.1')));
-    core.onResponse('r1', [r1Sees('full')], 2 * S);
-    core.onResponse('r2', [r2Sees('full')], 2 * S);
+    core.onResponse('r1', [rowOnR1('full')], 2 * S);
+    core.onResponse('r2', [rowOnR2('full')], 2 * S);
     assert.equal(board.get('core.full'), true);
   });
 
   it('is unknown while a daemon does not respond', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full')], 1 * S);
-    core.onResponse('r2', [r2Sees('full')], 1 * S);
+    core.onResponse('r1', [rowOnR1('full')], 1 * S);
+    core.onResponse('r2', [rowOnR2('full')], 1 * S);
     core.onResponse('r2', null, 2 * S);
     assert.equal(board.get('core.full'), null);
     assert.equal(board.get('core.neighbors'), null);
@@ -191,8 +191,8 @@ describe('OspfReducer', () => {
 
   it('names the unresponsive daemon, backdates the unknown value, and lists none of its adjacencies', () => {
     const { board, core } = start();
-    core.onResponse('r1', [r1Sees('full')], 1 * S);
-    core.onResponse('r2', [r2Sees('full')], 1 * S);
+    core.onResponse('r1', [rowOnR1('full')], 1 * S);
+    core.onResponse('r2', [rowOnR2('full')], 1 * S);
     core.onResponse('r2', null, 5 * S, 2 * S);
     assert.deepEqual(board.log.at(-1), { path: 'core.full', value: null, atNs: 5 * S, sinceNs: 2 * S }); // prettier-ignore
     assert.deepEqual(core.describeMissing(), ['the OSPF daemon on r2 does not respond']);
@@ -213,7 +213,7 @@ describe('OspfReducer', () => {
         core.onFrame(frame(t, ['core', 'b>a', stage], hello('2.2.2.2')));
       }
     }
-    for (const t of [3.5, 4.5, 5.5, 6.5, 7.5]) core.onResponse('r1', [r1Sees('full')], t * S);
+    for (const t of [3.5, 4.5, 5.5, 6.5, 7.5]) core.onResponse('r1', [rowOnR1('full')], t * S);
     const gaps = [[S, 2], [2 * S, 5], [3 * S, 6], [4 * S, 7]]; // prettier-ignore
     assert.deepEqual(board.history('core.hello-gap["r1","r2"]'), gaps);
   });
@@ -278,12 +278,12 @@ describe('OspfReducer on VLANs', () => {
     return (r1Vlans: readonly number[], r2Vlans: readonly number[]) => {
       core.onResponse(
         'r1',
-        r1Vlans.map((vlan) => ({ ...r1Sees('full'), interface: `v${vlan}` })),
+        r1Vlans.map((vlan) => ({ ...rowOnR1('full'), interface: `v${vlan}` })),
         S,
       );
       core.onResponse(
         'r2',
-        r2Vlans.map((vlan) => ({ ...r2Sees('full'), interface: `v${vlan}` })),
+        r2Vlans.map((vlan) => ({ ...rowOnR2('full'), interface: `v${vlan}` })),
         S,
       );
       return ['neighbors', 'full', 'state["r1","r2"]'].map((name) => board.get(`core.${name}`));

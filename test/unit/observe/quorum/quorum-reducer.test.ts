@@ -12,15 +12,15 @@ const name = (id: string | null): string | null => id && `db-${id}`;
 
 /** Runs rounds of responses. Each is 'id>leader@term', 'id>@term' without a leader, 'down', or '?' for no response. */
 function runRounds(...rounds: readonly (readonly string[])[]): SignalRecorder {
-  const board = new SignalRecorder(quorum.signals('db', params, lab));
-  const reducer = new QuorumReducer('db', params.nodes, board.set);
+  const recorder = new SignalRecorder(quorum.signals('db', params, lab));
+  const reducer = new QuorumReducer('db', params.nodes, recorder.set);
   rounds.forEach((responses, second) => {
     responses.forEach((text, index) => {
       reducer.onResponse(params.nodes[index] ?? '', parseResponse(text), second * S);
     });
     reducer.onRound(second * S);
   });
-  return board;
+  return recorder;
 }
 
 function parseResponse(text: string): DaemonResponse<QuorumMemberStatus> {
@@ -31,73 +31,73 @@ function parseResponse(text: string): DaemonResponse<QuorumMemberStatus> {
 
 describe('QuorumReducer', () => {
   it('does not count leaders while a member is not observed', () => {
-    const board = new SignalRecorder(quorum.signals('db', params, lab));
-    const reducer = new QuorumReducer('db', params.nodes, board.set);
+    const recorder = new SignalRecorder(quorum.signals('db', params, lab));
+    const reducer = new QuorumReducer('db', params.nodes, recorder.set);
     for (const [i, node] of params.nodes.entries())
       reducer.onResponse(node, parseResponse(`${i}>1@5`), 0);
     reducer.onRound(0);
     reducer.onUnobserved('db-4 is not observed', S);
     reducer.onRound(2 * S);
-    assert.deepEqual(board.history('db.leaders'), [[1, 0], [null, 1]]); // prettier-ignore
+    assert.deepEqual(recorder.history('db.leaders'), [[1, 0], [null, 1]]); // prettier-ignore
     assert.equal(reducer.groupingProblem, 'db-4 is not observed');
   });
 
   it('reports the leader that all members follow', () => {
-    const board = runRounds(['1>2@5', '2>2@5', '3>2@5']);
+    const recorder = runRounds(['1>2@5', '2>2@5', '3>2@5']);
     const values = ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes'];
     assert.deepEqual(
-      values.map((each) => board.get(`db.${each}`)),
+      values.map((each) => recorder.get(`db.${each}`)),
       [1, name('2'), 3, 1, 5, 0],
     );
-    assert.equal(board.get('db.role["db-1"]'), 'follower');
-    assert.equal(board.get('db.role["db-2"]'), 'leader');
+    assert.equal(recorder.get('db.role["db-1"]'), 'follower');
+    assert.equal(recorder.get('db.role["db-2"]'), 'leader');
   });
 
   it("counts an old leader that has not stepped down in addition to the majority's leader", () => {
-    const board = runRounds(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>3@3', '3>3@3']);
-    assert.equal(board.get('db.leaders'), 2);
-    assert.equal(board.get('db.majorities'), 2);
-    assert.equal(board.get('db.leader'), 'db-3');
-    assert.equal(board.get('db.changes'), 1);
+    const recorder = runRounds(['1>1@2', '2>1@2', '3>1@2'], ['1>1@2', '2>3@3', '3>3@3']);
+    assert.equal(recorder.get('db.leaders'), 2);
+    assert.equal(recorder.get('db.majorities'), 2);
+    assert.equal(recorder.get('db.leader'), 'db-3');
+    assert.equal(recorder.get('db.changes'), 1);
   });
 
   it('ignores election attempts, but counts the same leader in a later term as an election', () => {
-    const board = runRounds(
+    const recorder = runRounds(
       ['1>1@2', '2>1@2', '3>1@2'],
       ['1>1@2', '2>1@2', '3>@9'],
       ['1>1@10', '2>1@10', '3>1@10'],
     );
-    assert.deepEqual(board.history('db.term'), [
+    assert.deepEqual(recorder.history('db.term'), [
       [2, 0],
       [9, 1],
       [10, 2],
     ]);
-    assert.equal(board.get('db.changes'), 1);
+    assert.equal(recorder.get('db.changes'), 1);
   });
 
   it('reports a stopped member as down and not as a leader', () => {
-    const board = runRounds(['down', '2>@3', '3>@3']);
-    assert.equal(board.get('db.leaders'), 0);
-    assert.equal(board.get('db.leader'), 'none');
-    assert.equal(board.get('db.role["db-1"]'), 'down');
+    const recorder = runRounds(['down', '2>@3', '3>@3']);
+    assert.equal(recorder.get('db.leaders'), 0);
+    assert.equal(recorder.get('db.leader'), 'none');
+    assert.equal(recorder.get('db.role["db-1"]'), 'down');
   });
 
   it("reports unknown counts but the majority's leader while a member does not respond", () => {
-    const board = runRounds(['?', '2>2@3', '3>2@3']);
-    assert.equal(board.get('db.leaders'), null);
-    assert.equal(board.get('db.quorate'), null);
-    assert.equal(board.get('db.role["db-1"]'), null);
-    assert.equal(board.get('db.leader'), 'db-2');
+    const recorder = runRounds(['?', '2>2@3', '3>2@3']);
+    assert.equal(recorder.get('db.leaders'), null);
+    assert.equal(recorder.get('db.quorate'), null);
+    assert.equal(recorder.get('db.role["db-1"]'), null);
+    assert.equal(recorder.get('db.leader'), 'db-2');
   });
 
   it('reports an unknown term and election count while members do not respond', () => {
-    const board = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
-    assert.deepEqual(board.history('db.term'), [
+    const recorder = runRounds(['1>2@3', '2>2@3', '3>2@3'], ['?', '?', '3>@9'], ['1>2@10', '2>2@10', '3>2@10']); // prettier-ignore
+    assert.deepEqual(recorder.history('db.term'), [
       [3, 0],
       [null, 1],
       [10, 2],
     ]);
-    assert.deepEqual(board.history('db.changes'), [
+    assert.deepEqual(recorder.history('db.changes'), [
       [0, 0],
       [null, 1],
       [1, 2],
@@ -111,8 +111,8 @@ describe('QuorumReducer', () => {
 
   /** Counts the majorities among members that all report quorum. Each is 'id: view members@view number'. */
   const countMajorities = (...members: readonly string[]): unknown => {
-    const board = new SignalRecorder(quorum.signals('db', params, lab));
-    const reducer = new QuorumReducer('db', params.nodes, board.set);
+    const recorder = new SignalRecorder(quorum.signals('db', params, lab));
+    const reducer = new QuorumReducer('db', params.nodes, recorder.set);
     members.forEach((text, index) => {
       const [, id = '', list = '', term = ''] = /^(\w): (\w+)@(\d+)$/.exec(text) ?? [];
       const view = { name: `${list}@${term}`, members: [...list] };
@@ -120,7 +120,7 @@ describe('QuorumReducer', () => {
       reducer.onResponse(params.nodes[index] ?? '', status, S);
     });
     reducer.onRound(S);
-    return board.get('db.majorities');
+    return recorder.get('db.majorities');
   };
 
   it('counts a member that a later membership excludes as a separate group', () => {
@@ -143,8 +143,8 @@ describe('QuorumReducer', () => {
   });
 
   it('does not treat the leaders of two clusters as a split brain', () => {
-    const board = new SignalRecorder(quorum.signals('db', params, lab));
-    const reducer = new QuorumReducer('db', params.nodes, board.set);
+    const recorder = new SignalRecorder(quorum.signals('db', params, lab));
+    const reducer = new QuorumReducer('db', params.nodes, recorder.set);
     const createLeader = (id: string, cluster: string): QuorumMemberStatus => ({
       ...{ id, leader: id, term: 2, clusterKeys: [cluster] },
     });
@@ -154,8 +154,8 @@ describe('QuorumReducer', () => {
     reducer.onRound(S);
     assert.match(reducer.groupingProblem ?? '', /^db-1 and db-2 are different clusters/);
     for (const each of ['leaders', 'leader', 'quorate', 'majorities', 'term', 'changes']) {
-      assert.equal(board.get(`db.${each}`), null, each);
+      assert.equal(recorder.get(`db.${each}`), null, each);
     }
-    assert.equal(board.get('db.role["db-1"]'), 'leader');
+    assert.equal(recorder.get('db.role["db-1"]'), 'leader');
   });
 });

@@ -8,10 +8,10 @@ import {
 /** Records the 'replication' section of INFO, abbreviated as 'master aa 900', 'master bb 900 aa' or 'slave aa 900'. */
 function recordInfo(databases: DatabaseGroups, server: string, text: string): void {
   const [role = '', history = '', offset = '', before = ''] = text.split(' ');
-  const left = before === '' ? -1 : Number(offset) - 100;
+  const branchOffset = before === '' ? -1 : Number(offset) - 100;
   const info =
     `role:${role}\nmaster_replid:${history}\nmaster_replid2:${before || '0'.repeat(40)}\n` +
-    `master_repl_offset:${offset}\nslave_repl_offset:${offset}\nsecond_repl_offset:${String(left)}\n`;
+    `master_repl_offset:${offset}\nslave_repl_offset:${offset}\nsecond_repl_offset:${String(branchOffset)}\n`;
   const status = toRedisServerStatus(parseRedisInfo(info));
   assert.ok(status !== null);
   databases.record(server, status);

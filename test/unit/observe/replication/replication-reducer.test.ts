@@ -28,48 +28,51 @@ function runRounds(
     DaemonResponse<ReplicationStatus>,
   ])[]
 ): SignalRecorder {
-  const board = new SignalRecorder(replication.signals('db', params, lab));
-  const reducer = new ReplicationReducer('db', params.nodes, board.set);
+  const recorder = new SignalRecorder(replication.signals('db', params, lab));
+  const reducer = new ReplicationReducer('db', params.nodes, recorder.set);
   rounds.forEach((responses, second) => {
     responses.forEach((response, i) => {
       reducer.onResponse(params.nodes[i] ?? '', response, second * S);
     });
     reducer.onRound(second * S);
   });
-  return board;
+  return recorder;
 }
 
 describe('ReplicationReducer', () => {
   it('does not count primaries while a server is not observed', () => {
-    const board = new SignalRecorder(replication.signals('db', params, lab));
-    const reducer = new ReplicationReducer('db', params.nodes, board.set);
+    const recorder = new SignalRecorder(replication.signals('db', params, lab));
+    const reducer = new ReplicationReducer('db', params.nodes, recorder.set);
     reducer.onResponse('pg-a', primary(1, 100), 0);
     reducer.onResponse('pg-b', replica(1, 100), 0);
     reducer.onRound(0);
     reducer.onUnobserved('pg-c is not observed', S);
     reducer.onRound(2 * S);
-    assert.deepEqual(board.history('db.primaries'), [[1, 0], [null, 1]]); // prettier-ignore
+    assert.deepEqual(recorder.history('db.primaries'), [[1, 0], [null, 1]]); // prettier-ignore
   });
 
   it("is in sync when a replica has the primary's data from the previous round", () => {
-    const board = runRounds([primary(1, 100), replica(1, 90)], [primary(1, 200), replica(1, 100)]);
-    assert.deepEqual(board.history('db.in-sync'), [
+    const recorder = runRounds(
+      [primary(1, 100), replica(1, 90)],
+      [primary(1, 200), replica(1, 100)],
+    );
+    assert.deepEqual(recorder.history('db.in-sync'), [
       [false, 0],
       [true, 1],
     ]);
-    assert.equal(board.get('db.behind["pg-b"]'), 100);
-    assert.equal(board.get('db.primary'), 'pg-a');
+    assert.equal(recorder.get('db.behind["pg-b"]'), 100);
+    assert.equal(recorder.get('db.primary'), 'pg-a');
   });
 
   it('measures the lag from when the primary wrote the oldest missing data', () => {
-    const board = runRounds(
+    const recorder = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 150), replica(1, 100)],
       [primary(1, 150), replica(1, 100)],
       [primary(1, 170), replica(1, 100)],
       [primary(1, 170), replica(1, 150)],
     );
-    assert.deepEqual(board.history('db.lag["pg-b"]'), [
+    assert.deepEqual(recorder.history('db.lag["pg-b"]'), [
       [0, 0],
       [S, 2],
       [2 * S, 3],
@@ -96,60 +99,63 @@ describe('ReplicationReducer', () => {
   });
 
   it('reports an unknown lag for data written before the first poll', () => {
-    const board = runRounds([primary(1, 100), replica(1, 40)], [primary(1, 100), replica(1, 50)]);
-    assert.equal(board.get('db.lag["pg-b"]'), null);
-    assert.equal(board.get('db.behind["pg-b"]'), 50);
+    const recorder = runRounds(
+      [primary(1, 100), replica(1, 40)],
+      [primary(1, 100), replica(1, 50)],
+    );
+    assert.equal(recorder.get('db.lag["pg-b"]'), null);
+    assert.equal(recorder.get('db.behind["pg-b"]'), 50);
   });
 
   it('reports two primaries, and the diverged writes of the old one', () => {
-    const board = runRounds(
+    const recorder = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 180), primary(2, 130, [[1, 110]])],
     );
-    assert.equal(board.get('db.primaries'), 2);
-    assert.equal(board.get('db.primary'), 'pg-b');
-    assert.equal(board.get('db.diverged'), 1);
-    assert.equal(board.get('db.parted["pg-a"]'), 70);
-    assert.equal(board.get('db.in-sync'), false);
+    assert.equal(recorder.get('db.primaries'), 2);
+    assert.equal(recorder.get('db.primary'), 'pg-b');
+    assert.equal(recorder.get('db.diverged'), 1);
+    assert.equal(recorder.get('db.parted["pg-a"]'), 70);
+    assert.equal(recorder.get('db.in-sync'), false);
   });
 
   it('reports two simultaneously promoted servers as diverged, despite equal timeline numbers', () => {
-    const board = runRounds(
+    const recorder = runRounds(
       [replica(1, 100), replica(1, 90)],
       [primary(2, 180, [[1, 100]]), primary(2, 130, [[1, 90]])],
     );
-    assert.equal(board.get('db.diverged'), 1);
-    assert.equal(board.get('db.parted["pg-b"]'), 40);
-    assert.equal(board.get('db.behind["pg-b"]'), 90);
-    assert.equal(board.get('db.primary'), null);
+    assert.equal(recorder.get('db.diverged'), 1);
+    assert.equal(recorder.get('db.parted["pg-b"]'), 40);
+    assert.equal(recorder.get('db.behind["pg-b"]'), 90);
+    assert.equal(recorder.get('db.primary'), null);
   });
 
   it('finds the branch position of an old primary when the new one reports only its parent history', () => {
-    const board = runRounds(
+    const recorder = runRounds(
       [primary(1, 100), replica(1, 100)],
       [primary(1, 130), primary(2, 120, [[1, 110]])],
       [primary(1, 150), primary(3, 140, [[2, 125]])],
     );
-    assert.equal(board.get('db.primary'), 'pg-b');
-    assert.equal(board.get('db.parted["pg-a"]'), 40);
+    assert.equal(recorder.get('db.primary'), 'pg-b');
+    assert.equal(recorder.get('db.parted["pg-a"]'), 40);
   });
 
   it('reports an old primary without later writes as behind, not diverged', () => {
-    const board = runRounds([replica(1, 110), primary(2, 130, [[1, 110]])]);
-    assert.equal(board.get('db.diverged'), 0);
-    assert.equal(board.get('db.behind["pg-a"]'), 20);
+    const recorder = runRounds([replica(1, 110), primary(2, 130, [[1, 110]])]);
+    assert.equal(recorder.get('db.diverged'), 0);
+    assert.equal(recorder.get('db.behind["pg-a"]'), 20);
   });
 
   it('reports the lag of a diverged server', () => {
     const before = [primary(1, 100), replica(1, 100)] as const;
     const promoted = (position: number) => primary(2, position, [[1, 100]]);
-    const board = runRounds(
+    const recorder = runRounds(
       before,
       [primary(1, 900), promoted(200)],
       [primary(1, 950), promoted(300)],
     );
-    assert.equal(board.get('db.lag["pg-a"]'), S);
-    assert.equal(board.get('db.parted["pg-a"]'), 850);
+    assert.equal(recorder.get('db.lag["pg-a"]'), S);
+    assert.equal(recorder.get('db.parted["pg-a"]'), 850);
   });
 
   it('does not count heartbeats as writes on the old or the new primary', () => {
@@ -180,32 +186,32 @@ describe('ReplicationReducer', () => {
       ...server,
       database,
     });
-    const board = new SignalRecorder(replication.signals('db', params, lab));
-    const reducer = new ReplicationReducer('db', params.nodes, board.set);
+    const recorder = new SignalRecorder(replication.signals('db', params, lab));
+    const reducer = new ReplicationReducer('db', params.nodes, recorder.set);
     reducer.onResponse('pg-a', createStatus('71', primary(1, 100)), S);
     reducer.onResponse('pg-b', createStatus('72', primary(1, 900)), S);
     reducer.onRound(S);
     assert.match(reducer.groupingProblem ?? '', /^pg-a and pg-b have different databases/);
     for (const name of ['primaries', 'primary', 'diverged', 'behind["pg-a"]']) {
-      assert.equal(board.get(`db.${name}`), null, name);
+      assert.equal(recorder.get(`db.${name}`), null, name);
     }
     reducer.onResponse('pg-b', createStatus('71', replica(1, 100)), 2 * S);
     reducer.onRound(2 * S);
-    assert.equal(board.get('db.primary'), 'pg-a');
+    assert.equal(recorder.get('db.primary'), 'pg-a');
   });
 
   it('does not treat two masters without a shared history as a split brain', () => {
     const createStatus = (history: string): ReplicationStatus => ({ ...primary(1, 100), history });
     const runRounds = (areListed: boolean): SignalRecorder => {
-      const board = new SignalRecorder(replication.signals('db', params, lab));
-      const reducer = new ReplicationReducer('db', params.nodes, board.set, areListed);
+      const recorder = new SignalRecorder(replication.signals('db', params, lab));
+      const reducer = new ReplicationReducer('db', params.nodes, recorder.set, areListed);
       reducer.onResponse('pg-a', createStatus('aa'), S);
       reducer.onResponse('pg-b', createStatus('bb'), S);
       reducer.onRound(S);
       // A server that is down keeps its database.
       reducer.onResponse('pg-b', 'down', 2 * S);
       reducer.onRound(2 * S);
-      return board;
+      return recorder;
     };
     assert.deepEqual(runRounds(false).history('db.primaries'), [[null, 1]]);
     assert.deepEqual(runRounds(true).history('db.primaries'), [
@@ -215,9 +221,9 @@ describe('ReplicationReducer', () => {
   });
 
   it('reports unknown totals while a server does not respond', () => {
-    const board = runRounds([primary(1, 100), null]);
+    const recorder = runRounds([primary(1, 100), null]);
     for (const name of ['primaries', 'primary', 'in-sync', 'diverged', 'lag["pg-b"]']) {
-      assert.equal(board.get(`db.${name}`), null, name);
+      assert.equal(recorder.get(`db.${name}`), null, name);
     }
   });
 

@@ -8,8 +8,8 @@ describe('an Open vSwitch that stops responding', () => {
     const switches = ['sw-a', 'sw-b'].map((name) => node(name, 'openvswitch'));
     const topology = { ...lab, nodes: [...switches, ...lab.nodes.slice(2)] };
     const params = stp.schema.parse({});
-    const board = new SignalRecorder(stp.signals('tree', params, topology));
-    const reducer = new StpReducer('tree', params, topology, board.set);
+    const recorder = new SignalRecorder(stp.signals('tree', params, topology));
+    const reducer = new StpReducer('tree', params, topology, recorder.set);
     const port = { state: 'forwarding', role: 'designated' };
     const forwarding = (...names) => ({
       bridges: [],
@@ -19,6 +19,6 @@ describe('an Open vSwitch that stops responding', () => {
     reducer.onOvs('sw-b', forwarding('eth1'), 0);
     reducer.onOvs('sw-b', forwarding('eth1', 'eth2'), 3 * S);
     reducer.onOvs('sw-a', null, 4 * S, S);
-    assert.deepEqual(board.history('tree.forwarding').slice(-2), [[3, 3], [null, 1]]); // prettier-ignore
+    assert.deepEqual(recorder.history('tree.forwarding').slice(-2), [[3, 3], [null, 1]]); // prettier-ignore
   });
 });

@@ -18,24 +18,24 @@ const events = [
 ];
 const run = { events, steps: ['hole', 'flap', 'reload', 'skipped'], checks: [] };
 const check = (name, outcome, fromMs, toMs) => ({ name, outcome, violations: [{ fromMs, toMs }] });
-const msOf = (at, stored = run) => chooseMoment(stored, at).atNs / 1e6;
+const chooseMs = (at, stored = run) => chooseMoment(stored, at).atNs / 1e6;
 const choices = 'use --at with a time from 0 s to 20 s, or with a step: hole, flap, reload';
 
 describe('the moment of chaos debug', () => {
   it('accepts times as scenarios and reports write them, and stops just after them', () => {
     assert.deepEqual(
-      ['2s', '1.272 s', '+850 ms', '0m3s'].map((at) => msOf(at)),
+      ['2s', '1.272 s', '+850 ms', '0m3s'].map((at) => chooseMs(at)),
       [2001, 1273, 851, 3001],
     );
   });
 
   it('counts STEP+TIME from the first start of the step', () => {
     assert.deepEqual(
-      ['hole+1s', 'flap + 2.5s', 'reload+0s'].map((at) => msOf(at)),
+      ['hole+1s', 'flap + 2.5s', 'reload+0s'].map((at) => chooseMs(at)),
       [3001, 12_501, 15_001],
     );
-    assert.throws(() => msOf('skipped+1s'), /never started/);
-    assert.throws(() => msOf('hole+1h'), /after the end/);
+    assert.throws(() => chooseMs('skipped+1s'), /never started/);
+    assert.throws(() => chooseMs('hole+1h'), /after the end/);
   });
 
   it('resolves the name of a repeated step to its last repetition that started', () => {
@@ -50,7 +50,7 @@ describe('the moment of chaos debug', () => {
       steps: ['cut[1]', 'cut[2]', 'cut[3]'],
       checks: [],
     };
-    assert.equal(msOf('cut', repeated), 4900);
+    assert.equal(chooseMs('cut', repeated), 4900);
   });
 
   it('stops before the lab is torn down', () => {
@@ -62,7 +62,7 @@ describe('the moment of chaos debug', () => {
 
   it('stops near the end of the last active period of a step', () => {
     assert.deepEqual(
-      ['hole', 'flap', 'reload'].map((at) => msOf(at)),
+      ['hole', 'flap', 'reload'].map((at) => chooseMs(at)),
       [3900, 12_900, 15_900],
     );
   });
@@ -78,7 +78,7 @@ describe('the moment of chaos debug', () => {
       atNs: 3020e6,
       description: 'in the first violation of "brief"',
     });
-    assert.equal(msOf(undefined, { ...run, checks: checks.slice(0, 2) }), 2100);
+    assert.equal(chooseMs(undefined, { ...run, checks: checks.slice(0, 2) }), 2100);
   });
 
   for (const [at, message] of [
@@ -89,26 +89,29 @@ describe('the moment of chaos debug', () => {
     ['30%', /neither a step nor a time/],
   ]) {
     it(`rejects ${at ?? 'a run without violations'} and lists the choices`, () => {
-      assert.throws(() => msOf(at), { code: 'usage', message, hint: choices });
+      assert.throws(() => chooseMs(at), { code: 'usage', message, hint: choices });
     });
   }
 
   it('asks for the unit of a bare number', () => {
-    assert.throws(() => msOf('41'), { code: 'usage', hint: 'a time needs a unit, such as 41s' });
+    assert.throws(() => chooseMs('41'), {
+      code: 'usage',
+      hint: 'a time needs a unit, such as 41s',
+    });
   });
 
   it('counts from the start or the end of a step', () => {
     assert.deepEqual(
-      ['hole.start', 'hole.end', 'hole.end+1s'].map((at) => msOf(at)),
+      ['hole.start', 'hole.end', 'hole.end+1s'].map((at) => chooseMs(at)),
       [2001, 4001, 5001],
     );
   });
 
   it('stops a run that never became ready at the ready timeout', () => {
     const stored = { ...run, events: [{ t: 0, type: 'never-ready', conditions: [] }] };
-    assert.equal(msOf(undefined, stored), 0);
-    assert.throws(() => msOf('hole', stored), /never became ready/);
-    assert.throws(() => msOf(undefined, { ...run, events: [] }), /no lab to enter/);
+    assert.equal(chooseMs(undefined, stored), 0);
+    assert.throws(() => chooseMs('hole', stored), /never became ready/);
+    assert.throws(() => chooseMs(undefined, { ...run, events: [] }), /no lab to enter/);
   });
 
   it('finds the unfinished steps, and whether a flapping step is on', () => {

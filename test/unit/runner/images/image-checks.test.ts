@@ -8,7 +8,7 @@ const node = (image: string, mappedImage: string) => ({
 });
 const plan = (nodes, more = {}) => ({ topology: { name: 'l', nodes, links: [], ...more } });
 const frr = { name: 'frr', release: 'bookworm', layers: [], packages: {}, config: {} };
-const imagesOf = (checks) => checks.filter(({ name }) => name.startsWith('image '));
+const selectImageChecks = (checks) => checks.filter(({ name }) => name.startsWith('image '));
 
 describe('imageChecks', () => {
   const nodes = [
@@ -19,7 +19,7 @@ describe('imageChecks', () => {
   ];
 
   it('checks the images of the named scenarios, and suggests a command for missing ones', () => {
-    const checks = imagesOf(
+    const checks = selectImageChecks(
       imageChecks([plan(nodes)], [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }]),
     );
     assert.deepEqual(
@@ -49,13 +49,13 @@ describe('imageChecks', () => {
   });
 
   it('treats missing images as optional if no scenario is named', () => {
-    const checks = imagesOf(imageChecks(undefined, []));
+    const checks = selectImageChecks(imageChecks(undefined, []));
     assert(checks.length > 10);
     assert(checks.every(({ ok, optional, fix }) => !ok && optional && fix === undefined));
   });
 
   it('checks no images for an existing lab', () => {
     const attached = { attached: { nodes: [] } };
-    assert.deepEqual(imagesOf(imageChecks([plan(nodes, attached)], [])), []);
+    assert.deepEqual(selectImageChecks(imageChecks([plan(nodes, attached)], [])), []);
   });
 });

@@ -21,12 +21,12 @@ const CATEGORIES = ['address', 'filter', 'link', 'mount', 'qdisc', 'route', 'rul
 
 describe('the host settings', () => {
   it('reports no differences if nothing changed', async () => {
-    const facts = await readHostSettings();
+    const settings = await readHostSettings();
     assert.ok(
-      CATEGORIES.every((part) => facts[part] !== undefined),
-      Object.keys(facts).join(),
+      CATEGORIES.every((part) => settings[part] !== undefined),
+      Object.keys(settings).join(),
     );
-    assert.deepEqual(diffHostSettings(facts, await readHostSettings()), []);
+    assert.deepEqual(diffHostSettings(settings, await readHostSettings()), []);
   });
 
   it('reports each changed line', () => {

@@ -88,7 +88,7 @@ function evaluateWindow(
   const link = { ...LINK, rateBitPerSec: state.rateBitPerSec || LINK.rateBitPerSec };
   const expected = expectedTransit(state, link);
   const stats = new MeterStats();
-  for (const part of expected?.parts ?? []) stats.register(at, part);
+  for (const part of expected?.timings ?? []) stats.register(at, part);
   const epochs: readonly TransitEpoch[] = [{ fromNs: 0, untilNs: Infinity, expected }];
   window.evaluate(epochs, stats.createSink(at));
   return stats.verifications(() => true);
@@ -286,19 +286,21 @@ describe('expectedBlockedDelay', () => {
     ];
     for (const jitters of tables) {
       const { jitterNs, table } = jitterTable(jitters);
-      for (const heldNs of [1e3, 12e6, 20e6, 23e6, 80e6]) {
-        const left = [...table].map((t) => Math.max(heldNs, 20e6 + (jitterNs * t) / TABLE_SCALE));
+      for (const blockedNs of [1e3, 12e6, 20e6, 23e6, 80e6]) {
+        const left = [...table].map((t) =>
+          Math.max(blockedNs, 20e6 + (jitterNs * t) / TABLE_SCALE),
+        );
         const mean = left.reduce((sum, ns) => sum + ns) / left.length;
         const variance = left.reduce((sum, ns) => sum + (ns - mean) ** 2, 0) / left.length;
-        const held = expectedBlockedDelay({ delayNs: 20e6, jitters }, heldNs);
+        const blocked = expectedBlockedDelay({ delayNs: 20e6, jitters }, blockedNs);
         assert.equal(
-          held.unblockedProbability,
-          left.filter((ns) => ns > heldNs).length / left.length,
+          blocked.unblockedProbability,
+          left.filter((ns) => ns > blockedNs).length / left.length,
         );
-        assert.ok(Math.abs(held.meanNs - mean) < 1, `${held.meanNs} ${mean}`);
+        assert.ok(Math.abs(blocked.meanNs - mean) < 1, `${blocked.meanNs} ${mean}`);
         assert.ok(
-          Math.abs(held.varianceNs2 - variance) <= 1e-6 * variance + 1,
-          `${held.varianceNs2} ${variance}`,
+          Math.abs(blocked.varianceNs2 - variance) <= 1e-6 * variance + 1,
+          `${blocked.varianceNs2} ${variance}`,
         );
       }
     }

@@ -115,7 +115,7 @@ describe('buildRejectReply', () => {
     assert.equal(replyTo(tagged).toString('hex', 12, 18), '8100000a0800');
   });
 
-  const silent: readonly (readonly [string, Buffer])[] = [
+  const unanswered: readonly (readonly [string, Buffer])[] = [
     ['a reset', ipv4(6, segment(RST))],
     ['an ICMP error', ipv4(1, Buffer.of(3, 1, 0, 0, 0, 0, 0, 0))],
     ['a multicast packet', ipv4(17, Buffer.alloc(8), { to: 'e0000012' })],
@@ -123,8 +123,8 @@ describe('buildRejectReply', () => {
     ['ARP', Buffer.concat([Buffer.from(`${B}${A}0806`, 'hex'), Buffer.alloc(46)])],
     ['a truncated frame', ipv4(6, segment(SYN)).subarray(0, 40)],
   ];
-  for (const [what, frame] of silent) {
-    it(`does not answer ${what}`, () => {
+  for (const [name, frame] of unanswered) {
+    it(`does not answer ${name}`, () => {
       assert.equal(buildRejectReply(frame, 'reset'), null);
     });
   }

@@ -37,8 +37,11 @@ describe('--last-failed', () => {
     writeFileSync(join(path, 'run.json'), JSON.stringify({ ...run, ...times, ...place, plan }));
     writeFileSync(join(path, 'engine.json'), '{}');
     const verdict = { ...report.verdict, outcome };
-    const own = { ...report.run, ...times, ...place, seed, scenario, file };
-    writeFileSync(join(path, 'report.json'), JSON.stringify({ ...report, run: own, verdict }));
+    const reportRun = { ...report.run, ...times, ...place, seed, scenario, file };
+    writeFileSync(
+      join(path, 'report.json'),
+      JSON.stringify({ ...report, run: reportRun, verdict }),
+    );
   }
 
   it('selects every seed that did not pass, and scenarios that could not run', async () => {

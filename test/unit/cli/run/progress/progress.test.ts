@@ -130,7 +130,7 @@ describe('the progress of a batch', () => {
   it('shows one line per finished run and one live line per active run', async () => {
     const { io, screenLines } = fakeIo({ columns: 60, rows: 24 });
     const batchProgress = await openBatchProgress(3, io, false);
-    batchProgress.ended(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
+    batchProgress.reportFinished(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
     const two = batchProgress.follow('flaky-wan seed 2', run);
     for (const message of messagesUntil(440)) two.message(message);
     batchProgress.io.err('building an image\n');
