@@ -1,7 +1,7 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { LabImages } from '../image/manifest.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { readReplay } from '../runner/read/replay.ts';
+import { readReplay } from '../runner/read/rerun-request.ts';
 import { isRunDirectoryLocked } from '../runner/run-directory.ts';
 import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
 

@@ -1,7 +1,7 @@
 import { partitionPoint } from '../collections/partition-point.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 import { FrameComments } from './frame-comments.ts';
-import { InFlightFrames, hashFrame, type EnteredFrame } from './in-flight.ts';
+import { InFlightFrames, hashFrame, type EnteredFrame } from './in-flight-frames.ts';
 import type { ActiveWireFaults, WireFaultTimeline } from './fault-timeline.ts';
 
 /** A frame captured at one end of a wire. */

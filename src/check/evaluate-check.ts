@@ -10,7 +10,7 @@ import { evaluateEventually } from './eventually.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
 import { withoutStaleLatency } from './stale-latency.ts';
-import { evaluateThat } from './that-at.ts';
+import { evaluateThat } from './that.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
 /**

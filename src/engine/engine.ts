@@ -27,11 +27,11 @@ import {
   startLabWithDriver,
   type LabResources,
 } from './lab-lifecycle.ts';
-import { NodeFaultInjector } from './node-faults.ts';
+import { NodeFaultInjector } from './node-fault-injector.ts';
 import { PaceMonitor } from './pace-monitor.ts';
 import { getFaultEnvironment } from './fault-environment.ts';
 import { ProgramWatch } from './programs/program-watch.ts';
-import { TimelinePlayer } from './timeline/timeline.ts';
+import { TimelinePlayer } from './timeline/timeline-player.ts';
 import { WatchManager } from './watch-manager.ts';
 import { toLinkNamespaceError, getEndReason } from './end-reason.ts';
 import { createLiveEventFilter } from './live-event-filter.ts';

@@ -2,7 +2,7 @@ import { formatCount } from '../check/format.ts';
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { OUTCOME_LABELS } from '../report/format-values.ts';
 import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
-import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
+import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { buildDashboardData } from './dashboard-data.ts';
 import { buildDashboardHeadline } from './headline.ts';
 import { selectLatestResults, type LatestResults, type LiveHistory } from './latest-results.ts';

@@ -4,7 +4,7 @@ import { allKinds } from './kinds.ts';
 import type { PluginKinds } from './kinds.ts';
 import { targetInputSchema } from './target/resolve-target.ts';
 import { okSchema } from './signal-sources.ts';
-import { toJsonSchema } from '../scenario/schema-keys.ts';
+import { toJsonSchema } from '../scenario/json-schema.ts';
 
 type JsonSchemaObject = Record<string, unknown>;
 

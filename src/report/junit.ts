@@ -1,6 +1,6 @@
 import { formatFailureSentence } from '../check/failure-sentence.ts';
 import { toSentence } from '../check/format.ts';
-import { escapeMarkup } from './escape-markup.ts';
+import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';

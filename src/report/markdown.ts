@@ -1,5 +1,5 @@
 import { formatCount } from '../check/format.ts';
-import { escapeMarkup } from './escape-markup.ts';
+import { escapeMarkup } from './escape-text.ts';
 
 /**
  * A part of a document. If it is too long, lines are removed from its middle, so that tables and code fences stay

@@ -1,5 +1,5 @@
 import type { RunFile } from '../events/run-file.ts';
-import { escapeRegExp } from './escape-markup.ts';
+import { escapeRegExp } from './escape-text.ts';
 
 const MASK = '***';
 

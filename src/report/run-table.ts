@@ -1,7 +1,7 @@
 import { formatCount, formatNs, formatDecimal } from '../check/format.ts';
 import { alignColumns } from './columns.ts';
 import { OUTCOME_LABELS } from './format-values.ts';
-import { escapeMarkupAndQuotes } from './escape-markup.ts';
+import { escapeMarkupAndQuotes } from './escape-text.ts';
 import { renderMarkdownTable, escapeMarkdown } from './markdown.ts';
 import type { Report, ReportMeasure } from './report.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';

@@ -28,7 +28,7 @@ import {
   escapeMarkdown,
   type MarkdownBlock,
 } from './markdown.ts';
-import { escapeMarkup } from './escape-markup.ts';
+import { escapeMarkup } from './escape-text.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';

@@ -2,7 +2,7 @@ import { findCauses, type CauseFinding } from '../why/find-causes.ts';
 import { describeFinding, formatTrialName } from '../why/format-finding.ts';
 import { toTrialSample, type TrialSample } from '../why/trial.ts';
 import { describeBuildDifferences } from './compare-logs.ts';
-import type { StoredFailure } from './read/failure.ts';
+import type { StoredFailure } from './read/stored-failure.ts';
 import { readRunFile } from './run-directory.ts';
 import type { FinishedRun } from './run.ts';
 import type { TrialRuns } from './trial-runs.ts';

@@ -5,7 +5,7 @@ import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Caller, RunProgress } from './caller.ts';
 import { describeReplayDifferences } from './compare-logs.ts';
-import { readReplay } from './read/replay.ts';
+import { readReplay } from './read/rerun-request.ts';
 import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-directory.ts';
 import { executeRun } from './run.ts';
 

@@ -6,7 +6,7 @@ import { removeTree } from '../linux/fs/remove-tree.ts';
 import type { Plan } from '../plan/plan.ts';
 import { removeFaults } from '../why/remove-faults.ts';
 import { silentProgress, type Caller } from './caller.ts';
-import type { StoredFailure } from './read/failure.ts';
+import type { StoredFailure } from './read/stored-failure.ts';
 import {
   isRunDirectoryLocked,
   lockRunDirectory,

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { toJsonSchema } from './schema-keys.ts';
+import { toJsonSchema } from './json-schema.ts';
 
 /** Formats all parameters of a kind's schema, including nested ones, as the lines of a Markdown table. */
 export function formatParameterTable(schema: z.ZodType): readonly string[] {

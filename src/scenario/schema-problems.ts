@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { suggestKey } from './foreign-keys.ts';
 import { suggestName } from './suggest-name.ts';
 import type { ProblemDetails, ProblemCollector } from './problem-collector.ts';
-import { getDescriptionAt, getKeysAt } from './schema-keys.ts';
+import { getDescriptionAt, getKeysAt } from './json-schema.ts';
 import type { YamlPath } from './yaml.ts';
 import { describeAlternatives, toYamlTypeName } from './issue-messages.ts';
 

@@ -14,7 +14,7 @@ import {
   paramValueField,
 } from './schema-fields.ts';
 import { size } from './units.ts';
-import { toJsonSchema } from './schema-keys.ts';
+import { toJsonSchema } from './json-schema.ts';
 
 const MEGABYTE = 2 ** 20;
 const MAX_MEMORY_BYTES = 2 ** 40;

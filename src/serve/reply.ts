@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { escapeMarkupAndQuotes } from '../report/escape-markup.ts';
+import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { PLAIN_POLICY } from './content-security-policy.ts';
 import { renderHtmlDocument } from '../report/html/html-page.ts';
 

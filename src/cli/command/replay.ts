@@ -5,7 +5,7 @@ import type { RunFile } from '../../events/run-file.ts';
 import { isFile } from '../../runner/archive-signature.ts';
 import type { RunProgress } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/compare-logs.ts';
-import { readReplay } from '../../runner/read/replay.ts';
+import { readReplay } from '../../runner/read/rerun-request.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';

@@ -4,7 +4,7 @@ import { toSafeJson } from '../../errors/chaos-error.ts';
 import { alignColumns } from '../../report/columns.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
-import { readFailure, type StoredFailure } from '../../runner/read/failure.ts';
+import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
 import { localRunner } from '../../runner/run.ts';
 import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
 import {

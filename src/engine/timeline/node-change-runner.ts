@@ -1,6 +1,6 @@
 import type { NodeChange } from './boundaries.ts';
 import type { StartedLab } from '../../lab/lab.ts';
-import type { NodeFaultInjector } from '../node-faults.ts';
+import type { NodeFaultInjector } from '../node-fault-injector.ts';
 
 /**
  * Injects and heals node faults when the link namespace reports their boundary, because its timer is the precise one.

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { nodePathSchema } from '../node/path-in-node.ts';
+import { nodePathSchema } from '../node/node-path-schema.ts';
 
 const schema = z.strictObject({
   file: nodePathSchema

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { formatQuantity, size } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import { nodePathSchema } from '../node/path-in-node.ts';
+import { nodePathSchema } from '../node/node-path-schema.ts';
 
 const schema = z.strictObject({
   path: nodePathSchema.describe(

@@ -1,5 +1,5 @@
 import { formatCount, formatPercent } from '../../check/format.ts';
-import { escapeMarkupAndQuotes as text } from '../../report/escape-markup.ts';
+import { escapeMarkupAndQuotes as text } from '../../report/escape-text.ts';
 import { sanitizeStrings } from '../../report/sanitize-strings.ts';
 import {
   formatScenarioName,

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { escapeMarkupAndQuotes } from '../escape-markup.ts';
+import { escapeMarkupAndQuotes } from '../escape-text.ts';
 import { GENERATOR_META } from './dashboard-link.ts';
 
 /** The build output of a `page` folder, from main.tsx and page.css. */

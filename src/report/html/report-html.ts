@@ -1,5 +1,5 @@
 import { formatKernelAndClock, OUTCOME_LABELS, formatRunSpeed } from '../format-values.ts';
-import { escapeMarkupAndQuotes } from '../escape-markup.ts';
+import { escapeMarkupAndQuotes } from '../escape-text.ts';
 import { renderHtmlPage, type PageAssets } from './html-page.ts';
 import { packPageData } from './packed-data.ts';
 import type { PageData } from './page-data.ts';

@@ -6,7 +6,7 @@ import type { RunFile } from '../../events/run-file.ts';
 import { silentProgress, type Caller, type ProgressFactory } from '../caller.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
 import { findEventsFile, readEventsFile } from '../read-log-file.ts';
-import { readRerunRequest, type RerunRequest } from '../read/replay.ts';
+import { readRerunRequest, type RerunRequest } from '../read/rerun-request.ts';
 import { describeBuildDifferences } from '../compare-logs.ts';
 import { isRunDirectoryLocked, readRunFile } from '../run-directory.ts';
 import { executeRun } from '../run.ts';

@@ -7,7 +7,7 @@ import type { Caller, RunProgress } from '../caller.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
 import { estimateLabSize } from '../lab-size.ts';
-import { Footprint, namespacesInUse } from '../machine/fingerprint.ts';
+import { Footprint, namespacesInUse } from '../machine/host-state.ts';
 import { OWNER_ONLY_MODE } from '../run-directory.ts';
 import { superviseSandbox, type SandboxEnd } from './supervise-sandbox.ts';
 import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';

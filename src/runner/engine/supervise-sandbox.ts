@@ -5,7 +5,7 @@ import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, RunProgress } from '../caller.ts';
 import { RunHolds } from '../held-lab/run-holds.ts';
 import { ClockJumpDetector } from './clock-jump-detector.ts';
-import type { Footprint } from '../machine/fingerprint.ts';
+import type { Footprint } from '../machine/host-state.ts';
 import type { HostLog } from '../host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
 

@@ -110,7 +110,7 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
 /** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */
 export async function archiveCheck(): Promise<DoctorCheck> {
   // Only `chaos doctor` needs this module.
-  const { checkDebianArchive } = await import('../../image/try-archive.ts');
+  const { checkDebianArchive } = await import('../../image/check-debian-archive.ts');
   const check = { name: "Debian's archive", optional: true };
   if (findProgram('apt-get') === undefined) return { ...check, ok: false, detail: 'needs apt' };
   const failure = await checkDebianArchive();

@@ -7,7 +7,7 @@ import {
   readHostState,
   readStateAfterRun,
   type Footprint,
-} from './fingerprint.ts';
+} from './host-state.ts';
 import { readRecentHostSettings } from './host-settings.ts';
 
 /**

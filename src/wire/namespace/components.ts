@@ -13,7 +13,7 @@ import { ControlCapture } from '../capture/control-capture.ts';
 import { FullCapture } from '../capture/full-capture.ts';
 import { CarrierWait } from '../links/carrier-wait.ts';
 import { BoundaryQueue } from './boundary-queue.ts';
-import { TimingMeter } from '../meter/meter.ts';
+import { TimingMeter } from '../meter/timing-meter.ts';
 import { NetworkMonitor } from '../links/network-monitor.ts';
 import { Rejecter } from '../send/rejecter.ts';
 import { FrameInjector } from '../send/frame-injector.ts';

@@ -14,7 +14,7 @@ import { CounterVerification } from '../meter/counter-verification.ts';
 import { FaultRules } from '../rules/fault-rules.ts';
 import type { Rejecter } from '../send/rejecter.ts';
 import type { FrameInjector } from '../send/frame-injector.ts';
-import type { TimingMeter } from '../meter/meter.ts';
+import type { TimingMeter } from '../meter/timing-meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { entryEnd, isDirect, exitEnd, type Wire } from '../links/wire.ts';

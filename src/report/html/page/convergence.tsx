@@ -19,7 +19,7 @@ import type {
   ReportTables,
 } from '../../report.ts';
 import { CollapsedSection } from './collapsed-section.tsx';
-import { isPrinting } from './printed.ts';
+import { isPrinting } from './printing.ts';
 import { data } from './state.ts';
 import { withNonBreakingUnits } from './labels.ts';
 

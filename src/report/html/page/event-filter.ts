@@ -1,6 +1,6 @@
 import { partitionPoint } from '../../../collections/partition-point.ts';
 import type { PageLine } from '../page-data.ts';
-import { escapeRegExp } from '../../escape-markup.ts';
+import { escapeRegExp } from '../../escape-text.ts';
 
 export interface EventLineFilter {
   readonly kinds: ReadonlySet<PageLine['kind']>;

@@ -7,7 +7,7 @@ import { TimelineLegend } from './legend.tsx';
 import { SignalPlot } from './plot.tsx';
 import { FrameTracks } from './tracks.tsx';
 import { useDrag } from './use-drag.ts';
-import { isPrinting } from './printed.ts';
+import { isPrinting } from './printing.ts';
 import { formatAxisTime } from './scale.ts';
 import { invalidFragment } from './url-sync.ts';
 import { copyStatus, copyViewLink } from './copy-link.ts';

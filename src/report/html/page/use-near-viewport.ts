@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { isPrinting } from './printed.ts';
+import { isPrinting } from './printing.ts';
 
 /** The distance above and below the viewport, large enough that scrolling never reveals an undrawn element. */
 const MARGIN = '900px';

@@ -13,7 +13,7 @@ import { ReactionMonitor } from './reaction-monitor.ts';
 import { guardSignals } from '../../observe/signals.ts';
 import { StepTracker } from './step-tracker.ts';
 import { NodeChangeRunner } from './node-change-runner.ts';
-import type { NodeFaultInjector } from '../node-faults.ts';
+import type { NodeFaultInjector } from '../node-fault-injector.ts';
 import { ActionRunner } from './action-runner.ts';
 import { toPlannedNs, shiftByPause, toActualNs, type TimelinePause } from './pause.ts';
 import type { PlacedStep, TimelinePlacement } from './place-steps.ts';

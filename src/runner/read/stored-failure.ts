@@ -4,7 +4,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { findFailedCheck } from '../../why/failed-check.ts';
 import { toPinnedPlan } from '../../why/pinned-plan.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
-import { readRerunRequest, type RerunRequest } from './replay.ts';
+import { readRerunRequest, type RerunRequest } from './rerun-request.ts';
 
 /** A check that failed in a stored run, with the data needed to repeat the run. */
 export interface StoredFailure {

@@ -11,7 +11,7 @@ import {
   readHostState,
   namespacesInUse,
   readStateAfterRun,
-} from '../../../../src/runner/machine/fingerprint.ts';
+} from '../../../../src/runner/machine/host-state.ts';
 import { descendants, listProcesses } from '../../../../src/linux/process/processes.ts';
 
 describe('the leftovers of a run', () => {
