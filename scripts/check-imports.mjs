@@ -57,7 +57,8 @@ const LAYERS = [
     packages: `${PURE} csv-parse`,
     node: 'crypto',
   },
-  // The file signals.ts lists the signals of both observers and probes. The files do not form a cycle.
+  // The file signals.ts lists the signals of both observers and probes, so these two layers import each other. Their
+  // files do not form a cycle.
   { name: 'observe', files: /^observe\//, may: `${CORE} engine-api probe`, packages: PURE },
   {
     name: 'probe',

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Runs the main example and takes the README's screenshot of its report. Run it after a build: node
-// scripts/refresh-readme.mjs
+// Runs the main example and takes the README's screenshot of its report.
+// Usage: npm run build && node scripts/refresh-readme.mjs
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -15,7 +15,7 @@ export interface WireFrameObservation {
 
 /** If no delay has been observed, a frame that has not left after this time is lost. */
 const MAX_UNDELAYED_NS = 0.1e9;
-/** Two steps of the warp clock. A shorter delay is not caused by a fault. */
+/** About two ticks of the warp clock. A shorter delay is not caused by a fault. */
 const MIN_FAULT_DELAY_NS = 50e3;
 /** The allowance on top of the MTU for the Ethernet header and two tags. */
 const HEADER_BYTES = 22;

@@ -38,7 +38,7 @@ export interface DatabaseSession {
 
 /** The meaning of a database error code. */
 export interface DatabaseErrorInfo {
-  /** 'failed' means that the request was definitely not applied. */
+  /** The outcome for the client. 'failed' means that the request was definitely not applied. */
   readonly told: 'failed' | 'unknown';
   readonly problem: string;
 }

@@ -161,7 +161,10 @@ export interface SentFrames {
   readonly perSecond: number;
   /** The offset at which a big-endian u32 frame counter is written, or null for no counter. */
   readonly countAt: number | null;
-  /** Sending stops if any segment carries more copies than this per frame sent. Null if the frames are not a storm. */
+  /**
+   * The amplification limit. Sending stops if any segment carries more copies than this per frame sent. Null if the
+   * frames are not a storm.
+   */
   readonly mostAmplified: number | null;
 }
 

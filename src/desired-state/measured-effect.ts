@@ -1,12 +1,15 @@
 import type { ExpectedEffect, LossDependence } from './desired-effect.ts';
 
-/** A fault's effect, as a fraction from 0 to 1 of the frames that it matched. */
+/**
+ * A fault's configured and measured effect. Most values are a ratio from 0 to 1 of the matched frames. Timing faults
+ * and injected frames use the unit of their quantity.
+ */
 export interface MeasuredEffect {
   /** The configured value, or null if the fault has no countable effect. */
   readonly asked: number | null;
-  /** Null if the fault matched no frame. */
+  /** Null if the fault matched no frame, and for timing faults, whose value comes with the verification report. */
   readonly measured: number | null;
-  /** The 99.9% confidence interval (Wilson score interval), or null if the fault matched no frame. */
+  /** The 99.9% Wilson score interval of a measured ratio, otherwise null. */
   readonly interval: readonly [low: number, high: number] | null;
 }
 

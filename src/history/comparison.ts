@@ -80,7 +80,7 @@ export type SignificanceResult = 'moved' | 'steady' | 'open' | 'too-few' | 'unkn
 
 export interface ComparedItem {
   readonly name: string;
-  /** null if one side has no result. */
+  /** The difference, or null if one side has no result. */
   readonly difference: MeanDifference | null;
   readonly judged: SignificanceResult;
   /** For 'open' and 'too-few', the estimated number of seeds on each side that would decide the result. */
@@ -107,7 +107,7 @@ export interface CheckCount {
  */
 export interface ComparedMeasure extends ComparedItem {
   readonly unit: string;
-  /** null if the direction of improvement is unknown. */
+  /** The direction of improvement, or null if it is unknown. */
   readonly better: BetterDirection | null;
   /** The exact values. Identical runs count once. */
   readonly before: readonly ComparedValue[];

@@ -9,7 +9,7 @@ export interface NotRun {
   /** The scenario file. Absent in records of older versions. */
   readonly file?: string;
   readonly variant: readonly string[];
-  /** null if no seed could be read from the file. */
+  /** The seed, or null if none could be read from the file. */
   readonly seed: number | null;
   readonly invokedAt: string;
   readonly reason: string;

@@ -65,7 +65,7 @@ export interface EntryCheck extends Pick<ReportCheck, 'name' | 'outcome'> {
 }
 
 export interface EntryMeasure extends Pick<ReportMeasure, 'name' | 'unit' | 'value'> {
-  /** null if the direction of improvement is unknown. */
+  /** The direction of improvement, or null if it is unknown. */
   readonly better: BetterDirection | null;
   /** The form, the expression and the window. Absent in older history files. */
   readonly definition?: string;

@@ -17,7 +17,7 @@ interface RemovalPlan {
   readonly files: readonly string[];
   /** The digests of their layers that no other image uses. */
   readonly layers: readonly string[];
-  /** The layers of no image, for example those that a tag used to point to. */
+  /** The layers that belong to no image, for example after a tag moved to a newer image. */
   readonly orphans: readonly string[];
 }
 

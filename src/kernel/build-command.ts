@@ -38,8 +38,9 @@ export async function runBuildCommand(
 }
 
 /**
- * Ctrl-C reaches every process of the terminal's process group, and a command may end before chaos does.
- * @throws ChaosError 'interrupted' if the command, or the shell around it, was stopped by such a signal
+ * Throws if a signal interrupted the command. Ctrl-C reaches every process in the terminal's process group, so a
+ * command may end before chaos does.
+ * @throws ChaosError 'interrupted' if SIGINT, SIGTERM or SIGHUP stopped the command or the shell around it
  */
 export function throwIfInterrupted(code: number | null, signal: NodeJS.Signals | null): void {
   const stopped = INTERRUPTS.find((name) => name === signal || code === 128 + signals[name]);

@@ -17,7 +17,10 @@ export interface BuildListener {
   readonly fraction?: (done: number, leftMs?: number) => void;
 }
 
-/** The progress file next to a cache's lock. It exists during a build, and stays behind if the build is killed. */
+/**
+ * The progress file next to a cache's lock. It exists during a build, and stays behind if the build is killed. `doing`
+ * describes the current step, and `share` is the completed fraction (0 to 1).
+ */
 export interface BuildProgress {
   readonly schema: typeof SCHEMA;
   /** The recipe digest of the kernel that is being built. */

@@ -48,9 +48,9 @@ interface SeriesBuild extends BuildListener {
 }
 
 /**
- * Builds the first series that can be downloaded, patched, compiled and booted, and passes it to `install`. The caller must hold the
- * cache lock. Only the log of a failed series stays in the cache. An interrupted build keeps its files, and the next build continues
- * with the same series.
+ * Builds the first series that can be downloaded, patched, compiled and booted, and passes it to `install`. The caller
+ * must hold the cache lock. Only the log of a failed series stays in the cache. An interrupted build keeps its files,
+ * and the next build continues with the same series.
  * @throws ChaosError 'cannot-run-here' with the reason for each series
  */
 export async function buildFirstSeries<T>(

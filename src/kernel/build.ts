@@ -52,7 +52,7 @@ const REPRODUCIBLE_TAR_OPTIONS = [
   ...['--owner=0', '--group=0', '--numeric-owner'],
 ];
 
-/** A boot that is too slow discards the whole build, so the limit leaves room for a very busy machine. */
+/** A boot timeout discards the whole build, so the limit allows for a very busy machine. */
 const BOOT_TIMEOUT_MS = 120_000;
 
 /**

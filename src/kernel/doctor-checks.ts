@@ -22,8 +22,6 @@ import { packageRoot } from './package-paths.ts';
 import { missingBuildPackages } from './toolchain.ts';
 import { tryProgram, type Argv, type TryOptions } from './try-program.ts';
 
-/* The individual checks of `chaos doctor`. Each check really performs the operation that it names. */
-
 /** The result of one check. */
 export interface DoctorCheck {
   readonly name: string;

@@ -27,7 +27,10 @@ export const DEFAULT_LAB_SIZE: LabSize = {
 
 /** The resources that are still available to this process. Infinity means unlimited. */
 export interface ResourceLimits {
-  /** The first four are from setrlimit(2). They apply per process, except `processes`, which applies per user. */
+  /**
+   * The first four fields are from setrlimit(2). They apply per process, except `processes`, which applies per user.
+   * The `group` fields are cgroup limits.
+   */
   readonly addressSpaceMb: number;
   readonly fileMb: number;
   readonly openFiles: number;

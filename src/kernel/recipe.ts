@@ -24,8 +24,8 @@ export function readRecipeConfig(config: KernelConfig): string {
 }
 
 /**
- * -O1 compiles a third faster than -O2, and runs are just as fast. BPF's arena.c has an assertion that only -O2 can
- * prove.
+ * The -O1 flag compiles a third faster than -O2, and runs are just as fast. BPF's arena.c has an assertion that only
+ * -O2 can prove.
  */
 export const COMPILER_FLAGS = ['KCFLAGS=-O1', 'CFLAGS_arena.o=-O2'] as const;
 

@@ -10,7 +10,7 @@ export interface KernelSeries {
 }
 
 /**
- * The only series that chaos builds, newest first. The last one is the long-term kernel of a Debian release, which stays
+ * The series that chaos can build, newest first. The last one is the long-term kernel of a Debian release, which stays
  * available after backports has moved on. recipe/README.md describes how to add a series.
  */
 export const KERNEL_SERIES: readonly KernelSeries[] = [

@@ -83,7 +83,10 @@ export interface StartedNode {
   exec(argv: readonly string[], options?: NodeExecOptions): Promise<CommandResult>;
 }
 
-/** A node without power has no connections. A client notices this at its next request. */
+/**
+ * Checks whether a node is powered off. Its connections are then gone, but a client notices that only at its next
+ * request.
+ */
 export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
   return power?.isOn === false;
 }
@@ -91,7 +94,10 @@ export function isPoweredOff({ power }: Pick<StartedNode, 'power'>): boolean {
 /** A daemon's warning about configuration that it ignores. */
 export interface ServiceWarning {
   readonly message: string;
-  /** Whether the daemon may behave differently elsewhere, so that the run says nothing about the intended lab. */
+  /**
+   * Whether the cause is this image, version or kernel. The lab then differs from its file, and the run is
+   * inconclusive.
+   */
   readonly changesLab: boolean;
 }
 

@@ -5,7 +5,7 @@ export interface ChainEvent {
   readonly atNs: number;
   /** The end time, for an event that has a duration. */
   readonly untilNs?: number;
-  /** For example 'fw-b took the virtual address'. */
+  /** For example 'fw-b became master for VRID 51'. */
   readonly text: string;
 }
 

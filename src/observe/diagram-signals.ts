@@ -30,7 +30,10 @@ export interface DiagramSignalState {
   readonly look: DiagramSignalStyle;
 }
 
-/** lead: serving or leading. good: healthy. wait: in transition. off: not participating. bad: failing. */
+/**
+ * The styles mean serving or leading (`lead`), healthy (`good`), in transition (`wait`), not participating (`off`) and
+ * failing (`bad`).
+ */
 export const DIAGRAM_STYLES = ['lead', 'good', 'wait', 'off', 'bad'] as const;
 export type DiagramSignalStyle = (typeof DIAGRAM_STYLES)[number];
 

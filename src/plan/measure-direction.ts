@@ -7,7 +7,7 @@ import type { Plan, PlannedMeasure } from './plan.ts';
 
 type SignalSources = Pick<Plan, 'observers' | 'probes'>;
 
-/** 1 if a higher value (or true) is better, -1 if a lower value (or false) is better, and 0 if unknown. */
+/** The sign is 1 if a higher value (or true) is better, -1 if a lower value (or false) is better, and 0 if unknown. */
 type BetterSign = number;
 
 /**

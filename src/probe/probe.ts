@@ -15,7 +15,7 @@ export type StartProbe<P> = {
   start(params: P, ok: ProbeOk, context: WatchContext): Watch | Promise<Watch>;
 }['start'];
 
-/** A boolean signal that says whether one node reaches another. */
+/** A boolean signal that is true while one node reaches another. */
 export interface ReachSignal {
   readonly from: string;
   readonly to: string;

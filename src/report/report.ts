@@ -95,7 +95,7 @@ export type BudgetPart = 'longest' | 'total' | 'episodes' | 'within';
 export interface ReportBudgetUse {
   of: BudgetPart;
   unit: 'ms' | 'episodes';
-  /** null if the expected state was never reached. */
+  /** The observed value, or null if the expected state was never reached. */
   observed: number | null;
   allowed: number;
   /** The resolution of `observed`, in `unit`. */
@@ -147,7 +147,7 @@ export interface ReportMeasure {
   name: string;
   form: string;
   text: string;
-  /** null if the value is unknown. `notes` gives the reason. */
+  /** The value, or null if it is unknown. `notes` then gives the reason. */
   value: number | boolean | string | null;
   unit: string;
   /** Tells whether the value is exact, or why there is none. Absent in older reports. */
@@ -170,7 +170,7 @@ export interface ReportFault {
   step: string;
   kind: string;
   target: string;
-  /** null if the fault was never injected. */
+  /** The start time, or null if the fault was never injected. */
   startMs: number | null;
   endMs: number | null;
   /** The description of the configured fault. */
@@ -263,7 +263,7 @@ interface ConvergenceFields {
 }
 
 export interface ReportFlow extends ConvergenceFields {
-  /** null if the loss is unknown. */
+  /** The loss of connectivity, or null if it is unknown. */
   loss: { count: number; totalMs: number; longestMs: number } | null;
   /** The path of the flow before and after the event. */
   ways: { before: string; after: string } | null;

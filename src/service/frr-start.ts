@@ -85,13 +85,11 @@ export const frrDirectories: readonly PrivateDirectory[] = [
 export const frrPrograms: readonly string[] = ['/usr/lib/frr/zebra', '/usr/bin/vtysh'];
 
 /**
- * Starts the daemons enabled in /etc/frr/daemons in the foreground, and loads /etc/frr/frr.conf with `vtysh -b`.
- * Without a daemons file it starts those that the configuration needs, because public images have their daemons enabled
- * already.
- *
- * FRR creates /run/frr. A daemon opens its .vty socket last, so that signals readiness. Zebra opens it after zserv.api,
- * which the other daemons need: if it is missing, they retry only after 10 s.
- * @throws RangeError if an unknown daemon is enabled
+ * Plans to start the daemons enabled in /etc/frr/daemons in the foreground, and to load /etc/frr/frr.conf with
+ * `vtysh -b`. Without a daemons file, it starts those that the configuration needs, because public images already have
+ * their daemons enabled.
+ * FRR creates /run/frr. A daemon opens its .vty socket last, so that socket signals readiness. Zebra opens it after
+ * zserv.api, which the other daemons need: if it is missing, they retry only after 10 s.
  */
 export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartPlan {
   const config = files(FRR_CONFIG_PATH);

@@ -81,8 +81,8 @@ export const OFFICIAL_NAMESAKES: readonly string[] = [
 ];
 
 /**
- * Public images whose entrypoint reads no variables beyond those in `CONVENTIONS` and in the built-in image's `environment`. Any
- * variable may matter to an image that is not listed here.
+ * Public images whose entrypoint reads no variables beyond those in `PUBLIC_IMAGE_CONVENTIONS` and in the built-in
+ * image's `environment`. Any variable may matter to an image that is not listed here.
  */
 export const KNOWN_ENTRYPOINTS: readonly string[] = [
   ...OFFICIAL_NAMESAKES,

@@ -70,7 +70,7 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
     ([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`,
   );
   if (exactMatch !== undefined) return { image: exactMatch[1], exact: true };
-  // A name without a slash also matches custom builds, such as acme/netshoot.
+  // A `standsFor` entry without a slash matches in any namespace, such as acme/netshoot.
   const last = name.split('/').at(-1) ?? '';
   const candidates = Object.values(images);
   const image =

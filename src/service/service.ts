@@ -102,7 +102,7 @@ export interface ServiceSpec {
   readonly ifPresent?: true;
   /** Skips the service if the image lacks its program, and reports this consequence. */
   readonly lostWithout?: string;
-  /** Finds configuration warnings in its log. */
+  /** The patterns that find configuration warnings in its log. */
   readonly complaints?: WarningPatterns;
   /** The command to run after only this service was restarted. The image's `configure` covers all services. */
   readonly reconfigure?: readonly string[];

@@ -23,7 +23,7 @@ export interface LinkNamespace {
   /** Assigns the namespace an nsid and reports its links, addresses and bridge ports, starting with a dump. */
   watchNode(node: string, netnsFd: number): Promise<void>;
   /**
-   * Creates both veth pairs of every wire with their chains and qdiscs, then sets the ends up. Resolves when all are
+   * Creates both veth pairs of every wire with their chains and qdiscs, then brings the ends up. Resolves when all are
    * up.
    */
   addWires(wires: readonly WireSpec[]): Promise<void>;
@@ -96,8 +96,8 @@ export interface LinkNamespaceOptions {
 }
 
 /**
- * A send counts as late beyond this. On a machine with enough CPU, a thread that wakes for each packet is more
- * punctual.
+ * A send that misses its deadline by more than this counts as late. On a machine with enough CPU, a thread that wakes
+ * for each packet stays below this limit.
  */
 export const LATE_SEND_NS = 10e6;
 
@@ -338,7 +338,7 @@ export interface SegmentTraffic extends WireDirection {
 
 export interface VerificationReport {
   readonly type: 'dose';
-  /** The `fault` of the desired effect. */
+  /** The fault name from `DesiredEffect.fault`. */
   readonly fault: string;
   readonly link: string;
   readonly direction: Direction;

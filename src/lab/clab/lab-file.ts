@@ -35,7 +35,7 @@ interface LabFileParts {
  * mode. It collects problems with their positions in the original file.
  */
 export class LabFile {
-  /** Places that containerlab may read differently than the author intended. */
+  /** Warnings about text that containerlab may read differently than the author intended. */
   readonly warnings: readonly Problem[];
   readonly #document: YamlDocument;
   readonly #toSourcePosition: LabFileParts['toSourcePosition'];

@@ -108,7 +108,7 @@ function checkElement(file: LabFile, path: YamlPath, shape: ValueShape, subject:
   checkStrictly(file, path, shape, typeof shape === 'object' ? `an entry of ${subject}` : subject);
 }
 
-/** A quoted number is a string, not a number. */
+/** `plain` is false for a quoted scalar, which is always a string. */
 function isValidScalar(text: string, plain: boolean, shape: ValueShape): boolean {
   const number = plain ? parseGoNumber(text) : undefined;
   switch (shape) {

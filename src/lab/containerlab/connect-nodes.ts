@@ -86,7 +86,8 @@ function createPowerControl(
     },
     connect: async () => {
       await streamContainerLog(node.handle, containerLogPath(node, context));
-      // Query all links again. The new namespace gets the lowest free ID, usually that of the old one, so earlier reports are lost.
+      // Query all interfaces again, because earlier reports are lost. The new namespace gets the lowest free ID, which
+      // is usually the ID of the old one.
       await linkNamespace.watchNode(name, node.netnsFd);
       linkNamespace.setNodeAlive(name, true);
       await linkNamespace.addWires(wires);

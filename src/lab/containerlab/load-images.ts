@@ -6,7 +6,7 @@ import { waitForDockerOperation } from './docker-progress.ts';
 import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
-/** Does a `docker load`, without any registry. */
+/** Loads an archive like `docker load`, without contacting a registry. */
 export async function loadImages(
   docker: Docker,
   { archive }: Pick<ContainerImages, 'archive'>,

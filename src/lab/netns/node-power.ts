@@ -152,7 +152,7 @@ export class NetnsNodePower implements NodePower {
   }
 }
 
-/** Kills the processes that did not die with an init. A node without an init can have background commands. */
+/** Kills the processes that remain in the network namespace after the node's init has exited. */
 async function killProcesses(netnsFd: number): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
     const remaining = processesInNetns(netnsFd);

@@ -19,8 +19,8 @@ const GROUP_OR_OTHERS_WRITE = 0o022;
 const STICKY = 0o1000;
 
 /**
- * chaos acts on the content of some files, for example by killing processes or deleting files. No other user must be
- * able to plant such a file. In shared directories, chaos therefore checks the owner first and does not follow links.
+ * The content of some files makes chaos kill processes or delete files, so no other user must be able to plant such a
+ * file. In shared directories, chaos therefore checks the owner first and does not follow links.
  */
 function isOwnedByUser({ uid }: Stats): boolean {
   return uid === process.geteuid?.();

@@ -2,7 +2,7 @@ import { readFileSync, statSync, utimesSync } from 'node:fs';
 import { readOrDefault } from './read-or-default.ts';
 
 /**
- * Returns a function that tells whether the file has been read since this call. It resets the access time, which Linux
+ * Returns a function that checks whether the file has been read since this call. It resets the access time, which Linux
  * updates on the next read even with relatime (mount(8)). Returns undefined if the file system does not record access
  * times.
  */

@@ -76,7 +76,7 @@ function decodeWorkerError(payload: Buffer, path: string): Error {
     message: string;
     code?: string;
   };
-  // zlib's codes start with Z_. All others come from the file system.
+  // The error codes of zlib start with Z_. All others come from the file system.
   if (code.startsWith('Z_')) return new CorruptGzipError(message);
   return Object.assign(new Error(message), { code, path });
 }

@@ -50,7 +50,7 @@ export interface ConnectionMessage {
   readonly tcpState: number | null;
   /** The packet counts from the client and from the server. Null if accounting is off or the message omits them. */
   readonly packets: readonly [number, number] | null;
-  /** True if a packet caused the message, false if a program did. */
+  /** True if a packet caused the message, and false if a program did. */
   readonly isByPacket: boolean;
   readonly present: boolean;
 }

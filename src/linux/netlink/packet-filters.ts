@@ -42,7 +42,7 @@ const LAYERS: Readonly<Record<number, readonly FilterLayer[]>> = {
 const HARMLESS = new Set('cmp range bitwise byteorder ct match counter log limit masq'.split(' '));
 const HARMLESS_TARGETS = new Set(['MASQUERADE', 'LOG', 'NFLOG', 'TCPMSS']);
 const XFRM_MSG_GETPOLICY = 21;
-/** The offset of `dir` in struct xfrm_userpolicy_info. Higher directions are policies of single sockets. */
+/** The offset of `dir` in struct xfrm_userpolicy_info. Higher direction values belong to per-socket policies. */
 const POLICY = { DIRECTION_AT: 160, DIRECTIONS: 3 } as const;
 
 /**

@@ -27,7 +27,7 @@ export const NETLINK_OPTION = {
 
 const NLM_F_CAPPED = 0x100;
 const NLMSGERR_ATTR_MSG = 1;
-/** The messages around a transaction. */
+/** The message types that start and end a transaction. */
 const NFNL_MSG_BATCH = { BEGIN: 0x10, END: 0x11 } as const;
 /** Each acknowledgement takes about 1 kB of the socket's receive buffer (208 kB by default). */
 const REQUESTS_PER_SEND = 64;

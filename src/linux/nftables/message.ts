@@ -19,7 +19,7 @@ export function nftMessage(
   };
 }
 
-/** nfnetlink uses network byte order. */
+/** Encodes a number in network byte order, which nfnetlink uses. */
 export function encodeU32BigEndian(value: number): Buffer {
   return encodeU32(value).swap32();
 }

@@ -26,7 +26,7 @@ export const BPF = {
   ADD_INDEX: 0x0c,
   MOVE_TO_INDEX: 0x07,
   JUMP_EQUAL: 0x15,
-  /** A & k */
+  /** Jumps if A & k is not zero. */
   JUMP_SET: 0x45,
   RETURN: 0x06,
 } as const;

@@ -28,7 +28,10 @@ const SNAP_BYTES = 74;
 const BATCH = 128;
 const BUFFER_BYTES = 2 ** 21;
 
-/** Outgoing TCP, and outgoing packets that may hide it. Offsets are from the IP header, and X is its usual length. */
+/**
+ * Matches outgoing TCP packets, and outgoing packets that may encapsulate TCP. Offsets are from the IP header, and X is
+ * its usual length.
+ */
 const FILTER: readonly BpfStep[] = [
   instruction(BPF.LOAD_WORD, BPF_ANCILLARY.PACKET_TYPE),
   jumpIf(PACKET_OUTGOING, '', 'ignore'),

@@ -13,7 +13,7 @@ export function openPacketSender(ifindex: number, mark?: number): number {
   address.writeUInt16LE(AF.PACKET, 0);
   address.writeInt32LE(ifindex, 4);
   libc.bind(fd, address, SOCKADDR_LL_BYTES);
-  // setsockopt(2) takes an int, which the kernel reads as a u32.
+  // The option is passed as an int, which the kernel reads as a u32.
   if (mark !== undefined) setSocketOption(fd, SO.MARK, mark | 0);
   return fd;
 }

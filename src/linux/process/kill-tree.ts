@@ -37,7 +37,7 @@ export function markKilled(
   for (const { pid, startTicks } of processes) killed.set(pid, { startTicks, untilMs, mayCrash });
 }
 
-/** True if chaos has caused this exit. A crash during the shutdown is the program's own error. */
+/** Returns true if chaos caused this exit. A crash during the shutdown counts as the program's own error. */
 export function wasKilled({ pid, startTicks }: ProcessId, status: ExitStatus): boolean {
   const mark = killed.get(pid);
   if (mark?.startTicks !== startTicks || performance.now() > mark.untilMs) return false;
@@ -64,7 +64,7 @@ export function killTree(leader: number): void {
 }
 
 function findProcessTree(leader: number): readonly ProcessInfo[] {
-  // Older processes cannot belong to it, and a large lab has thousands of them.
+  // Older processes cannot belong to the tree, and a large lab has thousands of them.
   const younger = processesBetween(leader - 1, lastPid());
   return younger
     .filter(({ pid, session }) => pid === leader || session === leader)

@@ -20,7 +20,9 @@ export function readStatusField(pid: number, name: string): readonly string[] {
   return line.split(/\s+/u).filter((value) => value !== '');
 }
 
-/** Also true for a shell script, whose process is named after the script. */
+/**
+ * Returns true if the executable is a shell. This includes shell scripts, whose processes are named after the script.
+ */
 export function isShell(pid: number): boolean {
   return SHELLS.includes(basename(readProcLink(pid, 'exe')));
 }

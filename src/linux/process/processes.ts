@@ -69,7 +69,7 @@ export function readArgv(pid: number): readonly string[] {
   return args.at(-1) === '' ? args.slice(0, -1) : args;
 }
 
-/** Returns true if the pid still belongs to this process and it is not a zombie. */
+/** Returns true if the pid has not been reused and the process is not a zombie. */
 export function isAlive({ pid, startTicks }: Pick<ProcessInfo, 'pid' | 'startTicks'>): boolean {
   const current = readProcess(pid);
   return current?.startTicks === startTicks && current.state !== 'Z';

@@ -34,7 +34,7 @@ export function isLinkMessage({ type }: NetlinkMessage): boolean {
   return type === RTM_LINK.NEW || type === RTM_LINK.DEL;
 }
 
-/** Returns nothing for a link that is not a bridge. */
+/** Returns an empty list for a link that is not a bridge. */
 export function decodeBridge({ type, body }: NetlinkMessage): readonly BridgeMessage[] {
   const none = Buffer.alloc(0);
   const info = decodeAttributes(decodeAttributes(body, HEADER.bytes).get(IFLA_LINKINFO) ?? none);

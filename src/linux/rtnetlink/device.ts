@@ -13,7 +13,9 @@ import { decodeAddress, dumpAddresses } from './address.ts';
 import { dumpLinks } from './link.ts';
 import { AF } from '../socket/socket-options.ts';
 
-/** How the interfaces of a namespace handle frames: linux/if_link.h, linux/if_bridge.h, linux/if_bonding.h. */
+/**
+ * Reads how the interfaces of a namespace handle frames. See linux/if_link.h, linux/if_bridge.h and linux/if_bonding.h.
+ */
 
 export const RTM_VLAN = { NEW: 112, DEL: 113, GET: 114 } as const;
 
@@ -33,7 +35,10 @@ const VRF_TABLE = 1;
 const BRIDGE = { VLAN_FILTERING: 7, VLAN_PROTOCOL: 8 } as const;
 const PORT = { STATE: 1, HAIRPIN: 4, ISOLATED: 33 } as const;
 const STATE_FORWARDING = 3;
-/** Bridge port options that are understood only at their default: attribute, default, name in bridge(8). */
+/**
+ * Bridge port options that chaos supports only at their default value. Each entry has the attribute, the default, and
+ * the name in bridge(8).
+ */
 const PORT_DEFAULTS = [
   [9, 1, 'flood off'],
   [10, 0, 'proxy_arp'],

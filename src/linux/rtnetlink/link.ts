@@ -68,8 +68,8 @@ function endAttributes(end: VethEnd): Buffer[] {
     attribute(IFLA.IFNAME, encodeCString(end.name)),
     attribute(IFLA.NET_NS_FD, encodeU32(end.netnsFd)),
     attribute(IFLA.MTU, encodeU32(end.mtu)),
-    // Without this, TCP passes packets of up to 64 kB, and loss, queue limits and sizes would apply to those instead of
-    // to frames.
+    // Without this limit, TCP passes packets of up to 64 kB. Loss, queue limits and size matches would then apply to
+    // those packets instead of to frames.
     attribute(IFLA.GSO_MAX_SEGS, encodeU32(1)),
     ...(end.mac === undefined ? [] : [attribute(IFLA.ADDRESS, macToBytes(end.mac))]),
   ];
@@ -203,8 +203,8 @@ export function dumpLinks(nsid?: number): NetlinkRequest {
 }
 
 /**
- * Queries one link of this namespace, or of the one with this nsid. Since Linux 6.12, the kernel first processes the
- * link's pending carrier change. Otherwise it processes only a few hundred links per second.
+ * Queries one link of this namespace, or of the one with this nsid. Since Linux 6.12, the query makes the kernel
+ * process the link's pending carrier change. Without a query, it processes only a few hundred changes per second.
  */
 export function getLink(index: number, nsid: number | undefined, about: string): NetlinkRequest {
   return {

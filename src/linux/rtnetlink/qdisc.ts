@@ -167,7 +167,7 @@ export interface QdiscState {
   readonly queueBytes: number;
 }
 
-/** Returns the number of packets queued in a qdisc and its children, or 0 if there is no qdisc. */
+/** Returns the number of packets queued in a qdisc and its children, or 0 if the kernel's reply contains no qdisc. */
 export function queuedPackets(socket: NetlinkSocket, location: QdiscLocation): number {
   return socket.get([getQdisc(location)], decodeQdisc)[0]?.queuePackets ?? 0;
 }

@@ -9,7 +9,7 @@ import { AF } from '../socket/socket-options.ts';
 
 export const RTM_ROUTE = { NEW: 24, DEL: 25, GET: 26 } as const;
 
-/** The attributes that are understood, or that do not affect where a packet goes. */
+/** The attributes that chaos supports, or that do not affect where a packet goes. */
 const RTA = {
   ...{ DST: 1, OIF: 4, GATEWAY: 5, PRIORITY: 6, PREFSRC: 7, METRICS: 8, MULTIPATH: 9, FLOW: 11 },
   ...{ CACHEINFO: 12, TABLE: 15, VIA: 18, PREF: 20, PAD: 24, NH_ID: 30 },
@@ -45,11 +45,14 @@ export interface KernelRoute extends Route {
   readonly table: number;
   readonly prefix: string;
   readonly metric: number;
-  /** It matches only packets with a certain source or TOS, so it does not hide routes with a higher metric. */
+  /**
+   * True if the route matches only packets with a certain source or TOS. It then does not hide routes with a higher
+   * metric.
+   */
   readonly isConditional: boolean;
   /** The remaining lifetime. It is negative after expiry, and 0 for a permanent route and during the tick of expiry. */
   readonly lifetimeNs: number;
-  /** It stands for a cached ICMP redirect, which comes and goes without an event. */
+  /** Set for an entry that represents a cached ICMP redirect, which appears and expires without an event. */
   readonly isRedirect?: true;
 }
 

@@ -8,7 +8,7 @@ import { AF } from '../socket/socket-options.ts';
 
 export const RTM_RULE = { NEW: 32, DEL: 33, GET: 34 } as const;
 
-/** The attributes that are understood. */
+/** The attributes that chaos supports. */
 const FRA = {
   DST: 1,
   PRIORITY: 6,
@@ -18,7 +18,7 @@ const FRA = {
   PROTOCOL: 21,
 } as const;
 const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(FRA));
-/** The ip-rule(8) keywords for common attributes that are not understood. */
+/** The ip-rule(8) keywords for common unsupported attributes. */
 const KEYWORDS: Readonly<Record<number, string>> = {
   ...{ 2: 'from', 3: 'iif', 4: 'goto', 10: 'fwmark', 17: 'oif', 20: 'uidrange' },
   ...{ 22: 'ipproto', 23: 'sport', 24: 'dport' },

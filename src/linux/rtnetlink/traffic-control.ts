@@ -2,7 +2,7 @@ import { U32_MAX } from '../netlink/message.ts';
 import { NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
 
-/** Finds the traffic control that may stop or redirect frames: tc(8), linux/pkt_sched.h. */
+/** Finds qdiscs and tc filters that may drop or redirect frames. See tc(8) and linux/pkt_sched.h. */
 
 /** RTM_NEWQDISC to RTM_GETTFILTER. */
 export const RTM_TC = { FIRST: 36, GET_QDISC: 38, GET_FILTER: 46, LAST: 46 } as const;

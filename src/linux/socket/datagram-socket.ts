@@ -18,11 +18,11 @@ import { SO, SOCK, setReceiveBuffer, setSocketOption } from './socket-options.ts
 const DATAGRAM = SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 const IPPROTO_ICMP = { ipv4: 1, ipv6: 58 } as const;
 /**
- * A source address that is missing or still in duplicate address detection counts as no route. `blackhole` and
- * `prohibit` routes cause the last two codes.
+ * The error codes that mean no route. EADDRNOTAVAIL means that the source address is missing or still in duplicate
+ * address detection. `blackhole` and `prohibit` routes cause the last two codes.
  */
 const NO_ROUTE_CODES = ['ENETUNREACH', 'EHOSTUNREACH', 'EADDRNOTAVAIL', 'EINVAL', 'EACCES'];
-/** bind(2) fails with this code if the socket is already bound. See ip(7). */
+/** The error code of bind(2) for a socket that is already bound. See ip(7). */
 const ALREADY_BOUND = 'EINVAL';
 /** Holds half a second of traffic at 10,000 packets/s. The kernel charges 768 bytes for a small packet. */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;

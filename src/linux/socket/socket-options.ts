@@ -51,8 +51,8 @@ export function setSocketOption(fd: number, option: number, value: number): void
 }
 
 /**
- * Sets the receive buffer size. Exceeding net.core.rmem_max requires CAP_NET_ADMIN in the namespace, and a kernel that
- * accepts that as sufficient.
+ * Sets the receive buffer size. Without the privilege for SO_RCVBUFFORCE (CAP_NET_ADMIN, which some kernels do not
+ * accept from a user namespace), net.core.rmem_max limits the size.
  */
 export function setReceiveBuffer(fd: number, bytes: number): void {
   setBuffer(fd, bytes, SO.RCVBUFFORCE, SO.RCVBUF);

@@ -7,7 +7,7 @@ const MAX_PATH_BYTES = 107;
 
 /**
  * Returns a name for the Unix socket at `path` that is short enough to listen on or connect to.
- * @param user the server or socket that uses the name. The name is valid until its `close` event.
+ * @param owner the server or socket that uses the name. The name is valid until its `close` event.
  */
 export function shortSocketPath(path: string, owner: EventEmitter): string {
   if (Buffer.byteLength(path) <= MAX_PATH_BYTES) return path;

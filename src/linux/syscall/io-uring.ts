@@ -3,7 +3,7 @@ import { ERRNO, lastErrno, SystemCallError } from './libc.ts';
 import { MappedMemory } from './mapped-memory.ts';
 
 /**
- * io_uring(7) lets the kernel execute a chain of timed requests without returning to this process for each one. A
+ * With io_uring(7), the kernel executes a chain of timed requests without returning to this process for each one. A
  * single thread uses the rings, and the kernel's work runs while that thread waits, so no memory barriers are needed.
  */
 

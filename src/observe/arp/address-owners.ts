@@ -5,7 +5,7 @@ export class AddressOwners {
   readonly #address: string;
   /** The link states, by endpoint. */
   readonly #links = new Map<string, LinkObservation>();
-  /** The endpoints that have the address, keyed by endpoint and prefix. */
+  /** The endpoints that have the IP address, keyed by endpoint and prefix. */
   readonly #endsWithAddress = new Map<string, string>();
   /**
    * The node of every interface that has ever had a MAC address, by address and then by endpoint. Cache entries outlive

@@ -51,7 +51,7 @@ function parseBfdSessions(text: string): readonly BfdSession[] | undefined {
     const intervalMs = Math.max(peer['receive-interval'], peer['remote-transmit-interval']);
     return {
       name: `${peer.vrf} ${peer.peer} ${peer.multihop ? peer.local : peer.interface}`,
-      // bgpd starts a session without an interface, and replaces it once it is connected.
+      // FRR's bgpd starts a session without an interface, and replaces it once it is connected.
       target: `${peer.vrf} ${peer.peer}`,
       neighbor: peer.peer,
       interface: peer.interface,

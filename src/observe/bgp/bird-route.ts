@@ -34,7 +34,7 @@ interface BirdBgpPath {
 /**
  * Parses the routes of one table from the response to `show route PREFIX all`.
  * @param instances all protocol instances of the router
- * @throws Unsupported
+ * @throws UnsupportedStateError
  */
 function parseBirdRoute(table: string, instances: readonly BirdInstance[]): BgpRoute {
   const routes = table.split(/\n(?!\t)/).filter((text) => text.trim() !== '');

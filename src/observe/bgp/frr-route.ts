@@ -60,7 +60,7 @@ const isUsable = ({ valid, removed, dampeningSuppressed }: FrrBgpPath): boolean 
 const isBest = ({ bestpath }: FrrBgpPath): boolean => bestpath?.overall === true;
 const isStale = ({ stale, community }: FrrBgpPath): boolean =>
   stale || community?.string.split(' ').includes('llgr-stale') === true;
-/** bgpd presents a leaked path as local, even if a neighbor sent it. */
+/** A leaked path appears as local in bgpd, even if a neighbor sent it. */
 const isLocal = ({ sourced, aggregated }: FrrBgpPath): boolean => sourced || aggregated;
 const isLeaked = (path: FrrBgpPath): boolean => isLocal(path) && path.nhVrfName !== undefined;
 const getNextHop = ({ nexthops }: FrrBgpPath): string => nexthops[0]?.ip ?? '';

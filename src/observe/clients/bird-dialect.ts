@@ -59,7 +59,7 @@ export function parseInstanceName(message: string): string | undefined {
  * Parses tables that each follow an 'instance:' line. Each row is the instance name, followed by the capture groups of
  * `row`.
  * @param heading the title of the first column
- * @throws Unsupported for a line that is neither a row nor a heading
+ * @throws UnsupportedStateError for a line that is neither a row nor a heading
  */
 export function parseInstanceRows(
   response: string,

@@ -12,6 +12,7 @@ export interface NeighborRow {
   readonly uptimeNs?: number | undefined;
 }
 
+/** Describes how to read a daemon's neighbor table, and the log lines that change it. */
 export interface TableDialect<Row extends NeighborRow> {
   readonly debugs: readonly string[];
   readonly command: string;
@@ -19,7 +20,7 @@ export interface TableDialect<Row extends NeighborRow> {
   readonly up: Row['state'];
   /**
    * Parses the response to `command`. Returns undefined if the text has another format.
-   * @throws Unsupported
+   * @throws UnsupportedStateError for an unknown state or construct
    */
   parse(text: string): readonly Row[] | undefined;
   /** Returns the key by which the log identifies the row. */
@@ -55,6 +56,7 @@ export interface NeighborStateChange<Row extends NeighborRow> {
   readonly reason?: string | undefined;
 }
 
+/** Recognizes a convergence step, such as an SPF run, in a daemon's log. */
 export interface RoutingStepRule {
   readonly stage: RoutingStage;
   readonly line: RegExp;

@@ -10,7 +10,7 @@ import {
 } from '../../linux/socket/socket-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 
-/** __SO_ACCEPTCON in include/uapi/linux/net.h. */
+/** The flag `__SO_ACCEPTCON` in include/uapi/linux/net.h. */
 const SO_ACCEPTCON = 0x10000;
 
 /**

@@ -1,6 +1,6 @@
 import { canonicalAddress } from '../../net/ip-address.ts';
 
-/** Readers for big-endian fields. The caller must check that the field is within the buffer. */
+/** Reads a big-endian field. As with all readers here, the caller must check that the field is within the buffer. */
 
 export function readUint16Be(bytes: Uint8Array, offset: number): number {
   return ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);

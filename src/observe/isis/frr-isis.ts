@@ -66,7 +66,7 @@ function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefine
 /** The values of enum isis_adj_state: unknown, initializing, up, down. */
 const STATES: readonly AdjacencyState[] = ['none', 'initializing', 'up', 'none'];
 const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
-/** isisd drops the adjacencies of the circuit without logging each one. */
+/** When a circuit goes down, isisd drops its adjacencies without logging each one. */
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
 
 /** The lines name the neighbor only if `log-adjacency-changes` is configured. */

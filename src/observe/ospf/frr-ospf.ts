@@ -21,7 +21,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 const NEIGHBOR_LINE = /^NSM\[(\S+):[^\s:]+\]: State change (\S+) -> (\S+) \((\S+)\)/;
 const NEIGHBOR6_LINE = /^Neighbor state change (\S+) .*\[(\w+)\]->\[(\w+)\] \((\S+)\)/;
-/** ospf6d drops the neighbors of the interface without logging each one. */
+/** When an interface goes down, ospf6d drops its neighbors without logging each one. */
 const INTERFACE6_DOWN_LINE = /^Interface Event \S+: \[InterfaceDown\]/;
 
 function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighbor> | undefined {

@@ -29,7 +29,7 @@ export const FRR_OSPF_STATES: Readonly<Record<string, OspfNeighborState>> = {
   Full: 'full',
 };
 
-/** ospfd has these states in addition to those of RFC 2328. Rows in these states are not neighbors. */
+/** The states that ospfd has in addition to those of RFC 2328. Rows in these states are not neighbors. */
 const PSEUDO_STATES = ['Deleted', 'DependUpon'];
 
 /** Up to FRR 8, a row has `state` and `address`. Later releases have only `nbrState` and `ifaceAddress`. */

@@ -129,7 +129,7 @@ export class OspfReducer {
       );
   }
 
-  /** A router that is not observed takes part in the protocol, so the totals are incomplete. */
+  /** Records that an unobserved router takes part in the protocol, so the totals are incomplete. */
   onUnobserved(node: string, tNs: number): void {
     this.#tally.set(node, null);
     this.#tally.publish(tNs, tNs);

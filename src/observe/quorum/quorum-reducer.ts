@@ -93,7 +93,7 @@ export class QuorumReducer {
     if (leader !== null && found !== undefined) this.#names.set(leader, found);
   }
 
-  /** Another node runs the same daemon and is not observed. */
+  /** Records that an unobserved node runs the same daemon, so the totals are unknown. */
   onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);

@@ -124,7 +124,7 @@ export class ReplicationReducer {
     this.#publish('in-sync', isKnown ? isInSync : null, tNs);
   }
 
-  /** Another node runs the same daemon and is not observed. */
+  /** Records that an unobserved node runs the same daemon, so the totals are unknown. */
   onUnobserved(reason: string, tNs: number): void {
     this.#unobservedReason = reason;
     this.onRound(tNs);

@@ -1,7 +1,5 @@
 import type { BridgeVlan, NetworkDevice } from '../../net/node-network.ts';
 
-/** The tagging rules of a bridge with VLAN filtering. See bridge-vlan(8). */
-
 /** Tag values from this number up represent 802.1ad tags, which an 802.1Q bridge treats as payload. */
 const DOT1AD_TAGS = 4096;
 
@@ -11,7 +9,10 @@ export interface BridgedFrameVlan {
   readonly tags: readonly number[];
 }
 
-/** Returns undefined if the port drops the frame. */
+/**
+ * Applies the ingress rules of a bridge with VLAN filtering (see bridge-vlan(8)). Returns undefined if the port drops
+ * the frame.
+ */
 export function enterVlan(
   port: NetworkDevice,
   tags: readonly number[],

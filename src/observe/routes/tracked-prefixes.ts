@@ -8,7 +8,7 @@ export interface TracedPrefix extends TraceDestination {
   readonly graph: ForwardingGraph;
   /** The tables, as 'node table', that route exactly this prefix to a gateway or discard it. */
   readonly routers: Set<string>;
-  /** The tracked prefixes whose outcome depends on this prefix. */
+  /** The tracked prefixes that contain this prefix, and whose outcome therefore depends on it. */
   readonly parents: TrackedPrefix[];
 }
 

@@ -56,7 +56,7 @@ export class DatabaseClient {
   readonly #targets: readonly MemberTarget[];
   #isStopped = false;
   #pending: Promise<void> | null = null;
-  /** Selects the current target. */
+  /** The current target is at this index, modulo the number of targets. */
   #targetIndex = 0;
   #turn = 0;
   #record = 1;

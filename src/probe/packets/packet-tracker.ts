@@ -86,7 +86,7 @@ export class PacketTracker {
   readonly #sink: PacketTrackerSink;
   readonly #packets: PacketRing = new PacketRing();
   #seconds: OpenSecond[] = [];
-  /** The first packet whose outcome is unknown. */
+  /** The first packet that has not been evaluated yet. */
   #cursor = 0;
   /** The first packet of the trailing window. The counters below cover the window up to the cursor. */
   #windowFirst = 0;

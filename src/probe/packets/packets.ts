@@ -6,7 +6,6 @@ import type { ParamRejection } from '../../scenario/rejection.ts';
 import { NS_PER_S, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
 import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoints.ts';
 
-/** The parameters that the `icmp` and `udp` probes share. */
 /** The IP header, the ICMP or UDP header (8 bytes) and the sequence number (4 bytes). */
 export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
 
@@ -81,7 +80,7 @@ export function validatePacketParams(
   return { message, path: ['size'] };
 }
 
-/** Says whether higher or lower is better, for the signals that packet probes and request probes share. */
+/** Whether higher or lower is better, for the signals that packet probes and request probes share. */
 export const PACKET_DIRECTIONS: SignalPreferences = {
   ok: 'higher',
   answered: 'higher',

@@ -9,7 +9,7 @@ import {
 } from '../packets/packets.ts';
 import { FAILURE_PROBLEMS, UNKNOWN_PROBLEMS } from './failure.ts';
 
-/** The parameters that request probes (`command`, `http`, `tcp`) share. */
+/** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
 export interface RequestParams {
   /** Requests per second. */
   readonly rate: number;

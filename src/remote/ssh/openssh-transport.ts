@@ -20,8 +20,8 @@ const FORCED_OPTIONS = [
 ];
 
 /**
- * ssh prompts for passwords on this terminal, so it also receives terminal signals. It keeps ignoring signals that are
- * ignored when it starts.
+ * Because `ssh` prompts for passwords on this terminal, it also receives terminal signals. It keeps ignoring signals
+ * that are ignored when it starts.
  */
 const IGNORE_TERMINAL_SIGNALS = ['sh', '-c', 'trap "" INT QUIT TSTP; exec "$@"', 'sh'];
 

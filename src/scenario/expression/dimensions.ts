@@ -59,7 +59,7 @@ export function getResultDimension(
     return left.type;
   }
   const isDimensionless = (type: Dimension): boolean => type === 'count' || type === 'ratio';
-  // 50% of 4s is 2s, and 4 * 50% is still a ratio.
+  // For example, 50% of 4s is 2s, and 4 * 50% is still a ratio.
   if (right.type === 'count' || (right.type === 'ratio' && operator === '*')) {
     return left.type === 'count' ? right.type : left.type;
   }

@@ -34,7 +34,7 @@ const SETTINGS_POLL_NS = 250e6;
 
 interface NodeRoutingState {
   readonly mirror: RouteMirror;
-  /** The parts for which events do not describe the current state. */
+  /** The parts that must be reread, because events do not describe their current state. */
   readonly stale: Set<NetworkPart>;
   network: NodeNetwork | undefined;
   state: RoutesReport['state'] | undefined;

@@ -19,7 +19,7 @@ export interface WireBuilderContext {
   readonly neutralNetem: Buffer;
 }
 
-/** Creates the devices, chains and qdiscs of wires. No frame passes until their ends are set up. */
+/** Creates the devices, chains and qdiscs of wires. No frame passes until their ends are brought up. */
 export class WireBuilder {
   readonly #context: WireBuilderContext;
 

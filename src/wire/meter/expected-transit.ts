@@ -31,7 +31,7 @@ export interface FaultTiming {
   readonly jitterNs: number;
   /** The variance of this fault's jitter alone. */
   readonly varianceNs2: number;
-  /** 0 if the fault sets no rate, or if another fault sets a lower one. */
+  /** The rate limit, or 0 if the fault sets no rate or another fault sets a lower one. */
   readonly rateBitPerSec: number;
 }
 

@@ -42,7 +42,7 @@ interface FrameArrival {
   count: number;
 }
 
-/** A frame that is less likely than this to leave unblocked says too little about the delay. */
+/** A frame whose probability of leaving unblocked is below this value gives too little information about the delay. */
 const MIN_UNBLOCKED_PROBABILITY = 0.05;
 /** A late timer adds tokens to the bucket. Within this margin, a frame still counts as having waited for tokens. */
 const TIMER_LATENESS_NS = 1e6;

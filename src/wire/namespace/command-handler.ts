@@ -4,7 +4,8 @@ import type { LinkNamespaceReport, WireSpec } from '../link-namespace.ts';
 import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
 
 /**
- * How many boundaries of a new list are prepared in advance. A boundary that is scheduled singly is always prepared.
+ * The number of boundaries in a new list that are prepared in advance. A boundary that is scheduled individually is
+ * always prepared.
  */
 const WARM_AHEAD = 8;
 

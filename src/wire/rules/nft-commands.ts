@@ -192,7 +192,7 @@ const PRIORITIZE_BPDUS = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC
 const CHOOSE_BAND = `meta priority set meta mark & ${BAND_MASK} map @bands`;
 
 /**
- * The statement that loses a frame. On egress, a plain drop is reported to the sender, and TCP treats it as a full
+ * The statement that drops a frame. On egress, a plain drop is reported to the sender, and TCP treats it as a full
  * local queue. Forwarding to a nonexistent interface (the highest index) looks like a successful send.
  */
 const DROP: Readonly<Record<RuleLocation['hook'], string>> = {

@@ -53,7 +53,7 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   // `GARP_PRELUDE` marks frames with equal addresses, because nft cannot compare two fields of a frame.
   garp: ['meta mark & 0x80000000 == 0x80000000'],
   igmp: ['meta l4proto 2'],
-  // RFC 2710, 3810
+  // See RFC 2710 and RFC 3810.
   mld: ['icmpv6 type { 130, 131, 132, 143 }'],
   ndp: [`icmpv6 type ${NDP}`],
   // With knet, link n uses port 5405 + n, for up to eight links. The udp and udpu transports use 5405, or the port of a
@@ -68,7 +68,7 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
     'tcp dport 53',
     'tcp sport 53 tcp dport != 53',
   ],
-  // RFC 2131, 8415
+  // See RFC 2131 and RFC 8415.
   dhcp: ['udp dport { 67, 68, 546, 547 }'],
   // The port of RFC 7348, and the Linux default.
   vxlan: ['udp dport { 4789, 8472 }'],

@@ -41,7 +41,7 @@ interface RejectedPacket {
 }
 
 /**
- * Builds the frame that tells a sender that its frame was rejected. Returns null if no reply is allowed: for non-IP
+ * Builds the frame that notifies a sender that its frame was rejected. Returns null if no reply is allowed: for non-IP
  * frames, multicast, broadcast, later fragments, resets and ICMP errors.
  * @param frame starts at the Ethernet header, and may be truncated after the transport header
  */

@@ -57,7 +57,7 @@ describe('FRR observers', function () {
               each.at < HEALED,
           );
           const loss = lossAfter(HOLE, node, protocol, link);
-          // poll(2) may sleep 0.1% too long, and these daemons wake up every 10 s.
+          // A poll(2) call may sleep 0.1% too long, and these daemons wake up every 10 s.
           assertNear(loss.at - last.at, seconds, RESOLUTION + 0.01);
           assert.match(loss.what, reasonPattern);
           const { timers } = run.events.find(

@@ -28,7 +28,7 @@ describe('verification of a loss ratio', () => {
   });
 
   it('allows a larger error for correlated burst loss', () => {
-    // 40 s equal 143 independent samples.
+    // With these bursts, 40 s contain 143 independent samples.
     const bursts = { per: 'time', correlationNs: 0.14 * S };
     assert.equal(verifyLoss(0.3, [410, 1000], bursts), 'as-asked');
     assert.equal(verifyLoss(0.3, [600, 1000], bursts), 'off');

@@ -60,7 +60,7 @@ describe('compareMeans', () => {
         );
         if (moved.low <= 2 + 1e-9 && 2 - 1e-9 <= moved.high) covered++;
       }
-      // 5 % of 150 is 7.5. More than 15 occurs once in 300 tries.
+      // The expected count is 7.5 (5 % of 150). More than 15 occurs once in 300 tries.
       assert.ok(falsePositives <= 15, `${String(falsePositives)} alarms`);
       assert.ok(covered >= rounds - 15, `${String(covered)} of ${String(rounds)} intervals`);
     }

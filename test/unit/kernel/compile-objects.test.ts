@@ -10,7 +10,7 @@ import {
 } from '../../../src/kernel/compile-objects.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-/** Returns the output of `make -n` for one file, with fewer traps than the real one. */
+/** Returns the output of `make -n` for one file. The real output has more shell `trap` commands. */
 function dryRunLine(target: string, command: string): string {
   const directory = target.replace(/[^/]+$/, '');
   const name = target.slice(directory.length);

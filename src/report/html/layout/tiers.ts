@@ -5,7 +5,7 @@ const USER_ROLES = /client|user|host|desktop|phone/iu;
 
 export interface TieredNode {
   readonly role: string;
-  /** True if the run tests whether this node gets service. */
+  /** True if a probe sends traffic from this node. */
   readonly isProbeSource: boolean;
   readonly image: string;
   /** The tier from the lab's labels, if any. */

@@ -9,7 +9,7 @@ interface CollapsedSectionProps {
   readonly children: ComponentChildren;
 }
 
-/** A section that starts closed. A link to it opens it (section-links.tsx), and so does printing (printed.ts). */
+/** A section that starts closed. It opens when a link points to it, and when the page is printed. */
 export function CollapsedSection(props: CollapsedSectionProps) {
   const { id, title, summary, children } = props;
   return (

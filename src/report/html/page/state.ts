@@ -26,7 +26,7 @@ export const data: PageData = new Proxy({} as PageData, {
 /** The highest zoom level shows 1 ms of lab time. */
 const MIN_SPAN_MS = 1;
 
-/** null means the whole run, which may still be growing. */
+/** A null span means the whole run, which may still be growing. */
 const zoomState: Signal<ReportSpan | null> = signal(null);
 /** The part of the run that the timeline shows. */
 export const visibleSpan: ReadonlySignal<ReportSpan> = computed(() => zoomState.value ?? data.span);

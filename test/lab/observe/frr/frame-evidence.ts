@@ -62,7 +62,7 @@ function getOspfEvidence(frames): Evidence {
   const up = starts.flatMap((start, i) =>
     getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
-  // ospfd also restarts the dead timer on packets other than hellos.
+  // In ospfd, packets other than hellos also restart the dead timer.
   const silences = [hellos, frames].flatMap((alive) =>
     getExpiries(received(alive), HOLD.ospf, -REACTION),
   );
