@@ -6,7 +6,7 @@ import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import { holdLayers } from '../image/layer-locks.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../image/recipes.ts';
 import { manifestFileName } from '../image/store.ts';
-import type { ImageManifest } from '../image/manifest.ts';
+import type { ImageManifest, LabImages } from '../image/manifest.ts';
 import { kernelRecipeDigest } from '../kernel/recipe.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { listMembers } from '../remote/tar-stream.ts';
@@ -15,8 +15,7 @@ import type { Caller } from '../runner/caller.ts';
 import { ENGINE_RELEASE } from '../runner/images/lab-images.ts';
 import { chooseKernelConfig } from '../runner/kernel-needs.ts';
 import { buildId } from '../runner/provenance.ts';
-import { RECORD_FILES, RUN_REPORT_FILES } from '../runner/run-directory.ts';
-import { readExportableRun } from './exportable-run.ts';
+import { RECORD_FILES, RUN_REPORT_FILES, isRunDirectoryLocked } from '../runner/run-directory.ts';
 import { ARCHIVE_SCHEMA, ARCHIVE_PATHS, currentPlatform } from './format.ts';
 import { packArchive, type ArchiveSource } from './pack.ts';
 import { PartialFile } from './partial-file.ts';
@@ -29,6 +28,41 @@ import {
 } from './recorded-parts.ts';
 import { replayArchive } from './replay-archive.ts';
 import { UnpackedArchive } from './unpacked-archive.ts';
+import { readReplay } from '../runner/read/rerun-request.ts';
+import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
+
+export interface ExportableRun {
+  readonly run: RunFile;
+  readonly images: LabImages;
+  /** The SHA-256 of events.ndjson. */
+  readonly digest: string;
+}
+
+/**
+ * Reads a run, and verifies that a replay can repeat it. An archive of any other run would be misleading.
+ * @throws ChaosError 'usage' with the reason
+ */
+async function readExportableRun(directory: string): Promise<ExportableRun> {
+  const run = readReplay(directory).repeats;
+  const reject = (reason: string): ChaosError =>
+    new ChaosError('usage', `cannot export ${directory}: ${reason}`, {
+      hint: 'run the scenario again and export the new run. To share only the result, send report.html',
+    });
+  if (isRunDirectoryLocked(directory)) throw reject('the run is still in progress');
+  const { images, sources } = run;
+  if (images === undefined || sources === undefined) {
+    throw reject('the run does not record its images and input files');
+  }
+  const records = readStoredHostEvents(directory);
+  const digest = records.find((event) => event.type === 'ended')?.events;
+  const wasStopped = records.some(({ type }) => ['interrupt', 'killed', 'stall'].includes(type));
+  if (wasStopped || typeof digest !== 'string') {
+    throw reject('the run was interrupted or killed, so it cannot be repeated');
+  }
+  const change = await findStoredRunChange(directory, run);
+  if (change !== undefined) throw reject(change);
+  return { run, images, digest };
+}
 
 export interface ExportedRun {
   /** The SHA-256 of the run's events.ndjson. */

@@ -2,10 +2,36 @@ import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import { findMostDelayedBoundary, type Lateness } from './step-timing.ts';
 import { labOutlivesRun } from './restart-failures.ts';
-import { findLabStorm } from './lab-storm.ts';
 import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
 import { formatOutOfMemory } from './unlogged-end.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
+import { faultKinds } from '../fault/registry.ts';
+
+/** How long a storm, or a flood of control frames too dense to log, still counts as the cause of a delay. */
+const LOOKBACK_NS = 2e9;
+
+/** Describes the storm in the lab that kept the machine busy at a given time. Returns undefined if none is known. */
+function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): string | undefined {
+  const stormSteps = new Set(
+    run.plan.steps
+      .filter(({ faults }) => faults.some(({ kind }) => faultKinds[kind]?.storms === true))
+      .map(({ id }) => id),
+  );
+  const activeSteps = new Set<string>();
+  let floodedLink: string | undefined;
+  for (const event of events) {
+    if (event.t > atNs) break;
+    if (event.type === 'edge' && stormSteps.has(event.step)) {
+      if (event.edge === 'on') activeSteps.add(event.step);
+      // The storm's frames stay in the queues for a while after it ends.
+      if (event.edge === 'end' && event.t < atNs - LOOKBACK_NS) activeSteps.delete(event.step);
+    }
+    if (event.type === 'frames-left-out' && event.t >= atNs - LOOKBACK_NS) floodedLink = event.link;
+  }
+  const [step] = activeSteps;
+  if (step !== undefined) return `the storm from step '${step}'`;
+  return floodedLink === undefined ? undefined : `a storm of control packets on ${floodedLink}`;
+}
 
 /** With the real clock, a delay of this size in chaos itself causes outages and missed advertisements. */
 const LATE_LIMIT_MS = 1000;

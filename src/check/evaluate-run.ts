@@ -7,21 +7,43 @@ import { evaluateCheck } from './evaluate-check.ts';
 import { RoutingLog } from './convergence/routing-log.ts';
 import { evaluateCrashes } from './crashes.ts';
 import { verifyFaults } from './verify-faults.ts';
-import { findInstantlyEndedStep } from './instantly-ended-step.ts';
 import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
 import { findManualChanges, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
-import { findPendingResultGaps } from './pending-results.ts';
 import { buildProbeLog } from './probe-log.ts';
 import type { RunResult } from './result.ts';
 import { computeRunTimes, type RunTimes } from './run-times.ts';
 import { evaluateRestarts } from './restart-failures.ts';
 import { evaluateSettled } from './settled.ts';
-import { buildSignalHistories } from './signal-history.ts';
+import { buildSignalHistories, type SignalGap } from './signal-history.ts';
 import { inferLogState, type LogState } from './log-state.ts';
 import { findMissingRunEvidence } from './missing-evidence.ts';
 import { evaluateVerdict, combineOutcomes } from './verdict.ts';
 import { explainUnloggedEnd, type UnloggedEnd } from './unlogged-end.ts';
+import type { Plan, PlannedProbe } from '../plan/plan.ts';
+import { formatNs } from './format.ts';
+
+/** A probe collects its results for up to this long before it reports them. */
+const REPORT_PERIOD_NS = 1e9;
+
+/**
+ * Returns the periods for which probes had not reported yet when a run ended early. A loss shows only after the probe's
+ * timeout, so the last value of a signal is not valid for these periods. A run that ends normally waits for these
+ * results.
+ */
+function findPendingResultGaps(
+  probes: readonly PlannedProbe[],
+  events: readonly RunEvent[],
+  { ready, reason, endNs }: RunTimes,
+): readonly SignalGap[] {
+  if (!ready || reason === 'completed') return [];
+  if (events.some((event) => event.type === 'phase' && event.phase === 'settled')) return [];
+  return probes.map(({ id, params }) => {
+    const { timeout } = params as { readonly timeout?: unknown };
+    const waitNs = REPORT_PERIOD_NS + (typeof timeout === 'number' ? timeout : 0);
+    return { source: id, fromNs: endNs - waitNs, toNs: endNs + 1 };
+  });
+}
 
 /** Computes the result of a run as a pure function of run.json, events.ndjson and host.ndjson. */
 export function evaluateRun(
@@ -113,4 +135,26 @@ export function createCheckContext(
     routing: () => (routing ??= new RoutingLog(run.plan, events, times.endNs)),
     lags: getProbeLags(run.plan.probes),
   };
+}
+
+/**
+ * Describes the first step whose `until` condition was already true at its start and never became false. Such a step
+ * ends before it can have any effect. Returns undefined if there is none.
+ */
+function findInstantlyEndedStep(
+  { steps }: Pick<Plan, 'steps'>,
+  events: readonly RunEvent[],
+  times: RunTimes,
+): string | undefined {
+  for (const event of events) {
+    if (event.type !== 'triggered' || event.edge !== 'end') continue;
+    const ends = steps.find(({ id }) => id === event.step)?.ends;
+    const stepTimes = times.steps.get(event.step);
+    if (ends?.type !== 'condition' || stepTimes?.endNs == null) continue;
+    const hadTimeToAct = ends.holdNs > (ends.leftoverNs ?? 0);
+    if (hadTimeToAct || event.since > stepTimes.startNs) continue;
+    const lengthNs = stepTimes.endNs - stepTimes.startNs;
+    return `step '${event.step}' lasted only ${formatNs(lengthNs)}: its end condition ${event.text} was already true when it started`;
+  }
+  return undefined;
 }

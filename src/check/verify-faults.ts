@@ -1,11 +1,10 @@
-import type { PlannedStep } from '../plan/plan.ts';
+import type { PlannedStep, PlannedCondition } from '../plan/plan.ts';
 import { faultKinds } from '../fault/registry.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { VerificationAxis, FaultResult } from './result.ts';
-import { findUnevaluatedEndConditions } from './unevaluated-end-conditions.ts';
-import type { CheckContext } from './check-context.ts';
+import { explainMissingData, type CheckContext } from './check-context.ts';
 import { formatVerificationValue, formatLinkDirection } from './format-verification.ts';
 import { findWrongDurations } from './step-timing.ts';
 import { findInterferences } from './interference.ts';
@@ -13,7 +12,44 @@ import { findMissingStepRecords } from './missing-step-records.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import { verifyMeasurement, isTimedQuantity } from './verify-measurement.ts';
 import type { RunTimes } from './run-times.ts';
-import { totalNs } from './value-intervals.ts';
+import { totalNs, getExpressionIntervals } from './value-intervals.ts';
+
+/** Reports the guards and end conditions whose value was unknown for the whole duration of their step. */
+function findUnevaluatedEndConditions(run: RunFile, context: CheckContext): readonly string[] {
+  const { histories, times } = context;
+  return run.plan.steps.flatMap((step) => {
+    const stepTimes = run.noFaults ? undefined : times.steps.get(step.id);
+    if (stepTimes === undefined) return [];
+    const span = { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs };
+    const range = { ...span, endNs: times.endNs };
+    return getEndConditions(step).flatMap(({ label, conditions }) => {
+      const unevaluated = conditions.find(({ expression }) =>
+        getExpressionIntervals(expression, histories, range).every(({ value }) => value === null),
+      );
+      if (unevaluated === undefined) return [];
+      const reason =
+        explainMissingData(unevaluated.expression, context, span) ??
+        `${unevaluated.text} was unknown`;
+      return [`${label} could not be evaluated: ${reason}`];
+    });
+  });
+}
+
+interface StepEndCondition {
+  readonly label: string;
+  readonly conditions: readonly PlannedCondition[];
+}
+
+function getEndConditions({ id, guard, ends }: PlannedStep): readonly StepEndCondition[] {
+  return [
+    ...(guard === undefined
+      ? []
+      : [{ label: `guard '${guard.name}' of step '${id}'`, conditions: guard.conditions }]),
+    ...(ends?.type === 'condition'
+      ? [{ label: `the end condition of step '${id}'`, conditions: ends.conditions }]
+      : []),
+  ];
+}
 
 /**
  * Verifies that every fault had its configured effect. A fault that was not injected, or whose measured effect is

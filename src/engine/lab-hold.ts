@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
@@ -9,7 +9,26 @@ import { KEEP_LAB_FILE, type HoldCause } from '../events/engine-message.ts';
 import type { RunEndReason } from '../events/events.ts';
 import { serveRelayed } from './lab-server.ts';
 import type { RunnerChannel } from './runner-channel.ts';
-import { setKernelTimeOrigin, setRealTime } from './real-time.ts';
+
+/** The settings of kernel patch 0018. They work only on the warp clock, and not from inside a node. */
+const KERNEL_TIME_PARAMETERS = '/sys/module/um_time/parameters';
+
+/**
+ * Switches a run on the warp clock to real time, or back. In real time the kernel waits while the lab is idle, and input from
+ * the runner wakes it up.
+ */
+function setRealTime(on: boolean): void {
+  writeFileSync(`${KERNEL_TIME_PARAMETERS}/real_time`, on ? 'Y' : 'N');
+}
+
+/**
+ * Tells the kernel when the lab became ready. If the runner has requested a hold, the kernel switches to real time at
+ * that offset from this origin, and sends SIGUSR2 to this process.
+ * @param monotonicNs a time of `process.hrtime`
+ */
+function setKernelTimeOrigin(monotonicNs: number): void {
+  writeFileSync(`${KERNEL_TIME_PARAMETERS}/origin_ns`, String(Math.round(monotonicNs)));
+}
 
 export interface LabHoldContext {
   readonly file: EngineFile;

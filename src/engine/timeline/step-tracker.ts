@@ -4,10 +4,47 @@ import type { PlannedCondition, PlannedGuard, PlannedStep } from '../../plan/pla
 import { ConditionWatch } from './condition-watch.ts';
 import { areAllConditionsTrue, getConditionStates } from '../conditions.ts';
 import type { ConditionState } from '../../events/events.ts';
-import { placeSteps, MIN_STEP_NS } from './place-steps.ts';
-import type { PlacedStep, TimelinePlacement, SkippedStepInfo, GuardStop } from './place-steps.ts';
+import {
+  placeSteps,
+  MIN_STEP_NS,
+  type PlacedStep,
+  type TimelinePlacement,
+  type SkippedStepInfo,
+  type GuardStop,
+} from './place-steps.ts';
 import type { SignalBoard } from '../signal-board.ts';
-import { hasLiveTarget, resolveFaults, type ResolvedFaults } from './live-targets.ts';
+import type { PlannedFault } from '../../fault/planned-fault.ts';
+
+export type ResolvedFaults = Pick<PlacedStep, 'faults' | 'skipReason'>;
+
+/**
+ * Resolves a step's live targets from the current signal values. If one fault has no target, none of them is injected.
+ */
+function resolveFaults({ faults }: PlannedStep, board: SignalBoard): ResolvedFaults {
+  const resolved: PlannedFault[] = [];
+  for (const fault of faults) {
+    const { live } = fault;
+    if (live === undefined) {
+      resolved.push(fault);
+      continue;
+    }
+    const value = board.get(live.signal);
+    const target = typeof value === 'string' ? live.choices[value] : undefined;
+    if (target === undefined) {
+      const valueLabel = value === null ? 'unknown' : String(value);
+      return {
+        faults,
+        skipReason: `${live.signal} was ${valueLabel}, which does not name a target in the lab`,
+      };
+    }
+    resolved.push({ ...fault, target });
+  }
+  return { faults: resolved };
+}
+
+function hasLiveTarget({ faults }: PlannedStep): boolean {
+  return faults.some(({ live }) => live !== undefined);
+}
 
 interface WatchedConditions {
   readonly watch: ConditionWatch;

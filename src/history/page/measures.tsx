@@ -1,4 +1,4 @@
-import { signal, type Signal } from '@preact/signals';
+import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount, formatList } from '../../check/format.ts';
 import { formatMeasure } from '../../report/format-values.ts';
 import type { TrendChange } from '../trends.ts';
@@ -9,10 +9,51 @@ import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
 import { rowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
-import { TrendTable } from './trend-table.tsx';
 import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
 import { formatBatchName } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
+
+const COLUMNS = ['Median', 'Lowest', 'Highest', 'Runs'];
+
+/** Shows the values of a trend chart, newest first. The rows are created only when the table is opened. */
+function TrendTable({ trend: { unit, points } }: { readonly trend: MeasureTrend }) {
+  const isOpen = useSignal(false);
+  return (
+    <details
+      class="values"
+      onToggle={(event) => {
+        isOpen.value = event.currentTarget.open;
+      }}
+    >
+      <summary>Values of {points.length} batches</summary>
+      {isOpen.value && (
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Batch</th>
+              {COLUMNS.map((name) => (
+                <th key={name} scope="col">
+                  {name}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {points.toReversed().map(({ batch, median, min, max, values }) => (
+              <tr key={batch}>
+                <th scope="row">{formatBatchName(batch)}</th>
+                {[median, min, max].map((value, i) => (
+                  <td key={i}>{formatMeasure({ value, unit })}</td>
+                ))}
+                <td>{values.length}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </details>
+  );
+}
 
 /** The number of parameter combinations whose measures are shown at a time. */
 const ROWS_PER_PAGE = 3;

@@ -2,7 +2,6 @@ import { createReadStream } from 'node:fs';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { waitForDockerOperation } from './docker-progress.ts';
 import type { ContainerImages } from './container-images.ts';
 import { queryHostDocker } from './query-host-docker.ts';
 
@@ -32,4 +31,34 @@ export async function loadIntoHostDocker(
   await loadImages(docker, images);
   const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
   return tags.filter((tag) => tag.startsWith('chaos/')).sort();
+}
+
+/**
+ * Waits for a Docker build, load or import. Docker reports a failure at the end of the response, not in the HTTP
+ * status.
+ */
+function waitForDockerOperation(
+  docker: Docker,
+  stream: NodeJS.ReadableStream,
+  onOutput: (text: string) => void = () => undefined,
+): Promise<void> {
+  const modem = docker.modem as {
+    followProgress(
+      stream: NodeJS.ReadableStream,
+      done: (error: Error | null) => void,
+      onOutput: (message: { readonly stream?: string }) => void,
+    ): void;
+  };
+  return new Promise((resolve, reject) => {
+    modem.followProgress(
+      stream,
+      (error) => {
+        if (error === null) resolve();
+        else reject(error);
+      },
+      ({ stream: text }) => {
+        onOutput(text ?? '');
+      },
+    );
+  });
 }

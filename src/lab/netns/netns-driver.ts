@@ -1,18 +1,20 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
-import type { ImageManifest } from '../../image/manifest.ts';
+import type { ImageManifest, ImageConfig } from '../../image/manifest.ts';
 import { getNodeImageDefinition } from '../../service/added-daemons.ts';
 import type { ImageDefinition, ImageStartPlan } from '../../service/service.ts';
 import { createEnvironmentBuilder } from '../clab/container-environment.ts';
 import type { LabContext, LabDriver, StartedLab, StartedNode } from '../lab.ts';
 import { mergeSysctls, toSysctlNode, setInitialSysctls, setSysctl } from '../set-sysctl.ts';
-import type { Topology, TopologyLink, TopologyNode } from '../topology.ts';
+import type { Topology, TopologyLink, TopologyNode, ForeignImageSettings } from '../topology.ts';
 import { toWireSpecs } from '../wire-specs.ts';
-import { createForeignImage } from './foreign-image.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
 import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
+import { foreignImage } from '../../service/registry.ts';
+import { splitCommand } from '../clab/shlex.ts';
+import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
 
 /**
  * Runs a lab in Linux namespaces. Each node gets only the namespaces that it needs, and all links pass through the link
@@ -197,4 +199,33 @@ function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]):
       await Promise.all([...nodes.values()].map((node) => node.stop()));
     },
   };
+}
+
+/** Defines a foreign image. As in Docker, its node runs the image's command unless the lab file overrides it. */
+function createForeignImage(foreign: ForeignImageSettings, config: ImageConfig): ImageDefinition {
+  const argv = resolveForeignCommand(foreign, config);
+  const user = foreign.user ?? config.user;
+  const service = {
+    ...{ name: COMMAND_SERVICE, argv, readyPath: null },
+    ...(user !== undefined && { user }),
+    ...(config.workingDirectory !== undefined && { cwd: config.workingDirectory }),
+  };
+  return {
+    ...foreignImage,
+    start: () => ({
+      ...{ files: {}, setUp: [], configure: [] },
+      services: argv.length === 0 || isInteractiveShell(argv) ? [] : [service],
+    }),
+  };
+}
+
+/** Overriding the entrypoint discards the image's command. Overriding the command keeps its entrypoint. */
+function resolveForeignCommand(
+  foreign: ForeignImageSettings,
+  config: ImageConfig,
+): readonly string[] {
+  const entrypoint = foreign.entrypoint && splitCommand(foreign.entrypoint);
+  const cmd = foreign.cmd && splitCommand(foreign.cmd);
+  if (entrypoint) return [...entrypoint, ...(cmd || [])];
+  return [...(config.entrypoint ?? []), ...(cmd || (config.cmd ?? []))];
 }

@@ -1,18 +1,64 @@
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
-import { evaluateTime } from '../../scenario/expression/time.ts';
-import type { TimeValue } from '../../scenario/expression/time.ts';
-import type { StepData } from '../../scenario/schema-step.ts';
+import { evaluateTime, type TimeValue } from '../../scenario/expression/time.ts';
+import type { StepData, UntilData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { DEFAULT_ACTION_TIMEOUT_NS } from './actions-and-guards.ts';
-import { planEndCondition, planStartTrigger } from './triggers.ts';
-import type { TimePointParser } from './triggers.ts';
 import type { PlannedEnd, PlannedStart } from '../plan.ts';
-import { parseDurationAt } from '../plan-context.ts';
-import type { SignalPlanContext } from '../plan-context.ts';
+import { parseDurationAt, type SignalPlanContext } from '../plan-context.ts';
 import { getRepetitionNames, expandRepetitions } from './repetitions.ts';
-import { findStepSpan } from './timed-step.ts';
-import type { PlannedTimePoint, StepSpan, StepWindow, TimedStep } from './timed-step.ts';
+import {
+  findStepSpan,
+  type PlannedTimePoint,
+  type StepSpan,
+  type StepWindow,
+  type TimedStep,
+} from './timed-step.ts';
+import { parseConditionsAt, getConditionStalenessNs, parseWait } from '../conditions.ts';
+
+/** Parses the point in time at `path`. A bare step name means the end of that step. */
+export type TimePointParser = (path: YamlPath, text: string) => PlannedTimePoint | undefined;
+
+const DEFAULT_TRIGGER_TIMEOUT_NS = 120e9;
+
+/** Plans `when: {that, hold, after, at-most}`. */
+function planStartTrigger(
+  context: SignalPlanContext,
+  path: YamlPath,
+  { when }: StepData,
+  parseTimePoint: TimePointParser,
+): PlannedStart | undefined {
+  if (when === undefined) return undefined;
+  const sectionPath = [...path, 'when'];
+  const conditions = parseConditionsAt(context, [...sectionPath, 'that'], when.that);
+  const wait = parseWait(context, sectionPath, when, { atMostNs: DEFAULT_TRIGGER_TIMEOUT_NS });
+  const armed =
+    when.after === undefined ? 0 : parseTimePoint([...sectionPath, 'after'], when.after);
+  if (conditions === undefined || wait === undefined || armed === undefined) return undefined;
+  return {
+    type: 'when',
+    conditions,
+    ...wait,
+    // No fault acts before ready, so signals cannot be stale without `after`.
+    ...(when.after !== undefined && { leftoverNs: getConditionStalenessNs(conditions, context) }),
+    armed: typeof armed === 'object' ? armed : { of: 'ready', edge: 'start', offsetNs: armed },
+  };
+}
+
+/** Plans `until: {that, hold, at-most}`. */
+function planEndCondition(
+  context: SignalPlanContext,
+  path: YamlPath,
+  until: UntilData,
+): { readonly lengthNs: number; readonly ends: PlannedEnd } | undefined {
+  const sectionPath = [...path, 'until'];
+  const conditions = parseConditionsAt(context, [...sectionPath, 'that'], until.that);
+  const wait = parseWait(context, sectionPath, until);
+  if (conditions === undefined || wait === undefined) return undefined;
+  const { holdNs, atMostNs: lengthNs } = wait;
+  const leftoverNs = Math.min(getConditionStalenessNs(conditions, context), lengthNs);
+  return { lengthNs, ends: { type: 'condition', conditions, holdNs, leftoverNs } };
+}
 
 /** Resolves the times of all steps. Steps may refer to each other in any order, but not in a cycle. */
 export function resolveStepTimes(

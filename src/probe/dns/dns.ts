@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { getIpFamily } from '../../net/ip-address.ts';
+import { getIpFamily, canonicalAddress } from '../../net/ip-address.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { count, duration, NS_PER_S } from '../../scenario/units.ts';
 import {
@@ -10,8 +10,9 @@ import {
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/requests.ts';
-import { createAnswerFormat } from './answer-format.ts';
 import { dnsChain } from './dns-chain.ts';
+import type { TextFormat } from '../../scenario/expression/scope.ts';
+import { suggestName } from '../../scenario/suggest-name.ts';
 
 /** All clients may query at the same time, and a server's socket buffers about 250 queries by default. */
 const MAX_CLIENTS = 200;
@@ -108,3 +109,36 @@ export const dns: ProbeKind<DnsProbeParams> = {
   chain: dnsChain,
   load: async () => (await import('./dns-runtime.ts')).startDns,
 };
+
+/** Returns the format of the `answer` signal: 'none', or an address of the record type in canonical form. */
+function createAnswerFormat(
+  type: 'A' | 'AAAA',
+  sites: Readonly<Record<string, string>>,
+): TextFormat {
+  const schema = type === 'A' ? z.ipv4() : z.ipv6();
+  const about = `an ${type === 'A' ? 'IPv4' : 'IPv6'} address, or 'none'`;
+  return {
+    about,
+    problemOf(text) {
+      const canonical = schema.safeParse(text).success ? canonicalAddress(text) : undefined;
+      if (text === 'none' || text === canonical) return undefined;
+      const addresses = Object.entries(sites).map(
+        ([site, address]) => [site, canonicalAddress(address)] as const,
+      );
+      const meanings = new Map([
+        ['none', 'none'],
+        ...addresses,
+        ...addresses.map(([, address]) => [address, address] as const),
+      ]);
+      return {
+        message:
+          canonical === undefined
+            ? `'${text}' is not a possible answer to a query for an ${type} record`
+            : `write the address '${text}' in its canonical form, as the signal does`,
+        expected: about,
+        near:
+          canonical ?? meanings.get(text) ?? meanings.get(suggestName(text, meanings.keys()) ?? ''),
+      };
+    },
+  };
+}

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, copyFileSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { exists } from '../../linux/fs/read-or-default.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { listUsableImages } from '../../image/store.ts';
-import { listBuiltKernels } from '../../kernel/find-kernel.ts';
+import { listBuiltKernels, toEmbeddedKernel, type KernelInfo } from '../../kernel/find-kernel.ts';
 import { checkFaultNeeds } from '../../runner/check-faults.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
@@ -20,8 +20,10 @@ import { hasUndoJournal, type ScratchDirectory } from '../scratch.ts';
 import { spawnRemoteCommand } from './spawn-remote-command.ts';
 import { toRunEnd, type HostedRuns } from './hosted-runs.ts';
 import { findJob, startJob } from './job.ts';
-import { installUploadedKernel } from './install-kernel.ts';
 import { ControlCommands } from './control-commands.ts';
+import { makeCacheDirectory } from '../../linux/paths/cache-directory.ts';
+import { bootCheck } from '../../kernel/boot-check.ts';
+import { kernelCache } from '../../kernel/package-paths.ts';
 
 type CallHandlers = {
   readonly [N in keyof RemoteCalls]: (
@@ -149,4 +151,25 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
 
     command: spawnRemoteCommand,
   };
+}
+
+/**
+ * Copies a kernel that was built on another machine into this user's cache. A kernel that does not boot here, for
+ * example because the C library is older, is not installed, since it would hide a working one.
+ * @returns the reason why the kernel does not boot, or undefined on success
+ */
+async function installUploadedKernel(directory: string): Promise<string | undefined> {
+  const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as KernelInfo;
+  const { path, digest } = toEmbeddedKernel(info, directory);
+  const { problem } = await bootCheck(path);
+  if (problem !== undefined) return problem;
+  const target = join(kernelCache(), digest);
+  makeCacheDirectory(target);
+  // Copy info.json last, because it makes the kernel discoverable.
+  for (const name of ['linux', 'info.json']) {
+    const temporary = join(target, `${name}.${process.pid}`);
+    copyFileSync(join(directory, name), temporary);
+    renameSync(temporary, join(target, name));
+  }
+  return undefined;
 }

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOrDefault } from '../../../linux/fs/read-or-default.ts';
+import { readOrDefault, exists } from '../../../linux/fs/read-or-default.ts';
 import { formatLabeledLine } from '../../../report/paint.ts';
 import { isRunDirectory } from '../../../runner/bound/bound-entries.ts';
 import { withUniqueNames, type PlannedRun } from '../../../runner/read/planned-runs.ts';
@@ -8,6 +8,7 @@ import {
   createUniqueDirectory,
   removeIfEmpty,
   formatDirectoryTimestamp,
+  shortenPath,
 } from '../../../runner/run-directory.ts';
 import { localRunner, type Runner } from '../../../runner/run.ts';
 import { combineExitCodes, EXIT } from '../../exit-code.ts';
@@ -15,12 +16,16 @@ import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import type { BatchRequest } from './plan-batch.ts';
 import { awaitKernel } from './await-kernel.ts';
-import { updateDashboardAfterBatch } from '../output/update-dashboard.ts';
-import { removeOldBatches } from './remove-old-batches.ts';
+import { updateDashboardAfterBatch, findReportsRoot } from '../output/update-dashboard.ts';
 import { runQueue, type PlannedRunOutcome } from './run-queue.ts';
 import { chooseConcurrency } from './concurrency.ts';
 import { writeSummary } from '../output/markdown-summary.ts';
 import { reportOutcomes } from '../output/report-outcomes.ts';
+import { formatCount } from '../../../check/format.ts';
+import { errorMessage } from '../../../errors/chaos-error.ts';
+import { pruneBatches } from '../../../runner/prune-batches.ts';
+import type { RunSettings } from '../run-settings.ts';
+import { tableFileNames } from '../output/table-files.ts';
 
 /** Executes the runs of a command, and prints and writes their combined results. Returns the exit code. */
 export async function runBatch(
@@ -89,4 +94,36 @@ function printBatchHeader(
       `in ${parent}\n` +
       `(to resume after an interrupt, repeat the command with --out ${parent})\n`,
   );
+}
+
+/** Applies `--keep` after a batch. An interrupted batch removes nothing, so it cannot displace complete batches. */
+function removeOldBatches(
+  outcomes: readonly PlannedRunOutcome[],
+  { keep, out }: RunSettings,
+  io: Io,
+): void {
+  if (keep === undefined) return;
+  const wasInterrupted = outcomes.some(
+    ({ code }) => code === EXIT.interrupted || code === EXIT.terminated,
+  );
+  const root = findReportsRoot(out, outcomes.length > 1, io.cwd);
+  if (root === undefined) {
+    io.err(`--keep: nothing was removed, because ${out ?? ''} contains only this run\n`);
+    return;
+  }
+  if (wasInterrupted || !exists(root)) return;
+  try {
+    const { removed, retained } = pruneBatches(root, keep, io.env, tableFileNames);
+    const shortRoot = shortenPath(root, io.cwd);
+    if (removed.length > 0) {
+      io.err(`--keep ${String(keep)}: removed ${formatCount(removed.length, 'run')} of older batches from ${shortRoot}\n`); // prettier-ignore
+      for (const directory of removed) io.err(`  ${join(shortRoot, directory)}\n`);
+    }
+    for (const { directory, reason } of retained) {
+      io.err(`  ${join(shortRoot, directory)} was kept: ${reason}\n`);
+    }
+  } catch (error) {
+    // The runs have finished, so their results must still be reported.
+    io.err(`--keep: ${errorMessage(error)}\n`);
+  }
 }

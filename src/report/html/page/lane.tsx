@@ -1,4 +1,4 @@
-import { useRef } from 'preact/hooks';
+import { useRef, useEffect, useState } from 'preact/hooks';
 import { MIXED_VALUE, type PageLane } from '../page-data.ts';
 import { spansToPath } from './timeline-frame.tsx';
 import {
@@ -7,13 +7,39 @@ import {
   isBadEpisode,
   distinctLaneValues,
   formatLaneValue,
+  type LaneEpisode,
+  type LaneValue,
 } from './lane-value.ts';
-import type { LaneEpisode, LaneValue } from './lane-value.ts';
-import { useNearViewport } from './use-near-viewport.ts';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { cursorMs, data, visibleSpan, pickTime, readoutMs } from './state.ts';
 import { toEpisodeItem } from './timeline-items.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
+import { isPrinting } from './printing.ts';
+
+/** The distance above and below the viewport, large enough that scrolling never reveals an undrawn element. */
+const MARGIN = '900px';
+
+/**
+ * Returns true once an element has been in or near the viewport.
+ * @param always true to draw immediately, for pages with few such elements
+ */
+function useNearViewport(ref: { readonly current: Element | null }, always: boolean): boolean {
+  const [isNear, setNear] = useState(always);
+  useEffect(() => {
+    if (isNear || ref.current === null) return undefined;
+    const observer = new IntersectionObserver(
+      (entries) => {
+        if (entries.some(({ isIntersecting }) => isIntersecting)) setNear(true);
+      },
+      { rootMargin: MARGIN },
+    );
+    observer.observe(ref.current);
+    return () => {
+      observer.disconnect();
+    };
+  }, [ref, isNear]);
+  return isNear || isPrinting.value;
+}
 
 interface SignalLaneProps {
   readonly lane: PageLane;
