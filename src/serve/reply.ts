@@ -3,8 +3,6 @@ import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
 import { PLAIN_POLICY } from './content-security-policy.ts';
 import { renderHtmlDocument } from '../report/html/html-page.ts';
 
-const REFRESH = '<meta http-equiv="refresh" content="1">\n';
-
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'X-Content-Type-Options': 'nosniff',
   'X-Frame-Options': 'DENY',
@@ -75,11 +73,12 @@ export function sendNotice(
 ): void {
   const body = renderHtmlDocument({
     title: text,
-    meta: autoRefresh ? REFRESH : '',
     style:
       'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
     body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
   });
   const policy = PLAIN_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
-  sendBody(request, response, { status, type: 'text/html; charset=utf-8', policy, body });
+  // A header, because browsers ignore `<meta http-equiv="refresh">` in a sandboxed page.
+  const headers = autoRefresh ? { Refresh: '1' } : {};
+  sendBody(request, response, { status, type: 'text/html; charset=utf-8', policy, headers, body });
 }

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { lockRunDirectory } from '../../src/runner/run-directory.ts';
+import { sendNotice } from '../../src/serve/reply.ts';
 import { runInProcess } from '../cli/chaos.ts';
 import { ServeProcess, writeLogs, writeRun } from '../cli/serve-process.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
@@ -35,6 +37,27 @@ describe('chaos serve in a browser', function () {
 
   const normalizedText = async (page: Page, selector: string): Promise<string> =>
     (await page.locator(selector).first().innerText()).replaceAll(/\s+/gu, ' ');
+
+  it('reloads the loading notice until the page is ready', async () => {
+    let isReady = false;
+    const server = createServer((request, response) => {
+      sendNotice(request, response, {
+        status: 200,
+        text: isReady ? 'Ready' : 'Loading',
+        autoRefresh: !isReady,
+      });
+      isReady = true;
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const page = await browser.newPage();
+    try {
+      await page.goto(`http://127.0.0.1:${server.address().port}/`);
+      await page.waitForSelector('h1:text("Ready")');
+    } finally {
+      await page.close();
+      server.close();
+    }
+  });
 
   it('follows a run from its start to its report without disturbing the view', async () => {
     const page = await (

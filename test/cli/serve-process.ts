@@ -76,8 +76,8 @@ export class ServeProcess {
   }
 
   /** Waits until the server has read the runs. Before that, it responds with 503. */
-  async waitUntilLoaded(): Promise<void> {
-    while ((await this.get('/?live')).status === 503) continue;
+  async waitUntilLoaded(path = '/'): Promise<void> {
+    while ((await this.get(`${path}?live`)).status === 503) continue;
   }
 
   /** @returns the exit code */

@@ -230,6 +230,7 @@ describe('chaos serve', function () {
     );
     const other = await ServeProcess.start(join(root, 'large'));
     try {
+      await other.waitUntilLoaded('/one/report.html');
       const report = await other.get('/one/report.html');
       assert.equal(report.status, 200);
       assert.match(report.body, /flaky-wan/);
