@@ -37,7 +37,8 @@ const CONNECTION_OPTIONS = {
   heartbeat: {
     type: 'string',
     value: 'DURATION',
-    about: 'with --on: treat the connection as lost after this much silence (default: 30s)',
+    about:
+      'with --on: treat the connection as lost if no heartbeat arrives in this time (default: 30s)',
     schema: duration({ min: 2 * NS_PER_S, max: 3600 * NS_PER_S }),
   },
 } as const satisfies OptionSpecs;

@@ -75,7 +75,7 @@ export function lockUnusedLayers(
     'cannot-run-here',
     `the image is in use by ${[...users].join(', ') || 'another process'}`,
     {
-      hint: 'chaos lab list to find the lab, then chaos lab down NAME to stop it; or wait for the run to end',
+      hint: 'wait for the run to end, or find the lab with chaos lab list and stop it with chaos lab down NAME',
     },
   );
 }

@@ -279,7 +279,7 @@ function missingRunError(path: string): ChaosError {
     return new ChaosError('not-found', `${path} is a file, not a run directory`, {
       hint: /\.ya?ml$/iu.test(path)
         ? `to check a scenario for mistakes, use ${formatShellCommand(['chaos', 'validate', path])}; to run it, use ${formatShellCommand(['chaos', 'run', path])}`
-        : 'if it is a zip or tar file of a run, unpack it and give the directory',
+        : 'if it is a zip or tar file of a run, extract it and pass the path of the run directory',
     });
   }
   const problem = exists(path) ? 'is not a run directory (it has no run.json)' : 'does not exist';

@@ -42,9 +42,13 @@ export class TrialRuns implements Disposable {
     this.directory = directory;
     makeDirectory(directory);
     if (isRunDirectoryLocked(directory)) {
-      throw new ChaosError('usage', `another chaos why is running in ${failure.directory}`, {
-        hint: 'wait for it to finish',
-      });
+      throw new ChaosError(
+        'usage',
+        `another 'chaos why' command is running in ${failure.directory}`,
+        {
+          hint: 'wait for it to finish',
+        },
+      );
     }
     const pending = listPendingUndoDirectories(caller.environment);
     if (pending.some((path) => dirname(path) === resolve(directory))) {

@@ -29,7 +29,7 @@ export function findFailedCheck({ checks }: RunResult, name: string | undefined)
     const counts = formatList(
       groups.map(({ one, many, names }) => formatCount(names.length, one, many)),
     );
-    throw new ChaosError('usage', `this run has ${counts}: name the check to explain`, {
+    throw new ChaosError('usage', `this run has ${counts}; specify which check to explain`, {
       hint,
     });
   }

@@ -24,7 +24,7 @@ describe('chaos why', () => {
   it('requires a failed check', async () => {
     assert.match(
       await errorFor([]),
-      /2 failed checks and 1 expected failure: name the check to explain\n.*"the tree never loops"/,
+      /2 failed checks and 1 expected failure; specify which check to explain\n.*"the tree never loops"/,
     );
     assert.match(await errorFor(['the tree nevr loops']), /did you mean "the tree never loops"\?/);
     assert.match(await errorFor(['settled']), /"settled" passed in this run/);
@@ -55,7 +55,7 @@ describe('chaos why', () => {
   it('does not touch the runs of another chaos why', async () => {
     mkdirSync(join(path(), '.why/2'), { recursive: true });
     using _lock = lockRunDirectory(join(path(), '.why'));
-    assert.match(await errorFor([failed]), /another chaos why is running/);
+    assert.match(await errorFor([failed]), /another 'chaos why' command is running/);
     assert.ok(existsSync(join(path(), '.why/2')));
   });
 });

@@ -37,7 +37,7 @@ export const runOptions = {
   'pause-at': {
     type: 'string',
     value: 'WHEN',
-    about: 'pause until Enter: before STEP, at STEP+1s, or at a time such as 41s',
+    about: 'pause before STEP, at STEP+1s, or at a time such as 41s; press Enter to continue',
   },
   'keep-on-failure': {
     type: 'boolean',

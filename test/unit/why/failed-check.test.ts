@@ -14,7 +14,7 @@ describe('the check to explain', () => {
         assert.ok(error instanceof ChaosError);
         assert.equal(
           error.message,
-          'this run has 2 failed checks and 1 expected failure: name the check to explain',
+          'this run has 2 failed checks and 1 expected failure; specify which check to explain',
         );
         assert.equal(error.hint, 'failed checks: "a", "c"; expected failures: "b"');
         return true;
