@@ -5,11 +5,12 @@ import type { OptionSpec, PositionalSpec } from './arguments.ts';
 export const wholeNumber = z
   .string()
   .regex(/^\d{1,15}$/, {
-    error: ({ input }) => `expected a whole number, not ${JSON.stringify(input)}`,
+    error: ({ input }) =>
+      /^\d+$/.test(String(input))
+        ? 'must have at most 15 digits'
+        : `expected a whole number, not ${JSON.stringify(input)}`,
   })
   .transform(Number);
-
-const assignment = z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE');
 
 export const dockerOption = {
   type: 'string',
@@ -38,7 +39,7 @@ export const imageOption = {
   type: 'list',
   value: 'OLD=NEW',
   about: 'replace a node image, such as frr-ssh=frr or frrouting/frr=frr@trixie',
-  schema: assignment,
+  schema: z.string().regex(/^[^=\s]+=./, 'expected OLD=NEW'),
 } as const satisfies OptionSpec;
 
 export const seedOption = {
@@ -52,7 +53,7 @@ export const setOption = {
   type: 'list',
   value: 'NAME=VALUE',
   about: 'set a scenario parameter',
-  schema: assignment,
+  schema: z.string().regex(/^[^=\s]+=/, 'expected NAME=VALUE'),
 } as const satisfies OptionSpec;
 
 export const quietOption = {
@@ -96,13 +97,12 @@ export function parseAssignments(
   assignments: readonly string[],
   option = '--set',
 ): Readonly<Record<string, string>> {
-  const values: Record<string, string> = {};
+  const values = new Map<string, string>();
   for (const text of assignments) {
     const separator = text.indexOf('=');
     const name = text.slice(0, separator);
-    if (Object.hasOwn(values, name))
-      throw new ChaosError('usage', `${option} ${name} is given twice`);
-    values[name] = text.slice(separator + 1);
+    if (values.has(name)) throw new ChaosError('usage', `${option} ${name} is given twice`);
+    values.set(name, text.slice(separator + 1));
   }
-  return values;
+  return Object.fromEntries(values);
 }

@@ -8,7 +8,7 @@ import {
   type OptionSpecs,
   type OptionValues,
 } from './arguments.ts';
-import { topologyOptionHint } from './containerlab-hints.ts';
+import { checkOptionWords } from './check-option-words.ts';
 import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
@@ -55,7 +55,10 @@ export function splitRest(
     if (word === '--') return { ownArgs: argv.slice(0, index), rest: argv.slice(index + 1) };
     const [flag = '', value] = word.split('=', 2);
     const name = /^--?(.+)$/u.exec(flag)?.[1];
-    const option = name === undefined ? undefined : command.options[name];
+    const option =
+      name !== undefined && Object.hasOwn(command.options, name)
+        ? command.options[name]
+        : undefined;
     if (option !== undefined) {
       if (option.type !== 'boolean' && value === undefined) index += 1;
     } else if (missing === 0) return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
@@ -75,12 +78,6 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
       short === undefined ? [] : [[name, short] as const],
     ),
   );
-  // Use the short flag here, because yargs accepts `-` (standard output) as a value only after a one-letter option.
-  const words = argv.map((word, index) => {
-    const short =
-      word.startsWith('--') && argv[index + 1] === '-' ? shorts.get(word.slice(2)) : undefined;
-    return short === undefined ? word : formatFlag(short);
-  });
   // A list option takes one value per flag, so that `--set a=1 file.yml` does not consume the file.
   const parser = yargs()
     .parserConfiguration({
@@ -104,15 +101,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
     .fail((message: string | null, error: Error | undefined) => {
       throw new ChaosError('usage', message ?? error?.message ?? 'invalid arguments');
     });
-  const options = parser.parseSync(words) as YargsResult;
-  for (const name of Object.keys(options)) {
-    if (name === '_' || name === '$0' || names.includes(name)) continue;
-    const flag = formatFlag(name);
-    throw new ChaosError('usage', `unknown option ${flag}`, {
-      hint: topologyOptionHint(flag, command) ?? didYouMean(name, names, formatFlag),
-    });
-  }
-  return options;
+  return parser.parseSync(checkOptionWords(command, argv)) as YargsResult;
 }
 
 function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
@@ -145,6 +134,8 @@ function readPositionals(
   for (const spec of command.positionals) {
     const consumed = spec.many === true ? words.slice(index) : words.slice(index, index + 1);
     index += consumed.length;
+    if (consumed.includes(''))
+      throw new ChaosError('usage', `the argument ${spec.name.toUpperCase()} is empty`);
     if (consumed.length === 0 && spec.required) {
       const expected =
         spec.choices === undefined ? spec.about : `one of ${spec.choices.join(', ')}`;

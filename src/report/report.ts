@@ -206,8 +206,8 @@ export interface ReportLedger {
   clients: ReportLedgerClient[];
   members: {
     name: string;
-    /** The number of acknowledged records that the member lacks, or null if it was not read. */ missing:
-      number | null;
+    /** The number of acknowledged records that the member lacks, or null if it was not read. */
+    missing: number | null;
     problem: string;
   }[];
   records: Record<

@@ -13,7 +13,10 @@ export const command = defineCommand({
   about: 'evaluate a stored run again and print the result, without writing any files',
   positionals: [{ name: 'run', about: 'a run directory', required: true, many: true, file: true }],
   options: {
-    json: { type: 'boolean', about: 'print report.json to standard output' },
+    json: {
+      type: 'boolean',
+      about: 'print report.json to standard output, as one JSON document per run',
+    },
     verbose: { type: 'boolean', about: 'also print margins, measures and fault verification' },
     'allow-inconclusive': allowInconclusiveOption,
   },

@@ -75,11 +75,11 @@ function toPcapRequest({ run, link, from, to, around }: PcapArgs, { plan }: RunF
     });
   }
   if (around === undefined) {
-    return {
-      links: link,
-      fromNs: parseTimeOption(from, '--from'),
-      toNs: parseTimeOption(to, '--to') ?? Infinity,
-    };
+    const fromNs = parseTimeOption(from, '--from');
+    const toNs = parseTimeOption(to, '--to') ?? Infinity;
+    if (fromNs !== undefined && fromNs > toNs)
+      throw new ChaosError('usage', '--from must not be later than --to');
+    return { links: link, fromNs, toNs };
   }
   if (from !== undefined || to !== undefined) {
     throw new ChaosError('usage', '--around cannot be used with --from or --to');

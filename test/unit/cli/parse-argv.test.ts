@@ -24,6 +24,17 @@ const invalidArguments: readonly (readonly [readonly string[], RegExp, RegExp?])
   [['x.yml', '--kernel', 'embeded'], /--kernel: "embeded" is not one of/, /did you mean embedded/],
   [['x.yml', '--set', 'loss'], /--set: expected NAME=VALUE/],
   [['x.yml', '--jobs', '0'], /--jobs: must be at least 1/],
+  [['x.yml', '--no-faults=yes'], /--no-faults does not take a value/],
+  [['x.yml', '--json=1'], /--json does not take a value/],
+  [['x.yml', '--json='], /--json does not take a value/],
+  [['x.yml', '--help=1'], /--help does not take a value/],
+  [['x.yml', '--constructor'], /unknown option --constructor$/],
+  [['x.yml', '--_', 'y.yml'], /unknown option --_$/],
+  [['x.yml', '--$0', 'y'], /unknown option --\$0$/],
+  [['x.yml', '-seed', '2'], /unknown option -seed$/, /did you mean --seed\?/],
+  [['x.yml', '--seed', '9'.repeat(20)], /--seed: must have at most 15 digits/],
+  [['x.yml', '--image', 'linux='], /--image: expected OLD=NEW/],
+  [[''], /the argument FILE is empty/],
   [['x.yml', '-x'], /unknown option -x/],
   [['x.yml', '--quiet.loud'], /unknown option --quiet\.loud/],
 ];
@@ -71,6 +82,22 @@ describe('parseArgv', () => {
 
   it('treats --no-faults as an option name, not as a negation', () => {
     assert.equal(parseArgv(run, ['x', '--no-faults'])['no-faults'], true);
+  });
+});
+
+describe('option values', () => {
+  it('accepts true and false for a boolean option', () => {
+    assert.equal(parseArgv(run, ['x', '--json=true']).json, true);
+    assert.equal(parseArgv(run, ['x', '--json=false']).json, false);
+  });
+
+  it('accepts a value that starts with a minus sign and a digit', () => {
+    const { from, to } = parseArgv(pcap, ['fw', '--from', '-2s', '--to', '-.5s']);
+    assert.deepEqual([from, to], ['-2s', '-.5s']);
+  });
+
+  it('treats everything after -- as positional arguments', () => {
+    assert.deepEqual(parseArgv(run, ['--', '-odd.yml']).file, ['-odd.yml']);
   });
 });
 
