@@ -73,7 +73,8 @@ export async function measureChain(
       measured = (JSON.parse(line) as { result: ChainResult }).result;
     });
     await sandbox.exited;
-    if (measured === undefined) throw new Error(`chain of ${n}, ${kind}: ${sandbox.output()}`);
+    if (measured === undefined)
+      throw new Error(`chain of ${n}, ${kind}: ${sandbox.getRecentOutput()}`);
     return measured;
   } finally {
     rmSync(runDirectory, { recursive: true, force: true });

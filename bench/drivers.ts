@@ -29,13 +29,13 @@ async function measureDriver(driver: string, programs: string, disk: string): Pr
     const sandbox = await startSandbox({
       ...{ kernel: 'embedded', clock: 'real', seed: 1, memoryMb: 2048, stallAfterMs: Infinity },
       ...{ runDirectory, module: '/run-dir/program.mjs', args: [driver] },
-      docker: { programs, disk },
+      docker: { programsDirectory: programs, diskImage: disk },
       layers,
     });
     const lines: string[] = [];
     sandbox.onLine((line) => lines.push(line));
     await sandbox.exited;
-    if (lines[0] === undefined) throw new Error(`${driver}: ${sandbox.output()}`);
+    if (lines[0] === undefined) throw new Error(`${driver}: ${sandbox.getRecentOutput()}`);
     return JSON.parse(lines[0]) as DriverTimes;
   } finally {
     rmSync(runDirectory, { recursive: true, force: true });

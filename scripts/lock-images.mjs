@@ -25,7 +25,7 @@ const hasSeparateLock = (name) => RECIPES[name].lockedAlone === true;
 async function startApt(directory, release, { packages }) {
   const apt = await loadPackageLists(directory, release, { locks: [], times: [] }, console.error);
   const versions = Object.entries(packages).map(([name, { version }]) => [name, version]);
-  writeFileSync(apt.preferences, formatAptPreferences(Object.fromEntries(versions)));
+  writeFileSync(apt.preferencesFile, formatAptPreferences(Object.fromEntries(versions)));
   return apt;
 }
 

@@ -5,7 +5,7 @@ import { setXattr } from '../src/linux/fs/extended-attributes.ts';
 import { libc } from '../src/linux/syscall/libc.ts';
 
 /** The capability cap_net_raw=ep, as setcap(8) writes it. */
-const NET_RAW = '0100000200200000000000000000000000000000';
+const CAP_NET_RAW_XATTR = '0100000200200000000000000000000000000000';
 
 /** The mode and device number for mknod(2). The device is /dev/null. */
 const SPECIAL_FILES = {
@@ -16,13 +16,13 @@ const SPECIAL_FILES = {
 
 interface RandomFile {
   /** Selects one of the earlier directories, modulo their number. */
-  readonly parent: number;
+  readonly parentIndex: number;
   readonly name: string;
   readonly type: 'directory' | 'file' | 'link' | 'same file' | keyof typeof SPECIAL_FILES;
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  readonly isCapable: boolean;
+  readonly hasCapability: boolean;
 }
 
 export type RandomFileTree = readonly RandomFile[];
@@ -39,13 +39,13 @@ export function arbitraryFileTree(
 ): fc.Arbitrary<RandomFileTree> {
   const id = isRoot ? fc.constantFrom(0, 0, 42, 103, 65_534) : fc.constant(process.getuid?.() ?? 0);
   const file = fc.record({
-    parent: fc.nat(),
+    parentIndex: fc.nat(),
     name: fc.constantFrom('a', 'ä b', '-c', 'd:e,f\\', '__proto__', '"', "'\n", '.wh.g'),
     type: fc.constantFrom(...types),
     mode: fc.integer({ min: 0, max: 0o7777 }).map((mode) => (isRoot ? mode : mode | 0o700)),
     uid: id,
     gid: isRoot ? id : fc.constant(process.getgid?.() ?? 0),
-    isCapable: fc.boolean().map((is) => is && isRoot),
+    hasCapability: fc.boolean().map((is) => is && isRoot),
   });
   return fc.array(file, { minLength: 1, maxLength: 25 });
 }
@@ -54,12 +54,12 @@ export function writeFileTree(root: string, tree: RandomFileTree): void {
   mkdirSync(root);
   const directories = [root];
   const written: (readonly [string, RandomFile])[] = [];
-  let last: string | undefined;
+  let lastRegularFile: string | undefined;
   for (const [index, file] of tree.entries()) {
-    const parent = directories[file.parent % directories.length] ?? root;
+    const parent = directories[file.parentIndex % directories.length] ?? root;
     const path = join(parent, `${file.name}${String(index)}`);
-    if (file.type === 'same file' && last !== undefined) {
-      linkSync(last, path);
+    if (file.type === 'same file' && lastRegularFile !== undefined) {
+      linkSync(lastRegularFile, path);
       continue;
     }
     if (file.type === 'directory') {
@@ -68,16 +68,16 @@ export function writeFileTree(root: string, tree: RandomFileTree): void {
     } else if (file.type === 'link') symlinkSync('/etc/passwd', path);
     else if (file.type === 'file' || file.type === 'same file') {
       writeFileSync(path, `text ${String(index)}`);
-      last = path;
+      lastRegularFile = path;
     } else libc.mknod(path, ...SPECIAL_FILES[file.type]);
     written.push([path, file]);
   }
-  for (const [path, { type, mode, uid, gid, isCapable }] of written.reverse()) {
+  for (const [path, { type, mode, uid, gid, hasCapability }] of written.reverse()) {
     lchownSync(path, uid, gid);
     if (type === 'link') continue;
     chmodSync(path, mode);
-    if (type === 'file' && isCapable) {
-      setXattr(path, 'security.capability', Buffer.from(NET_RAW, 'hex'));
+    if (type === 'file' && hasCapability) {
+      setXattr(path, 'security.capability', Buffer.from(CAP_NET_RAW_XATTR, 'hex'));
     }
   }
 }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** Names the tally file for mocha's worker processes. */
-const VARIABLE = 'CHAOS_TESTS_TALLY';
+const TALLY_FILE_VARIABLE = 'CHAOS_TESTS_TALLY';
 
 type TallyOutcome = 'pass' | 'slow';
 
@@ -22,7 +22,7 @@ export function openTally(): { close(): TallyResult } {
   const directory = mkdtempSync(join(tmpdir(), 'chaos-tally-'));
   const file = join(directory, 'outcomes');
   writeFileSync(file, '');
-  process.env[VARIABLE] = file;
+  process.env[TALLY_FILE_VARIABLE] = file;
   return {
     close() {
       const outcomes = readFileSync(file, 'utf8').split('\n').slice(0, -1);
@@ -40,7 +40,7 @@ export function openTally(): { close(): TallyResult } {
 
 /** Counts a run whose test accepts both outcomes. */
 export function countRun(outcome: TallyOutcome): void {
-  const file = process.env[VARIABLE];
+  const file = process.env[TALLY_FILE_VARIABLE];
   if (file === undefined)
     throw new Error('No tally is open. Run this test with mocha or an npm script.');
   appendFileSync(file, `${outcome}\n`);

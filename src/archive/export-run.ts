@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { ChaosError, toSafeJson } from '../errors/chaos-error.ts';
 import { ARCHIVED_MARKER } from '../linux/paths/archive-cache.ts';
 import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
-import { holdLayers } from '../image/layer-locks.ts';
+import { lockLayersForUse } from '../image/layer-locks.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../image/recipes.ts';
 import { manifestFileName } from '../image/store.ts';
 import type { ImageManifest, LabImages } from '../image/manifest.ts';
 import { kernelRecipeDigest } from '../kernel/recipe.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { listMembers } from '../remote/tar-stream.ts';
-import { listBuildMembers } from '../remote/client/local-build.ts';
+import { listArchiveMembers } from '../remote/tar-stream.ts';
+import { listBuildArchiveMembers } from '../remote/client/local-build.ts';
 import type { Caller } from '../runner/caller.ts';
 import { ENGINE_RELEASE } from '../runner/images/lab-images.ts';
 import { chooseKernelConfig } from '../runner/kernel-needs.ts';
@@ -20,7 +20,7 @@ import { ARCHIVE_SCHEMA, ARCHIVE_PATHS, currentPlatform } from './format.ts';
 import { packArchive, type ArchiveSource } from './pack.ts';
 import { PartialFile } from './partial-file.ts';
 import {
-  checkEngine,
+  requireSameEngine,
   findRecordedKernel,
   findRecordedLayers,
   type RecordedKernel,
@@ -28,7 +28,7 @@ import {
 } from './recorded-parts.ts';
 import { replayArchive } from './replay-archive.ts';
 import { UnpackedArchive } from './unpacked-archive.ts';
-import { readReplay } from '../runner/read/rerun-request.ts';
+import { readReplayRequest } from '../runner/read/rerun-request.ts';
 import { readStoredHostEvents, findStoredRunChange } from '../runner/stored-run-changes.ts';
 
 export interface ExportableRun {
@@ -43,7 +43,7 @@ export interface ExportableRun {
  * @throws ChaosError 'usage' with the reason
  */
 async function readExportableRun(directory: string): Promise<ExportableRun> {
-  const run = readReplay(directory).repeats;
+  const run = readReplayRequest(directory).repeats;
   const reject = (reason: string): ChaosError =>
     new ChaosError('usage', `cannot export ${directory}: ${reason}`, {
       hint: 'run the scenario again and export the new run. To share only the result, send report.html',
@@ -53,9 +53,9 @@ async function readExportableRun(directory: string): Promise<ExportableRun> {
   if (images === undefined || sources === undefined) {
     throw reject('the run does not record its images and input files');
   }
-  const records = readStoredHostEvents(directory);
-  const digest = records.find((event) => event.type === 'ended')?.events;
-  const wasStopped = records.some(({ type }) => ['interrupt', 'killed', 'stall'].includes(type));
+  const hostEvents = readStoredHostEvents(directory);
+  const digest = hostEvents.find((event) => event.type === 'ended')?.events;
+  const wasStopped = hostEvents.some(({ type }) => ['interrupt', 'killed', 'stall'].includes(type));
   if (wasStopped || typeof digest !== 'string') {
     throw reject('the run was interrupted or killed, so it cannot be repeated');
   }
@@ -91,19 +91,19 @@ export async function exportRun(
   const { run, images, digest } = await readExportableRun(directory);
   using partial = new PartialFile(file);
   const startBuildId = buildId();
-  checkEngine(run);
+  requireSameEngine(run);
   const kernel = findRecordedKernel(run);
   caller.log('Verifying the kernel and images...');
   const layers = await findRecordedLayers(run, images, caller.environment, signal);
-  using _layerLocks = holdLayers([...layers.directories.values()]);
+  using _layerLocks = lockLayersForUse([...layers.directories.values()]);
 
   caller.log(`Writing ${file}...`);
   const metadata = { run: { id: run.id, digest }, build: run.build, nodeLayer: layers.node };
   const chunks = packArchive({ schema: ARCHIVE_SCHEMA, platform: currentPlatform(), ...metadata }, [
     ...RUN_FILES.flatMap((name) => [
-      ...listMembers(join(directory, name), join(ARCHIVE_PATHS.run, name)),
+      ...listArchiveMembers(join(directory, name), join(ARCHIVE_PATHS.run, name)),
     ]),
-    ...listBuildMembers(ARCHIVE_PATHS.program),
+    ...listBuildArchiveMembers(ARCHIVE_PATHS.program),
     { name: join(ARCHIVE_PATHS.program, ARCHIVED_MARKER), text: '' },
     ...kernelSources(kernel, run),
     ...layerSources(layers),
@@ -118,7 +118,7 @@ export async function exportRun(
   }
 
   // Check again, because chaos may have been rebuilt while its files were read.
-  checkEngine(run);
+  requireSameEngine(run);
   if (run.buildId !== startBuildId || buildId() !== startBuildId) {
     await verifyByReplay(partial.path, caller);
   }
@@ -134,14 +134,14 @@ export async function exportRun(
 function kernelSources({ info, path }: RecordedKernel, run: RunFile): readonly ArchiveSource[] {
   const recipe = kernelRecipeDigest(chooseKernelConfig(run.plan.topology));
   return [
-    ...listMembers(path, join(ARCHIVE_PATHS.kernel, 'linux')),
+    ...listArchiveMembers(path, join(ARCHIVE_PATHS.kernel, 'linux')),
     { name: join(ARCHIVE_PATHS.kernel, 'info.json'), text: toSafeJson({ ...info, recipe }) },
   ];
 }
 
 /** Node images are described in run.json. The runner looks up the engine's two images by name. */
 function layerSources({ base, node, directories }: RecordedLayers): readonly ArchiveSource[] {
-  const describe = (name: string, layer: string): ArchiveSource => {
+  const toManifestSource = (name: string, layer: string): ArchiveSource => {
     const manifest: ImageManifest = {
       ...{ name, release: ENGINE_RELEASE, recipe: 'archived' },
       ...{ layers: [layer], packages: {}, config: {} },
@@ -152,10 +152,10 @@ function layerSources({ base, node, directories }: RecordedLayers): readonly Arc
     };
   };
   return [
-    describe(BASE_IMAGE, base),
-    describe(ENGINE_IMAGE, node),
+    toManifestSource(BASE_IMAGE, base),
+    toManifestSource(ENGINE_IMAGE, node),
     ...[...directories].flatMap(([digest, path]) => [
-      ...listMembers(path, join(ARCHIVE_PATHS.layers, digest)),
+      ...listArchiveMembers(path, join(ARCHIVE_PATHS.layers, digest)),
     ]),
   ];
 }

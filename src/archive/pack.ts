@@ -67,7 +67,7 @@ function* toTarEntries(sources: Iterable<ArchiveSource>): Generator<TarEntry, vo
       yield textEntry(name, source.text);
       continue;
     }
-    if (source.status.isDirectory()) directories.add(name);
+    if (source.stats.isDirectory()) directories.add(name);
     yield diskEntry({ ...source, name }, nameByInode);
   }
 }
@@ -81,23 +81,24 @@ function textEntry(name: string, text: string): TarEntry {
 }
 
 function diskEntry(
-  { path, name, status }: ArchiveMember,
+  { path, name, stats }: ArchiveMember,
   nameByInode: Map<string, string>,
 ): TarEntry {
-  const { size, mtime } = status;
-  const header = { name, mode: status.mode & 0o7777, mtime };
-  if (status.isSymbolicLink()) {
+  const { size, mtime } = stats;
+  const header = { name, mode: stats.mode & 0o7777, mtime };
+  if (stats.isSymbolicLink()) {
     return { header: { ...header, type: 'symlink', linkname: readlinkSync(path) } };
   }
-  if (isWhiteout(status)) return { header: { ...header, type: 'character-device' } };
-  const type = status.isDirectory() ? 'directory' : 'file';
-  if ((header.mode & ~allowedModeBits(type)) !== 0) throw unsupported(path, 'is setuid or setgid');
+  if (isWhiteout(stats)) return { header: { ...header, type: 'character-device' } };
+  const type = stats.isDirectory() ? 'directory' : 'file';
+  if ((header.mode & ~allowedModeBits(type)) !== 0)
+    throw unsupportedFileError(path, 'is setuid or setgid');
   if (type === 'directory') return { header: { ...header, type } };
-  if (!status.isFile()) throw unsupported(path, 'is a device');
+  if (!stats.isFile()) throw unsupportedFileError(path, 'is a device');
   if (size > MAX_FILE_BYTES)
-    throw unsupported(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
-  if (status.nlink > 1) {
-    const inode = `${String(status.dev)}:${String(status.ino)}`;
+    throw unsupportedFileError(path, `exceeds ${formatArchiveSize(MAX_FILE_BYTES)}`);
+  if (stats.nlink > 1) {
+    const inode = `${String(stats.dev)}:${String(stats.ino)}`;
     const linkname = nameByInode.get(inode);
     if (linkname !== undefined) return { header: { ...header, type: 'link', linkname } };
     nameByInode.set(inode, name);
@@ -105,7 +106,7 @@ function diskEntry(
   return { header: { ...header, type, size }, content: () => readChunks(path, size) };
 }
 
-function unsupported(path: string, reason: string): ChaosError {
+function unsupportedFileError(path: string, reason: string): ChaosError {
   return new ChaosError('usage', `cannot put ${path} into an archive: it ${reason}`);
 }
 

@@ -26,14 +26,14 @@ export async function readTar(
   let maxPosition = MAX_HEADER_BYTES;
   let isDone = false;
   /** Settles the operation that is being awaited. */
-  let settle: (error?: Error | null) => void = () => undefined;
+  let settleCurrentStep: (error?: Error | null) => void = () => undefined;
   let failure: Error | undefined;
   const fail = (error: unknown): void => {
     failure ??= error as Error;
     isDone = true;
-    settle(failure);
+    settleCurrentStep(failure);
   };
-  const guarded = (action: () => void): void => {
+  const runOrFail = (action: () => void): void => {
     try {
       if (!isDone) action();
     } catch (error) {
@@ -42,21 +42,21 @@ export async function readTar(
   };
   const awaitStep = (step: () => void): Promise<void> =>
     new Promise((resolve, reject) => {
-      settle = (error) => (error instanceof Error ? reject(error) : resolve());
+      settleCurrentStep = (error) => (error instanceof Error ? reject(error) : resolve());
       if (failure === undefined) step();
       else reject(failure);
     });
 
   tar.on('error', fail);
   tar.on('entry', (header, content, next) => {
-    guarded(() => {
+    runOrFail(() => {
       const { size = 0 } = header;
       if (!Number.isSafeInteger(size) || size < 0) throw new Error('a member has an invalid size');
       const sink = onMember(header);
       maxPosition = position + size + MAX_HEADER_BYTES;
-      content.on('data', (chunk: Buffer) => guarded(() => sink.write(chunk)));
+      content.on('data', (chunk: Buffer) => runOrFail(() => sink.write(chunk)));
       content.on('end', () => {
-        guarded(() => {
+        runOrFail(() => {
           sink.end();
           next();
         });
@@ -68,9 +68,9 @@ export async function readTar(
       signal.throwIfAborted();
       position += chunk.length;
       if (position > maxPosition) throw new Error('it contains data outside its members');
-      await awaitStep(() => tar.write(chunk, settle));
+      await awaitStep(() => tar.write(chunk, settleCurrentStep));
     }
-    await awaitStep(() => tar.end(settle));
+    await awaitStep(() => tar.end(settleCurrentStep));
   } finally {
     isDone = true;
   }

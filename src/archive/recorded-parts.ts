@@ -16,7 +16,7 @@ import type { LabImages } from '../image/manifest.ts';
 import { listCachedKernels, type KernelInfo } from '../kernel/find-kernel.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { layerOrder } from '../runner/images/lab-images.ts';
+import { orderLayers } from '../runner/images/lab-images.ts';
 import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
 import { addFileToHash } from '../runner/run-sources.ts';
 
@@ -26,7 +26,7 @@ const EXPORT_REPLAY_HINT =
 const IMAGES_HINT = `export the run on the machine and as the user that made it. ${EXPORT_REPLAY_HINT}`;
 
 /** @throws ChaosError 'cannot-run-here' unless this installation has the engine that made the run */
-export function checkEngine({ build }: RunFile): void {
+export function requireSameEngine({ build }: RunFile): void {
   const installed = engineDigest();
   if (installed === build.engine) return;
   throw new ChaosError(
@@ -111,19 +111,21 @@ export async function findRecordedLayers(
  * recorded digest of all layers.
  */
 function findEngineLayers(
-  recorded: string,
+  recordedDigest: string,
   images: LabImages,
-  available: readonly string[],
+  availableLayers: readonly string[],
 ): Pick<RecordedLayers, 'base' | 'node'> {
   const computeDigest = createLayersHasher();
-  for (const base of available) {
-    const layers = layerOrder([base], images);
-    const node = available.find((layer) => computeDigest([...layers, layer]) === recorded);
+  for (const base of availableLayers) {
+    const layers = orderLayers([base], images);
+    const node = availableLayers.find(
+      (layer) => computeDigest([...layers, layer]) === recordedDigest,
+    );
     if (node !== undefined) return { base, node };
   }
   throw new ChaosError(
     'cannot-run-here',
-    `cannot export the run: no layers in the caches match its image digest ${recorded}. The image "base" or "engine" was removed, or chaos was upgraded`,
+    `cannot export the run: no layers in the caches match its image digest ${recordedDigest}. The image "base" or "engine" was removed, or chaos was upgraded`,
     { hint: IMAGES_HINT },
   );
 }

@@ -5,7 +5,7 @@ import { describeReplayDifferences } from '../runner/compare-logs.ts';
 import { findEventsFile } from '../runner/read-log-file.ts';
 import type { UnpackedArchive } from './unpacked-archive.ts';
 
-export type ArchiveReplay =
+export type ArchiveReplayResult =
   /** An empty list means that the run is identical. */
   | { readonly differences: readonly string[] }
   /** The archive's copy of chaos did not finish the replay, and has printed the reason. */
@@ -20,7 +20,7 @@ export async function replayArchive(
   out: string,
   flags: readonly string[],
   caller: Caller,
-): Promise<ArchiveReplay> {
+): Promise<ArchiveReplayResult> {
   const argv = ['replay', archive.runDirectory, '--out', resolve(out), ...flags];
   const exitCode = await archive.runCommand(argv, 'ignore', caller);
   if (exitCode > 1) return { exitCode };

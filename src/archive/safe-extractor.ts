@@ -23,7 +23,7 @@ export class SafeExtractor implements Disposable {
   readonly #parent: string;
   readonly #directories = new Map<string, Headers>();
   readonly #files = new Set<string>();
-  #open: { readonly fd: number; readonly header: Headers } | undefined;
+  #openFile: { readonly fd: number; readonly header: Headers } | undefined;
 
   /** Creates the archive's top-level directory in `parent`. */
   constructor(parent: string) {
@@ -56,11 +56,11 @@ export class SafeExtractor implements Disposable {
   }
 
   write(chunk: Buffer): void {
-    if (this.#open !== undefined) writeFileSync(this.#open.fd, chunk);
+    if (this.#openFile !== undefined) writeFileSync(this.#openFile.fd, chunk);
   }
 
   endFile(): void {
-    const header = this.#open?.header;
+    const header = this.#openFile?.header;
     this[Symbol.dispose]();
     if (header !== undefined) this.#setAttributes(header);
   }
@@ -71,8 +71,8 @@ export class SafeExtractor implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    if (this.#open !== undefined) closeSync(this.#open.fd);
-    this.#open = undefined;
+    if (this.#openFile !== undefined) closeSync(this.#openFile.fd);
+    this.#openFile = undefined;
   }
 
   #create(header: Headers): void {
@@ -83,7 +83,7 @@ export class SafeExtractor implements Disposable {
       mkdirSync(path, { mode: 0o700 });
       this.#directories.set(name, header);
     } else if (type === 'file') {
-      this.#open = { fd: openSync(path, 'wx', 0o600), header };
+      this.#openFile = { fd: openSync(path, 'wx', 0o600), header };
       this.#files.add(name);
     } else if (type === 'link') {
       if (!this.#files.has(target))

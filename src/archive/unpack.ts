@@ -52,16 +52,16 @@ export async function unpackArchive(
   const verifier = new ArchiveVerifier(file, parent);
   try {
     await readTar(file, encoding, signal, (header) => {
-      const check = verifier.add(header);
+      const verifierSink = verifier.add(header);
       extractor.add(header);
       return {
         write: (chunk) => {
-          check.write(chunk);
+          verifierSink.write(chunk);
           extractor.write(chunk);
         },
         end: () => {
           extractor.endFile();
-          check.end();
+          verifierSink.end();
         },
       };
     });
@@ -93,10 +93,10 @@ class ArchiveVerifier {
   readonly #file: string;
   readonly #parent: string;
   #manifest: ArchiveManifest | undefined;
-  #members = 0;
+  #memberCount = 0;
   #bytes = 0;
   /** The hash and length of the SHA256SUMS file that matches the members so far. */
-  readonly #expected = createHash('sha256');
+  readonly #expectedChecksumsHash = createHash('sha256');
   #expectedBytes = 0;
   #isComplete = false;
 
@@ -110,18 +110,19 @@ class ArchiveVerifier {
     if (this.#isComplete) throw new Error('it has members after its checksums');
     if (this.#manifest === undefined) return this.#addManifest(header);
     if (name === `${ARCHIVE_ROOT}/${ARCHIVE_PATHS.checksums}`) return this.#addChecksums(size);
-    this.#members += 1;
+    this.#memberCount += 1;
     this.#bytes += size;
-    if (this.#members > this.#manifest.members || this.#bytes > this.#manifest.bytes) {
+    if (this.#memberCount > this.#manifest.members || this.#bytes > this.#manifest.bytes) {
       throw new Error('it is larger than its manifest says');
     }
-    return createHashingSink((hash) => this.#expect(header, hash));
+    return createHashingSink((hash) => this.#addExpectedChecksum(header, hash));
   }
 
   finish(): ArchiveManifest {
     if (this.#manifest === undefined || !this.#isComplete)
       throw new Error('unexpected end of file');
-    if (this.#members < this.#manifest.members) throw new Error('some of its members are missing');
+    if (this.#memberCount < this.#manifest.members)
+      throw new Error('some of its members are missing');
     return this.#manifest;
   }
 
@@ -134,9 +135,9 @@ class ArchiveVerifier {
       write: (chunk) => chunks.push(chunk),
       end: () => {
         const bytes = Buffer.concat(chunks);
-        this.#expect(header, createHash('sha256').update(bytes));
+        this.#addExpectedChecksum(header, createHash('sha256').update(bytes));
         this.#manifest = parseManifest(bytes.toString(), this.#file);
-        checkFits(this.#manifest, this.#file, this.#parent);
+        requireUnpackable(this.#manifest, this.#file, this.#parent);
       },
     };
   }
@@ -145,15 +146,15 @@ class ArchiveVerifier {
     const mismatch = new Error(`its files do not match ${ARCHIVE_PATHS.checksums}`);
     if (size !== this.#expectedBytes) throw mismatch;
     return createHashingSink((hash) => {
-      if (!hash.digest().equals(this.#expected.digest())) throw mismatch;
+      if (!hash.digest().equals(this.#expectedChecksumsHash.digest())) throw mismatch;
       this.#isComplete = true;
     });
   }
 
-  #expect({ name, type }: Headers, hash: Hash): void {
+  #addExpectedChecksum({ name, type }: Headers, hash: Hash): void {
     if (type !== 'file') return;
     const line = formatChecksumLine(hash.digest('hex'), name.slice(ARCHIVE_ROOT.length + 1));
-    this.#expected.update(line);
+    this.#expectedChecksumsHash.update(line);
     this.#expectedBytes += Buffer.byteLength(line);
   }
 }
@@ -163,7 +164,7 @@ function createHashingSink(onEnd: (hash: Hash) => void): MemberSink {
   return { write: (chunk) => hash.update(chunk), end: () => onEnd(hash) };
 }
 
-function checkFits(manifest: ArchiveManifest, file: string, parent: string): void {
+function requireUnpackable(manifest: ArchiveManifest, file: string, parent: string): void {
   const limit = describeExceededLimit(manifest);
   if (limit !== undefined) {
     throw new ChaosError('invalid', `the archive ${file} is too large to unpack: ${limit}`);

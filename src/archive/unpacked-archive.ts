@@ -4,14 +4,14 @@ import { accessSync, constants } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
-import { ScratchDirectory, sweepScratch } from '../remote/scratch.ts';
+import { ScratchDirectory, removeUnusedScratchDirectories } from '../remote/scratch.ts';
 import { ARCHIVE_ROOT, isFile } from '../runner/archive-signature.ts';
 import type { Caller } from '../runner/caller.ts';
 import { ARCHIVE_PATHS, type ArchiveManifest } from './format.ts';
 import { unpackArchive } from './unpack.ts';
 
 /** Variables that configure the installed Node or chaos. They could select a kernel or a module that the archive does not have. */
-const INSTALLATION_SETTINGS = /^(?:NODE_OPTIONS$|NODE_PATH$|CHAOS_(?!DEBUG$))/;
+const EXCLUDED_ENV_VARIABLES = /^(?:NODE_OPTIONS$|NODE_PATH$|CHAOS_(?!DEBUG$))/;
 
 /** An exported run in a private temporary directory, which is removed on disposal. No other command looks there. */
 export class UnpackedArchive implements Disposable {
@@ -21,7 +21,7 @@ export class UnpackedArchive implements Disposable {
 
   /** Unpacks and verifies an archive. It runs none of the archive's code. */
   static async open(file: string, signal: AbortSignal): Promise<UnpackedArchive> {
-    sweepScratch('archives');
+    removeUnusedScratchDirectories('archives');
     const scratch = new ScratchDirectory('archives');
     try {
       const manifest = await unpackArchive(file, scratch.path(), signal);
@@ -61,10 +61,10 @@ export class UnpackedArchive implements Disposable {
     { environment, interrupts }: Caller,
   ): Promise<number> {
     const env = Object.fromEntries(
-      Object.entries(environment).filter(([name]) => !INSTALLATION_SETTINGS.test(name)),
+      Object.entries(environment).filter(([name]) => !EXCLUDED_ENV_VARIABLES.test(name)),
     );
     const [program, ...args] = dieWithParent([
-      this.#node(),
+      this.#selectNodeBinary(),
       join(this.#root, ARCHIVE_PATHS.main),
       ...argv,
     ]);
@@ -76,7 +76,10 @@ export class UnpackedArchive implements Disposable {
       stdio: ['inherit', stdout, 'inherit'],
     });
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
-    const stopListening = interrupts.listen({ first: forward, second: forward });
+    const stopListening = interrupts.listen({
+      onFirstInterrupt: forward,
+      onSecondInterrupt: forward,
+    });
     const exit = await once(child, 'exit').finally(stopListening);
     const [code, signal] = exit as [number | null, string];
     if (code !== null) return code;
@@ -96,7 +99,7 @@ export class UnpackedArchive implements Disposable {
    * The archived Node needs glibc and libstdc++ in their usual locations. The choice of Node for this command does not
    * affect the run's checksum.
    */
-  #node(): string {
+  #selectNodeBinary(): string {
     const { status } = spawnSync(this.#archivedNode, ['--version'], { stdio: 'ignore', env: {} });
     return status === 0 ? this.#archivedNode : process.execPath;
   }

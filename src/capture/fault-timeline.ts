@@ -11,9 +11,9 @@ export interface ActiveWireFaults {
   readonly sending: readonly string[];
 }
 
-const DROPPING: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
-const DELAYING: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
-const SENDING: readonly string[] = ['sent', 'joined'];
+const DROP_QUANTITIES: readonly string[] = ['cut', 'carrier', 'loss', 'refused', 'impair'];
+const DELAY_QUANTITIES: readonly string[] = ['delay', 'jitter', 'rate', 'impair'];
+const INJECTION_QUANTITIES: readonly string[] = ['sent', 'joined'];
 const NO_FAULTS: ActiveWireFaults = {
   dropping: [],
   delaying: [],
@@ -57,7 +57,7 @@ export class WireFaultTimeline {
     for (const [key, steps] of quantities) this.#timelines.set(key, buildTimeline(steps, spans));
   }
 
-  at(link: string, direction: Direction, tNs: number): ActiveWireFaults {
+  getActiveFaults(link: string, direction: Direction, tNs: number): ActiveWireFaults {
     const timeline = this.#timelines.get(`${link} ${direction}`);
     if (timeline === undefined) return NO_FAULTS;
     return (
@@ -90,11 +90,11 @@ function buildTimeline(
     if (count === 0) activeCounts.delete(step);
     else activeCounts.set(step, count);
     return {
-      dropping: stepsWith(DROPPING),
-      delaying: stepsWith(DELAYING),
+      dropping: stepsWith(DROP_QUANTITIES),
+      delaying: stepsWith(DELAY_QUANTITIES),
       duplicating: stepsWith(['duplicate']),
       corrupting: stepsWith(['corrupt']),
-      sending: stepsWith(SENDING),
+      sending: stepsWith(INJECTION_QUANTITIES),
     };
   });
   return { timesNs: boundaries.map(({ atNs }) => atNs), faults };

@@ -36,18 +36,18 @@ export interface WireFrameObservation {
   readonly tNs: number;
   readonly link: string;
   readonly direction: Direction;
-  readonly leaves: boolean;
+  readonly isLeaving: boolean;
   readonly bytes: Uint8Array;
 }
 
 /** If no delay has been observed, a frame that has not left after this time is lost. */
-const MAX_UNDELAYED_NS = 0.1e9;
+const MIN_LOSS_TIMEOUT_NS = 0.1e9;
 /** About two ticks of the warp clock. A shorter delay is not caused by a fault. */
 const MIN_FAULT_DELAY_NS = 50e3;
 /** The allowance on top of the MTU for the Ethernet header and two tags. */
-const HEADER_BYTES = 22;
+const MAX_FRAME_OVERHEAD_BYTES = 22;
 /** Frames in flight use memory, so long overdue frames are periodically declared lost. */
-const EXPIRY = { everyFrames: 1e6, overdueNs: 10e9 } as const;
+const EXPIRY_SWEEP = { everyFrames: 1e6, overdueNs: 10e9 } as const;
 /** A duplicate follows its original closely, so it is enough to remember at least this many originals. */
 const ORIGINALS_PER_GENERATION = 10_000;
 
@@ -74,7 +74,7 @@ class DirectionTracker {
 
   /** A frame that has not left after this time is lost. */
   get lossTimeoutNs(): number {
-    return Math.max(MAX_UNDELAYED_NS, 2 * this.#maxDelayNs);
+    return Math.max(MIN_LOSS_TIMEOUT_NS, 2 * this.#maxDelayNs);
   }
 
   rememberOriginal(entered: EnteredFrame): void {
@@ -113,22 +113,23 @@ export class FrameOutcomes {
     this.#getMtu = getMtu;
   }
 
-  add({ tNs, link, direction, leaves, bytes }: WireFrameObservation): void {
+  add({ tNs, link, direction, isLeaving, bytes }: WireFrameObservation): void {
     const index = this.#count++;
     this.#lastNs = Math.max(this.#lastNs, tNs);
     const name = `${link} ${direction}`;
     const tracker = this.#trackers.get(name) ?? new DirectionTracker();
     this.#trackers.set(name, tracker);
-    if (this.#count % EXPIRY.everyFrames === 0) this.#expireLost(tNs - EXPIRY.overdueNs);
+    if (this.#count % EXPIRY_SWEEP.everyFrames === 0)
+      this.#expireLost(tNs - EXPIRY_SWEEP.overdueNs);
     // An oversized packet may be segmented on the wire, so it cannot be matched with the frames that leave.
-    if (bytes.length > this.#getMtu(link) + HEADER_BYTES) return;
+    if (bytes.length > this.#getMtu(link) + MAX_FRAME_OVERHEAD_BYTES) return;
     const frame = {
       index,
       tNs,
       key: hashFrame(bytes),
-      faults: this.#faults.at(link, direction, tNs),
+      faults: this.#faults.getActiveFaults(link, direction, tNs),
     };
-    if (leaves) this.#handleDeparture(tracker, frame, bytes);
+    if (isLeaving) this.#handleDeparture(tracker, frame, bytes);
     else tracker.inFlight.add(frame, bytes);
   }
 
@@ -144,16 +145,16 @@ export class FrameOutcomes {
   ): void {
     const { inFlight } = tracker;
     // Among identical frames, pick the one whose delay is closest to the typical delay.
-    const likelyNs = tNs - (tracker.typicalDelayNs(faults) ?? 0);
+    const expectedEntryNs = tNs - (tracker.typicalDelayNs(faults) ?? 0);
     const distanceNs = (frame?: EnteredFrame): number =>
-      Math.abs((frame?.tNs ?? Infinity) - likelyNs);
-    const same = inFlight.nearest(key, likelyNs);
+      Math.abs((frame?.tNs ?? Infinity) - expectedEntryNs);
+    const identicalFrame = inFlight.findNearest(key, expectedEntryNs);
     const original = tracker.takeOriginal(key);
-    if (original !== undefined && distanceNs(original) < distanceNs(same)) {
+    if (original !== undefined && distanceNs(original) < distanceNs(identicalFrame)) {
       this.#comments.set(index, `duplicated by ${joinWithOr(original.faults.duplicating)}`);
       return;
     }
-    const entered = same ?? inFlight.findCorruptedOriginal(bytes, likelyNs);
+    const entered = identicalFrame ?? inFlight.findCorruptedOriginal(bytes, expectedEntryNs);
     if (entered === undefined) {
       if (faults.sending.length > 0)
         this.#comments.set(index, `injected by ${joinWithOr(faults.sending)}`);
@@ -164,7 +165,8 @@ export class FrameOutcomes {
     const delayNs = tNs - entered.tNs;
     if (!inFlight.has(entered.key)) tracker.recordDelay(entered.faults, delayNs);
     if (duplicating.length > 0) tracker.rememberOriginal(entered);
-    if (same === undefined) this.#comments.set(index, `corrupted by ${joinWithOr(corrupting)}`);
+    if (identicalFrame === undefined)
+      this.#comments.set(index, `corrupted by ${joinWithOr(corrupting)}`);
     else if (delaying.length > 0 && delayNs >= MIN_FAULT_DELAY_NS) {
       const isKnown = tracker.typicalDelayNs(entered.faults) !== undefined;
       this.#comments.set(index, `delayed by ${joinWithOr(delaying)}`, isKnown ? delayNs : 0);
@@ -177,10 +179,13 @@ export class FrameOutcomes {
       for (const { index, tNs, faults } of tracker.inFlight.takeBefore(
         byNs - tracker.lossTimeoutNs,
       )) {
-        const isSlow = faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;
-        const dueNs = tNs + Math.max(tracker.lossTimeoutNs, isSlow ? EXPIRY.overdueNs : 0);
+        const hasUnmeasuredDelay =
+          faults.delaying.length > 0 && tracker.typicalDelayNs(faults) === undefined;
+        const dueNs =
+          tNs + Math.max(tracker.lossTimeoutNs, hasUnmeasuredDelay ? EXPIRY_SWEEP.overdueNs : 0);
         const gap = this.#gaps[partitionPoint(this.#gaps, ({ toNs }) => toNs >= tNs)];
-        if (dueNs < (gap?.fromNs ?? this.#lastNs)) this.#comments.set(index, lostComment(faults));
+        if (dueNs < (gap?.fromNs ?? this.#lastNs))
+          this.#comments.set(index, formatLossComment(faults));
       }
     }
   }
@@ -201,7 +206,7 @@ export class FrameOutcomes {
   }
 }
 
-function lostComment({ dropping }: ActiveWireFaults): string {
+function formatLossComment({ dropping }: ActiveWireFaults): string {
   return dropping.length === 0
     ? 'not delivered, although no fault was active on this link'
     : `dropped by ${joinWithOr(dropping)}`;

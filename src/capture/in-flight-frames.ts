@@ -15,31 +15,31 @@ interface CorruptibleFrame extends EnteredFrame {
 }
 
 /** Twice the default size of a link's queue. */
-const MAX_COMPARED = 2000;
+const MAX_CORRUPTION_CANDIDATES = 2000;
 
 /** The frames that have entered one direction of a wire but have not left. They are still in transit, or lost. */
 export class InFlightFrames {
   /** Keyed by content hash, oldest first. */
-  readonly #byKey = new Map<number, EnteredFrame[]>();
+  readonly #framesByHash = new Map<number, EnteredFrame[]>();
   #corruptible: CorruptibleFrame[] = [];
 
   add(entered: EnteredFrame, bytes: Uint8Array): void {
-    const identical = this.#byKey.get(entered.key);
-    if (identical === undefined) this.#byKey.set(entered.key, [entered]);
+    const identical = this.#framesByHash.get(entered.key);
+    if (identical === undefined) this.#framesByHash.set(entered.key, [entered]);
     else identical.push(entered);
     if (entered.faults.corrupting.length > 0)
       this.#corruptible.push({ ...entered, bytes: Uint8Array.from(bytes) });
   }
 
   has(key: number): boolean {
-    return this.#byKey.has(key);
+    return this.#framesByHash.has(key);
   }
 
   /** Returns the frame with this content that entered closest to `tNs`. */
-  nearest(key: number, tNs: number): EnteredFrame | undefined {
-    const identical = this.#byKey.get(key) ?? [];
-    const at = partitionPoint(identical, (entered) => entered.tNs > tNs);
-    const [before, after] = [identical[at - 1], identical[at]];
+  findNearest(key: number, tNs: number): EnteredFrame | undefined {
+    const identical = this.#framesByHash.get(key) ?? [];
+    const position = partitionPoint(identical, (entered) => entered.tNs > tNs);
+    const [before, after] = [identical[position - 1], identical[position]];
     if (before === undefined || after === undefined) return before ?? after;
     return after.tNs - tNs <= tNs - before.tNs ? after : before;
   }
@@ -49,9 +49,12 @@ export class InFlightFrames {
    * closest to `tNs`.
    */
   findCorruptedOriginal(bytes: Uint8Array, tNs: number): EnteredFrame | undefined {
-    const at = partitionPoint(this.#corruptible, (entered) => entered.tNs > tNs);
+    const position = partitionPoint(this.#corruptible, (entered) => entered.tNs > tNs);
     return this.#corruptible
-      .slice(Math.max(0, at - MAX_COMPARED / 2), at + MAX_COMPARED / 2)
+      .slice(
+        Math.max(0, position - MAX_CORRUPTION_CANDIDATES / 2),
+        position + MAX_CORRUPTION_CANDIDATES / 2,
+      )
       .map((entered) => ({ entered, words: countCorruptedWords(entered.bytes, bytes) }))
       .filter(({ words }) => words !== Infinity)
       .sort(
@@ -61,23 +64,23 @@ export class InFlightFrames {
   }
 
   remove({ key, index }: EnteredFrame): void {
-    const identical = this.#byKey.get(key) ?? [];
+    const identical = this.#framesByHash.get(key) ?? [];
     for (const frames of [identical, this.#corruptible]) {
-      const at = partitionPoint(frames, (entered) => entered.index >= index);
-      if (frames[at]?.index === index) frames.splice(at, 1);
+      const position = partitionPoint(frames, (entered) => entered.index >= index);
+      if (frames[position]?.index === index) frames.splice(position, 1);
     }
-    if (identical.length === 0) this.#byKey.delete(key);
+    if (identical.length === 0) this.#framesByHash.delete(key);
   }
 
   /** Removes and yields all frames that entered before `tNs`. */
   *takeBefore(tNs: number): Generator<EnteredFrame> {
     this.#corruptible = this.#corruptible.filter((entered) => entered.tNs >= tNs);
-    for (const [key, identical] of this.#byKey) {
+    for (const [key, identical] of this.#framesByHash) {
       yield* identical.splice(
         0,
         partitionPoint(identical, (entered) => entered.tNs >= tNs),
       );
-      if (identical.length === 0) this.#byKey.delete(key);
+      if (identical.length === 0) this.#framesByHash.delete(key);
     }
   }
 }
@@ -89,9 +92,9 @@ export class InFlightFrames {
 function countCorruptedWords(sent: Uint8Array, received: Uint8Array): number {
   if (sent.length !== received.length) return Infinity;
   const differences: number[] = [];
-  const byteAt = (at: number): number => (sent[at] ?? 0) ^ (received[at] ?? 0);
-  for (let at = 0; at < sent.length; at += 2) {
-    const bits = (byteAt(at) << 8) | byteAt(at + 1);
+  const xorAt = (position: number): number => (sent[position] ?? 0) ^ (received[position] ?? 0);
+  for (let position = 0; position < sent.length; position += 2) {
+    const bits = (xorAt(position) << 8) | xorAt(position + 1);
     if (bits !== 0 && differences.push(bits) > 2) return Infinity;
   }
   const hasOneBit = differences.some((bits) => (bits & (bits - 1)) === 0);

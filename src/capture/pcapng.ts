@@ -6,11 +6,11 @@
 const BLOCK = { SECTION: 0x0a0d0d0a, INTERFACE: 1, NAMES: 4, FRAME: 6 } as const;
 const OPTION = { END: 0, COMMENT: 1, NAME: 2, DESCRIPTION: 3, PROGRAM: 4 } as const;
 const INTERFACE_OPTION = { TIME_RESOLUTION: 9, TIME_OFFSET: 14 } as const;
-const FRAME_FLAGS = 2;
-const ETHERNET = 1;
-const NANOSECONDS = 9;
+const FRAME_FLAGS_OPTION = 2;
+const LINKTYPE_ETHERNET = 1;
+const NANOSECOND_RESOLUTION = 9;
 /** Timestamps cannot be negative, but lab setup happens before ready. */
-const OFFSET_S = 1_000_000;
+const TIMESTAMP_OFFSET_S = 1_000_000;
 
 type BlockOption = readonly [code: number, value: Uint8Array];
 
@@ -34,22 +34,25 @@ function encodeBlock(
   const buffer = Buffer.alloc(12 + bodyBytes + optionBytes);
   buffer.writeUInt32LE(type, 0);
   buffer.writeUInt32LE(buffer.length, 4);
-  let at = 8;
+  let position = 8;
   for (const part of body) {
-    buffer.set(part, at);
-    at += paddedLength(part.length);
+    buffer.set(part, position);
+    position += paddedLength(part.length);
   }
   for (const [code, value] of terminated) {
-    buffer.writeUInt16LE(code, at);
-    buffer.writeUInt16LE(value.length, at + 2);
-    buffer.set(value, at + 4);
-    at += 4 + paddedLength(value.length);
+    buffer.writeUInt16LE(code, position);
+    buffer.writeUInt16LE(value.length, position + 2);
+    buffer.set(value, position + 4);
+    position += 4 + paddedLength(value.length);
   }
-  buffer.writeUInt32LE(buffer.length, at);
+  buffer.writeUInt32LE(buffer.length, position);
   return buffer;
 }
 
-export function sectionBlock(info: { readonly program: string; readonly comment: string }): Buffer {
+export function encodeSectionBlock(info: {
+  readonly program: string;
+  readonly comment: string;
+}): Buffer {
   const body = Buffer.alloc(16);
   body.writeUInt32LE(0x1a2b3c4d, 0);
   body.writeUInt16LE(1, 4);
@@ -66,27 +69,27 @@ export function sectionBlock(info: { readonly program: string; readonly comment:
 }
 
 /** Interfaces are numbered from 0, in the order in which their blocks are written. */
-export function interfaceBlock(info: {
+export function encodeInterfaceBlock(info: {
   readonly name: string;
   readonly description: string;
 }): Buffer {
   const body = Buffer.alloc(8);
-  body.writeUInt16LE(ETHERNET, 0);
+  body.writeUInt16LE(LINKTYPE_ETHERNET, 0);
   const offset = Buffer.alloc(8);
-  offset.writeBigInt64LE(BigInt(-OFFSET_S));
+  offset.writeBigInt64LE(BigInt(-TIMESTAMP_OFFSET_S));
   return encodeBlock(
     BLOCK.INTERFACE,
     [body],
     [
       [OPTION.NAME, utf8(info.name)],
       [OPTION.DESCRIPTION, utf8(info.description)],
-      [INTERFACE_OPTION.TIME_RESOLUTION, Buffer.from([NANOSECONDS])],
+      [INTERFACE_OPTION.TIME_RESOLUTION, Buffer.from([NANOSECOND_RESOLUTION])],
       [INTERFACE_OPTION.TIME_OFFSET, offset],
     ],
   );
 }
 
-export function namesBlock(names: ReadonlyMap<string, string>): Buffer {
+export function encodeNameResolutionBlock(names: ReadonlyMap<string, string>): Buffer {
   const records = [...names].map(([address, name]) => {
     const value = Buffer.concat([Buffer.from(address.split('.').map(Number)), utf8(`${name}\0`)]);
     const record = Buffer.alloc(4 + paddedLength(value.length));
@@ -106,9 +109,9 @@ export interface PcapFrameInfo {
   readonly comment?: string | undefined;
 }
 
-export function frameBlock(info: PcapFrameInfo, bytes: Uint8Array): Buffer {
+export function encodeFrameBlock(info: PcapFrameInfo, bytes: Uint8Array): Buffer {
   const head = Buffer.alloc(20);
-  const timestamp = BigInt(Math.round(info.tNs)) + BigInt(OFFSET_S) * 1_000_000_000n;
+  const timestamp = BigInt(Math.round(info.tNs)) + BigInt(TIMESTAMP_OFFSET_S) * 1_000_000_000n;
   head.writeUInt32LE(info.interface, 0);
   head.writeUInt32LE(Number(timestamp >> 32n), 4);
   head.writeUInt32LE(Number(timestamp & 0xffffffffn), 8);
@@ -118,5 +121,5 @@ export function frameBlock(info: PcapFrameInfo, bytes: Uint8Array): Buffer {
   flags.writeUInt32LE(info.direction === 'received' ? 1 : 2);
   const comment: BlockOption[] =
     info.comment === undefined ? [] : [[OPTION.COMMENT, utf8(info.comment)]];
-  return encodeBlock(BLOCK.FRAME, [head, bytes], [...comment, [FRAME_FLAGS, flags]]);
+  return encodeBlock(BLOCK.FRAME, [head, bytes], [...comment, [FRAME_FLAGS_OPTION, flags]]);
 }

@@ -8,16 +8,16 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
-import type { BudgetUse, Margin } from './result.ts';
+import type { BudgetUsage, Margin } from './result.ts';
 import {
-  expressionAt,
+  evaluateExpressionAt,
   isWithinResolution,
   longestNs,
   getResolutionNs,
   spansWhere,
   getExpressionIntervals,
   totalNs,
-  type Span,
+  type TimeSpan,
 } from './value-intervals.ts';
 import { resolveWindow } from './windows.ts';
 import { formatCount, formatTooCloseNote, formatNs } from './format.ts';
@@ -25,7 +25,7 @@ import { formatCount, formatTooCloseNote, formatNs } from './format.ts';
 type AlwaysCheck = Extract<PlannedCheck, { form: 'always' | 'never' }>;
 
 interface LimitResult {
-  readonly use: BudgetUse;
+  readonly usage: BudgetUsage;
   readonly outcome: 'pass' | 'fail' | 'inconclusive';
   readonly note?: string;
 }
@@ -45,7 +45,11 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   const violatingValue = check.form === 'never';
   const { endNs } = context.times;
   const resolutionNs = getResolutionNs(check.expression, context.histories);
-  const before = expressionAt(check.expression, context.histories, span.fromNs - 1);
+  const valueBeforeWindow = evaluateExpressionAt(
+    check.expression,
+    context.histories,
+    span.fromNs - 1,
+  );
   const intervals = getExpressionIntervals(check.expression, context.histories, {
     ...span,
     endNs,
@@ -53,7 +57,7 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
     // A value sampled before the window counts as unknown until the first sample inside the window.
     const isStale =
       interval.fromNs === span.fromNs &&
-      interval.value === before &&
+      interval.value === valueBeforeWindow &&
       interval.value === violatingValue &&
       interval.toNs - interval.fromNs < resolutionNs;
     return isStale ? { ...interval, value: null } : interval;
@@ -92,21 +96,21 @@ export function evaluateAlways(check: AlwaysCheck, context: CheckContext): Check
   return {
     outcome: worstOutcome(results.map(({ outcome }) => outcome)),
     observed: formatObserved(check, violations, gapsNs > resolutionNs),
-    margin: hasBudget(budget) ? narrowestMargin(results.map(({ use }) => use)) : null,
+    margin: hasBudget(budget) ? narrowestMargin(results.map(({ usage }) => usage)) : null,
     notes,
     window: observedWindow,
     violations,
     unknownNs: Number.isFinite(unknownNs) ? unknownNs : 0,
-    budget: results.map(({ use }) => use),
+    budget: results.map(({ usage }) => usage),
   };
 }
 
 interface ViolationStats {
-  readonly violations: readonly Span[];
-  readonly unknown: readonly Span[];
+  readonly violations: readonly TimeSpan[];
+  readonly unknown: readonly TimeSpan[];
   /** The violations if all unknown time counts as violated. */
-  readonly worstCase: readonly Span[];
-  readonly window: Span;
+  readonly worstCase: readonly TimeSpan[];
+  readonly window: TimeSpan;
   readonly resolutionNs: number;
   readonly unknownNs: number;
 }
@@ -120,60 +124,60 @@ function hasBudget(budget: PlannedBudget): boolean {
  */
 function evaluateWithoutBudget(stats: ViolationStats): LimitResult {
   const { violations, window, resolutionNs, unknownNs } = stats;
-  const use: BudgetUse = {
+  const usage: BudgetUsage = {
     of: 'total',
     unit: 'ns',
     observed: totalNs(violations),
     allowed: 0,
     resolution: resolutionNs,
   };
-  const certain = violations.filter(
+  const certainViolations = violations.filter(
     (v) => v.toNs - window.fromNs >= resolutionNs && window.toNs - v.fromNs >= resolutionNs,
   );
-  if (certain.length > 0) return { use, outcome: 'fail' };
+  if (certainViolations.length > 0) return { usage, outcome: 'fail' };
   if (violations.length > 0) {
     const note = `the violation may lie outside the window: it is within the signal's resolution (${formatNs(resolutionNs)}) of the window's start or end`;
-    return { use, outcome: 'inconclusive', note };
+    return { usage, outcome: 'inconclusive', note };
   }
-  if (unknownNs > resolutionNs) return { use, outcome: 'inconclusive', note: unknownNote(stats) };
-  return { use, outcome: 'pass' };
+  if (unknownNs > resolutionNs) return { usage, outcome: 'inconclusive', note: unknownNote(stats) };
+  return { usage, outcome: 'pass' };
 }
 
 function evaluateBudget(budget: PlannedBudget, stats: ViolationStats): readonly LimitResult[] {
   const { violations, worstCase, resolutionNs } = stats;
   const results: LimitResult[] = [];
   if (budget.longestNs !== undefined) {
-    const best = longestNs(violations);
-    const use: BudgetUse = {
+    const bestCaseNs = longestNs(violations);
+    const usage: BudgetUsage = {
       of: 'longest',
       unit: 'ns',
-      observed: best,
+      observed: bestCaseNs,
       allowed: budget.longestNs,
       resolution: resolutionNs,
     };
-    results.push(evaluateLimit(use, longestNs(worstCase), stats));
+    results.push(evaluateLimit(usage, longestNs(worstCase), stats));
   }
   if (budget.totalNs !== undefined) {
     // The timing errors of the episodes are independent, so they add in quadrature.
     const resolution = resolutionNs * Math.sqrt(Math.max(1, violations.length));
-    const use: BudgetUse = {
+    const usage: BudgetUsage = {
       of: 'total',
       unit: 'ns',
       observed: totalNs(violations),
       allowed: budget.totalNs,
       resolution,
     };
-    results.push(evaluateLimit(use, totalNs(worstCase), stats));
+    results.push(evaluateLimit(usage, totalNs(worstCase), stats));
   }
   if (budget.episodes !== undefined) {
-    const use: BudgetUse = {
+    const usage: BudgetUsage = {
       of: 'episodes',
       unit: 'episodes',
       observed: violations.length,
       allowed: budget.episodes,
       resolution: 0,
     };
-    results.push(evaluateLimit(use, violations.length + maxHiddenEpisodes(stats), stats));
+    results.push(evaluateLimit(usage, violations.length + maxHiddenEpisodes(stats), stats));
   }
   return results;
 }
@@ -188,19 +192,23 @@ function maxHiddenEpisodes({ unknown, unknownNs, resolutionNs }: ViolationStats)
 }
 
 /** @param worst The observed value if all unknown time counts as violated. */
-function evaluateLimit(use: BudgetUse, worst: number, stats: ViolationStats): LimitResult {
-  const observed = use.observed ?? 0;
-  const margin = use.allowed - observed;
-  const isTooClose = observed > 0 && isWithinResolution(margin, use.resolution);
+function evaluateLimit(
+  usage: BudgetUsage,
+  worstCaseValue: number,
+  stats: ViolationStats,
+): LimitResult {
+  const observed = usage.observed ?? 0;
+  const margin = usage.allowed - observed;
+  const isTooClose = observed > 0 && isWithinResolution(margin, usage.resolution);
   if (isTooClose) {
-    const note = `${use.of}: ${formatTooCloseNote(margin, use.resolution)}`;
-    return { use, outcome: 'inconclusive', note };
+    const note = `${usage.of}: ${formatTooCloseNote(margin, usage.resolution)}`;
+    return { usage, outcome: 'inconclusive', note };
   }
-  if (margin < 0) return { use, outcome: 'fail' };
-  if (worst > use.allowed + use.resolution) {
-    return { use, outcome: 'inconclusive', note: unknownNote(stats) };
+  if (margin < 0) return { usage, outcome: 'fail' };
+  if (worstCaseValue > usage.allowed + usage.resolution) {
+    return { usage, outcome: 'inconclusive', note: unknownNote(stats) };
   }
-  return { use, outcome: 'pass' };
+  return { usage, outcome: 'pass' };
 }
 
 function unknownNote({ unknownNs }: ViolationStats): string {
@@ -212,22 +220,27 @@ function unknownNote({ unknownNs }: ViolationStats): string {
  * Returns the margin of the budget component that was closest to its limit, or furthest beyond it, relative to the
  * limit.
  */
-function narrowestMargin(uses: readonly BudgetUse[]): Margin | null {
+function narrowestMargin(usages: readonly BudgetUsage[]): Margin | null {
   let nearest: { readonly margin: Margin; readonly ratio: number } | null = null;
-  for (const use of uses) {
-    const value = use.allowed - (use.observed ?? 0);
-    const ratio = use.allowed === 0 ? Math.sign(value) : value / use.allowed;
+  for (const usage of usages) {
+    const value = usage.allowed - (usage.observed ?? 0);
+    const ratio = usage.allowed === 0 ? Math.sign(value) : value / usage.allowed;
     if (nearest === null || ratio < nearest.ratio) {
-      nearest = { margin: { of: use.of, unit: use.unit, value }, ratio };
+      nearest = { margin: { of: usage.of, unit: usage.unit, value }, ratio };
     }
   }
   return nearest?.margin ?? null;
 }
 
 /** Formats the observation, for example 'gw.masters <= 1 was false for 5.74 s in 7 episodes, longest 2.39 s'. */
-function formatObserved(check: AlwaysCheck, violations: readonly Span[], hasGaps: boolean): string {
-  const { text, met, unmet } = toConditionSubject(check);
-  const [good, bad] = check.form === 'always' ? [met, unmet] : [unmet, met];
+function formatObserved(
+  check: AlwaysCheck,
+  violations: readonly TimeSpan[],
+  hasGaps: boolean,
+): string {
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
+  const [good, bad] =
+    check.form === 'always' ? [valueWhenMet, valueWhenUnmet] : [valueWhenUnmet, valueWhenMet];
   if (violations.length === 0) {
     return check.form === 'never' && !hasGaps
       ? `${text} was never ${bad}`

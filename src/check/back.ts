@@ -8,7 +8,7 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { toConditionSubject, describeConstantCondition } from './condition-subject.ts';
-import type { BudgetUse } from './result.ts';
+import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
 import {
   isWithinResolution,
@@ -16,7 +16,7 @@ import {
   spansWhere,
   getExpressionIntervals,
   totalNs,
-  type Span,
+  type TimeSpan,
 } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
@@ -28,9 +28,9 @@ interface RecoveryObservation {
   readonly boundaryNs: number;
   readonly toNs: number;
   /** The event that ends the observed period, for example "step 'cut' started". */
-  readonly until: string;
-  readonly bad: readonly Span[];
-  readonly unknown: readonly Span[];
+  readonly endDescription: string;
+  readonly outages: readonly TimeSpan[];
+  readonly unknownSpans: readonly TimeSpan[];
   /** How long the condition must stay true to count as recovered. */
   readonly minStableNs: number;
 }
@@ -47,8 +47,8 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
   if (boundary.atNs >= endNs)
     return inconclusiveFinding('the run ended before this check could start');
   const deadlineNs = boundary.atNs + check.withinNs;
-  const next = findNextFaultBoundary(context.times, deadlineNs);
-  const toNs = Math.min(next?.atNs ?? Infinity, endNs);
+  const nextBoundary = findNextFaultBoundary(context.times, deadlineNs);
+  const toNs = Math.min(nextBoundary?.atNs ?? Infinity, endNs);
   const window = { fromNs: boundary.atNs, toNs };
   const noDataReason = explainMissingData(check.expression, context, window);
   if (noDataReason !== undefined) return inconclusiveFinding(noDataReason, window);
@@ -60,21 +60,21 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
   const observation: RecoveryObservation = {
     boundaryNs: boundary.atNs,
     toNs,
-    until: toNs === next?.atNs ? next.text : 'the run ended',
-    bad: spansWhere(intervals, (value) => value === false),
-    unknown: spansWhere(intervals, (value) => value === null),
+    endDescription: toNs === nextBoundary?.atNs ? nextBoundary.text : 'the run ended',
+    outages: spansWhere(intervals, (value) => value === false),
+    unknownSpans: spansWhere(intervals, (value) => value === null),
     minStableNs: Math.max(check.holdNs, getStalenessNs(check.expression, context)),
   };
-  const last = observation.bad.at(-1);
-  const isStillDown = last?.toNs === toNs;
-  const use: BudgetUse = {
+  const lastOutage = observation.outages.at(-1);
+  const isStillDown = lastOutage?.toNs === toNs;
+  const usage: BudgetUsage = {
     of: 'within',
     unit: 'ns',
-    observed: isStillDown ? null : (last?.toNs ?? boundary.atNs) - boundary.atNs,
+    observed: isStillDown ? null : (lastOutage?.toNs ?? boundary.atNs) - boundary.atNs,
     allowed: check.withinNs,
     resolution: getResolutionNs(check.expression, context.histories),
   };
-  const conclusion = conclude(check, use, observation);
+  const conclusion = decideOutcome(check, usage, observation);
   const unobserved = describeUnobservedTime(
     { fromNs: boundary.atNs, toNs: deadlineNs + check.holdNs },
     context,
@@ -84,26 +84,26 @@ export function evaluateBack(check: BackCheck, context: CheckContext): CheckFind
     ...conclusion,
     notes: needsNote ? [...conclusion.notes, unobserved] : conclusion.notes,
     margin:
-      use.observed === null
+      usage.observed === null
         ? null
-        : { of: 'within', unit: 'ns', value: check.withinNs - use.observed },
+        : { of: 'within', unit: 'ns', value: check.withinNs - usage.observed },
     window,
-    violations: conclusion.outcome === 'fail' ? observation.bad : [],
-    unknownNs: totalNs(observation.unknown),
-    budget: [use],
+    violations: conclusion.outcome === 'fail' ? observation.outages : [],
+    unknownNs: totalNs(observation.unknownSpans),
+    budget: [usage],
   };
 }
 
-function conclude(
+function decideOutcome(
   check: BackCheck,
-  { observed, resolution }: BudgetUse,
-  { boundaryNs, toNs, until, bad, unknown, minStableNs }: RecoveryObservation,
+  { observed, resolution }: BudgetUsage,
+  { boundaryNs, toNs, endDescription, outages, unknownSpans, minStableNs }: RecoveryObservation,
 ): Pick<CheckFinding, 'outcome' | 'observed' | 'notes'> {
-  const { text, met, unmet } = toConditionSubject(check);
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const deadlineNs = boundaryNs + check.withinNs;
-  const last = bad.at(-1);
-  if (last !== undefined && observed === null) {
-    const outage = `${text} had been ${unmet} for ${formatNs(toNs - last.fromNs)} when ${until}`;
+  const lastOutage = outages.at(-1);
+  if (lastOutage !== undefined && observed === null) {
+    const outage = `${text} had been ${valueWhenUnmet} for ${formatNs(toNs - lastOutage.fromNs)} when ${endDescription}`;
     // The outage was still open when the observation ended, but the deadline had not passed yet.
     if (toNs <= deadlineNs) {
       return {
@@ -114,19 +114,19 @@ function conclude(
     }
     return { outcome: 'fail', observed: `did not recover: ${outage}`, notes: [] };
   }
-  const recoveredNs = last?.toNs ?? boundaryNs;
+  const recoveredNs = lastOutage?.toNs ?? boundaryNs;
   const description =
-    last === undefined
-      ? describeConstantCondition(text, met, totalNs(unknown) > resolution)
+    lastOutage === undefined
+      ? describeConstantCondition(text, valueWhenMet, totalNs(unknownSpans) > resolution)
       : `recovered after ${formatNs(recoveredNs - boundaryNs)}`;
   const inconclusive = (note: string) =>
     ({ outcome: 'inconclusive', observed: description, notes: [note] }) as const;
   const margin = deadlineNs - recoveredNs;
-  if (last !== undefined && isWithinResolution(margin, resolution)) {
+  if (lastOutage !== undefined && isWithinResolution(margin, resolution)) {
     return inconclusive(formatTooCloseNote(margin, resolution));
   }
   if (margin < 0) return { outcome: 'fail', observed: description, notes: [] };
-  const unknownNs = totalNs(unknown.filter((span) => span.toNs > deadlineNs));
+  const unknownNs = totalNs(unknownSpans.filter((span) => span.toNs > deadlineNs));
   if (unknownNs > resolution)
     return inconclusive(`no data for ${formatNs(unknownNs)} after the time limit`);
   const stableNs = toNs - recoveredNs;
@@ -136,7 +136,7 @@ function conclude(
         ? `it must last at least ${formatNs(minStableNs)}`
         : 'it must last until the time limit';
     return inconclusive(
-      `the recovery was observed for only ${formatNs(stableNs)} before ${until}, but ${needed}`,
+      `the recovery was observed for only ${formatNs(stableNs)} before ${endDescription}, but ${needed}`,
     );
   }
   return { outcome: 'pass', observed: description, notes: [] };

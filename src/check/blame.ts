@@ -2,7 +2,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { CheckResult } from './result.ts';
-import { valueAt, type SignalHistories } from './signal-history.ts';
+import { getSignalValueAt, type SignalHistories } from './signal-history.ts';
 
 /** In a run with thousands of violations, the causes repeat, so a sample is enough. */
 const MAX_VIOLATIONS = 200;
@@ -29,7 +29,7 @@ export function findBlamedSignals(
     const atNs = check.form === 'settled' ? toNs : fromNs;
     for (const expression of expressions) {
       for (const path of findDecisiveSignals(expression, violatingValue, (name) =>
-        valueAt(histories.get(name), atNs),
+        getSignalValueAt(histories.get(name), atNs),
       )) {
         blamed.add(path);
       }

@@ -3,7 +3,7 @@ import { getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { RoutingLog } from './convergence/routing-log.ts';
 import type { ProbeLog } from './probe-log.ts';
 import {
-  valueAt,
+  getSignalValueAt,
   wasEverKnown,
   formatUnknownSignals,
   type SignalHistories,
@@ -11,7 +11,7 @@ import {
 import type { CheckResult } from './result.ts';
 import type { RunTimes } from './run-times.ts';
 import { formatList, formatNs } from './format.ts';
-import { getResolutionNs, type Span } from './value-intervals.ts';
+import { getResolutionNs, type TimeSpan } from './value-intervals.ts';
 
 /** The input of all checks and measures. */
 export interface CheckContext {
@@ -31,7 +31,7 @@ export type CheckFinding = Pick<
 >;
 
 /** Returns an inconclusive finding. The reason is shown to the user. */
-export function inconclusiveFinding(reason: string, window: Span | null = null): CheckFinding {
+export function inconclusiveFinding(reason: string, window: TimeSpan | null = null): CheckFinding {
   return {
     outcome: 'inconclusive',
     observed: 'not known',
@@ -63,7 +63,7 @@ export function getStalenessNs(
 export function explainMissingData(
   expression: PlannedCheck['expression'],
   context: CheckContext,
-  span: Span,
+  span: TimeSpan,
 ): string | undefined {
   const missingSignals = getSignalPaths(expression).filter(
     (path) => !wasEverKnown(context.histories.get(path), span.fromNs, span.toNs),
@@ -80,7 +80,7 @@ export function explainMissingValue(
   atNs: number,
 ): string {
   const missing = getSignalPaths(expression).filter(
-    (path) => valueAt(histories.get(path), atNs) === null,
+    (path) => getSignalValueAt(histories.get(path), atNs) === null,
   );
   return `${formatList(missing)} had no value at this time`;
 }
@@ -101,7 +101,7 @@ export function describeRunEnd({ reason, hasEnd }: RunTimes): string {
 }
 
 /** Describes the part of a window that lies after the end of the run. Returns '' if there is none. */
-export function describeUnobservedTime(span: Span, context: CheckContext): string {
+export function describeUnobservedTime(span: TimeSpan, context: CheckContext): string {
   const { endNs } = context.times;
   if (span.toNs <= endNs) return '';
   const reason = describeRunEnd(context.times);

@@ -4,9 +4,9 @@ import type { PlannedCheck } from '../plan/plan.ts';
 export interface ConditionSubject {
   readonly text: string;
   /** The value of `text` when the condition is met. */
-  readonly met: 'true' | 'false';
+  readonly valueWhenMet: 'true' | 'false';
   /** The value of `text` when the condition is not met. */
-  readonly unmet: 'true' | 'false';
+  readonly valueWhenUnmet: 'true' | 'false';
 }
 
 /**
@@ -18,12 +18,12 @@ export function toConditionSubject({
   expression,
 }: Pick<PlannedCheck, 'text' | 'expression'>): ConditionSubject {
   if (expression.type === 'not' && expression.of.type === 'signal') {
-    return { text: expression.of.path, met: 'false', unmet: 'true' };
+    return { text: expression.of.path, valueWhenMet: 'false', valueWhenUnmet: 'true' };
   }
   const isCompound =
     expression.type === 'not' ||
     (expression.type === 'binary' && ['and', 'or'].includes(expression.operator));
-  return { text: isCompound ? `(${text})` : text, met: 'true', unmet: 'false' };
+  return { text: isCompound ? `(${text})` : text, valueWhenMet: 'true', valueWhenUnmet: 'false' };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { stopSignal } from '../errors/exit-status.ts';
+import { findStopSignal } from '../errors/exit-status.ts';
 import type { AllowedExit, Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import { formatProgramExit } from '../events/exit-events.ts';
@@ -11,7 +11,7 @@ import { BUILT_IN_CHECKS } from '../plan/built-in-checks.ts';
 
 /** The kernel truncates process names to this length. */
 const PROCESS_NAME_CHARS = 15;
-const MAX_LISTED = 5;
+const MAX_LISTED_EXITS = 5;
 
 type CrashPlan = Pick<Plan, 'steps' | 'allowedExits'>;
 
@@ -26,37 +26,41 @@ export function evaluateCrashes(
 ): readonly CheckResult[] {
   const { allowedExits = [] } = plan;
   const exits: ProgramExit[] = [];
-  const attributed: string[] = [];
+  const probableCauseNotes: string[] = [];
   for (const exit of events) {
     if (exit.type !== 'program-exited' || (exit.t <= 0 && isStoppedBySetup(exit))) continue;
     const cause = exit.t > 0 ? findExitCause(exit, plan.steps, events) : undefined;
     if (cause === undefined) exits.push(exit);
-    else if (!cause.stopsPrograms) {
-      attributed.push(
+    else if (!cause.isKnownToStopPrograms) {
+      probableCauseNotes.push(
         `probably caused by step '${cause.step}', based on its timing: ${formatExits([exit])}`,
       );
     }
   }
-  const allowed = exits.filter((exit) => allowedExits.some((rule) => allows(rule, exit, times)));
+  const allowed = exits.filter((exit) =>
+    allowedExits.some((rule) => isExitAllowed(rule, exit, times)),
+  );
   const unexpected = exits.filter((exit) => !allowed.includes(exit));
-  if (unexpected.length === 0 && allowedExits.length === 0 && attributed.length === 0) return [];
+  if (unexpected.length === 0 && allowedExits.length === 0 && probableCauseNotes.length === 0)
+    return [];
   const crashes = unexpected.filter((exit) => exit.t > 0 && hasStatus(exit));
   const outcome = crashes.length > 0 ? 'fail' : unexpected.length > 0 ? 'inconclusive' : 'pass';
   const violations = crashes.map(({ t }) => ({ fromNs: t, toNs: t }));
-  const others = unexpected.filter((exit) => !crashes.includes(exit));
+  const inconclusiveExits = unexpected.filter((exit) => !crashes.includes(exit));
   return [
     {
       ...BUILT_IN_CHECKS.crashes,
       form: 'settled',
       outcome,
       expected: 'no program crashes or exits with an error, unless a fault kills it',
-      observed: outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...others]),
+      observed:
+        outcome === 'pass' ? 'no unexpected exit' : formatExits([...crashes, ...inconclusiveExits]),
       margin: null,
       notes: [
-        ...others.slice(0, MAX_LISTED).map(explainInconclusiveExit),
+        ...inconclusiveExits.slice(0, MAX_LISTED_EXITS).map(explainInconclusiveExit),
         ...unexpected.slice(0, 1).map(formatMayExitHint),
         ...(allowed.length > 0 ? [`allowed by may-exit: ${formatExits(allowed)}`] : []),
-        ...attributed.slice(0, MAX_LISTED),
+        ...probableCauseNotes.slice(0, MAX_LISTED_EXITS),
       ],
       known: null,
       window: violations[0] ?? null,
@@ -74,11 +78,11 @@ function hasStatus({ code, signal }: ProgramExit): boolean {
 
 /** Setup scripts restart daemons, but not with SIGKILL. That signal comes from the OOM killer. */
 function isStoppedBySetup(exit: ProgramExit): boolean {
-  const signal = stopSignal(exit);
+  const signal = findStopSignal(exit);
   return !hasStatus(exit) || (signal !== undefined && signal !== 'SIGKILL');
 }
 
-function allows(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {
+function isExitAllowed(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean {
   const { nodes, program, code, signal, during } = rule;
   const name = exit.role === 'service' ? program : program.slice(0, PROCESS_NAME_CHARS);
   if (name !== exit.program || !nodes.includes(exit.node)) return false;
@@ -91,7 +95,7 @@ function allows(rule: AllowedExit, exit: ProgramExit, times: RunTimes): boolean 
 
 function formatExits(exits: readonly ProgramExit[]): string {
   const texts = exits
-    .slice(0, MAX_LISTED)
+    .slice(0, MAX_LISTED_EXITS)
     .map(
       (exit) =>
         `${exit.t > 0 ? `at ${formatNs(exit.t)}` : 'during setup'}, ${formatProgramExit(exit)}`,

@@ -9,7 +9,7 @@ import { toConditionSubject } from './condition-subject.ts';
 import { evaluateEventually } from './eventually.ts';
 import { withRequestFailures } from './request-failures.ts';
 import type { CheckResult } from './result.ts';
-import { withoutStaleLatency } from './stale-latency.ts';
+import { rejectStaleLatencyPass } from './stale-latency.ts';
 import { evaluateThat } from './that.ts';
 import { formatCount, formatNs, formatList } from './format.ts';
 
@@ -19,13 +19,14 @@ import { formatCount, formatNs, formatList } from './format.ts';
  */
 export function evaluateCheck(check: PlannedCheck, context: CheckContext): CheckResult {
   const finding = evaluateSafely(check, context);
-  const known = check.known;
+  const expectedFailureReason = check.known;
   // Several budget components may produce the same note.
   const notes = [...new Set(finding.notes)];
-  if (known !== null && finding.outcome === 'fail') notes.push(`expected failure: ${known}`);
-  if (known !== null && finding.outcome === 'pass') {
+  if (expectedFailureReason !== null && finding.outcome === 'fail')
+    notes.push(`expected failure: ${expectedFailureReason}`);
+  if (expectedFailureReason !== null && finding.outcome === 'pass') {
     notes.push(
-      `this check now passes but is marked as an expected failure ("${known}"): remove its 'known' key`,
+      `this check now passes but is marked as an expected failure ("${expectedFailureReason}"): remove its 'known' key`,
     );
   }
   return {
@@ -33,17 +34,18 @@ export function evaluateCheck(check: PlannedCheck, context: CheckContext): Check
     ...(check.formerly !== undefined && { formerly: check.formerly }),
     form: check.form,
     ...finding,
-    outcome: known !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
+    outcome:
+      expectedFailureReason !== null && finding.outcome === 'fail' ? 'known' : finding.outcome,
     expected: formatExpected(check),
     notes,
-    known,
+    known: expectedFailureReason,
     signals: getSignalPaths(check.expression),
   };
 }
 
 function evaluateSafely(check: PlannedCheck, context: CheckContext): CheckFinding {
   try {
-    const finding = withoutStaleLatency(check, evaluateByForm(check, context), context);
+    const finding = rejectStaleLatencyPass(check, evaluateByForm(check, context), context);
     return withRequestFailures(check, finding, context);
   } catch (error) {
     const message = errorMessage(error);
@@ -77,19 +79,20 @@ function evaluateByForm(check: PlannedCheck, context: CheckContext): CheckFindin
 
 /** Formats the expectation, for example 'always gw.masters <= 1 during bursts + 10s'. */
 function formatExpected(check: PlannedCheck): string {
-  const { text, met, unmet } = toConditionSubject(check);
-  const isNegated = met === 'false';
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
+  const isNegated = valueWhenMet === 'false';
   switch (check.form) {
     case 'always': {
       const always = isNegated ? `${text} to stay false` : `always ${text}`;
-      return `${always} during ${check.during.text}${formatBudget(check.budget, unmet)}`;
+      return `${always} during ${check.during.text}${formatBudget(check.budget, valueWhenUnmet)}`;
     }
     case 'never':
       return `${isNegated ? `${text} to stay true` : `never ${text}`} during ${check.during.text}`;
     case 'back':
     case 'eventually': {
-      const change = check.form === 'back' ? `be ${met} again` : `become ${met}`;
-      const hold = check.holdNs > 0 ? `, and to stay ${met} for ${formatNs(check.holdNs)}` : '';
+      const change = check.form === 'back' ? `be ${valueWhenMet} again` : `become ${valueWhenMet}`;
+      const hold =
+        check.holdNs > 0 ? `, and to stay ${valueWhenMet} for ${formatNs(check.holdNs)}` : '';
       return `${text} to ${change} within ${formatNs(check.withinNs)} of ${formatWindowBoundary(check.of, formatNs)}${hold}`;
     }
     case 'that':

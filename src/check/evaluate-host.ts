@@ -1,6 +1,6 @@
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { findMostDelayedBoundary, type Lateness } from './step-timing.ts';
+import { findMostDelayedBoundary, type ScheduleDelay } from './step-timing.ts';
 import { labOutlivesRun } from './restart-failures.ts';
 import type { CheckResult, CleanupAxis, HostAxis } from './result.ts';
 import { formatOutOfMemory } from './unlogged-end.ts';
@@ -8,7 +8,7 @@ import { formatCount, formatNs, formatList } from './format.ts';
 import { faultKinds } from '../fault/registry.ts';
 
 /** How long a storm, or a flood of control frames too dense to log, still counts as the cause of a delay. */
-const LOOKBACK_NS = 2e9;
+const STORM_LOOKBACK_NS = 2e9;
 
 /** Describes the storm in the lab that kept the machine busy at a given time. Returns undefined if none is known. */
 function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): string | undefined {
@@ -24,9 +24,11 @@ function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): 
     if (event.type === 'edge' && stormSteps.has(event.step)) {
       if (event.edge === 'on') activeSteps.add(event.step);
       // The storm's frames stay in the queues for a while after it ends.
-      if (event.edge === 'end' && event.t < atNs - LOOKBACK_NS) activeSteps.delete(event.step);
+      if (event.edge === 'end' && event.t < atNs - STORM_LOOKBACK_NS)
+        activeSteps.delete(event.step);
     }
-    if (event.type === 'frames-left-out' && event.t >= atNs - LOOKBACK_NS) floodedLink = event.link;
+    if (event.type === 'frames-left-out' && event.t >= atNs - STORM_LOOKBACK_NS)
+      floodedLink = event.link;
   }
   const [step] = activeSteps;
   if (step !== undefined) return `the storm from step '${step}'`;
@@ -34,7 +36,7 @@ function findLabStorm(run: RunFile, events: readonly RunEvent[], atNs: number): 
 }
 
 /** With the real clock, a delay of this size in chaos itself causes outages and missed advertisements. */
-const LATE_LIMIT_MS = 1000;
+const MAX_HARMLESS_DELAY_MS = 1000;
 
 interface HostEvaluationInput {
   readonly run: RunFile;
@@ -49,50 +51,50 @@ interface HostEvaluationInput {
  * Evaluates whether the host was fast enough. A delay matters if it could have changed a check's outcome, or caused an
  * outage by itself.
  */
-export function evaluateHost(source: HostEvaluationInput): HostAxis {
-  const { run, events, host, checks, isUnknown } = source;
+export function evaluateHost(input: HostEvaluationInput): HostAxis {
+  const { run, events, host: hostEvents, checks, isUnknown } = input;
   const problems: string[] = [];
-  const late: Lateness[] = [];
+  const delays: ScheduleDelay[] = [];
   let [stalledMs, lateMaxMs, lateCount] = [0, 0, 0];
-  let byLab = false;
-  for (const event of host) {
+  let isCausedByLab = false;
+  for (const event of hostEvents) {
     if (event.type === 'stall') {
       stalledMs += event.wallMs;
-      byLab = true;
+      isCausedByLab = true;
       problems.push(formatStall(run, event));
     } else if (event.type === 'stood-still') {
       stalledMs += event.ms;
-      late.push(describeEngineStall(event, source));
+      delays.push(describeEngineStall(event, input));
     } else if (event.type === 'late') {
       lateCount += event.count;
       lateMaxMs = Math.max(lateMaxMs, event.maxMs);
     } else if (event.type === 'clock-set' && run.kernel === 'host') {
-      const by = formatNs(Math.abs(event.byMs) * 1e6);
-      const text = `the system clock jumped by ${by}, so packet timestamps are wrong`;
-      late.push({ ms: Math.abs(event.byMs), text });
+      const jump = formatNs(Math.abs(event.byMs) * 1e6);
+      const text = `the system clock jumped by ${jump}, so packet timestamps are wrong`;
+      delays.push({ ms: Math.abs(event.byMs), text });
     } else if (event.type === 'out-of-memory') {
-      byLab = event.guestMemoryMb !== null;
+      isCausedByLab = event.guestMemoryMb !== null;
       problems.push(formatOutOfMemory(event));
     } else if (event.type === 'killed') {
       problems.push(`the run was killed: ${event.reason}`);
     }
   }
   if (run.clock === 'real') {
-    const sends = `${formatCount(lateCount, 'packet was', 'packets were')} sent late, by up to ${formatNs(lateMaxMs * 1e6)}`;
+    const lateSendsText = `${formatCount(lateCount, 'packet was', 'packets were')} sent late, by up to ${formatNs(lateMaxMs * 1e6)}`;
     const boundaryDelay = findMostDelayedBoundary(run, events);
-    const all = [
-      ...late,
-      { ms: lateMaxMs, text: sends },
+    const allDelays = [
+      ...delays,
+      { ms: lateMaxMs, text: lateSendsText },
       ...(boundaryDelay === undefined ? [] : [boundaryDelay]),
     ];
-    const problem = findLatenessProblem(all, checks);
+    const problem = findLatenessProblem(allDelays, checks);
     if (problem !== undefined) {
       problems.push(problem.text);
-      byLab ||= problem.byLab === true;
+      isCausedByLab ||= problem.isCausedByLab === true;
     }
   }
   const outcome = problems.length > 0 ? 'spoiled' : isUnknown ? 'unknown' : 'valid';
-  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab };
+  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab };
 }
 
 /** Lab time stalls when something in the lab never sleeps. The host is not the cause. */
@@ -100,7 +102,7 @@ function formatStall(
   { plan }: RunFile,
   { wallMs, culprit, busiest = [] }: Extract<HostEvent, { type: 'stall' }>,
 ): string {
-  const links = busiest.flatMap((wire) => plan.topology.links[wire - 1]?.id ?? []);
+  const links = busiest.flatMap((linkNumber) => plan.topology.links[linkNumber - 1]?.id ?? []);
   const frames = links.length === 0 ? '' : `frames were looping on ${formatList(links)}; `;
   return `lab time stalled for ${formatNs(wallMs * 1e6)}: ${frames}${culprit}`;
 }
@@ -108,23 +110,23 @@ function formatStall(
 function describeEngineStall(
   { t, ms }: Extract<HostEvent, { type: 'stood-still' }>,
   { run, events }: HostEvaluationInput,
-): Lateness {
+): ScheduleDelay {
   const storm = findLabStorm(run, events, t);
   const reason =
     storm === undefined ? 'it was suspended or got no CPU time' : `overloaded by ${storm}`;
   const text = `the engine stalled for ${formatNs(ms * 1e6)}, until ${formatNs(t)} (${reason})`;
-  return { ms, text, byLab: storm !== undefined };
+  return { ms, text, isCausedByLab: storm !== undefined };
 }
 
 function findLatenessProblem(
-  late: readonly Lateness[],
+  delays: readonly ScheduleDelay[],
   checks: readonly CheckResult[],
-): Lateness | undefined {
+): ScheduleDelay | undefined {
   // Among delays of similar size, the first one is the likely cause.
-  const [worst] = [...late].sort((a, b) => b.ms - a.ms);
+  const [worst] = [...delays].sort((a, b) => b.ms - a.ms);
   if (worst === undefined) return undefined;
-  const cause = late.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
-  if (worst.ms > LATE_LIMIT_MS) return cause;
+  const cause = delays.find(({ ms }) => ms >= worst.ms / 2) ?? worst;
+  if (worst.ms > MAX_HARMLESS_DELAY_MS) return cause;
   const affectedCheck = checks.find(
     (check) => check.outcome !== 'inconclusive' && distanceFromLimitNs(check) < worst.ms * 1e6,
   );
@@ -133,10 +135,10 @@ function findLatenessProblem(
 }
 
 /** For a check that allows no violation, the distance is the total length of its violations. */
-function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult): number {
+function distanceFromLimitNs({ margin, budget: [usage], violations }: CheckResult): number {
   if (margin !== null) return margin.unit === 'ns' ? Math.abs(margin.value) : Infinity;
-  const isBroken = violations.length > 0 && use?.unit === 'ns' && use.allowed === 0;
-  return isBroken ? (use.observed ?? Infinity) : Infinity;
+  const hasViolations = violations.length > 0 && usage?.unit === 'ns' && usage.allowed === 0;
+  return hasViolations ? (usage.observed ?? Infinity) : Infinity;
 }
 
 /**
@@ -146,7 +148,7 @@ function distanceFromLimitNs({ margin, budget: [use], violations }: CheckResult)
  */
 export function evaluateCleanup(
   run: RunFile,
-  host: readonly HostEvent[],
+  hostEvents: readonly HostEvent[],
   events: readonly RunEvent[],
   isUnknown: boolean,
 ): CleanupAxis {
@@ -156,12 +158,12 @@ export function evaluateCleanup(
           event.type === 'not-undone' || event.type === 'not-back' ? event.what : [],
         )
       : []),
-    ...host.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
-    ...(host.findLast((event) => event.type === 'undone')?.failures ?? []),
+    ...hostEvents.flatMap((event) => (event.type === 'left-behind' ? event.what : [])),
+    ...(hostEvents.findLast((event) => event.type === 'undone')?.failures ?? []),
   ];
   if (leftovers.length > 0) return { outcome: 'not-clean', left: leftovers };
   const digests = { before: '', after: '' };
-  for (const event of host) {
+  for (const event of hostEvents) {
     if (event.type === 'fingerprint') digests[event.when] = event.digest;
   }
   if (isUnknown || digests.before === '' || digests.after === '') {

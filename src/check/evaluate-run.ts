@@ -8,7 +8,11 @@ import { RoutingLog } from './convergence/routing-log.ts';
 import { evaluateCrashes } from './crashes.ts';
 import { verifyFaults } from './verify-faults.ts';
 import { evaluateCleanup, evaluateHost } from './evaluate-host.ts';
-import { findManualChanges, withManualChanges, withoutMovedMeasures } from './manual-changes.ts';
+import {
+  findManualChanges,
+  withManualChanges,
+  invalidateShiftedMeasures,
+} from './manual-changes.ts';
 import { evaluateMeasure } from './measures.ts';
 import { buildProbeLog } from './probe-log.ts';
 import type { RunResult } from './result.ts';
@@ -58,26 +62,26 @@ export function evaluateRun(
   const { times } = context;
   const settled = evaluateSettled(run, events, context);
   const restartFailure = evaluateRestarts(events, times);
-  const observed = [
+  const observedChecks = [
     ...evaluateCrashes(run.plan, events, times),
     ...run.plan.checks.map((check) => evaluateCheck(check, context)),
     ...(settled === null ? [] : [settled]),
     ...(restartFailure === null ? [] : [restartFailure]),
   ];
   const manualChanges = findManualChanges(run, host);
-  const checks = withManualChanges(observed, manualChanges);
+  const checks = withManualChanges(observedChecks, manualChanges);
   const measures = run.plan.measures.map((planned) => {
-    const better = inferMeasureDirection(planned, run.plan);
+    const betterDirection = inferMeasureDirection(planned, run.plan);
     return evaluateMeasure(
-      { ...planned, ...(better !== undefined && { better }) },
+      { ...planned, ...(betterDirection !== undefined && { better: betterDirection }) },
       context,
       run.clock,
     );
   });
-  const unknown = findMissingRunEvidence({ run, events, host, state });
-  const isUnknown = unknown.axes.has('host');
+  const missingEvidence = findMissingRunEvidence({ run, events, host, state });
+  const isUnknown = missingEvidence.axes.has('host');
   const manualChangeReason = manualChanges.reason;
-  const observedVerdict = evaluateVerdict(observed, events, times);
+  const observedVerdict = evaluateVerdict(observedChecks, events, times);
   const isInconclusive = observedVerdict.outcome === 'inconclusive';
   const verdict = isInconclusive ? observedVerdict : evaluateVerdict(checks, events, times);
   const inconclusiveReason =
@@ -91,20 +95,20 @@ export function evaluateRun(
         : ({ outcome: 'inconclusive', reason: inconclusiveReason } as const),
     dose: verifyFaults(run, events, context),
     host: evaluateHost({ run, events, host, checks, isUnknown }),
-    clean: evaluateCleanup(run, host, events, unknown.axes.has('clean')),
+    clean: evaluateCleanup(run, host, events, missingEvidence.axes.has('clean')),
   };
-  const { outcome, reason } = combineOutcomes({ ...axes, unknown });
+  const { outcome, reason } = combineOutcomes({ ...axes, unknown: missingEvidence });
   // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
-  const isExplained =
+  const shouldBlameManualChange =
     manualChangeReason !== undefined && outcome === 'inconclusive' && reason !== manualChangeReason;
   return {
     outcome,
-    reason: isExplained ? `${manualChangeReason}; ${reason}` : reason,
+    reason: shouldBlameManualChange ? `${manualChangeReason}; ${reason}` : reason,
     ...axes,
-    unknown: unknown.text === '' ? '' : `it is not known ${unknown.text}`,
+    unknown: missingEvidence.text === '' ? '' : `it is not known ${missingEvidence.text}`,
     details: getDetailLines(times),
     checks,
-    measures: withoutMovedMeasures(measures, manualChanges),
+    measures: invalidateShiftedMeasures(measures, manualChanges),
     endNs: times.endNs,
     endReason: times.reason === 'truncated' ? 'cut' : times.reason,
   };

@@ -8,14 +8,14 @@ import {
   type CheckFinding,
 } from './check-context.ts';
 import { toConditionSubject } from './condition-subject.ts';
-import type { BudgetUse } from './result.ts';
+import type { BudgetUsage } from './result.ts';
 import { findNextFaultBoundary } from './run-times.ts';
 import {
   isWithinResolution,
   getResolutionNs,
   spansWhere,
   getExpressionIntervals,
-  type Span,
+  type TimeSpan,
 } from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatTooCloseNote, formatNs } from './format.ts';
@@ -29,7 +29,7 @@ type EventuallyCheck = Extract<PlannedCheck, { form: 'eventually' }>;
 interface StaleValue {
   readonly lastedNs: number;
   /** Why the value may have been valid anyway, or undefined if it certainly was not. */
-  readonly doubt: string | undefined;
+  readonly inconclusiveReason: string | undefined;
 }
 
 /**
@@ -58,31 +58,38 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
     endNs,
   });
   const trueSpans = spansWhere(intervals, (value) => value === true);
-  const before = trueSpans.find((span) => span.fromNs === previousSampleNs && span.toNs > fromNs);
+  const carriedOverSpan = trueSpans.find(
+    (span) => span.fromNs === previousSampleNs && span.toNs > fromNs,
+  );
   const stalenessNs = getStalenessNs(check.expression, context);
   const neededNs = Math.max(check.withinNs, check.holdNs, stalenessNs);
-  const isStale = before !== undefined && before.toNs - fromNs < neededNs;
-  const afterNs = isStale ? before.toNs : fromNs;
-  const certainNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
+  const isStale = carriedOverSpan !== undefined && carriedOverSpan.toNs - fromNs < neededNs;
+  const afterNs = isStale ? carriedOverSpan.toNs : fromNs;
+  const becameTrueNs = findFirstLongSpan(trueSpans, afterNs, check.holdNs);
   const possibleAtNs = findFirstLongSpan(
     spansWhere(intervals, (value) => value === true || value === null),
     afterNs,
     check.holdNs,
   );
-  const use: BudgetUse = {
+  const usage: BudgetUsage = {
     of: 'within',
     unit: 'ns',
-    observed: certainNs === null ? null : certainNs - fromNs,
+    observed: becameTrueNs === null ? null : becameTrueNs - fromNs,
     allowed: check.withinNs,
     resolution: resolutionNs,
   };
-  const stale = isStale ? toStaleValue(before, check, context, fromNs) : undefined;
-  const finding = conclude(check, use, possibleAtNs === null ? null : possibleAtNs - fromNs, stale);
+  const stale = isStale ? toStaleValue(carriedOverSpan, check, context, fromNs) : undefined;
+  const finding = decideOutcome(
+    check,
+    usage,
+    possibleAtNs === null ? null : possibleAtNs - fromNs,
+    stale,
+  );
   const unobserved = describeUnobservedTime(
     { fromNs, toNs: deadline.toNs + check.holdNs },
     context,
   );
-  const late = { fromNs: afterNs, toNs: Math.min(certainNs ?? deadline.toNs, endNs) };
+  const violationSpan = { fromNs: afterNs, toNs: Math.min(becameTrueNs ?? deadline.toNs, endNs) };
   return {
     ...finding,
     notes:
@@ -90,41 +97,46 @@ export function evaluateEventually(check: EventuallyCheck, context: CheckContext
         ? [...finding.notes, unobserved]
         : finding.notes,
     window: observedWindow,
-    violations: finding.outcome === 'fail' ? [late] : [],
+    violations: finding.outcome === 'fail' ? [violationSpan] : [],
     unknownNs: 0,
-    budget: [use],
+    budget: [usage],
   };
 }
 
 function toStaleValue(
-  before: Span,
+  carriedOverSpan: TimeSpan,
   { withinNs, holdNs }: EventuallyCheck,
   { times }: CheckContext,
   boundaryNs: number,
 ): StaleValue {
-  const lastedNs = before.toNs - boundaryNs;
-  if (lastedNs < holdNs) return { lastedNs, doubt: undefined };
+  const lastedNs = carriedOverSpan.toNs - boundaryNs;
+  if (lastedNs < holdNs) return { lastedNs, inconclusiveReason: undefined };
   const lasted = `the condition was already true before the window and stayed true for ${formatNs(lastedNs)}`;
   if (lastedNs >= withinNs) {
-    return { lastedNs, doubt: `${lasted}, which is less than the signal's resolution` };
+    return {
+      lastedNs,
+      inconclusiveReason: `${lasted}, which is less than the signal's resolution`,
+    };
   }
   const next = findNextFaultBoundary(times, boundaryNs);
-  const hasOtherBoundary = next !== undefined && next.atNs <= before.toNs;
+  const hasOtherBoundary = next !== undefined && next.atNs <= carriedOverSpan.toNs;
   return {
     lastedNs,
-    doubt: hasOtherBoundary ? `${lasted}, but ${next.text} during that time` : undefined,
+    inconclusiveReason: hasOtherBoundary
+      ? `${lasted}, but ${next.text} during that time`
+      : undefined,
   };
 }
 
-function conclude(
+function decideOutcome(
   check: EventuallyCheck,
-  use: BudgetUse,
-  possibleNs: number | null,
+  usage: BudgetUsage,
+  earliestPossibleNs: number | null,
   stale: StaleValue | undefined,
 ): Pick<CheckFinding, 'outcome' | 'observed' | 'margin' | 'notes'> {
-  const { observed, allowed, resolution } = use;
+  const { observed, allowed, resolution } = usage;
   const margin = observed === null ? null : allowed - observed;
-  const hasGaps = possibleNs !== null && possibleNs <= allowed;
+  const hasGaps = earliestPossibleNs !== null && earliestPossibleNs <= allowed;
   const result = {
     observed: formatObserved(check, observed, stale, hasGaps),
     margin: margin === null ? null : ({ of: 'within', unit: 'ns', value: margin } as const),
@@ -141,8 +153,8 @@ function conclude(
       notes: ['the condition may have been true while there was no data'],
     };
   }
-  if (stale?.doubt !== undefined) {
-    return { ...result, outcome: 'inconclusive', notes: [stale.doubt] };
+  if (stale?.inconclusiveReason !== undefined) {
+    return { ...result, outcome: 'inconclusive', notes: [stale.inconclusiveReason] };
   }
   return { ...result, outcome: 'fail', notes: [] };
 }
@@ -153,24 +165,30 @@ function formatObserved(
   stale: StaleValue | undefined,
   hasGaps: boolean,
 ): string {
-  const { text, met, unmet } = toConditionSubject(check);
+  const { text, valueWhenMet, valueWhenUnmet } = toConditionSubject(check);
   const never =
-    check.holdNs > 0 ? `never stayed ${met} for ${formatNs(check.holdNs)}` : `never became ${met}`;
+    check.holdNs > 0
+      ? `never stayed ${valueWhenMet} for ${formatNs(check.holdNs)}`
+      : `never became ${valueWhenMet}`;
   const caveat = hasGaps ? ' while it had a value' : '';
   if (stale !== undefined) {
-    const first = `${text} was still ${met} for the first ${formatNs(stale.lastedNs)}, then ${unmet}, and`;
+    const first = `${text} was still ${valueWhenMet} for the first ${formatNs(stale.lastedNs)}, then ${valueWhenUnmet}, and`;
     return observed === null
       ? `${first} ${never} again${caveat}`
-      : `${first} ${met} again after ${formatNs(observed)}`;
+      : `${first} ${valueWhenMet} again after ${formatNs(observed)}`;
   }
   if (observed === null) return `${text} ${never}${caveat}`;
   return observed === 0
-    ? `${text} was ${met} from the start`
-    : `${text} became ${met} after ${formatNs(observed)}`;
+    ? `${text} was ${valueWhenMet} from the start`
+    : `${text} became ${valueWhenMet} after ${formatNs(observed)}`;
 }
 
 /** Returns the start of the first span after `afterNs` that lasts at least `holdNs`. */
-function findFirstLongSpan(spans: readonly Span[], afterNs: number, holdNs: number): number | null {
+function findFirstLongSpan(
+  spans: readonly TimeSpan[],
+  afterNs: number,
+  holdNs: number,
+): number | null {
   for (const span of spans) {
     const fromNs = Math.max(span.fromNs, afterNs);
     if (span.toNs > fromNs && span.toNs - fromNs >= holdNs) return fromNs;

@@ -1,13 +1,13 @@
-import { stopSignal } from '../errors/exit-status.ts';
+import { findStopSignal } from '../errors/exit-status.ts';
 import type { ExecParams } from '../fault/exec/exec.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
 import type { ProgramExited } from '../events/exit-events.ts';
 
 /** How long a program may take to shut down after a stop signal. */
-const SHUTDOWN_NS = 11e9;
+const MAX_SHUTDOWN_NS = 11e9;
 /** An exit may be reported this late, because background programs are polled only once per second. */
-const REPORT_DELAY_NS = 2e9;
+const MAX_REPORT_DELAY_NS = 2e9;
 
 /** Matches a command line that stops programs. */
 const STOP_COMMAND_PATTERN =
@@ -22,7 +22,7 @@ export type ProgramExit = ProgramExited & { readonly t: number };
 export interface ExitCause {
   readonly step: string;
   /** False if only the timing points to this step. */
-  readonly stopsPrograms: boolean;
+  readonly isKnownToStopPrograms: boolean;
 }
 
 /** Returns the step that may have sent the signal that stopped a program. The kernel does not report the sender. */
@@ -31,17 +31,17 @@ export function findExitCause(
   steps: Plan['steps'],
   events: readonly RunEvent[],
 ): ExitCause | undefined {
-  const signal = stopSignal(exit);
+  const signal = findStopSignal(exit);
   if (signal === undefined) return undefined;
   const causes = events.flatMap((event): ExitCause[] => {
     if (event.type !== 'act' && event.type !== 'node-fault') return [];
     const stops = eventStopsPrograms(event, exit.node, signal, steps);
     if (stops === 'no') return [];
-    const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? SHUTDOWN_NS : REPORT_DELAY_NS;
+    const graceNs = stops === 'yes' && signal !== 'SIGKILL' ? MAX_SHUTDOWN_NS : MAX_REPORT_DELAY_NS;
     if (exit.t < event.from || exit.t > event.to + graceNs) return [];
-    return [{ step: event.step, stopsPrograms: stops === 'yes' }];
+    return [{ step: event.step, isKnownToStopPrograms: stops === 'yes' }];
   });
-  return causes.find(({ stopsPrograms }) => stopsPrograms) ?? causes[0];
+  return causes.find(({ isKnownToStopPrograms }) => isKnownToStopPrograms) ?? causes[0];
 }
 
 type StopsPrograms = 'yes' | 'no' | 'unknown';

@@ -1,8 +1,8 @@
-import type { BudgetUse, CheckResult } from './result.ts';
+import type { BudgetUsage, CheckResult } from './result.ts';
 import { capitalizeMessage, formatCount, formatList, formatNs } from './format.ts';
 
 /** One limit of a check. Results count time in ns, and reports in ms. */
-interface CheckLimit extends Pick<BudgetUse, 'of' | 'observed' | 'allowed'> {
+interface CheckLimit extends Pick<BudgetUsage, 'of' | 'observed' | 'allowed'> {
   readonly unit: 'ns' | 'ms' | 'episodes';
 }
 

@@ -6,9 +6,11 @@ import { formatSignalValue } from '../scenario/format-signal-value.ts';
  */
 export function formatConditionState(condition: ConditionState): string {
   const reasons = condition.because === undefined ? '' : `: ${condition.because.join('; ')}`;
-  const negated = Object.keys(condition.signals).find((path) => condition.text === `not ${path}`);
-  if (negated !== undefined) {
-    return `${negated} is ${condition.value === null ? 'unknown' : String(condition.value === false)}${reasons}`;
+  const negatedSignal = Object.keys(condition.signals).find(
+    (path) => condition.text === `not ${path}`,
+  );
+  if (negatedSignal !== undefined) {
+    return `${negatedSignal} is ${condition.value === null ? 'unknown' : String(condition.value === false)}${reasons}`;
   }
   // A condition that is a single signal already states that signal's value.
   const signals = Object.entries(condition.signals)

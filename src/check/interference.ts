@@ -19,10 +19,12 @@ export function findInterferences(run: RunFile, events: readonly RunEvent[]): re
       ];
     }
     if (event.type === 'act' && event.rc !== event.expected) {
-      const wrong = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;
+      const exitCodeMismatch = `exit code ${String(event.rc)} (expected ${String(event.expected)})`;
       const lastLine = event.output.trim().split('\n').at(-1) ?? '';
       const suffix = lastLine === '' ? '' : `: ${lastLine}`;
-      return [`action '${event.step}' on ${event.node}: ${event.problem ?? wrong}${suffix}`];
+      return [
+        `action '${event.step}' on ${event.node}: ${event.problem ?? exitCodeMismatch}${suffix}`,
+      ];
     }
     return [];
   });

@@ -7,7 +7,7 @@ import type { CheckContext } from './check-context.ts';
 import type { MeasureResult } from './result.ts';
 import { getExpressionUnit } from './display-unit.ts';
 import { getSignalOwner } from './signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from './value-intervals.ts';
+import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from './value-intervals.ts';
 import { formatList, formatNs } from './format.ts';
 
 type LatencyValue = Pick<
@@ -24,7 +24,7 @@ const QUANTILES: Partial<Record<PlannedMeasure['form'], number>> = {
 
 interface LatencySignal {
   readonly path: string;
-  readonly seconds: readonly ProbeSecond[];
+  readonly buckets: readonly ProbeSecond[];
   /** Whether the signal is the maximum of each second instead of the mean. */
   readonly isMax: boolean;
 }
@@ -32,9 +32,9 @@ interface LatencySignal {
 interface LatencySamples {
   /** The number of packets for each delay in ns. */
   readonly counts: Map<number, number>;
-  lost: number;
+  lostCount: number;
   /** The length of the slots that a window boundary cuts, or 0 if it cuts none. */
-  cutSlotNs: number;
+  excludedSlotNs: number;
 }
 
 /**
@@ -43,14 +43,14 @@ interface LatencySamples {
  */
 export function measureLatency(
   planned: PlannedMeasure,
-  window: Span,
+  window: TimeSpan,
   context: CheckContext,
 ): LatencyValue | undefined {
   const quantile = QUANTILES[planned.form];
   const [signal] = findLatencySignals(planned, context);
   if (quantile === undefined || signal === undefined) return undefined;
   if (explainPerSecondFallback(planned, signal) !== undefined) return undefined;
-  const { counts, lost, cutSlotNs } = collectSamples(signal.seconds, window);
+  const { counts, lostCount, excludedSlotNs } = collectSamples(signal.buckets, window);
   const evaluateDelay = (delayNs: number): number => {
     const value = evaluate(planned.expression, () => delayNs);
     if (typeof value !== 'number')
@@ -63,8 +63,8 @@ export function measureLatency(
   const n = sorted.reduce((sum, { count }) => sum + count, 0);
   // The nearest-rank method returns a latency that was actually measured.
   let rank = Math.ceil(n * quantile);
-  const picked = sorted.find(({ count }) => (rank -= count) <= 0);
-  if (picked === undefined) {
+  const quantileSample = sorted.find(({ count }) => (rank -= count) <= 0);
+  if (quantileSample === undefined) {
     const notes = [
       `${signal.path} has no value: no packet or request sent in this window succeeded before its timeout`,
     ];
@@ -72,19 +72,24 @@ export function measureLatency(
   }
   const { factor, unit } = getExpressionUnit(planned.expression, context.histories);
   const error = Math.abs(
-    evaluateDelay(picked.delayNs + delayErrorNs(picked.delayNs)) - picked.value,
+    evaluateDelay(quantileSample.delayNs + delayErrorNs(quantileSample.delayNs)) -
+      quantileSample.value,
   );
   const notes: string[] = [];
-  if (lost > 0) {
-    notes.push(`${signal.path} excludes ${lost} of ${n + lost} samples that failed or timed out`);
+  if (lostCount > 0) {
+    notes.push(
+      `${signal.path} excludes ${lostCount} of ${n + lostCount} samples that failed or timed out`,
+    );
   }
-  if (cutSlotNs > 0) {
-    notes.push(`${signal.path} excludes up to ${formatNs(cutSlotNs)} at each end of the window`);
+  if (excludedSlotNs > 0) {
+    notes.push(
+      `${signal.path} excludes up to ${formatNs(excludedSlotNs)} at each end of the window`,
+    );
   }
-  const status = isObserved(signal.path, window, context) ? 'exact' : 'partial';
-  const answered = n / (n + lost);
+  const status = isFullyObserved(signal.path, window, context) ? 'exact' : 'partial';
+  const answered = n / (n + lostCount);
   return {
-    value: picked.value * factor,
+    value: quantileSample.value * factor,
     status,
     answered,
     unit,
@@ -95,7 +100,7 @@ export function measureLatency(
 }
 
 /** Returns whether the probe of a latency signal had a result for the whole window. A lost packet is a result. */
-function isObserved(path: string, window: Span, { histories }: CheckContext): boolean {
+function isFullyObserved(path: string, window: TimeSpan, { histories }: CheckContext): boolean {
   const answered = `${getSignalOwner(path)}.answered`;
   const unknown = spansWhere(
     getSignalIntervals(answered, histories, window),
@@ -110,7 +115,7 @@ function isObserved(path: string, window: Span, { histories }: CheckContext): bo
  */
 export function getAnsweredRatio(
   planned: PlannedMeasure,
-  window: Span,
+  window: TimeSpan,
   context: CheckContext,
 ): number | undefined {
   const span = { ...window, fromNs: window.fromNs - NS_PER_S };
@@ -151,11 +156,11 @@ export function getPerSecondNotes(
 
 function explainPerSecondFallback(
   { form, expression }: PlannedMeasure,
-  { path, seconds, isMax }: LatencySignal,
+  { path, buckets, isMax }: LatencySignal,
 ): string | undefined {
   if (new Set(getSignalPaths(expression)).size > 1)
     return 'the expression combines several signals';
-  if (seconds.some(({ delays }) => delays === undefined))
+  if (buckets.some(({ delays }) => delays === undefined))
     return 'this run did not record individual latencies';
   if (isMax && (form !== 'max' || expression.type !== 'signal')) {
     return `use ${path.replace(/-max$/, '')} for individual latencies`;
@@ -170,23 +175,26 @@ export function findLatencySignals(
 ): readonly LatencySignal[] {
   return [...new Set(getSignalPaths(expression))].flatMap((path) => {
     const [, probe = '', max] = /^([^.]+)\.(?:rtt|delay|latency)(-max)?$/.exec(path) ?? [];
-    const seconds = probes.seconds.get(probe);
-    return seconds === undefined ? [] : [{ path, seconds, isMax: max !== undefined }];
+    const buckets = probes.seconds.get(probe);
+    return buckets === undefined ? [] : [{ path, buckets, isMax: max !== undefined }];
   });
 }
 
-function collectSamples(seconds: readonly ProbeSecond[], { fromNs, toNs }: Span): LatencySamples {
-  const samples: LatencySamples = { counts: new Map(), lost: 0, cutSlotNs: 0 };
-  for (const second of seconds) {
-    const { since, delays = '', delaySlotNs = 0 } = second;
+function collectSamples(
+  buckets: readonly ProbeSecond[],
+  { fromNs, toNs }: TimeSpan,
+): LatencySamples {
+  const samples: LatencySamples = { counts: new Map(), lostCount: 0, excludedSlotNs: 0 };
+  for (const bucket of buckets) {
+    const { since, delays = '', delaySlotNs = 0 } = bucket;
     // A request can start shortly before the second that it counts in.
     if (since + NS_PER_S <= fromNs || since - NS_PER_S >= toNs) continue;
-    for (const { offsetNs, delayNs, count } of decodeDelays(delays, second)) {
+    for (const { offsetNs, delayNs, count } of decodeDelays(delays, bucket)) {
       const startNs = since + offsetNs;
       const endNs = startNs + Math.max(1, delaySlotNs);
       if (endNs <= fromNs || startNs >= toNs) continue;
-      if (startNs < fromNs || endNs > toNs) samples.cutSlotNs = delaySlotNs;
-      else if (delayNs === null) samples.lost += count;
+      if (startNs < fromNs || endNs > toNs) samples.excludedSlotNs = delaySlotNs;
+      else if (delayNs === null) samples.lostCount += count;
       else samples.counts.set(delayNs, (samples.counts.get(delayNs) ?? 0) + count);
     }
   }

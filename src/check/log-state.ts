@@ -20,7 +20,7 @@ export function inferLogState(host: readonly HostEvent[]): LogState {
   return { digest: null, hostFile: host.length === 0 ? 'missing' : 'whole', isGoingOn: false };
 }
 
-export function guaranteesRecord(run: RunFile, record: PromisedRecord): boolean {
+export function runDeclaresRecord(run: RunFile, record: PromisedRecord): boolean {
   return run.records?.includes(record) === true;
 }
 
@@ -33,19 +33,19 @@ export function getHostFileState(
   if (text === undefined) return 'missing';
   if (text.trim() === '') return 'empty';
   if (cut || !records.some(({ type }) => type === 'ended')) return 'cut';
-  return guaranteesRecord(run, 'seal') && !isSealed(text, records) ? 'changed' : 'whole';
+  return runDeclaresRecord(run, 'seal') && !hasValidChecksum(text, records) ? 'changed' : 'whole';
 }
 
 /**
  * The runner's last record holds the checksum of all records before it. The cleanup of a killed run may append more
  * records later.
  */
-function isSealed(text: string, records: readonly HostEvent[]): boolean {
-  const seals = records.flatMap((event) => (event.type === 'ended' ? [event.host] : []));
-  const [seal] = seals;
-  if (seals.length !== 1 || seal === undefined) return false;
-  const at = text.lastIndexOf('\n', text.indexOf(`"host":"${seal}"`)) + 1;
-  return computeLogChecksum(text.slice(0, at)) === seal;
+function hasValidChecksum(text: string, records: readonly HostEvent[]): boolean {
+  const checksums = records.flatMap((event) => (event.type === 'ended' ? [event.host] : []));
+  const [checksum] = checksums;
+  if (checksums.length !== 1 || checksum === undefined) return false;
+  const recordStart = text.lastIndexOf('\n', text.indexOf(`"host":"${checksum}"`)) + 1;
+  return computeLogChecksum(text.slice(0, recordStart)) === checksum;
 }
 
 export function computeLogChecksum(text: string): string {

@@ -16,21 +16,25 @@ export interface ManualChanges {
   /** Why the run cannot pass. Undefined if no check can have been affected. */
   readonly reason: string | undefined;
   /** Whether a shell or command ran in the lab. */
-  readonly isTouched: boolean;
+  readonly hasManualCommands: boolean;
   readonly earlyPause: EarlyPause | undefined;
 }
 
 export function findManualChanges(run: RunFile, host: readonly HostEvent[]): ManualChanges {
   const isPaused = host.some(({ type }) => type === 'paused');
   const earlyPause = isPaused ? findEarlyPause(run) : undefined;
-  const touched = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
-  if (touched.length > 0) {
-    const nodes = [...new Set(touched)].filter((node) => node !== '');
+  const touchedNodes = host.flatMap((event) => (event.type === 'touched' ? [event.node] : []));
+  if (touchedNodes.length > 0) {
+    const nodes = [...new Set(touchedNodes)].filter((node) => node !== '');
     const reason = `the lab was changed manually: a shell or command ran in ${nodes.length === 0 ? 'the lab' : formatList(nodes)}`;
-    return { reason, isTouched: true, earlyPause };
+    return { reason, hasManualCommands: true, earlyPause };
   }
   const effect = isPaused ? describePauseEffect(run, earlyPause) : undefined;
-  return { reason: effect && `the run was paused, ${effect}`, isTouched: false, earlyPause };
+  return {
+    reason: effect && `the run was paused, ${effect}`,
+    hasManualCommands: false,
+    earlyPause,
+  };
 }
 
 /**
@@ -40,38 +44,42 @@ export function findManualChanges(run: RunFile, host: readonly HostEvent[]): Man
  */
 export function withManualChanges(
   checks: readonly CheckResult[],
-  { reason, isTouched, earlyPause: pause }: ManualChanges,
+  { reason, hasManualCommands, earlyPause: pause }: ManualChanges,
 ): readonly CheckResult[] {
   if (reason === undefined) return checks;
-  const moved = new Set(pause && findMovedChecks(pause));
-  const affectsAll = pause === undefined || isTouched;
+  const affectedNames = new Set(pause && findShiftedChecks(pause));
+  const affectsAll = pause === undefined || hasManualCommands;
   return checks.map((check) => {
-    const isMoved = moved.has(check.name) && check.outcome !== 'inconclusive';
-    if (!isMoved && !(affectsAll && check.outcome === 'pass')) return check;
-    const note = isMoved ? "the pause changed this check's window" : reason;
+    const hasShiftedWindow = affectedNames.has(check.name) && check.outcome !== 'inconclusive';
+    if (!hasShiftedWindow && !(affectsAll && check.outcome === 'pass')) return check;
+    const note = hasShiftedWindow ? "the pause changed this check's window" : reason;
     return { ...check, outcome: 'inconclusive', margin: null, notes: [note] };
   });
 }
 
 /** Removes the value of each measure whose window was changed by a pause before the first step. */
-export function withoutMovedMeasures(
+export function invalidateShiftedMeasures(
   measures: readonly MeasureResult[],
   { earlyPause }: ManualChanges,
 ): readonly MeasureResult[] {
-  const moved = new Set(earlyPause && findMovedMeasures(earlyPause));
+  const affectedNames = new Set(earlyPause && findShiftedMeasures(earlyPause));
   const notes = ["the pause changed this measure's window"];
   return measures.map((measure) =>
-    moved.has(measure.name) ? { ...measure, value: null, status: 'unknown', notes } : measure,
+    affectedNames.has(measure.name)
+      ? { ...measure, value: null, status: 'unknown', notes }
+      : measure,
   );
 }
 
-function findMovedChecks(pause: EarlyPause): readonly string[] {
-  return pause.plan.checks.filter((check) => !keepsMeaning(check, pause)).map(({ name }) => name);
+function findShiftedChecks(pause: EarlyPause): readonly string[] {
+  return pause.plan.checks
+    .filter((check) => !isCheckUnaffected(check, pause))
+    .map(({ name }) => name);
 }
 
-function findMovedMeasures(pause: EarlyPause): readonly string[] {
+function findShiftedMeasures(pause: EarlyPause): readonly string[] {
   return pause.plan.measures
-    .filter(({ window }) => !keepsWindow(window, pause))
+    .filter(({ window }) => !isWindowUnaffected(window, pause))
     .map(({ name }) => name);
 }
 
@@ -92,12 +100,12 @@ function describePauseEffect(
       ? 'and the time of the pause is unknown'
       : 'which changed the timing after the first step had started';
   }
-  const [check] = findMovedChecks(pause);
+  const [check] = findShiftedChecks(pause);
   if (check !== undefined) return `which changed the window of the check "${check}"`;
-  const [measure] = findMovedMeasures(pause);
+  const [measure] = findShiftedMeasures(pause);
   if (measure !== undefined) return `which changed the window of the measure "${measure}"`;
   const exit = (plan.allowedExits ?? []).find(
-    ({ during }) => during !== undefined && !keepsWindow(during, pause),
+    ({ during }) => during !== undefined && !isWindowUnaffected(during, pause),
   );
   return exit && `which changed the window in which ${exit.program} may exit`;
 }
@@ -108,23 +116,23 @@ interface EarlyPause {
   readonly pauseNs: number;
 }
 
-function keepsMeaning(check: PlannedCheck, pause: EarlyPause): boolean {
+function isCheckUnaffected(check: PlannedCheck, pause: EarlyPause): boolean {
   switch (check.form) {
     case 'always':
     case 'never':
-      return keepsWindow(check.during, pause);
+      return isWindowUnaffected(check.during, pause);
     case 'back':
     case 'eventually':
-      return keepsPosition(check.of, pause, check.withinNs + check.holdNs);
+      return isBoundaryUnaffected(check.of, pause, check.withinNs + check.holdNs);
     case 'that':
-      return keepsPosition(check.at, pause);
+      return isBoundaryUnaffected(check.at, pause);
     default:
       return check satisfies never;
   }
 }
 
-function keepsWindow({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
-  return keepsPosition(from, pause) && keepsPosition(to, pause);
+function isWindowUnaffected({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
+  return isBoundaryUnaffected(from, pause) && isBoundaryUnaffected(to, pause);
 }
 
 /**
@@ -132,7 +140,7 @@ function keepsWindow({ from, to }: PlannedWindow, pause: EarlyPause): boolean {
  * that counts from a step must lie after it.
  * @param lengthNs The length of the check's window from this boundary.
  */
-function keepsPosition(
+function isBoundaryUnaffected(
   { of, edge, offsetNs }: WindowBoundary,
   { plan, pauseNs }: EarlyPause,
   lengthNs = 0,

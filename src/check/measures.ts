@@ -10,16 +10,16 @@ import {
 } from './convergence/flow-convergence.ts';
 import { computeTableConvergence } from './convergence/table-convergence.ts';
 import { getAnsweredRatio, measureLatency, getPerSecondNotes } from './latency-measures.ts';
-import { getMissingResultNotes } from './request-failures.ts';
+import { getInconclusiveRequestNotes } from './request-failures.ts';
 import { getExpressionUnit, type DisplayUnit } from './display-unit.ts';
 import {
-  expressionAt,
+  evaluateExpressionAt,
   longestNs,
   getResolutionNs,
   spansWhere,
   getExpressionIntervals,
   totalNs,
-  type Span,
+  type TimeSpan,
   type ValueInterval,
 } from './value-intervals.ts';
 import type { MeasureResult, MeasureStatus } from './result.ts';
@@ -33,7 +33,7 @@ type MeasuredValue = Pick<
 > &
   Partial<Pick<MeasureResult, 'unknownNs' | 'status' | 'answered'>>;
 
-export const WARP_NOTE = 'warp clock: this value excludes CPU and disk time';
+export const WARP_CLOCK_NOTE = 'warp clock: this value excludes CPU and disk time';
 
 /** Evaluates one measure. The result has no pass or fail, but states its resolution, sample count and missing data. */
 export function evaluateMeasure(
@@ -53,7 +53,7 @@ export function evaluateMeasure(
     const measured = computeValue(planned, context, clock);
     const { window, notes } = measured;
     const missing =
-      window === null ? [] : getMissingResultNotes(planned.expression, window, context);
+      window === null ? [] : getInconclusiveRequestNotes(planned.expression, window, context);
     const answered =
       measured.answered ??
       (window === null ? undefined : getAnsweredRatio(planned, window, context));
@@ -71,7 +71,7 @@ export function evaluateMeasure(
     return {
       ...base,
       unknownNs: 0,
-      ...noValue(`internal error in this measure: ${message}`, null),
+      ...createUnknownValue(`internal error in this measure: ${message}`, null),
     };
   }
 }
@@ -84,13 +84,13 @@ function computeValue(
   if (planned.form === 'value') return measurePointValue(planned, context, clock);
   if (planned.form === 'convergence') return measureConvergence(planned, context, clock);
   const window = resolveWindow(planned.window, context.times);
-  if (!window.found) return noValue(window.reason, null);
+  if (!window.found) return createUnknownValue(window.reason, null);
   const { endNs } = context.times;
   const span = { fromNs: window.fromNs, toNs: Math.min(window.toNs, endNs) };
   const latency = measureLatency(planned, span, context);
   const noDataReason =
     latency === undefined ? explainMissingData(planned.expression, context, span) : undefined;
-  if (noDataReason !== undefined) return noValue(noDataReason, span);
+  if (noDataReason !== undefined) return createUnknownValue(noDataReason, span);
   const intervals = getExpressionIntervals(planned.expression, context.histories, {
     ...span,
     endNs,
@@ -99,7 +99,7 @@ function computeValue(
   if (window.toNs > endNs) notes.push('the run ended before the end of the window');
   if (latency !== undefined) {
     const unit = getExpressionUnit(planned.expression, context.histories);
-    const warp = latency.value === null ? [] : warpNotes(unit, clock);
+    const warp = latency.value === null ? [] : getWarpClockNotes(unit, clock);
     const status = window.toNs > endNs && latency.value !== null ? 'partial' : latency.status;
     return { ...latency, status, window: span, notes: [...notes, ...latency.notes, ...warp] };
   }
@@ -165,7 +165,7 @@ function measureStatistic(
     typeof value === 'number' ? [{ value, weightNs: toNs - fromNs }] : [],
   );
   if (numbers.length === 0)
-    return noValue('the expression had no numeric value in this window', null);
+    return createUnknownValue('the expression had no numeric value in this window', null);
   const value = computeStatistic(planned.form, numbers);
   return {
     value: value * unit.factor,
@@ -173,7 +173,7 @@ function measureStatistic(
     resolution: null,
     n: numbers.length,
     window: null,
-    notes: [...getPerSecondNotes(planned, context), ...warpNotes(unit, clock)],
+    notes: [...getPerSecondNotes(planned, context), ...getWarpClockNotes(unit, clock)],
   };
 }
 
@@ -225,13 +225,13 @@ function measurePointValue(
   clock: ClockName,
 ): MeasuredValue {
   const boundary = resolveBoundary(planned.window.to, context.times);
-  if (!boundary.found) return noValue(boundary.reason, null);
+  if (!boundary.found) return createUnknownValue(boundary.reason, null);
   const atNs = boundary.atNs;
   const window = { fromNs: atNs, toNs: atNs };
-  if (atNs > context.times.endNs) return noValue('the run ended before this time', null);
-  const value = expressionAt(planned.expression, context.histories, atNs);
+  if (atNs > context.times.endNs) return createUnknownValue('the run ended before this time', null);
+  const value = evaluateExpressionAt(planned.expression, context.histories, atNs);
   if (value === null)
-    return noValue(explainMissingValue(planned.expression, context, atNs), window);
+    return createUnknownValue(explainMissingValue(planned.expression, context, atNs), window);
   const unit = getExpressionUnit(planned.expression, context.histories);
   return {
     value: toDisplayValue(value, unit),
@@ -239,7 +239,7 @@ function measurePointValue(
     resolution: null,
     n: 1,
     window,
-    notes: typeof value === 'number' ? warpNotes(unit, clock) : [],
+    notes: typeof value === 'number' ? getWarpClockNotes(unit, clock) : [],
   };
 }
 
@@ -256,7 +256,7 @@ function measureConvergence(
   clock: ClockName,
 ): MeasuredValue {
   const boundary = resolveBoundary(window.from, context.times);
-  if (!boundary.found) return noValue(boundary.reason, null);
+  if (!boundary.found) return createUnknownValue(boundary.reason, null);
   const isStart = window.from.edge === 'start';
   const event = context
     .routing()
@@ -265,19 +265,20 @@ function measureConvergence(
     )
     .at(isStart ? 0 : -1);
   if (event === undefined || boundary.atNs === Infinity)
-    return noValue(`no fault or action started or ended at ${window.text}`, null);
+    return createUnknownValue(`no fault or action started or ended at ${window.text}`, null);
   const span = { fromNs: event.fromNs, toNs: event.toNs };
-  const converge = context.histories.has(`${id}.way`)
+  const computeConvergence = context.histories.has(`${id}.way`)
     ? computeFlowConvergence
     : computeTableConvergence;
-  const { outcome, fullNs, resolutionNs } = converge(id, event, context);
+  const { outcome, fullNs, resolutionNs } = computeConvergence(id, event, context);
   if (fullNs === null) {
     const period = `the ${formatNs(span.toNs - span.fromNs)} from ${window.text} to the next event or the end of the run`;
-    if (outcome === 'unknown') return noValue(`${id} has incomplete data for ${period}`, span);
+    if (outcome === 'unknown')
+      return createUnknownValue(`${id} has incomplete data for ${period}`, span);
     const status = STATUS_BY_OUTCOME[outcome] ?? 'unknown';
-    return { ...noValue(explainMissingConvergence(id, outcome, period), span), status };
+    return { ...createUnknownValue(explainMissingConvergence(id, outcome, period), span), status };
   }
-  const notes = clock === 'warp' ? [WARP_NOTE] : [];
+  const notes = clock === 'warp' ? [WARP_CLOCK_NOTE] : [];
   return {
     value: fullNs / 1e9,
     unit: 's',
@@ -295,11 +296,11 @@ function toDisplayValue(
   return typeof value === 'number' ? value * unit.factor : value;
 }
 
-function warpNotes(unit: DisplayUnit, clock: ClockName): readonly string[] {
-  return unit.isLatency && clock === 'warp' ? [WARP_NOTE] : [];
+function getWarpClockNotes(unit: DisplayUnit, clock: ClockName): readonly string[] {
+  return unit.isLatency && clock === 'warp' ? [WARP_CLOCK_NOTE] : [];
 }
 
-function noValue(reason: string, window: Span | null): MeasuredValue {
+function createUnknownValue(reason: string, window: TimeSpan | null): MeasuredValue {
   return {
     value: null,
     status: 'unknown',

@@ -1,6 +1,6 @@
 import type { HostEvent, RunEvent } from '../events/events.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { guaranteesRecord, type LogState } from './log-state.ts';
+import { runDeclaresRecord, type LogState } from './log-state.ts';
 
 interface EvidenceInput {
   readonly run: RunFile;
@@ -12,9 +12,9 @@ interface EvidenceInput {
 /** A question that the logs must answer before a run can pass. */
 interface EvidenceRequirement {
   readonly axis: 'host' | 'clean' | 'log';
-  readonly text: string;
+  readonly question: string;
   /** Returns why the answer is missing, or undefined if the logs have it. */
-  readonly missing: (logs: EvidenceInput) => string | undefined;
+  readonly findMissingReason: (logs: EvidenceInput) => string | undefined;
 }
 
 const HOST_FILE_PROBLEMS = {
@@ -35,8 +35,8 @@ function findHostFileProblem({ state: { hostFile } }: EvidenceInput): string | u
 const REQUIREMENTS: readonly EvidenceRequirement[] = [
   {
     axis: 'log',
-    text: 'whether the event log is complete',
-    missing({ run, events, host, state }) {
+    question: 'whether the event log is complete',
+    findMissingReason({ run, events, host, state }) {
       const count = (type: RunEvent['type']): number =>
         events.filter((event) => event.type === type).length;
       // A log without an end is already reported as truncated.
@@ -45,7 +45,7 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
       if (count('run-started') > 1 || count('run-ended') > 1) {
         return 'events.ndjson differs from what the engine wrote';
       }
-      if (!guaranteesRecord(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
+      if (!runDeclaresRecord(run, 'seal') || state.digest === null || state.hostFile !== 'whole') {
         return undefined;
       }
       const ended = host.find((event) => event.type === 'ended');
@@ -57,21 +57,21 @@ const REQUIREMENTS: readonly EvidenceRequirement[] = [
   },
   {
     axis: 'host',
-    text: 'whether the host was fast enough',
-    missing(logs) {
+    question: 'whether the host was fast enough',
+    findMissingReason(logs) {
       const { run, host } = logs;
       const fileProblem = findHostFileProblem(logs);
       if (fileProblem !== undefined) return fileProblem;
       const isMeasured = run.clock === 'warp' || host.some(({ type }) => type === 'late');
-      return isMeasured || !guaranteesRecord(run, 'pace')
+      return isMeasured || !runDeclaresRecord(run, 'pace')
         ? undefined
         : 'the engine recorded no timing data';
     },
   },
   {
     axis: 'clean',
-    text: 'whether cleanup succeeded',
-    missing(logs) {
+    question: 'whether cleanup succeeded',
+    findMissingReason(logs) {
       const when = new Set(
         logs.host.flatMap((event) => (event.type === 'fingerprint' ? [event.when] : [])),
       );
@@ -94,11 +94,11 @@ export interface MissingRunEvidence {
 export function findMissingRunEvidence(logs: EvidenceInput): MissingRunEvidence {
   const axes = new Set<EvidenceRequirement['axis']>();
   const byReason = new Map<string, string[]>();
-  for (const { axis, text, missing } of REQUIREMENTS) {
-    const reason = missing(logs);
+  for (const { axis, question, findMissingReason } of REQUIREMENTS) {
+    const reason = findMissingReason(logs);
     if (reason === undefined) continue;
     axes.add(axis);
-    byReason.set(reason, [...(byReason.get(reason) ?? []), text]);
+    byReason.set(reason, [...(byReason.get(reason) ?? []), question]);
   }
   const parts = [...byReason].map(([reason, texts]) => `${texts.join(' or ')} (${reason})`);
   return { axes, text: parts.join('; ') };

@@ -40,8 +40,8 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
   if (step.faults.length === 0) return missing;
   if (!records.boundaries.has('on') || !records.boundaries.has('off'))
     missing.push('the active period');
-  for (const [index, { target, live }] of step.faults.entries()) {
-    if (live !== undefined && !records.targets.has(index)) missing.push('the target');
+  for (const [index, { target, live: signalSelector }] of step.faults.entries()) {
+    if (signalSelector !== undefined && !records.targets.has(index)) missing.push('the target');
     const isInNodes = target.endpoints.length > 0 || target.nodes !== undefined;
     if (isInNodes) {
       if (!records.nodeFaults.has(index)) missing.push('the effect on the nodes');

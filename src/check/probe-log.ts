@@ -8,10 +8,10 @@ export interface ProbeLog {
 }
 
 export function buildProbeLog(events: readonly RunEvent[]): ProbeLog {
-  const seconds = events.filter((event) => event.type === 'probe');
+  const buckets = events.filter((event) => event.type === 'probe');
   const failures = events.filter((event) => event.type === 'request-failed');
   return {
-    seconds: groupBy(seconds, ({ probe }) => probe),
+    seconds: groupBy(buckets, ({ probe }) => probe),
     failures: groupBy(failures, ({ probe }) => probe),
   };
 }

@@ -45,7 +45,7 @@ export class LogReader<T> {
   readonly #records: T[] = [];
   /** Interning saves memory, because millions of events repeat a few hundred strings. */
   readonly #internedStrings = new Map<string, string>();
-  #line = 0;
+  #lineNumber = 0;
   /** The text after the last newline. */
   #partialLine = '';
 
@@ -61,13 +61,13 @@ export class LogReader<T> {
       const raw = this.#partialLine + chunk.slice(start, end);
       this.#partialLine = '';
       start = end + 1;
-      this.#line += 1;
+      this.#lineNumber += 1;
       if (raw.trim() !== '' && !this.#parseLine(raw))
-        throw invalidLineError(this.#file, this.#line);
+        throw invalidLineError(this.#file, this.#lineNumber);
     }
     this.#partialLine += chunk.slice(start);
     if (this.#partialLine.length > MAX_LINE_LENGTH)
-      throw invalidLineError(this.#file, this.#line + 1);
+      throw invalidLineError(this.#file, this.#lineNumber + 1);
   }
 
   /** Returns the records that were read before the input turned out to be damaged. */
@@ -81,7 +81,7 @@ export class LogReader<T> {
   }
 
   end(): ParsedLog<T> {
-    this.#line += 1;
+    this.#lineNumber += 1;
     const cut = this.#partialLine.trim() !== '' && !this.#parseLine(this.#partialLine);
     return { records: this.#records, cut };
   }
@@ -92,7 +92,7 @@ export class LogReader<T> {
     if (record === undefined) return false;
     const mismatch = findShapeMismatch(record, this.#shapes);
     if (mismatch !== undefined)
-      throw invalidFieldError(this.#file, { line: this.#line, raw, record, mismatch });
+      throw invalidFieldError(this.#file, { line: this.#lineNumber, raw, record, mismatch });
     for (const key in record) {
       const value = record[key];
       if (typeof value === 'string') record[key] = this.#intern(value);

@@ -2,78 +2,85 @@ import type { HostEvent, RunEvent } from '../events/events.ts';
 import { isMap } from '../scenario/is-map.ts';
 
 /** A validator for one field of a log record. */
-interface FieldShape {
-  readonly is: (value: unknown) => boolean;
+interface FieldValidator {
+  readonly isValid: (value: unknown) => boolean;
   /** The expected type for error messages, for example 'a number'. */
   readonly expected: string;
 }
 
 type RecordFieldShapes<E> = {
-  readonly [K in Exclude<keyof E, 'type' | 't' | 'wall'>]-?: FieldShape;
+  readonly [K in Exclude<keyof E, 'type' | 't' | 'wall'>]-?: FieldValidator;
 };
 type ShapesByRecordType<E extends { readonly type: string }> = {
   readonly [T in E['type']]: RecordFieldShapes<Extract<E, { type: T }>>;
 };
 
-const text: FieldShape = { is: (value) => typeof value === 'string', expected: 'a string' };
-const number: FieldShape = {
+const text: FieldValidator = {
+  isValid: (value) => typeof value === 'string',
+  expected: 'a string',
+};
+const number: FieldValidator = {
   // JSON serializes Infinity as null.
-  is: (input) => typeof input === 'number' || input === null,
+  isValid: (input) => typeof input === 'number' || input === null,
   expected: 'a number',
 };
-const flag: FieldShape = { is: (value) => typeof value === 'boolean', expected: 'true or false' };
+const booleanField: FieldValidator = {
+  isValid: (value) => typeof value === 'boolean',
+  expected: 'true or false',
+};
 /** The value of a signal. */
-const value: FieldShape = {
-  is: (input) => input === null || typeof input !== 'object',
+const value: FieldValidator = {
+  isValid: (input) => input === null || typeof input !== 'object',
   expected: 'a number, a string, true, false or null',
 };
 
-function optional({ is, expected }: FieldShape): FieldShape {
-  return { is: (input) => input === undefined || is(input), expected };
+function optional({ isValid, expected }: FieldValidator): FieldValidator {
+  return { isValid: (input) => input === undefined || isValid(input), expected };
 }
 
-function orNull({ is, expected }: FieldShape): FieldShape {
-  return { is: (input) => input === null || is(input), expected: `${expected} or null` };
+function orNull({ isValid, expected }: FieldValidator): FieldValidator {
+  return { isValid: (input) => input === null || isValid(input), expected: `${expected} or null` };
 }
 
-function oneOf<T extends string>(...names: readonly T[]): FieldShape {
+function oneOf<T extends string>(...names: readonly T[]): FieldValidator {
   const known: ReadonlySet<unknown> = new Set(names);
-  return { is: (input) => known.has(input), expected: `one of ${names.join(', ')}` };
+  return { isValid: (input) => known.has(input), expected: `one of ${names.join(', ')}` };
 }
 
-function listOf({ is, expected }: FieldShape): FieldShape {
+function listOf({ isValid, expected }: FieldValidator): FieldValidator {
   return {
-    is: (input) => Array.isArray(input) && input.every(is),
+    isValid: (input) => Array.isArray(input) && input.every(isValid),
     expected: `a list in which each item is ${expected}`,
   };
 }
 
-function mapOf({ is, expected }: FieldShape): FieldShape {
+function mapOf({ isValid, expected }: FieldValidator): FieldValidator {
   return {
-    is: (input) => isMap(input) && Object.values(input).every(is),
+    isValid: (input) => isMap(input) && Object.values(input).every(isValid),
     expected: `a map in which each value is ${expected}`,
   };
 }
 
-function fields(shapes: Readonly<Record<string, FieldShape>>): FieldShape {
+function objectWith(shapes: Readonly<Record<string, FieldValidator>>): FieldValidator {
   const entries = Object.entries(shapes);
   return {
-    is: (input) => isMap(input) && entries.every(([name, { is }]) => is(input[name])),
+    isValid: (input) =>
+      isMap(input) && entries.every(([name, { isValid }]) => isValid(input[name])),
     expected: `a map with ${entries.map(([name, { expected }]) => `${name} (${expected})`).join(', ')}`,
   };
 }
 
-const texts = listOf(text);
+const stringList = listOf(text);
 const direction = oneOf('a>b', 'b>a');
-const linkDirection = fields({ link: text, direction });
+const linkDirection = objectWith({ link: text, direction });
 const conditions = listOf(
-  fields({
+  objectWith({
     ...{ text, value, signals: mapOf(value) },
-    ...{ shown: optional(mapOf(text)), because: optional(texts) },
+    ...{ shown: optional(mapOf(text)), because: optional(stringList) },
   }),
 );
-const interval: FieldShape = {
-  is: (input) => Array.isArray(input) && input.length === 2 && input.every(number.is),
+const interval: FieldValidator = {
+  isValid: (input) => Array.isArray(input) && input.length === 2 && input.every(number.isValid),
   expected: 'two numbers',
 };
 const stepFault = { step: text, fault: number } as const;
@@ -87,17 +94,17 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   'node-up': { node: text, level: text },
   'node-down': {
     node: text,
-    end: optional(fields({ code: number, signal: orNull(text), outOfMemory: flag })),
+    end: optional(objectWith({ code: number, signal: orNull(text), outOfMemory: booleanField })),
   },
   'service-started': { node: text, service: text },
   'service-exited': { node: text, service: text, code: number, signal: orNull(text) },
   'program-exited': {
     ...{ node: text, program: text, role: oneOf('service', 'background', 'child') },
-    ...{ code: number, signal: orNull(text), output: orNull(texts) },
+    ...{ code: number, signal: orNull(text), output: orNull(stringList) },
   },
   notice: {
     ...{ node: optional(text), key: optional(text), message: text },
-    otherLab: optional(flag),
+    otherLab: optional(booleanField),
   },
   'signal-declared': {
     ...{ signal: text, about: text, unit: text, resolutionNs: number },
@@ -121,15 +128,15 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     ...{
       ...stepFault,
       by: text,
-      names: texts,
+      names: stringList,
       directions: listOf(linkDirection),
-      endpoints: texts,
+      endpoints: stringList,
     },
-    nodes: optional(texts),
+    nodes: optional(stringList),
   },
   guard: { guard: text, step: text, then: oneOf('heal', 'stop'), text, since: number },
   act: {
-    ...{ step: text, node: text, argv: texts, rc: number, expected: number, output: text },
+    ...{ step: text, node: text, argv: stringList, rc: number, expected: number, output: text },
     ...{ ...timeFields, problem: optional(text) },
   },
   'in-force': { step: text, ...linkFields, readBack: text },
@@ -137,14 +144,14 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
     ...{ ...stepFault, ...linkFields, quantity: text, asked: number },
     ...{ measured: number, interval: optional(interval), seen: number, hit: number },
     near: optional(number),
-    dependence: optional(fields({ per: oneOf('time', 'frame') })),
+    dependence: optional(objectWith({ per: oneOf('time', 'frame') })),
   },
   'node-fault': {
     ...{ ...stepFault, edge: oneOf('on', 'off'), scheduled: number, ...timeFields, readBack: text },
-    ...{ problems: texts, unheeded: optional(texts) },
+    ...{ problems: stringList, unheeded: optional(stringList) },
   },
-  'not-back': { what: texts },
-  'not-undone': { what: texts },
+  'not-back': { what: stringList },
+  'not-undone': { what: stringList },
   'storm-aborted': {
     ...stepFault,
     ...linkFields,
@@ -169,11 +176,11 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   },
   'routing-timers': {
     ...{ node: text, protocol: text },
-    timers: listOf(fields({ name: text, valueNs: number })),
+    timers: listOf(objectWith({ name: text, valueNs: number })),
   },
   'routes-changed': {
     ...{ observer: text, node: text },
-    routes: listOf(fields({ via: orNull(text), prefixes: texts })),
+    routes: listOf(objectWith({ via: orNull(text), prefixes: stringList })),
   },
   'flow-started': { probe: text, address: text },
   'flow-disordered': { probe: text, count: number, ...timeFields },
@@ -190,7 +197,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
   gap: { source: text, lost: number, since: number },
   recovered: { since: number },
   'not-recovered': { conditions },
-  settled: { holds: flag, conditions },
+  settled: { holds: booleanField, conditions },
   'run-ended': {
     reason: oneOf('completed', 'never-ready', 'interrupted', 'lab-failed', 'stalled', 'bug'),
     message: optional(text),
@@ -198,7 +205,7 @@ const EVENT_SHAPES: ShapesByRecordType<RunEvent> = {
 };
 
 const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
-  started: { argv: texts, pid: number },
+  started: { argv: stringList, pid: number },
   'engine-started': { kernel: text, clock: text },
   progress: {},
   stall: { wallMs: number, culprit: text, busiest: optional(listOf(number)) },
@@ -208,27 +215,27 @@ const HOST_EVENT_SHAPES: ShapesByRecordType<HostEvent> = {
   paused: {},
   touched: { node: text },
   'log-failed': { message: text },
-  'out-of-memory': { guestMemoryMb: number, killed: texts },
-  interrupt: { signal: text, second: flag },
+  'out-of-memory': { guestMemoryMb: number, killed: stringList },
+  interrupt: { signal: text, second: booleanField },
   killed: { reason: text },
   'engine-ended': { code: number, signal: orNull(text) },
   fingerprint: { when: oneOf('before', 'after'), digest: text },
-  'left-behind': { what: texts },
-  undone: { by: text, what: texts, failures: texts },
+  'left-behind': { what: stringList },
+  undone: { by: text, what: stringList, failures: stringList },
   ended: { wallMs: number, events: optional(orNull(text)), host: optional(text) },
 };
 
 /** The field validators for each record type. Records of other types are not validated. */
 export type RecordShapes = ReadonlyMap<
   unknown,
-  readonly (readonly [key: string, shape: FieldShape])[]
+  readonly (readonly [key: string, shape: FieldValidator])[]
 >;
 
 export const eventShapes: RecordShapes = toRecordShapes(EVENT_SHAPES);
 export const hostEventShapes: RecordShapes = toRecordShapes(HOST_EVENT_SHAPES);
 
 function toRecordShapes(
-  all: Readonly<Record<string, Readonly<Record<string, FieldShape>>>>,
+  all: Readonly<Record<string, Readonly<Record<string, FieldValidator>>>>,
 ): RecordShapes {
   return new Map(
     Object.entries(all).map(([type, fieldShapes]) => [type, Object.entries(fieldShapes)]),
@@ -249,8 +256,8 @@ export function findShapeMismatch(
   record: Readonly<Record<string, unknown>>,
   shapes: RecordShapes,
 ): ShapeMismatch | undefined {
-  for (const [key, { is, expected }] of shapes.get(record['type']) ?? []) {
-    if (!is(record[key])) return { key, expected };
+  for (const [key, { isValid, expected }] of shapes.get(record['type']) ?? []) {
+    if (!isValid(record[key])) return { key, expected };
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 import type { MeasureForm } from '../plan/plan.ts';
 import type { RunEndReason } from '../events/events.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
-import type { Span } from './value-intervals.ts';
+import type { TimeSpan } from './value-intervals.ts';
 import type { Direction } from '../desired-state/desired-effect.ts';
 
 /** The evaluated result of a run, from which all reports are built. Times are in ns since ready. */
@@ -53,15 +53,15 @@ export interface CheckResult {
   readonly notes: readonly string[];
   /** The reason from `known:` if the check is marked as an expected failure. */
   readonly known: string | null;
-  readonly window: Span | null;
-  readonly violations: readonly Span[];
+  readonly window: TimeSpan | null;
+  readonly violations: readonly TimeSpan[];
   readonly unknownNs: number;
-  readonly budget: readonly BudgetUse[];
+  readonly budget: readonly BudgetUsage[];
   /** The signals that the check reads. */
   readonly signals: readonly string[];
 }
 
-export interface BudgetUse {
+export interface BudgetUsage {
   readonly of: 'longest' | 'total' | 'episodes' | 'within';
   readonly unit: 'ns' | 'episodes';
   /** Null if the condition was never met. */
@@ -72,8 +72,8 @@ export interface BudgetUse {
 }
 
 export interface Margin {
-  readonly of: BudgetUse['of'];
-  readonly unit: BudgetUse['unit'];
+  readonly of: BudgetUsage['of'];
+  readonly unit: BudgetUsage['unit'];
   readonly value: number;
 }
 
@@ -111,7 +111,7 @@ export interface MeasureResult {
   /** The number of episodes for `time`, `count` and `longest`, and otherwise the number of samples or signal values. */
   readonly n: number;
   readonly windowText: string;
-  readonly window: Span | null;
+  readonly window: TimeSpan | null;
   /**
    * The unobserved part of the window, if it makes the value uncertain. `time`, `count` and `longest` may then be too
    * low.
@@ -139,7 +139,7 @@ export interface FaultResult {
   readonly describe: string;
   readonly target: string;
   /** Null if the fault was never injected. */
-  readonly window: Span | null;
+  readonly window: TimeSpan | null;
   /** For link faults, the measured effects. */
   readonly doses: readonly VerificationResult[];
   /** For node faults, the state that was read back after each action. */

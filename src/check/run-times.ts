@@ -33,7 +33,7 @@ export interface RunTimes {
   readonly skipped: ReadonlyMap<string, string>;
 }
 
-const TRUNCATED: UnloggedEnd = {
+const TRUNCATED_LOG_END: UnloggedEnd = {
   reason: 'truncated',
   message: 'the log is truncated: the run was killed',
 };
@@ -45,7 +45,7 @@ const TRUNCATED: UnloggedEnd = {
 export function computeRunTimes(
   run: RunFile,
   events: readonly RunEvent[],
-  unloggedEnd: UnloggedEnd = TRUNCATED,
+  unloggedEnd: UnloggedEnd = TRUNCATED_LOG_END,
 ): RunTimes {
   let ready = false;
   let recoveryFromNs: number | null = null;
@@ -80,8 +80,8 @@ export function computeRunTimes(
 interface MutableStepTimes {
   startNs: number;
   endNs: number | null;
-  onNs: number | null;
-  readonly active: { fromNs: number; toNs: number }[];
+  activeSinceNs: number | null;
+  readonly activePeriods: { fromNs: number; toNs: number }[];
 }
 
 /**
@@ -96,11 +96,11 @@ function getActualStepTimes(
     if (event.type !== 'edge' || event.edge === 'row') continue;
     let step = inProgress.get(event.step);
     if (step === undefined) {
-      step = { startNs: event.from, endNs: null, onNs: null, active: [] };
+      step = { startNs: event.from, endNs: null, activeSinceNs: null, activePeriods: [] };
       inProgress.set(event.step, step);
     }
     if (event.edge === 'start') step.startNs = event.from;
-    else if (event.edge === 'on') step.onNs ??= event.from;
+    else if (event.edge === 'on') step.activeSinceNs ??= event.from;
     else if (event.edge === 'off') closeActivePeriod(step, event.to);
     else {
       closeActivePeriod(step, event.to);
@@ -110,14 +110,14 @@ function getActualStepTimes(
   const steps = new Map<string, StepTimes>();
   for (const [id, step] of inProgress) {
     closeActivePeriod(step, endNs);
-    steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.active });
+    steps.set(id, { id, startNs: step.startNs, endNs: step.endNs, active: step.activePeriods });
   }
   return steps;
 }
 
 function closeActivePeriod(step: MutableStepTimes, toNs: number): void {
-  if (step.onNs !== null) step.active.push({ fromNs: step.onNs, toNs });
-  step.onNs = null;
+  if (step.activeSinceNs !== null) step.activePeriods.push({ fromNs: step.activeSinceNs, toNs });
+  step.activeSinceNs = null;
 }
 
 function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> {

@@ -3,12 +3,12 @@ import type { RunEvent } from '../events/events.ts';
 /** A command that removes something may fail harmlessly, because its target does not exist. */
 const REMOVAL_COMMAND = /\b(del|delete|flush|rm|remove|down|stop|kill|pkill|killall)\b/;
 /** An error that means that the target exists and was not removed. */
-const REMOVAL_DENIED = /not permitted|denied|busy|read-only/i;
+const REMOVAL_DENIED_ERROR = /not permitted|denied|busy|read-only/i;
 /** The error of ip(8) for an address that the interface already has. */
-const ADDRESS_EXISTS = /File exists|already assigned/;
+const ADDRESS_EXISTS_ERROR = /File exists|already assigned/;
 
 /** `sysctl` is a setting from the lab file that the kernel rejected. Settings from images use the key `sysctls`. */
-const LAB_FILE_KEYS: readonly string[] = ['exec', 'sysctl'];
+const LAB_FILE_NOTICE_KEYS: readonly string[] = ['exec', 'sysctl'];
 
 /**
  * Reports the `exec` lines and sysctls of the lab file that failed at startup, and the configuration lines that daemons
@@ -22,7 +22,7 @@ export function findSetupFailures(events: readonly RunEvent[]): readonly string[
     if (otherLab === true) {
       return [`${node === undefined ? '' : `${node}: `}${message.trim().split('\n').join('; ')}`];
     }
-    if (!LAB_FILE_KEYS.includes(key)) return [];
+    if (!LAB_FILE_NOTICE_KEYS.includes(key)) return [];
     return parseFailures(message.trim())
       .filter((failure) => !isHarmless(failure))
       .map(({ text }) => `${node === undefined ? '' : `${node}: `}${text.split('\n').join('; ')}`);
@@ -61,8 +61,8 @@ function parseFailures(message: string): readonly CommandFailure[] {
 }
 
 function isHarmless({ command, output }: CommandFailure): boolean {
-  if (ADDRESS_EXISTS.test(output) && /\b(a|addr|address)\b/.test(command)) return true;
-  if (REMOVAL_DENIED.test(output)) return false;
+  if (ADDRESS_EXISTS_ERROR.test(output) && /\b(a|addr|address)\b/.test(command)) return true;
+  if (REMOVAL_DENIED_ERROR.test(output)) return false;
   // In a shell line, the commands after the failed one may not have run, so all of them must be removals.
   const parts = command.split(/[;&|\n]+/).filter((part) => part.trim() !== '');
   return parts.every((part) => REMOVAL_COMMAND.test(part));

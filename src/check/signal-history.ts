@@ -46,7 +46,11 @@ export function buildSignalHistories(
     if (event.type === 'signal-declared') {
       getOrCreateHistory(histories, event.signal).declared = event;
     } else if (event.type === 'signal') {
-      setFrom(getOrCreateHistory(histories, event.signal), event.since ?? event.t, event.value);
+      setValueFrom(
+        getOrCreateHistory(histories, event.signal),
+        event.since ?? event.t,
+        event.value,
+      );
     } else if (event.type === 'gap') {
       gaps.push({ source: event.source, fromNs: event.since, toNs: event.t });
     }
@@ -59,9 +63,9 @@ export function buildSignalHistories(
 }
 
 /** Returns the value at a given time. At the exact time of a change, returns the new value. */
-export function valueAt(history: SignalHistory | undefined, atNs: number): SignalValue {
+export function getSignalValueAt(history: SignalHistory | undefined, atNs: number): SignalValue {
   if (history === undefined) return null;
-  const index = lastStepAt(history.fromNs, atNs);
+  const index = findLastChangeIndex(history.fromNs, atNs);
   return index < 0 ? null : (history.values[index] ?? null);
 }
 
@@ -72,7 +76,7 @@ export function wasEverKnown(
   toNs: number,
 ): boolean {
   if (history === undefined) return false;
-  const first = Math.max(0, lastStepAt(history.fromNs, fromNs));
+  const first = Math.max(0, findLastChangeIndex(history.fromNs, fromNs));
   for (let i = first; i < history.fromNs.length; i += 1) {
     if ((history.fromNs[i] ?? Infinity) > toNs) break;
     if (history.values[i] !== null) return true;
@@ -91,7 +95,7 @@ export function formatUnknownSignals(
 ): string {
   const texts = paths.map((path) => {
     const [source = ''] = path.split('.');
-    const problem = valueAt(histories.get(`${source}.problem`), toNs);
+    const problem = getSignalValueAt(histories.get(`${source}.problem`), toNs);
     const hasProblem = typeof problem === 'string' && problem !== 'none';
     return hasProblem
       ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})`
@@ -101,7 +105,7 @@ export function formatUnknownSignals(
 }
 
 /** Returns the index of the last step at or before `atNs`, or -1 if there is none. */
-export function lastStepAt(fromNs: readonly number[], atNs: number): number {
+export function findLastChangeIndex(fromNs: readonly number[], atNs: number): number {
   return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
@@ -116,7 +120,7 @@ function getOrCreateHistory(
   return created;
 }
 
-function setFrom(history: MutableSignalHistory, fromNs: number, value: SignalValue): void {
+function setValueFrom(history: MutableSignalHistory, fromNs: number, value: SignalValue): void {
   while (history.fromNs.length > 0 && (history.fromNs.at(-1) ?? 0) >= fromNs) {
     history.fromNs.pop();
     history.values.pop();
@@ -146,7 +150,7 @@ export function getSignalOwner(signal: string): string {
 
 function markUnknown(history: MutableSignalHistory, gap: SignalGap): void {
   if (gap.toNs <= gap.fromNs) return;
-  const after = valueAt(history, gap.toNs);
+  const after = getSignalValueAt(history, gap.toNs);
   const fromNs: number[] = [];
   const values: SignalValue[] = [];
   const push = (at: number, value: SignalValue): void => {

@@ -4,23 +4,23 @@ import { inconclusiveFinding, type CheckContext, type CheckFinding } from './che
 import { findLatencySignals } from './latency-measures.ts';
 import { getSignalOwner, type SignalHistories } from './signal-history.ts';
 import {
-  expressionAt,
+  evaluateExpressionAt,
   spansWhere,
   getExpressionIntervals,
   getSignalIntervals,
   totalNs,
-  type Span,
+  type TimeSpan,
 } from './value-intervals.ts';
 import { formatList } from './format.ts';
 
 /** The tolerance for the interval between two packets. */
-const INTERVAL_SLACK = 1.01;
+const INTERVAL_TOLERANCE_FACTOR = 1.01;
 
 /**
  * Turns a pass into inconclusive if it rests on a latency that was not measured in the check's window. A latency signal
  * covers only answered packets and is updated once a second, so it keeps its old value for up to 2 s of a total outage.
  */
-export function withoutStaleLatency(
+export function rejectStaleLatencyPass(
   check: PlannedCheck,
   finding: CheckFinding,
   context: CheckContext,
@@ -29,31 +29,33 @@ export function withoutStaleLatency(
   if (outcome !== 'pass' || window === null) return finding;
   const isPointInTime = check.form === 'that';
   const span = isPointInTime ? { ...window, fromNs: window.fromNs - NS_PER_S } : window;
-  const stale = findLatencySignals(check, context)
+  const staleSignals = findLatencySignals(check, context)
     .map(({ path }) => path)
     .filter((path) => wasNeverAnswered(getSignalOwner(path), span, context.histories));
-  if (stale.length === 0) return finding;
+  if (staleSignals.length === 0) return finding;
   // The other signals may decide the condition, as in `not ping.answered or ping.rtt < 1ms`.
-  const others = new Map([...context.histories].filter(([path]) => !stale.includes(path)));
-  const intervalNs = Math.max(
-    ...stale.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)),
+  const otherHistories = new Map(
+    [...context.histories].filter(([path]) => !staleSignals.includes(path)),
   );
-  if (isDecidedBy(others, check, window, intervalNs)) return finding;
+  const intervalNs = Math.max(
+    ...staleSignals.map((path) => getProbeIntervalNs(getSignalOwner(path), context.histories)),
+  );
+  if (passesWithSignals(otherHistories, check, window, intervalNs)) return finding;
   const when = isPointInTime ? 'in the second before this time' : 'in this window';
   return inconclusiveFinding(
-    `${formatList(stale)} could not be measured: no packet or request sent ${when} succeeded`,
+    `${formatList(staleSignals)} could not be measured: no packet or request sent ${when} succeeded`,
     window,
   );
 }
 
 /** Returns whether the check passes on these signals alone. They may leave `slackNs` of the window undecided. */
-function isDecidedBy(
+function passesWithSignals(
   histories: SignalHistories,
   { form, expression }: PlannedCheck,
-  window: Span,
+  window: TimeSpan,
   slackNs: number,
 ): boolean {
-  if (form === 'that') return expressionAt(expression, histories, window.toNs) === true;
+  if (form === 'that') return evaluateExpressionAt(expression, histories, window.toNs) === true;
   const intervals = getExpressionIntervals(expression, histories, {
     ...window,
     endNs: window.toNs,
@@ -64,10 +66,12 @@ function isDecidedBy(
 }
 
 function getProbeIntervalNs(probe: string, histories: SignalHistories): number {
-  return (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_SLACK;
+  return (
+    (histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0) * INTERVAL_TOLERANCE_FACTOR
+  );
 }
 
-function wasNeverAnswered(probe: string, span: Span, histories: SignalHistories): boolean {
+function wasNeverAnswered(probe: string, span: TimeSpan, histories: SignalHistories): boolean {
   const intervals = getSignalIntervals(`${probe}.answered`, histories, span);
   // Until the first packet of the span is sent, the signal describes the previous packet.
   const firstSentNs = span.fromNs + getProbeIntervalNs(probe, histories);

@@ -8,18 +8,18 @@ import { formatNs } from './format.ts';
 const DURATION_TOLERANCE = { ratio: 0.1, ns: 20e6 };
 
 /** A delay relative to the schedule. */
-export interface Lateness {
+export interface ScheduleDelay {
   readonly ms: number;
   readonly text: string;
   /** Whether the lab's own load caused the delay, rather than another load on the machine. */
-  readonly byLab?: boolean;
+  readonly isCausedByLab?: boolean;
 }
 
 /** Returns the largest delay among the step boundaries that have a fixed time in the plan. */
 export function findMostDelayedBoundary(
   run: RunFile,
   events: readonly RunEvent[],
-): Lateness | undefined {
+): ScheduleDelay | undefined {
   const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
   let worst: StepBoundaryEvent | undefined;
   for (const event of events) {

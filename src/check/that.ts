@@ -8,8 +8,12 @@ import {
   type CheckContext,
   type CheckFinding,
 } from './check-context.ts';
-import { valueAt } from './signal-history.ts';
-import { expressionAt, getResolutionNs, getExpressionIntervals } from './value-intervals.ts';
+import { getSignalValueAt } from './signal-history.ts';
+import {
+  evaluateExpressionAt,
+  getResolutionNs,
+  getExpressionIntervals,
+} from './value-intervals.ts';
 import { resolveBoundary } from './windows.ts';
 import { formatNs } from './format.ts';
 
@@ -25,7 +29,7 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   const { histories, times } = context;
   const atNs = boundary.atNs;
   if (atNs > times.endNs) return inconclusiveFinding('the run ended before this time');
-  const value = expressionAt(check.expression, histories, atNs);
+  const value = evaluateExpressionAt(check.expression, histories, atNs);
   const paths = getSignalPaths(check.expression);
   const window = { fromNs: atNs, toNs: atNs };
   if (value === null) {
@@ -33,14 +37,14 @@ export function evaluateThat(check: ThatCheck, context: CheckContext): CheckFind
   }
   const resolutionNs = getResolutionNs(check.expression, histories);
   const stalenessNs = getStalenessNs(check.expression, context);
-  const near = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs, endNs: times.endNs };
-  const nearbyIntervals = getExpressionIntervals(check.expression, histories, near);
+  const nearbySpan = { fromNs: atNs - resolutionNs, toNs: atNs + stalenessNs, endNs: times.endNs };
+  const nearbyIntervals = getExpressionIntervals(check.expression, histories, nearbySpan);
   const isSteady = nearbyIntervals.every(
     (interval) => interval.value === value || interval.value === null,
   );
   const values = paths.map((path) => {
     const history = histories.get(path);
-    return `${path} = ${formatSignalValue(valueAt(history, atNs), history?.declared?.valueType)}`;
+    return `${path} = ${formatSignalValue(getSignalValueAt(history, atNs), history?.declared?.valueType)}`;
   });
   return {
     outcome: isSteady ? (value === true ? 'pass' : 'fail') : 'inconclusive',

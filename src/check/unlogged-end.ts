@@ -32,8 +32,8 @@ export function explainUnloggedEnd(
   { isGoingOn, damage, digest }: Pick<LogState, 'isGoingOn' | 'damage' | 'digest'>,
 ): UnloggedEnd {
   if (damage !== undefined) return { reason: 'truncated', message: damage };
-  const failed = host.find((event) => event.type === 'log-failed');
-  if (failed !== undefined) return { reason: 'lab-failed', message: failed.message };
+  const logFailure = host.find((event) => event.type === 'log-failed');
+  if (logFailure !== undefined) return { reason: 'lab-failed', message: logFailure.message };
   const outOfMemory = host.find((event) => event.type === 'out-of-memory');
   if (outOfMemory !== undefined)
     return { reason: 'lab-failed', message: formatOutOfMemory(outOfMemory) };

@@ -1,6 +1,11 @@
 import { evaluate, getSignalPaths } from '../scenario/expression/evaluate.ts';
 import type { Expression, SignalValue } from '../scenario/expression/ast.ts';
-import { lastStepAt, valueAt, type SignalHistories, type SignalHistory } from './signal-history.ts';
+import {
+  findLastChangeIndex,
+  getSignalValueAt,
+  type SignalHistories,
+  type SignalHistory,
+} from './signal-history.ts';
 
 /** A period in which an expression has one value. Null means unknown. */
 export interface ValueInterval {
@@ -9,7 +14,7 @@ export interface ValueInterval {
   readonly value: SignalValue;
 }
 
-export interface Span {
+export interface TimeSpan {
   readonly fromNs: number;
   readonly toNs: number;
 }
@@ -22,14 +27,14 @@ export interface Span {
 export function getExpressionIntervals(
   expression: Expression,
   histories: SignalHistories,
-  span: Span & { readonly endNs: number },
+  span: TimeSpan & { readonly endNs: number },
 ): readonly ValueInterval[] {
   const observedToNs = Math.min(span.toNs, span.endNs);
   const signalHistories = getSignalPaths(expression).map((path) => histories.get(path));
-  const known = signalHistories.filter((history) => history !== undefined);
+  const existingHistories = signalHistories.filter((history) => history !== undefined);
   const intervals: ValueInterval[] = [];
-  const times = getChangeTimes(known, span.fromNs, observedToNs);
-  const cursor = new HistoryCursor(known);
+  const times = getChangeTimes(existingHistories, span.fromNs, observedToNs);
+  const cursor = new HistoryCursor(existingHistories);
   for (const [i, fromNs] of times.entries()) {
     cursor.moveTo(fromNs);
     const value = evaluate(expression, (path) => cursor.value(path));
@@ -49,19 +54,19 @@ export function getExpressionIntervals(
 export function getSignalIntervals(
   path: string,
   histories: SignalHistories,
-  span: Span,
+  span: TimeSpan,
 ): readonly ValueInterval[] {
   const signal: Expression = { type: 'signal', path, offset: 0, length: 0 };
   return getExpressionIntervals(signal, histories, { ...span, endNs: span.toNs });
 }
 
 /** Returns the value of an expression at a given time. */
-export function expressionAt(
+export function evaluateExpressionAt(
   expression: Expression,
   histories: SignalHistories,
   atNs: number,
 ): SignalValue {
-  return evaluate(expression, (path) => valueAt(histories.get(path), atNs));
+  return evaluate(expression, (path) => getSignalValueAt(histories.get(path), atNs));
 }
 
 /** Returns the coarsest resolution among an expression's signals, which is the timing precision of its changes. */
@@ -83,8 +88,8 @@ export function isWithinResolution(marginNs: number, resolutionNs: number): bool
 export function spansWhere(
   intervals: readonly ValueInterval[],
   predicate: (value: SignalValue) => boolean,
-): readonly Span[] {
-  const spans: Span[] = [];
+): readonly TimeSpan[] {
+  const spans: TimeSpan[] = [];
   for (const { fromNs, toNs, value } of intervals) {
     if (!predicate(value)) continue;
     const last = spans.at(-1);
@@ -94,11 +99,11 @@ export function spansWhere(
   return spans;
 }
 
-export function totalNs(spans: readonly Span[]): number {
+export function totalNs(spans: readonly TimeSpan[]): number {
   return spans.reduce((sum, span) => sum + (span.toNs - span.fromNs), 0);
 }
 
-export function longestNs(spans: readonly Span[]): number {
+export function longestNs(spans: readonly TimeSpan[]): number {
   return spans.reduce((longest, span) => Math.max(longest, span.toNs - span.fromNs), 0);
 }
 
@@ -119,7 +124,11 @@ function getChangeTimes(
   const times = new Set<number>();
   if (toNs > fromNs) times.add(fromNs);
   for (const history of histories) {
-    for (let i = lastStepAt(history.fromNs, fromNs) + 1; i < history.fromNs.length; i += 1) {
+    for (
+      let i = findLastChangeIndex(history.fromNs, fromNs) + 1;
+      i < history.fromNs.length;
+      i += 1
+    ) {
       const at = history.fromNs[i] ?? Infinity;
       if (at >= toNs) break;
       times.add(at);

@@ -112,18 +112,19 @@ export function combineOutcomes({
 }
 
 /** Matches host problems that are not about its speed. */
-const NOT_SLOWNESS = /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
+const NON_SPEED_PROBLEM_PATTERN =
+  /^(?:out of memory|the run was killed|the system clock|lab time stalled)/u;
 
 function formatHostReason({ problems: [problem = ''], byLab }: HostAxis): string {
-  if (NOT_SLOWNESS.test(problem)) return problem;
+  if (NON_SPEED_PROBLEM_PATTERN.test(problem)) return problem;
   return `${byLab ? 'the lab overloaded the host' : 'the host was too slow'}: ${problem}`;
 }
 
 /** Matches the problems from `findInterferences`, which are not about a fault. */
-const INTERFERENCE = /^(?:guard|action) '/u;
+const INTERFERENCE_PATTERN = /^(?:guard|action) '/u;
 
 function formatVerificationReason({ problems: [problem = ''] }: VerificationAxis): string {
-  return INTERFERENCE.test(problem)
+  return INTERFERENCE_PATTERN.test(problem)
     ? `the timeline did not run as planned: ${problem}`
     : `the fault did not have the configured effect: ${problem}`;
 }
@@ -186,12 +187,12 @@ function explainEarlyEnd({ reason, message, hasEnd, ready }: RunTimes): string {
 
 function formatPassReason(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'the scenario has no checks';
-  const known = checks.filter((check) => check.outcome === 'known');
+  const expectedFailures = checks.filter((check) => check.outcome === 'known');
   const total = formatCount(checks.length, 'check');
-  if (known.length === 0)
+  if (expectedFailures.length === 0)
     return `${[total, 'both checks'][checks.length - 1] ?? `all ${total}`} passed`;
-  const passed = `${String(checks.length - known.length)} of ${total} passed`;
-  return `${passed}, ${formatCount(known.length, 'expected failure')}${formatExpectedFailures(known)}`;
+  const passed = `${String(checks.length - expectedFailures.length)} of ${total} passed`;
+  return `${passed}, ${formatCount(expectedFailures.length, 'expected failure')}${formatExpectedFailures(expectedFailures)}`;
 }
 
 /** Formats the part of a passing result that names its expected failures: `: "a" and "b"`. */

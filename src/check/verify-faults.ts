@@ -61,15 +61,25 @@ export function verifyFaults(
   context: CheckContext,
 ): VerificationAxis {
   const { times } = context;
-  const doses = events.filter((event) => event.type === 'dose');
+  const measurements = events.filter((event) => event.type === 'dose');
   const nodeFaultEvents = events.filter((event) => event.type === 'node-fault');
   const faults = run.plan.steps.flatMap((step) =>
     step.faults.map((fault, index) => {
-      const faultDoses = doses.filter((dose) => dose.step === step.id && dose.fault === index);
+      const faultMeasurements = measurements.filter(
+        (measurement) => measurement.step === step.id && measurement.fault === index,
+      );
       const nodeEvents = nodeFaultEvents.filter(
         (event) => event.step === step.id && event.fault === index,
       );
-      return toFaultResult({ step, fault, index, doses: faultDoses, nodeEvents, run, times });
+      return toFaultResult({
+        step,
+        fault,
+        index,
+        measurements: faultMeasurements,
+        nodeEvents,
+        run,
+        times,
+      });
     }),
   );
   if (run.noFaults) return { outcome: 'not-asked', problems: [], idle: [], faults };
@@ -96,7 +106,9 @@ export function verifyFaults(
   if (uncertainties.length > 0)
     return { outcome: 'unknown', problems: uncertainties, idle, faults };
   if (faults.length === 0) return { outcome: 'not-asked', problems, idle, faults };
-  const isMeasured = faults.some((fault) => fault.doses.some((dose) => dose.judged === 'as-asked'));
+  const isMeasured = faults.some((fault) =>
+    fault.doses.some((measurement) => measurement.judged === 'as-asked'),
+  );
   const expected = faults.filter(
     (fault) => fault.window !== null || !times.skipped.has(fault.step),
   );
@@ -133,7 +145,7 @@ interface FaultResultInput {
   readonly step: PlannedStep;
   readonly fault: PlannedStepFault;
   readonly index: number;
-  readonly doses: readonly FaultVerificationEvent[];
+  readonly measurements: readonly FaultVerificationEvent[];
   readonly nodeEvents: readonly NodeFaultEvent[];
   readonly run: RunFile;
   readonly times: RunTimes;
@@ -143,7 +155,7 @@ function toFaultResult({
   step,
   fault,
   index,
-  doses,
+  measurements,
   nodeEvents,
   run,
   times,
@@ -161,13 +173,15 @@ function toFaultResult({
       stepTimes === undefined
         ? null
         : { fromNs: stepTimes.startNs, toNs: stepTimes.endNs ?? times.endNs },
-    doses: doses.map((dose) => verifyMeasurement(dose, activeNs, doses, run)),
+    doses: measurements.map((measurement) =>
+      verifyMeasurement(measurement, activeNs, measurements, run),
+    ),
     acted: nodeEvents.map(({ readBack }) => readBack).filter((text) => text !== ''),
     failures: nodeEvents.flatMap(({ problems }) => problems),
     unheeded: findNoEffectReasons(nodeEvents),
     needsFrames:
       faultKinds[fault.kind]?.ofClass?.(fault.params) === true &&
-      doses.every(({ near = 0 }) => near === 0),
+      measurements.every(({ near = 0 }) => near === 0),
   };
 }
 
@@ -179,19 +193,19 @@ function findFaultProblems(fault: FaultResult, times: RunTimes): readonly string
     return times.reason === 'completed' ? [`step '${fault.step}' was not injected`] : [];
   }
   const kind = faultKinds[fault.kind];
-  const heeded = kind?.acts === 'wire' ? kind.heeded : undefined;
+  const reactionMessages = kind?.acts === 'wire' ? kind.heeded : undefined;
   const failed = fault.failures.map((failure) => `${fault.step}: ${failure}`);
   const mismatches = fault.doses
-    .filter((dose) => dose.judged === 'off')
-    .map((dose) => {
-      const reason = dose.seen === 0 ? heeded?.unheard : heeded?.ignored;
-      if (dose.quantity === 'heeded' && reason !== undefined) {
-        return `${fault.step}: ${reason} (on ${dose.way})`;
+    .filter((measurement) => measurement.judged === 'off')
+    .map((measurement) => {
+      const reason = measurement.seen === 0 ? reactionMessages?.unheard : reactionMessages?.ignored;
+      if (measurement.quantity === 'heeded' && reason !== undefined) {
+        return `${fault.step}: ${reason} (on ${measurement.way})`;
       }
-      const configured = formatVerificationValue(dose.quantity, dose.asked);
-      const measured = formatVerificationValue(dose.quantity, dose.measured);
-      const n = `n = ${String(dose.interval !== null && isTimedQuantity(dose.quantity) ? dose.hit : dose.seen)}`;
-      return `${fault.step}: measured ${dose.quantity} ${measured}, configured ${configured} (${n}) on ${dose.way}`;
+      const configured = formatVerificationValue(measurement.quantity, measurement.asked);
+      const measured = formatVerificationValue(measurement.quantity, measurement.measured);
+      const n = `n = ${String(measurement.interval !== null && isTimedQuantity(measurement.quantity) ? measurement.hit : measurement.seen)}`;
+      return `${fault.step}: measured ${measurement.quantity} ${measured}, configured ${configured} (${n}) on ${measurement.way}`;
     });
   return [...failed, ...mismatches];
 }
@@ -203,16 +217,16 @@ function findIneffectiveSteps(faults: readonly FaultResult[]): readonly string[]
     const key = `${fault.step.replace(/\[\d+\]$/, '')} ${String(fault.index)}`;
     byStep.set(key, [...(byStep.get(key) ?? []), fault]);
   }
-  return [...byStep.values()].flatMap((repeated) => {
-    const [first] = repeated;
+  return [...byStep.values()].flatMap((repetitions) => {
+    const [first] = repetitions;
     if (first === undefined) return [];
     const { step, describe } = first;
     const noEffect = first.unheeded.filter((reason) =>
-      repeated.every(({ unheeded }) => unheeded.includes(reason)),
+      repetitions.every(({ unheeded }) => unheeded.includes(reason)),
     );
     return [
       // No frame matched the fault's filter.
-      ...(repeated.every((fault) => fault.needsFrames && sawNoTraffic(fault))
+      ...(repetitions.every((fault) => fault.needsFrames && sawNoTraffic(fault))
         ? [`no packet matched the filter of step '${step}': ${describe}`]
         : []),
       ...noEffect.map((reason) => `step '${step}' had no effect: ${reason}`),

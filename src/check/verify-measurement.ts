@@ -6,21 +6,43 @@ import type { VerificationResult } from './result.ts';
 
 /** Evaluates one `dose` event: whether the fault had its configured effect in one direction of a link. */
 export function verifyMeasurement(
-  dose: FaultVerificationEvent,
+  measurement: FaultVerificationEvent,
   activeNs: number,
-  all: readonly FaultVerificationEvent[],
+  allMeasurements: readonly FaultVerificationEvent[],
   { plan: { topology }, clock }: RunFile,
 ): VerificationResult {
-  const { link, direction, quantity, asked, measured, interval = null, seen, hit } = dose;
-  const way = formatLinkDirection(link, direction, topology);
+  const {
+    link,
+    direction,
+    quantity,
+    asked: configured,
+    measured,
+    interval = null,
+    seen: frameCount,
+    hit: affectedCount,
+  } = measurement;
+  const directionLabel = formatLinkDirection(link, direction, topology);
   const isSilentDrop =
-    quantity === 'refused' && seen === 0 && all.some((other) => wasDroppedSilently(dose, other));
-  const judged = isSilentDrop
+    quantity === 'refused' &&
+    frameCount === 0 &&
+    allMeasurements.some((other) => wasDroppedSilently(measurement, other));
+  const result = isSilentDrop
     ? 'off'
     : isTimedQuantity(quantity)
-      ? verifyTimedQuantity(dose, all, clock)
-      : verifyCountedQuantity(dose, activeNs);
-  return { link, direction, way, quantity, asked, measured, interval, seen, hit, judged };
+      ? verifyTimedQuantity(measurement, allMeasurements, clock)
+      : verifyCountedQuantity(measurement, activeNs);
+  return {
+    link,
+    direction,
+    way: directionLabel,
+    quantity,
+    asked: configured,
+    measured,
+    interval,
+    seen: frameCount,
+    hit: affectedCount,
+    judged: result,
+  };
 }
 
 /**
@@ -38,29 +60,35 @@ const TIMER_SLACK_NS = { warp: 0.3e6, real: 1e6 };
 
 /** The configured value, plus or minus the tolerance, must overlap the 99.9% confidence interval of the measurement. */
 function verifyTimedQuantity(
-  dose: FaultVerificationEvent,
-  all: readonly FaultVerificationEvent[],
+  measurement: FaultVerificationEvent,
+  allMeasurements: readonly FaultVerificationEvent[],
   clock: RunFile['clock'],
 ): VerificationResult['judged'] {
-  const { asked, measured, interval, quantity, seen } = dose;
+  const { asked: configured, measured, interval, quantity, seen: frameCount } = measurement;
   const tolerance = TOLERANCES[quantity];
-  if (asked === null || measured === null || interval === undefined || tolerance === undefined) {
-    const sameDirection = all.filter((other) => isSameDirection(other, dose));
+  if (
+    configured === null ||
+    measured === null ||
+    interval === undefined ||
+    tolerance === undefined
+  ) {
+    const sameDirection = allMeasurements.filter((other) => isSameDirection(other, measurement));
     // Rule counters see every frame, but this quantity uses only a sample.
-    if (seen === 0 && sameDirection.every((other) => other.seen === 0)) return 'nothing-met-it';
+    if (frameCount === 0 && sameDirection.every((other) => other.seen === 0))
+      return 'nothing-met-it';
     return quantity === 'rate' ? 'not-reached' : 'not-counted';
   }
-  const allowed = asked * tolerance.ratio + tolerance.slackFactor * TIMER_SLACK_NS[clock];
+  const allowed = configured * tolerance.ratio + tolerance.slackFactor * TIMER_SLACK_NS[clock];
   const [low, high] = interval;
-  return low <= asked + allowed && high >= asked - allowed ? 'as-asked' : 'off';
+  return low <= configured + allowed && high >= configured - allowed ? 'as-asked' : 'off';
 }
 
 /** Returns whether frames that should have been rejected were dropped without notifying the sender. */
 function wasDroppedSilently(
-  refused: FaultVerificationEvent,
+  rejectMeasurement: FaultVerificationEvent,
   other: FaultVerificationEvent,
 ): boolean {
-  return isSameDirection(refused, other) && other.quantity === 'loss' && other.hit > 0;
+  return isSameDirection(rejectMeasurement, other) && other.quantity === 'loss' && other.hit > 0;
 }
 
 function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): boolean {
@@ -73,23 +101,26 @@ function isSameDirection(a: FaultVerificationEvent, b: FaultVerificationEvent): 
  * ratio, not of the measured one, so a deterministic fault has none.
  */
 function verifyCountedQuantity(
-  dose: FaultVerificationEvent,
+  measurement: FaultVerificationEvent,
   activeNs: number,
 ): VerificationResult['judged'] {
-  const { asked, measured, seen, quantity, dependence } = dose;
+  const { asked: configured, measured, seen: frameCount, quantity, dependence } = measurement;
   // Frames lost with the carrier do not measure the fault, and usually there are none. The events hold the state that
   // was read back.
   if (quantity === 'carrier') return 'not-counted';
   // Only a few senders are notified, so each of them must react.
   if (quantity === 'heeded') return measured === 1 ? 'as-asked' : 'off';
-  if (asked === null || measured === null) return seen === 0 ? 'nothing-met-it' : 'not-counted';
-  if (seen === 0) return 'nothing-met-it';
-  const deviation = Math.abs(measured - asked);
+  if (configured === null || measured === null)
+    return frameCount === 0 ? 'nothing-met-it' : 'not-counted';
+  if (frameCount === 0) return 'nothing-met-it';
+  const deviation = Math.abs(measured - configured);
   // The count is exact to one frame. A deviation means that a thread was late or a storm was stopped.
-  if (quantity === 'sent') return deviation <= asked / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
-  const n = effectiveSampleSize(seen, dependence, activeNs);
-  const spread = 4 * Math.sqrt((asked * (1 - asked)) / n);
-  const allowed = Math.min(asked, 1 - asked) / 10 + spread + 1 / seen + 0.005;
+  if (quantity === 'sent')
+    return deviation <= configured / 100 + 1e9 / activeNs ? 'as-asked' : 'off';
+  const n = effectiveSampleSize(frameCount, dependence, activeNs);
+  const samplingError = 4 * Math.sqrt((configured * (1 - configured)) / n);
+  const allowed =
+    Math.min(configured, 1 - configured) / 10 + samplingError + 1 / frameCount + 0.005;
   return deviation <= allowed ? 'as-asked' : 'off';
 }
 

@@ -14,34 +14,36 @@ export async function createBuildProgress(io: Io): Promise<BuildListener & Dispo
 
 async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {
   const { createLogUpdate } = await import('log-update');
-  const block = createLogUpdate(process.stderr, { showCursor: true });
+  const liveLine = createLogUpdate(process.stderr, { showCursor: true });
   return {
-    progress(line) {
-      block.clear();
+    onStep(line) {
+      liveLine.clear();
       io.err(`kernel: ${line}\n`);
     },
-    fraction: (done, leftMs) =>
-      block(`kernel: ${formatBar(done)} ${formatBuildProgress(done, leftMs)}`),
-    [Symbol.dispose]: () => block.clear(),
+    onProgress: (completedFraction, remainingMs) =>
+      liveLine(
+        `kernel: ${formatBar(completedFraction)} ${formatBuildProgress(completedFraction, remainingMs)}`,
+      ),
+    [Symbol.dispose]: () => liveLine.clear(),
   };
 }
 
 function createProgressLog(io: Io): BuildListener & Disposable {
   let tenths = 0;
   return {
-    progress: (line) => io.err(`kernel: ${line}\n`),
-    fraction(done, leftMs) {
+    onStep: (line) => io.err(`kernel: ${line}\n`),
+    onProgress(completedFraction, remainingMs) {
       const previousTenths = tenths;
       // Progress goes back down when the build restarts with another kernel series.
-      tenths = Math.floor(done * 10);
+      tenths = Math.floor(completedFraction * 10);
       if (tenths <= previousTenths) return;
-      io.err(`kernel: compiling: ${formatBuildProgress(done, leftMs)}\n`);
+      io.err(`kernel: compiling: ${formatBuildProgress(completedFraction, remainingMs)}\n`);
     },
     [Symbol.dispose]: () => undefined,
   };
 }
 
-function formatBar(done: number): string {
-  const full = Math.floor(done * BAR_WIDTH);
-  return `[${'#'.repeat(full)}${'.'.repeat(BAR_WIDTH - full)}]`;
+function formatBar(completedFraction: number): string {
+  const filledWidth = Math.floor(completedFraction * BAR_WIDTH);
+  return `[${'#'.repeat(filledWidth)}${'.'.repeat(BAR_WIDTH - filledWidth)}]`;
 }

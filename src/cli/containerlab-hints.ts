@@ -13,15 +13,15 @@ interface ContainerlabArguments {
 
 type HintFormatter = (args: ContainerlabArguments) => string;
 
-const up: HintFormatter = ({ file, name }) =>
+const formatUpHint: HintFormatter = ({ file, name }) =>
   `chaos lab up -d ${name === undefined ? '' : `--name ${name} `}${file}`;
-const down: HintFormatter = ({ name }) => `chaos lab down ${name ?? '[NAME]'}`;
+const formatDownHint: HintFormatter = ({ name }) => `chaos lab down ${name ?? '[NAME]'}`;
 
 /** The containerlab commands and their aliases (as of 0.79), with their chaos counterparts. */
-const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintFormatter])[] = [
-  [['deploy', 'dep', 'apply'], up],
-  [['destroy', 'des'], down],
-  [['redeploy', 'rdep'], (args) => `${down(args)}, then ${up(args)}`],
+const EQUIVALENT_COMMANDS: readonly (readonly [verbs: readonly string[], hint: HintFormatter])[] = [
+  [['deploy', 'dep', 'apply'], formatUpHint],
+  [['destroy', 'des'], formatDownHint],
+  [['redeploy', 'rdep'], (args) => `${formatDownHint(args)}, then ${formatUpHint(args)}`],
   [['inspect', 'ins'], () => 'chaos lab list'],
   [['exec'], () => 'chaos lab exec NODE -- COMMAND'],
   [['graph'], ({ file }) => `chaos lab graph ${file}`],
@@ -29,7 +29,8 @@ const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintForm
   [['version'], () => 'chaos --version'],
   [
     ['start', 'stop', 'restart'],
-    (args) => `${up(args)} and ${down(args)} for a lab, or the node-stop fault for a node`,
+    (args) =>
+      `${formatUpHint(args)} and ${formatDownHint(args)} for a lab, or the node-stop fault for a node`,
   ],
   [
     ['tools', 'netem'],
@@ -43,7 +44,7 @@ const COUNTERPARTS: readonly (readonly [verbs: readonly string[], hint: HintForm
  * @returns undefined if containerlab has no such command, or chaos has no counterpart
  */
 export function containerlabHint(verb: string, argv: readonly string[]): string | undefined {
-  const [, hint] = COUNTERPARTS.find(([verbs]) => verbs.includes(verb)) ?? [];
+  const [, hint] = EQUIVALENT_COMMANDS.find(([verbs]) => verbs.includes(verb)) ?? [];
   if (hint === undefined) return undefined;
   const file =
     TOPOLOGY_OPTIONS.flatMap((option) => getOptionValues(argv, option))[0] ??
@@ -63,8 +64,8 @@ export function topologyOptionHint(
 ): string | undefined {
   if (!TOPOLOGY_OPTIONS.includes(flag)) return undefined;
   if (positionals.some(({ name }) => name === 'file')) return `give the file without ${flag}`;
-  const byName = 'chaos lab list shows the names of running labs';
+  const listHint = 'chaos lab list shows the names of running labs';
   if (positionals.some(({ name }) => name === 'lab'))
-    return `give the lab's name instead of its file (${byName})`;
-  return Object.hasOwn(options, 'lab') ? `select the lab with --lab NAME (${byName})` : undefined;
+    return `give the lab's name instead of its file (${listHint})`;
+  return Object.hasOwn(options, 'lab') ? `select the lab with --lab NAME (${listHint})` : undefined;
 }

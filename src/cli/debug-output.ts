@@ -1,10 +1,10 @@
 import { formatCount, formatNs } from '../check/format.ts';
 import type { RunEvent } from '../events/events.ts';
 import { describeBuildDifferences } from '../runner/compare-logs.ts';
-import type { DebugTarget, HeldReplay } from '../runner/debug/debug-run.ts';
+import type { DebugTarget, PausedReplay } from '../runner/debug/debug-run.ts';
 
 /** The engine may complete an event this long after the event's time. */
-const LATE_EVENT_NS = 500e6;
+const MAX_EVENT_DELAY_NS = 500e6;
 const MAX_EVENT_LENGTH = 300;
 
 /** Formats the moment at which the replay stops: '41 s, near the end of step "deaf"'. */
@@ -16,7 +16,7 @@ export function formatDebugMoment({
 }
 
 /** Returns the lines that `chaos debug` prints before the shell opens. */
-export function formatDebugSummary(target: DebugTarget, replay: HeldReplay): readonly string[] {
+export function formatDebugSummary(target: DebugTarget, replay: PausedReplay): readonly string[] {
   return [
     formatStopLine(target, replay),
     ...formatActiveFaults(replay),
@@ -24,7 +24,7 @@ export function formatDebugSummary(target: DebugTarget, replay: HeldReplay): rea
   ];
 }
 
-function formatStopLine(target: DebugTarget, { isReady }: HeldReplay): string {
+function formatStopLine(target: DebugTarget, { isReady }: PausedReplay): string {
   if (!isReady) return 'The lab did not become ready. It keeps running in real time.';
   const stopMessage = target.moment.isBeforeReady
     ? 'The lab became ready this time, and the replay stopped there.'
@@ -32,9 +32,9 @@ function formatStopLine(target: DebugTarget, { isReady }: HeldReplay): string {
   return `${stopMessage} The lab keeps running in real time, and no step starts or ends.`;
 }
 
-function formatActiveFaults({ steps, run }: HeldReplay): readonly string[] {
-  if (steps.length === 0) return ['No fault is active.'];
-  return steps.map(({ id, isActive, row }) => {
+function formatActiveFaults({ unfinishedSteps, run }: PausedReplay): readonly string[] {
+  if (unfinishedSteps.length === 0) return ['No fault is active.'];
+  return unfinishedSteps.map(({ id, isActive, row }) => {
     const step = run.plan.steps.find((planned) => planned.id === id);
     if (step?.act !== undefined) return `Running command "${id}": ${step.describe}`;
     const flaps = (step?.active.length ?? 0) > 1;
@@ -44,18 +44,20 @@ function formatActiveFaults({ steps, run }: HeldReplay): readonly string[] {
   });
 }
 
-function formatComparison(target: DebugTarget, replay: HeldReplay): readonly string[] {
+function formatComparison(target: DebugTarget, replay: PausedReplay): readonly string[] {
   const { repeats } = target.rerun;
   if (repeats.clock === 'real') {
     return ['Events were not compared: the run used real time, so a replay cannot match it.'];
   }
-  const { equal, difference } = replay.comparison;
+  const { equalCount, difference } = replay.comparison;
   if (difference === undefined) {
-    return [`Events match the stored run: all ${formatCount(equal, 'event')} up to this moment.`];
+    return [
+      `Events match the stored run: all ${formatCount(equalCount, 'event')} up to this moment.`,
+    ];
   }
   const { atNs, stored, replayed } = difference;
   return [
-    `Events differ from the stored run at ${formatNs(atNs)}, after ${formatCount(equal, 'equal event')}:`,
+    `Events differ from the stored run at ${formatNs(atNs)}, after ${formatCount(equalCount, 'equal event')}:`,
     `  stored  ${formatEvent(stored)}`,
     `  replay  ${formatEvent(replayed)}`,
     ...explainDifference(target, replay, atNs).map((line) => `  ${line}`),
@@ -64,14 +66,14 @@ function formatComparison(target: DebugTarget, replay: HeldReplay): readonly str
 
 function explainDifference(
   target: DebugTarget,
-  replay: HeldReplay,
+  replay: PausedReplay,
   atNs: number,
 ): readonly string[] {
   const { repeats } = target.rerun;
   const changes = describeBuildDifferences(repeats, replay.run);
   if (changes.length > 0) return ['The build has changed since the stored run:', ...changes];
   const remainingNs = target.moment.atNs - atNs;
-  if (remainingNs > 0 && remainingNs < LATE_EVENT_NS && atNs >= 0) {
+  if (remainingNs > 0 && remainingNs < MAX_EVENT_DELAY_NS && atNs >= 0) {
     return ['This event is just before the stop, and may depend on what happened after the stop.'];
   }
   return ['The build is the same. Either the run directory was edited, or this is a bug in chaos.'];

@@ -30,7 +30,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
     name,
     commands,
     'command',
-    containerlabHint(name, rest) ?? subcommandHint(name),
+    containerlabHint(name, rest) ?? getSubcommandHint(name),
   );
   if (!('commands' in entry)) return runCommand(entry.name, await entry.load(), rest, io);
   const [subcommand, ...subcommandArgs] = rest;
@@ -49,7 +49,7 @@ async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
 }
 
 /** Suggests the full command, for example `chaos lab shell` for `chaos shell`. */
-function subcommandHint(name: string): string | undefined {
+function getSubcommandHint(name: string): string | undefined {
   const matches = commands
     .filter((entry) => 'commands' in entry && entry.commands.some((leaf) => leaf.name === name))
     .map((group) => `chaos ${group.name} ${name}`);
@@ -87,9 +87,9 @@ async function runCommand(
   if (options === undefined) return command.run(args, io);
   const { LabHost } = await import('../remote/client/lab-host.ts');
   await using host = await LabHost.connect(options, (line) => io.err(`${line}\n`));
-  if (host.lost.aborted) command.onUnreachable?.(args);
-  if (command.onLabHost !== 'runs') host.lost.throwIfAborted();
-  return command.onLabHost === 'whole'
+  if (host.connectionLost.aborted) command.onUnreachable?.(args);
+  if (command.labHostMode !== 'runs') host.connectionLost.throwIfAborted();
+  return command.labHostMode === 'whole'
     ? await runRemoteCommand(host, { type: 'command', path, args }, io)
     : await command.run(args, io, host);
 }

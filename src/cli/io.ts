@@ -9,7 +9,7 @@ export interface Io {
   /** Writes diagnostics: progress, warnings and errors. */
   readonly err: (text: string) => void;
   /** Like `out`, for text that is already sanitized and contains our own color codes. Defaults to `out`. */
-  readonly raw?: (text: string) => void;
+  readonly writeRaw?: (text: string) => void;
   readonly outIsTty: boolean;
   readonly errIsTty: boolean;
   /** The terminal behind `err`, for output that is redrawn. Defaults to the standard error of this process. */
@@ -29,7 +29,7 @@ export function createProcessIo(): Io {
       void process.stdout.write(formatForStream(replaceControlCharacters(text), process.stdout)),
     err: (text) =>
       void process.stderr.write(formatForStream(replaceControlCharacters(text), process.stderr)),
-    raw: (text) => void process.stdout.write(formatForStream(text, process.stdout)),
+    writeRaw: (text) => void process.stdout.write(formatForStream(text, process.stdout)),
     outIsTty: process.stdout.isTTY,
     errIsTty: process.stderr.isTTY,
     env: process.env,

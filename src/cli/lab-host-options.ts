@@ -11,7 +11,7 @@ export interface LabHostSupport {
    * - 'parts': the command runs locally and receives the connection.
    * - 'runs': like 'parts', and the command starts runs on the lab host.
    */
-  readonly onLabHost?: 'whole' | 'parts' | 'runs';
+  readonly labHostMode?: 'whole' | 'parts' | 'runs';
   readonly requiresLabHost?: true;
 }
 
@@ -53,9 +53,9 @@ const ALL_OPTIONS = {
 } as const satisfies OptionSpecs;
 
 /** Returns the declarations of `--on` and the related options that a command accepts. */
-export function labHostOptionSpecs({ onLabHost }: LabHostSupport): OptionSpecs {
-  if (onLabHost === undefined) return {};
-  return onLabHost === 'runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
+export function labHostOptionSpecs({ labHostMode }: LabHostSupport): OptionSpecs {
+  if (labHostMode === undefined) return {};
+  return labHostMode === 'runs' ? ALL_OPTIONS : CONNECTION_OPTIONS;
 }
 
 type ParsedArguments = Partial<OptionValues<typeof ALL_OPTIONS>> & { readonly detach?: boolean };

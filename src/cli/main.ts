@@ -5,11 +5,11 @@ import { formatMainHelp } from './help.ts';
 import { createProcessIo } from './io.ts';
 
 /** Copied from exit-code.ts, so that `--version` does not have to load it. */
-const CANNOT_RUN_HERE = 69;
-const BUG = 70;
+const EXIT_CANNOT_RUN_HERE = 69;
+const EXIT_BUG = 70;
 
 // An unexpected exit before the result is known must not count as a success.
-process.exitCode = BUG;
+process.exitCode = EXIT_BUG;
 
 /** `--version` and `--help` load no other modules, so they respond as fast as Node.js starts. */
 async function main(argv: readonly string[]): Promise<number> {
@@ -29,7 +29,7 @@ async function main(argv: readonly string[]): Promise<number> {
   resolve(io.cwd);
   if (!canOpenFiles()) {
     io.err('chaos: too many open files\n  hint: increase the limit: ulimit -n 4096\n');
-    return CANNOT_RUN_HERE;
+    return EXIT_CANNOT_RUN_HERE;
   }
   const { dispatch } = await import('./dispatch.ts');
   return dispatch(first === 'help' ? [...argv.slice(1), '--help'] : argv, io);
@@ -37,15 +37,15 @@ async function main(argv: readonly string[]): Promise<number> {
 
 /** Node.js opens modules in parallel, and reports a package as "not found" when it runs out of file descriptors. */
 function canOpenFiles(): boolean {
-  const open: number[] = [];
+  const descriptors: number[] = [];
   try {
-    while (open.length < 64) open.push(openSync('/dev/null', 'r'));
+    while (descriptors.length < 64) descriptors.push(openSync('/dev/null', 'r'));
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EMFILE') return false;
     throw error;
   } finally {
-    open.forEach((fd) => {
+    descriptors.forEach((fd) => {
       closeSync(fd);
     });
   }
@@ -71,7 +71,7 @@ function exitProcess(code: number): void {
     } else if (writeError === undefined) process.exit(code);
     else {
       process.stderr.write(`chaos: the output is incomplete: ${writeError.message}\n`, () =>
-        process.exit(CANNOT_RUN_HERE),
+        process.exit(EXIT_CANNOT_RUN_HERE),
       );
     }
   });
@@ -90,7 +90,7 @@ async function exitWithInternalError(error: unknown): Promise<void> {
     // The module that prints errors cannot be loaded either, usually for the same reason.
     const { code, message = String(error) } = error as Partial<NodeJS.ErrnoException>;
     process.stderr.write(`chaos: ${message}\n`);
-    flushAndExit(code === undefined ? BUG : CANNOT_RUN_HERE);
+    flushAndExit(code === undefined ? EXIT_BUG : EXIT_CANNOT_RUN_HERE);
   }
 }
 

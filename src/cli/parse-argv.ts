@@ -9,7 +9,7 @@ import {
   type OptionValues,
 } from './arguments.ts';
 import { checkOptionWords } from './check-option-words.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Parses and validates the arguments of a command. yargs alone would accept `--seed` without a value, or twice. */
 export function parseArgv(
@@ -34,7 +34,7 @@ export function readOptionValues<O extends OptionSpecs>(
   for (const [name, spec] of Object.entries(specs)) {
     const defaultValue = { boolean: false, list: [], string: spec.default }[spec.type];
     const value =
-      options[name] === undefined ? defaultValue : checkValue(name, spec, options[name]);
+      options[name] === undefined ? defaultValue : parseOptionValue(name, spec, options[name]);
     if (value !== undefined) values[name] = value;
   }
   return values as OptionValues<O>;
@@ -49,7 +49,7 @@ export function splitRest(
   argv: readonly string[],
 ): { readonly ownArgs: readonly string[]; readonly rest: readonly string[] } {
   if (command.rest === undefined) return { ownArgs: argv, rest: [] };
-  let missing = command.positionals.length;
+  let missingPositionals = command.positionals.length;
   for (let index = 0; index < argv.length; index++) {
     const word = argv[index] ?? '';
     if (word === '--') return { ownArgs: argv.slice(0, index), rest: argv.slice(index + 1) };
@@ -61,8 +61,9 @@ export function splitRest(
         : undefined;
     if (option !== undefined) {
       if (option.type !== 'boolean' && value === undefined) index += 1;
-    } else if (missing === 0) return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
-    else if (name === undefined) missing -= 1;
+    } else if (missingPositionals === 0)
+      return { ownArgs: argv.slice(0, index), rest: argv.slice(index) };
+    else if (name === undefined) missingPositionals -= 1;
   }
   return { ownArgs: argv, rest: [] };
 }
@@ -73,7 +74,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
   const names = Object.keys(command.options);
   const optionsOfType = (type: OptionSpec['type']): string[] =>
     names.filter((name) => command.options[name]?.type === type);
-  const shorts = new Map(
+  const shortAliases = new Map(
     Object.entries(command.options).flatMap(([name, { short }]) =>
       short === undefined ? [] : [[name, short] as const],
     ),
@@ -93,7 +94,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
     .exitProcess(false)
     .help(false)
     .version(false)
-    .alias(Object.fromEntries(shorts))
+    .alias(Object.fromEntries(shortAliases))
     .string(optionsOfType('string'))
     .boolean(optionsOfType('boolean'))
     .array(optionsOfType('list'))
@@ -104,7 +105,7 @@ function readOptions(command: CommandSyntax, argv: readonly string[]): YargsResu
   return parser.parseSync(checkOptionWords(command, argv)) as YargsResult;
 }
 
-function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
+function parseOptionValue(name: string, spec: OptionSpec, value: unknown): unknown {
   const flag = formatFlag(name);
   if (spec.type !== 'list' && Array.isArray(value)) {
     throw new ChaosError('usage', `${flag} is given more than once`);
@@ -118,7 +119,7 @@ function checkValue(name: string, spec: OptionSpec, value: unknown): unknown {
     if (spec.choices !== undefined && !spec.choices.includes(text))
       throw invalidChoiceError(flag, text, spec.choices);
     if (spec.schema === undefined) return text;
-    const result = spec.schema.safeParse(text, PLAIN_MESSAGES);
+    const result = spec.schema.safeParse(text, USER_ERROR_MESSAGES);
     if (result.success) return result.data;
     throw new ChaosError('usage', `${flag}: ${result.error.issues[0]?.message ?? 'invalid value'}`);
   });

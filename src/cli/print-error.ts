@@ -28,10 +28,10 @@ export function printError(error: unknown, io: Io): number {
 }
 
 function printChaosError(error: ChaosError, io: Io): void {
-  const shown = error.problems.slice(0, MAX_PROBLEMS);
-  for (const problem of shown) io.err(`${formatProblem(problem)}\n`);
-  const more = error.problems.length - shown.length;
-  if (more > 0) io.err(`... and ${more.toString()} more\n`);
+  const printedProblems = error.problems.slice(0, MAX_PROBLEMS);
+  for (const problem of printedProblems) io.err(`${formatProblem(problem)}\n`);
+  const omittedCount = error.problems.length - printedProblems.length;
+  if (omittedCount > 0) io.err(`... and ${omittedCount.toString()} more\n`);
   io.err(`chaos: ${error.message}\n`);
   if (error.hint !== undefined) io.err(`  hint: ${error.hint}\n`);
 }
@@ -48,9 +48,9 @@ function printInternalError(error: unknown, io: Io): void {
 function writeDetails(error: unknown, io: Io): string | undefined {
   try {
     const { XDG_STATE_HOME } = io.env;
-    const state = XDG_STATE_HOME ?? join(homedir(), '.local', 'state');
-    if (belongsToOtherUser(state)) return DEBUG_HINT;
-    const directory = join(state, 'chaos');
+    const stateDirectory = XDG_STATE_HOME ?? join(homedir(), '.local', 'state');
+    if (belongsToOtherUser(stateDirectory)) return DEBUG_HINT;
+    const directory = join(stateDirectory, 'chaos');
     makeDirectory(directory);
     const path = join(directory, 'last-internal-error.txt');
     writeFileSync(path, `${new Date().toISOString()}\n${formatStack(error)}\n`);

@@ -22,13 +22,13 @@ export class ProcessSignals extends Interrupts implements Disposable {
 
   /** The exit code for the received signal, or undefined if there was none. */
   get exitCode(): number | undefined {
-    if (this.received === undefined) return undefined;
-    return this.received === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
+    if (this.receivedSignal === undefined) return undefined;
+    return this.receivedSignal === 'SIGINT' ? EXIT.interrupted : EXIT.terminated;
   }
 
   /** A closed terminal sends SIGHUP twice, from the kernel and from the shell. The second one must not kill the run. */
   #hangUp(): void {
-    if (this.received === undefined) this.interrupt('SIGTERM');
+    if (this.receivedSignal === undefined) this.interrupt('SIGTERM');
   }
 
   [Symbol.dispose](): void {

@@ -18,7 +18,7 @@ export async function runRemoteCommand(
 ): Promise<number> {
   using signals = new ProcessSignals();
   using channel = connection.open('command', remoteCommand);
-  using _forwarded = connection.forwardInterrupts(signals, channel);
+  using _interruptForwarding = connection.forwardInterrupts(signals, channel);
   for (;;) {
     const update = await channel.next();
     if (update.type === 'exit') return update.code;

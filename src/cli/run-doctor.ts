@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { toSafeJson } from '../errors/chaos-error.ts';
 import {
   checkMachine,
-  fixCommands,
+  collectFixCommands,
   type DoctorCheck,
   type DoctorReport,
 } from '../kernel/doctor.ts';
@@ -13,7 +13,7 @@ import type { DockerLocationName } from '../lab/containerlab/docker-location.ts'
 import {
   imageSetBuildCommand,
   listContainerImages,
-  namesToBuild,
+  getImageBuildArguments,
 } from '../lab/containerlab/image-sets.ts';
 import { alignColumns } from '../report/columns.ts';
 import { formatShellCommand } from '../report/format-values.ts';
@@ -25,16 +25,16 @@ import { EXIT } from './exit-code.ts';
 import type { Io } from './io.ts';
 import { listFaultRequirements } from '../runner/check-faults.ts';
 import {
-  archiveCheck,
-  imageBuildCheck,
-  imageChecks,
-  imagePullCheck,
+  checkArchiveAccess,
+  checkImageBuildTools,
+  checkBuiltInImages,
+  checkImagePullTools,
 } from '../runner/images/image-checks.ts';
-import { tryNode } from '../runner/images/node-trial.ts';
+import { testNodeStartup } from '../runner/images/node-trial.ts';
 import { checkDockerAvailability } from '../runner/docker/docker-availability.ts';
 import { estimateLabSize, maxLabSize } from '../runner/lab-size.ts';
 
-const FOR_CONTAINERS = '--driver containerlab';
+const CONTAINERLAB_DRIVER_FLAG = '--driver containerlab';
 
 export interface DoctorRequest {
   /** Undefined if no scenario was given. Then the requirements of all possible scenarios are checked. */
@@ -51,55 +51,58 @@ export async function runDoctor(
   { plans, driver, fix, json, connection }: DoctorRequest,
   io: Io,
 ): Promise<number> {
-  const kinds = plans
+  const faultKindNames = plans
     ?.flatMap(({ steps }) => steps.flatMap((step) => step.faults))
     .map(({ kind }) => kind);
-  const faults = listFaultRequirements().filter(({ fault }) => kinds?.includes(fault) !== false);
-  const program = connection
+  const faults = listFaultRequirements().filter(
+    ({ fault }) => faultKindNames?.includes(fault) !== false,
+  );
+  const installationCheck = connection
     ? { name: 'lab host', ok: true, optional: false, detail: connection.about }
     : checkChaosOnPath();
   const runChecks = async (): Promise<DoctorReport> => {
     // The checks run in parallel because they wait for the network.
     const [archive, containers, build] = await Promise.all([
-      archiveCheck(),
-      containerChecks(plans ?? []),
-      driver === 'netns' ? imageBuildCheck(io.env) : undefined,
+      checkArchiveAccess(),
+      runContainerChecks(plans ?? []),
+      driver === 'netns' ? checkImageBuildTools(io.env) : undefined,
     ]);
     const images = build
       ? [
-          ...imageChecks(plans, listUsableImages(io.env), build.builder),
+          ...checkBuiltInImages(plans, listUsableImages(io.env), build.builder),
           build.check,
-          imagePullCheck(),
+          checkImagePullTools(),
         ]
       : [];
     return checkMachine({
-      faults,
-      others: [program, checkCache(io.env), archive, ...images, ...containers],
-      size: maxLabSize((plans ?? []).map(estimateLabSize)),
-      tryNode:
-        build && ((location) => tryNode(location, plans, build.check.ok && archive.ok, io.env)),
+      faultPrograms: faults,
+      additionalChecks: [installationCheck, checkCache(io.env), archive, ...images, ...containers],
+      labSize: maxLabSize((plans ?? []).map(estimateLabSize)),
+      tryStartNode:
+        build &&
+        ((location) => testNodeStartup(location, plans, build.check.ok && archive.ok, io.env)),
     });
   };
-  const commands = (): readonly (readonly string[])[] => [
-    ...fixCommands(report),
-    ...(driver === 'containerlab' ? fixCommands(report, FOR_CONTAINERS) : []),
+  const getPendingFixes = (): readonly (readonly string[])[] => [
+    ...collectFixCommands(report),
+    ...(driver === 'containerlab' ? collectFixCommands(report, CONTAINERLAB_DRIVER_FLAG) : []),
   ];
   let report = await runChecks();
-  if (fix && runFixes(commands(), io)) report = await runChecks();
+  if (fix && runFixes(getPendingFixes(), io)) report = await runChecks();
   if (json) io.out(toSafeJson(report));
-  else printDoctorReport(report, commands(), connection?.commandSuffix ?? '', io);
+  else printDoctorReport(report, getPendingFixes(), connection?.commandSuffix ?? '', io);
   return report.ok ? EXIT.pass : EXIT.cannotRunHere;
 }
 
 /** Checks the programs and images that `--driver containerlab` needs, and each way of running Docker. */
-async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
+async function runContainerChecks(plans: readonly Plan[]): Promise<readonly DoctorCheck[]> {
   const installedCheck = (
     name: string,
     path: string | undefined,
     fix: readonly string[],
   ): DoctorCheck => ({
-    ...{ name, ok: path !== undefined, optional: true, onlyFor: FOR_CONTAINERS },
-    detail: path ?? `not found (only ${FOR_CONTAINERS} needs it)`,
+    ...{ name, ok: path !== undefined, optional: true, onlyFor: CONTAINERLAB_DRIVER_FLAG },
+    detail: path ?? `not found (only ${CONTAINERLAB_DRIVER_FLAG} needs it)`,
     ...(path === undefined && { fix }),
   });
   const executableCheck = (
@@ -112,7 +115,7 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
     const { ok, detail } = checkPrograms(name, [{ argv: [path, flag], package: name }]);
     return { ...installedCheck(name, path, fix), ok, detail };
   };
-  const sets = imageSets(plans).map((names) => ({
+  const sets = listImageSets(plans).map((names) => ({
     names,
     disk: findContainerImages(process.env, names)?.disk,
   }));
@@ -127,7 +130,13 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
     // Starting a Docker daemon takes too long for a check, so the line states that it was not tried.
     const caveat =
       works && location !== 'host' ? ' (prerequisites only: Docker was not started)' : '';
-    return { name, ok: works, optional: true, detail: detail + caveat, onlyFor: FOR_CONTAINERS };
+    return {
+      name,
+      ok: works,
+      optional: true,
+      detail: detail + caveat,
+      onlyFor: CONTAINERLAB_DRIVER_FLAG,
+    };
   });
   return [
     executableCheck('dockerd', findProgram('dockerd'), '--version', [
@@ -150,8 +159,8 @@ async function containerChecks(plans: readonly Plan[]): Promise<readonly DoctorC
 }
 
 /** Returns the distinct image sets that these labs load into Docker, or the default set if no scenario was given. */
-function imageSets(plans: readonly Plan[]): readonly (readonly string[])[] {
-  const sets = plans.map(({ topology }) => namesToBuild(listContainerImages(topology)));
+function listImageSets(plans: readonly Plan[]): readonly (readonly string[])[] {
+  const sets = plans.map(({ topology }) => getImageBuildArguments(listContainerImages(topology)));
   const distinct = new Map(sets.map((names) => [names.join(' '), names]));
   return distinct.size === 0 ? [[]] : [...distinct.values()];
 }

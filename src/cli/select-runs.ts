@@ -13,8 +13,8 @@ import { findHistory, type FoundHistory } from '../runner/read-history.ts';
  * even if none of its scenarios could run.
  * @throws ChaosError 'not-found', 'usage'
  */
-export function selectRuns(text: string): RunSet {
-  const { directory, batch } = parseRunSelector(text);
+export function selectRuns(selector: string): RunSet {
+  const { directory, batch } = parseRunSelector(selector);
   const history = findHistory(directory);
   const { notRun = [] } = history.data;
   const runs = withoutReplays(history.data.runs);
@@ -26,22 +26,24 @@ export function selectRuns(text: string): RunSet {
   }
   const selected = batch === undefined ? batches : selectBatches(batches, batch);
   if (selected.length === 0) throw missingBatchError(directory, batch ?? '', batches);
-  const commands = new Set(selected.flatMap((entry) => entry.commands));
+  const invocationTimes = new Set(selected.flatMap((entry) => entry.commandStartTimes));
   // A plain directory selects the runs that it contains now, without those that later runs replaced.
-  const replaced = new Set(
-    history.lines.flatMap(({ run, isKept }) =>
+  const replacedRuns = new Set(
+    history.expectedLines.flatMap(({ run, isKept }) =>
       run.isGone === true && isKept !== true ? [run] : [],
     ),
   );
-  const isSelected = ({ invokedAt }: { invokedAt: string }): boolean => commands.has(invokedAt);
+  const isSelected = ({ invokedAt }: { invokedAt: string }): boolean =>
+    invocationTimes.has(invokedAt);
   const selectedRuns = runs.filter(
-    (run) => isSelected(run) && (batch !== undefined || !replaced.has(run)),
+    (run) => isSelected(run) && (batch !== undefined || !replacedRuns.has(run)),
   );
-  const newest = selected.at(-1) === batches.at(-1) ? batches.at(-1) : undefined;
+  const newestBatch = selected.at(-1) === batches.at(-1) ? batches.at(-1) : undefined;
   return {
     runs: selectedRuns,
     notRun: selectLatestResults({ runs: selectedRuns, notRun: notRun.filter(isSelected) }).notRun,
-    unreadable: newest === undefined ? [] : findUnreadable(directory, history, newest),
+    unreadable:
+      newestBatch === undefined ? [] : describeUnreadableRecords(directory, history, newestBatch),
   };
 }
 
@@ -59,10 +61,12 @@ function missingBatchError(
       },
     );
   }
-  const starts = batches.slice(-5).map(({ at }) => at);
-  const minutes = starts.map((at) => at.slice(0, 16));
+  const starts = batches.slice(-5).map(({ startedAt }) => startedAt);
+  const minutes = starts.map((startedAt) => startedAt.slice(0, 16));
   const times =
-    new Set(minutes).size === minutes.length ? minutes : starts.map((at) => at.slice(0, 19));
+    new Set(minutes).size === minutes.length
+      ? minutes
+      : starts.map((startedAt) => startedAt.slice(0, 19));
   const names = new Set(['last', ...(batches.length > 1 ? ['previous', 'earlier'] : []), ...times]);
   return new ChaosError('usage', `${directory} has no batch '${name}'`, {
     hint: `after the @, use one of ${[...names].join(', ')}`,
@@ -70,34 +74,39 @@ function missingBatchError(
 }
 
 /** Describes the damaged records that may belong to the newest batch or to a newer one. */
-function findUnreadable(
+function describeUnreadableRecords(
   directory: string,
   history: FoundHistory,
-  newest: RunBatch,
+  newestBatch: RunBatch,
 ): readonly string[] {
-  const lines = history.written.unreadable
-    .filter(({ next }) => next === undefined || newest.commands.includes(next))
-    .map(({ line }) => `${join(directory, HISTORY_FILE)}:${String(line)}`);
-  const [line] = lines;
+  const lines = history.storedLines.unreadable
+    .filter(
+      ({ nextInvokedAt }) =>
+        nextInvokedAt === undefined || newestBatch.commandStartTimes.includes(nextInvokedAt),
+    )
+    .map(({ lineNumber }) => `${join(directory, HISTORY_FILE)}:${String(lineNumber)}`);
+  const [lineNumber] = lines;
   const more = lines.length > 1 ? ` (and ${String(lines.length - 1)} more lines)` : '';
   return [
-    ...(line === undefined
+    ...(lineNumber === undefined
       ? []
-      : [`${line}${more} is damaged or was written by a newer version, so a run may be missing`]),
-    ...history.unreadable.map(
+      : [
+          `${lineNumber}${more} is damaged or was written by a newer version, so a run may be missing`,
+        ]),
+    ...history.unreadableDirectories.map(
       (relativePath) => `${join(directory, relativePath)} has no readable report.json or run.json`,
     ),
   ];
 }
 
 /** Splits DIRECTORY@BATCH. An existing directory with an @ in its name is not split. */
-export function parseRunSelector(text: string): {
+export function parseRunSelector(selector: string): {
   readonly directory: string;
   readonly batch?: string;
 } {
-  const [, directory, batch] = /^(.+)@([^@/]+)$/s.exec(text) ?? [];
-  return directory === undefined || batch === undefined || exists(text)
-    ? { directory: text }
+  const [, directory, batch] = /^(.+)@([^@/]+)$/s.exec(selector) ?? [];
+  return directory === undefined || batch === undefined || exists(selector)
+    ? { directory: selector }
     : { directory, batch };
 }
 
@@ -105,7 +114,7 @@ function selectBatches(batches: readonly RunBatch[], name: string): readonly Run
   if (name === 'last') return batches.slice(-1);
   if (name === 'previous') return batches.slice(-2, -1);
   if (name === 'earlier') return batches.slice(0, -1);
-  return /^\d{4}-/.test(name) ? batches.filter(({ at }) => at.startsWith(name)) : [];
+  return /^\d{4}-/.test(name) ? batches.filter(({ startedAt }) => startedAt.startsWith(name)) : [];
 }
 
 /** Parses a percentage: '10%' becomes 0.1. */

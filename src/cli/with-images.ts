@@ -3,7 +3,7 @@ import type { Io } from './io.ts';
 import { ProcessSignals } from './process-signals.ts';
 
 /** Runs an image store operation and prints its progress. Ctrl-C aborts it without leaving partial results. */
-export async function withImages<T>(
+export async function runImageOperation<T>(
   io: Io,
   action: (options: StoreOptions) => Promise<T>,
 ): Promise<T> {

@@ -26,7 +26,7 @@ export interface DatabaseSession {
    * Returns the version number of the value that the last `write` stored or the last `read` returned, or 0 if there was
    * no value. Only for databases that give each later write of a key a higher number, on all members.
    */
-  lastRevision?(): number;
+  getLastRevision?(): number;
   /** Returns the records in this member's local data, in write order and including duplicates. */
   records(): Promise<readonly StoredRecord[]>;
   /**

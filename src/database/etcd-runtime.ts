@@ -86,7 +86,7 @@ class EtcdSession implements DatabaseSession {
     return found === undefined ? null : fromBase64(found.value);
   }
 
-  lastRevision(): number {
+  getLastRevision(): number {
     return this.#lastRevision;
   }
 

@@ -65,16 +65,16 @@ function composeDirection(effects: readonly DesiredEffect[]): DirectionState {
   const impairs = effects.filter((effect) => effect.kind === 'impair');
   const drops: DropRule[] = effects.filter((effect) => effect.kind === 'drop').map(toDropRule);
   const duplicates: DropRule[] = [];
-  const netem: ImpairRule[] = [];
+  const netemRules: ImpairRule[] = [];
   for (const { fault, match, impairment, changes } of impairs) {
     const { lossRatio, duplicateRatio, ...rest } = impairment;
     if (lossRatio !== undefined) {
       drops.push({ fault, match, ratio: lossRatio, ...(changes && { changes }) });
     }
     if (duplicateRatio !== undefined) duplicates.push({ fault, match, ratio: duplicateRatio });
-    if (hasQdiscImpairment(impairment)) netem.push({ fault, match, impairment: rest });
+    if (hasQdiscImpairment(impairment)) netemRules.push({ fault, match, impairment: rest });
   }
-  const rules = sortRules(netem);
+  const rules = sortRules(netemRules);
   const wholeLinkImpairments = rules
     .filter((rule) => matchesAllFrames(rule))
     .map((rule) => rule.impairment);
@@ -129,7 +129,7 @@ export function matchesAllFrames(rule: { readonly match: ImpairRule['match'] }):
 }
 
 /** The fields that nftables rules implement. */
-const RULE_FIELDS: ReadonlySet<string> = new Set([
+const NFTABLES_FIELDS: ReadonlySet<string> = new Set([
   'lossRatio',
   'duplicateRatio',
 ] satisfies (keyof Impairment)[]);
@@ -137,7 +137,7 @@ const RULE_FIELDS: ReadonlySet<string> = new Set([
 /** Returns true if the impairment needs more than nftables rules. */
 export function hasQdiscImpairment(impairment: Impairment): boolean {
   return Object.entries(impairment).some(
-    ([name, value]) => value !== undefined && !RULE_FIELDS.has(name),
+    ([name, value]) => value !== undefined && !NFTABLES_FIELDS.has(name),
   );
 }
 

@@ -41,17 +41,17 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
     if (effect.kind !== 'impair') continue;
     const direction = directionKey(effect);
     const key = frameClassKey(effect.match);
-    const sharing = byNetem.get(`${direction} ${key}`) ?? [];
-    sharing.push(effect);
-    byNetem.set(`${direction} ${key}`, sharing);
+    const effectsOnNetem = byNetem.get(`${direction} ${key}`) ?? [];
+    effectsOnNetem.push(effect);
+    byNetem.set(`${direction} ${key}`, effectsOnNetem);
     // Loss and duplication are nftables rules, so they need no band.
     if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
     const faultByClass = classes.get(direction) ?? new Map<string, string>();
     if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);
     classes.set(direction, faultByClass);
   }
-  for (const sharing of byNetem.values()) {
-    const conflict = findNetemConflict(sharing);
+  for (const effectsOnNetem of byNetem.values()) {
+    const conflict = findNetemConflict(effectsOnNetem);
     if (conflict !== undefined) return conflict;
   }
   for (const faultByClass of classes.values()) {
@@ -67,10 +67,10 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
 }
 
 function findNetemConflict(
-  sharing: readonly { readonly fault: string; readonly impairment: Impairment }[],
+  effectsOnNetem: readonly { readonly fault: string; readonly impairment: Impairment }[],
 ): FaultConflict | undefined {
   for (const { isUsedBy, message } of EXCLUSIVE_IMPAIRMENTS) {
-    const [first, second] = sharing.filter(({ impairment }) => isUsedBy(impairment));
+    const [first, second] = effectsOnNetem.filter(({ impairment }) => isUsedBy(impairment));
     if (first !== undefined && second !== undefined) {
       return { message, faults: [first.fault, second.fault] };
     }

@@ -8,8 +8,8 @@ import type { DelayDistribution } from './desired-effect.ts';
 
 /** NETEM_DIST_SCALE, the table value that equals one jitter. */
 export const TABLE_SCALE = 8192;
-const T_MAX = 32767;
-const T_MIN = -32768;
+const MAX_TABLE_VALUE = 32767;
+const MIN_TABLE_VALUE = -32768;
 /** The same length as iproute2's tables. NETEM_DIST_MAX is 16384. */
 export const TABLE_LENGTH = 4096;
 
@@ -40,7 +40,11 @@ function quantile(distribution: DelayDistribution, k: number): number {
     case 'pareto':
       return (((TABLE_LENGTH - k) / TABLE_LENGTH) ** (-1 / 3) - 1.5) * (4 / 3);
     case 'paretonormal':
-      return (quantile('normal', k) + 3 * Math.min(quantile('pareto', k), T_MAX / TABLE_SCALE)) / 4;
+      return (
+        (quantile('normal', k) +
+          3 * Math.min(quantile('pareto', k), MAX_TABLE_VALUE / TABLE_SCALE)) /
+        4
+      );
     default:
       return distribution satisfies never;
   }
@@ -48,7 +52,7 @@ function quantile(distribution: DelayDistribution, k: number): number {
 
 /** Clamps to netem's range of ±4 jitters, as iproute2's tables do. */
 function clampTableValue(t: number): number {
-  return Math.max(T_MIN, Math.min(T_MAX, Math.round(t)));
+  return Math.max(MIN_TABLE_VALUE, Math.min(MAX_TABLE_VALUE, Math.round(t)));
 }
 
 const unitTables = new Map<DelayDistribution, Float64Array>();
@@ -72,13 +76,16 @@ function unitTable(distribution: DelayDistribution): Float64Array {
  */
 export function buildDelayTable(parts: readonly JitterPart[]): DelayTable {
   const effective = parts.filter((part) => part.jitterNs > 0);
-  const [only] = effective;
-  if (only === undefined) return { jitterNs: 0, table: new Int16Array(0) };
-  const deviations = effective.length === 1 ? scaledTable(only) : convolve(effective);
+  const [firstPart] = effective;
+  if (firstPart === undefined) return { jitterNs: 0, table: new Int16Array(0) };
+  const deviations = effective.length === 1 ? scaledTable(firstPart) : convolve(effective);
   // A table spans ±4 jitters, but the sum of two clamped tails can reach further. The jitter is then scaled up.
-  const widest = Math.max(-(deviations[0] ?? 0) / -T_MIN, (deviations.at(-1) ?? 0) / T_MAX);
-  const rootSquare = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
-  const jitterNs = Math.ceil(Math.max(rootSquare, widest * TABLE_SCALE));
+  const widest = Math.max(
+    -(deviations[0] ?? 0) / -MIN_TABLE_VALUE,
+    (deviations.at(-1) ?? 0) / MAX_TABLE_VALUE,
+  );
+  const rootSumOfSquares = Math.sqrt(effective.reduce((sum, part) => sum + part.jitterNs ** 2, 0));
+  const jitterNs = Math.ceil(Math.max(rootSumOfSquares, widest * TABLE_SCALE));
   return {
     jitterNs,
     table: Int16Array.from(deviations, (ns) => clampTableValue((ns / jitterNs) * TABLE_SCALE)),
@@ -90,46 +97,49 @@ function scaledTable(part: JitterPart): Float64Array {
 }
 
 /** The number of grid cells across the whole range of a convolution. */
-const CELLS = 16384;
+const GRID_CELLS = 16384;
 /** The number of quantiles of the second distribution that are added to each cell of the first. */
-const STEPS = 1024;
+const CONVOLUTION_STEPS = 1024;
 
 /** Returns the quantiles of the sum in nanoseconds, computed on a grid of `CELLS` cells. */
 function convolve(parts: readonly JitterPart[]): Float64Array {
   const tables = parts.map(scaledTable);
   const low = tables.reduce((sum, table) => sum + (table[0] ?? 0), 0);
   const high = tables.reduce((sum, table) => sum + (table.at(-1) ?? 0), 0);
-  const cell = (high - low) / (CELLS - 1);
+  const cellWidthNs = (high - low) / (GRID_CELLS - 1);
   let density: Float64Array = Float64Array.of(1);
   for (const table of tables) {
-    const next = new Float64Array(CELLS);
-    for (let s = 0; s < STEPS; s++) {
+    const next = new Float64Array(GRID_CELLS);
+    for (let s = 0; s < CONVOLUTION_STEPS; s++) {
       const offset =
-        (interpolate(table, ((s + 0.5) * TABLE_LENGTH) / STEPS - 0.5) - (table[0] ?? 0)) / cell;
+        (interpolate(table, ((s + 0.5) * TABLE_LENGTH) / CONVOLUTION_STEPS - 0.5) -
+          (table[0] ?? 0)) /
+        cellWidthNs;
       const whole = Math.floor(offset);
       const part = offset - whole;
       for (let i = 0; i < density.length; i++) {
-        const weight = density[i]! / STEPS;
+        const weight = density[i]! / CONVOLUTION_STEPS;
         if (weight === 0) continue;
-        next[Math.min(CELLS - 1, i + whole)]! += weight * (1 - part);
-        next[Math.min(CELLS - 1, i + whole + 1)]! += weight * part;
+        next[Math.min(GRID_CELLS - 1, i + whole)]! += weight * (1 - part);
+        next[Math.min(GRID_CELLS - 1, i + whole + 1)]! += weight * part;
       }
     }
     density = next;
   }
-  return densityToQuantiles(density, low, cell);
+  return densityToQuantiles(density, low, cellWidthNs);
 }
 
-function densityToQuantiles(density: Float64Array, low: number, cell: number): Float64Array {
+function densityToQuantiles(density: Float64Array, low: number, cellWidthNs: number): Float64Array {
   const table = new Float64Array(TABLE_LENGTH);
-  let below = 0;
+  let cumulativeProbability = 0;
   let i = 0;
   for (let k = 0; k < TABLE_LENGTH; k++) {
     const probability = (k + 0.5) / TABLE_LENGTH;
-    while (i < density.length - 1 && below + density[i]! < probability) below += density[i++]!;
-    const fraction = density[i]! > 0 ? (probability - below) / density[i]! : 0.5;
+    while (i < density.length - 1 && cumulativeProbability + density[i]! < probability)
+      cumulativeProbability += density[i++]!;
+    const fraction = density[i]! > 0 ? (probability - cumulativeProbability) / density[i]! : 0.5;
     // A cell's weight is centered on its grid point.
-    table[k] = low + (i + Math.min(1, fraction) - 0.5) * cell;
+    table[k] = low + (i + Math.min(1, fraction) - 0.5) * cellWidthNs;
   }
   return table;
 }

@@ -55,11 +55,16 @@ export const PROTOCOL_CLASSES = [
 ] as const;
 export type ProtocolClass = (typeof PROTOCOL_CLASSES)[number];
 
-const ARP: readonly (ProtocolClass | undefined)[] = ['arp', 'arp-request', 'arp-reply', 'garp'];
+const ARP_CLASSES: readonly (ProtocolClass | undefined)[] = [
+  'arp',
+  'arp-request',
+  'arp-reply',
+  'garp',
+];
 
 /** Returns true for the ARP classes, whose frames contain addresses but are not IP packets. */
 export function isArp(protocol: ProtocolClass | undefined): boolean {
-  return ARP.includes(protocol);
+  return ARP_CLASSES.includes(protocol);
 }
 
 export interface FlowClass {
@@ -175,7 +180,7 @@ export interface CraftedFrame {
 }
 
 /** The source MAC prefix of storm frames, by which they are counted on every wire. */
-export const STORM_SOURCE = '02:ca:05';
+export const STORM_MAC_PREFIX = '02:ca:05';
 
 /** The effect that fault verification expects to measure. Verification reports carry the same `quantity`. */
 export type ExpectedEffect =

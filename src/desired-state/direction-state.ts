@@ -98,8 +98,11 @@ export const NEUTRAL_NETEM: NetemSettings = {
 };
 
 /** Returns `<link> <direction>`, the key of a direction in maps of states. */
-export function directionKey(at: { readonly link: string; readonly direction: Direction }): string {
-  return `${at.link} ${at.direction}`;
+export function directionKey(wireDirection: {
+  readonly link: string;
+  readonly direction: Direction;
+}): string {
+  return `${wireDirection.link} ${wireDirection.direction}`;
 }
 
 /** Returns the state of a direction without faults. */

@@ -22,10 +22,10 @@ export const Z_99_9 = 3.2905;
  */
 export function computeMeasuredEffect(
   expected: ExpectedEffect | undefined,
-  counted: { readonly seen: number; readonly hit: number },
+  counters: { readonly seen: number; readonly hit: number },
   activeNs: number,
 ): MeasuredEffect {
-  const { seen, hit } = counted;
+  const { seen, hit } = counters;
   const ratio = expected === undefined ? null : expectedValue(expected);
   if (expected?.quantity === 'sent') {
     const perSecond = activeNs === 0 ? null : seen / (activeNs / 1e9);

@@ -17,14 +17,14 @@ export function findObstacles(state: DirectionState): readonly Obstacle[] {
   const lost =
     cut.length > 0 ? [{}] : drops.filter(({ ratio }) => ratio === 1).map(({ match }) => match);
   const mayBeLost = impairs
-    .filter(({ impairment }) => mayBlock(impairment))
+    .filter(({ impairment }) => mayDropAllFrames(impairment))
     .map(({ match }) => match);
   const copiedTo = joins.map(({ to }) => to);
-  const isClear = lost.length + mayBeLost.length + copiedTo.length === 0;
-  return isClear ? [] : [{ link, direction, lost, mayBeLost, copiedTo }];
+  const hasNoObstacle = lost.length + mayBeLost.length + copiedTo.length === 0;
+  return hasNoObstacle ? [] : [{ link, direction, lost, mayBeLost, copiedTo }];
 }
 
-function mayBlock({ corruptRatio, gemodel, fourState }: Impairment): boolean {
+function mayDropAllFrames({ corruptRatio, gemodel, fourState }: Impairment): boolean {
   if (corruptRatio === 1) return true;
   if (gemodel?.lossBad === 1 && gemodel.r === 0) return true;
   if (gemodel?.lossGood === 1 && (gemodel.lossBad === 1 || gemodel.p === 0)) return true;

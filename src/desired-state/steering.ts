@@ -12,12 +12,14 @@ export const BANDS_MAJOR = 0xca05;
 export const BAND_MASK = 2 ** MAX_CLASSES - 1;
 
 /** A traffic class with its mark bit. */
-export interface SteeredClass extends TrafficClassState {
+export interface MarkedTrafficClass extends TrafficClassState {
   readonly bit: number;
 }
 
 /** A direction's state together with the mark bits of its classes. */
-export type SteeredState = DirectionState & { readonly steered: readonly SteeredClass[] };
+export type LinkDirectionState = DirectionState & {
+  readonly steered: readonly MarkedTrafficClass[];
+};
 
 /**
  * Assigns a mark bit to each class of a direction. A class keeps its bit across changes, so that later frames cannot
@@ -25,18 +27,18 @@ export type SteeredState = DirectionState & { readonly steered: readonly Steered
  * is needed. Its netem is then neutral but preserves order (see netem-options.ts).
  */
 export function assignClassBits(
-  before: readonly SteeredClass[],
+  previousClasses: readonly MarkedTrafficClass[],
   state: Pick<DirectionState, 'classes'>,
   isDrained: (bit: number) => boolean = () => true,
-): readonly SteeredClass[] {
-  const assigned = new Map<number, SteeredClass>();
+): readonly MarkedTrafficClass[] {
+  const assigned = new Map<number, MarkedTrafficClass>();
   const newClasses: TrafficClassState[] = [];
   for (const desired of state.classes) {
-    const existing = before.find((each) => each.key === desired.key);
+    const existing = previousClasses.find((each) => each.key === desired.key);
     if (existing === undefined) newClasses.push(desired);
     else assigned.set(existing.bit, { ...desired, bit: existing.bit });
   }
-  for (const old of before) {
+  for (const old of previousClasses) {
     if (!assigned.has(old.bit) && !isDrained(old.bit))
       assigned.set(old.bit, { ...old, impairments: [] });
   }
@@ -49,7 +51,7 @@ export function assignClassBits(
 }
 
 /** Returns an unused bit, or else the lowest bit whose class is no longer impaired. */
-function findFreeBit(assigned: ReadonlyMap<number, SteeredClass>): number | undefined {
+function findFreeBit(assigned: ReadonlyMap<number, MarkedTrafficClass>): number | undefined {
   const bits = Array.from({ length: MAX_CLASSES }, (_, bit) => bit);
   return (
     bits.find((bit) => !assigned.has(bit)) ??
@@ -61,7 +63,9 @@ function findFreeBit(assigned: ReadonlyMap<number, SteeredClass>): number | unde
  * Returns the netem of each band that frames can be steered to. The key is the minor class number from 2 to 16
  * (`ca05:2` to `ca05:10` in tc's hexadecimal). Band 1 is never included.
  */
-export function bandNetems(classes: readonly SteeredClass[]): ReadonlyMap<number, NetemSettings> {
+export function bandNetems(
+  classes: readonly MarkedTrafficClass[],
+): ReadonlyMap<number, NetemSettings> {
   const netems = new Map<number, NetemSettings>();
   for (let mark = 1; mark <= BAND_MASK; mark++) {
     const members = classes.filter(({ bit }) => (mark & (1 << bit)) !== 0);

@@ -15,9 +15,9 @@ import type { LinkNamespaceReport } from '../wire/link-namespace.ts';
 interface NodeNetworkSnapshot {
   nextHops: readonly NextHopObject[];
   readonly routes: readonly RouteMessage[];
-  proxies: readonly Buffer[];
+  proxyNeighbors: readonly Buffer[];
   /** The configuration that the kernel has deleted, by the index of the interface that lost carrier. */
-  readonly lost: Map<number, SavedNetwork>;
+  readonly deletedConfig: Map<number, SavedNetwork>;
 }
 
 /**
@@ -27,26 +27,26 @@ interface NodeNetworkSnapshot {
  */
 export class CarrierLossRestorer {
   readonly #lab: StartedLab;
-  readonly #nodes = new Map<string, NodeNetworkSnapshot>();
+  readonly #snapshots = new Map<string, NodeNetworkSnapshot>();
   readonly #failures: string[] = [];
   #restoring: Promise<unknown> = Promise.resolve();
 
   constructor(lab: StartedLab) {
     this.#lab = lab;
-    for (const { name } of lab.topology.nodes) this.record(name);
+    for (const { name } of lab.topology.nodes) this.takeSnapshot(name);
   }
 
   /**
    * Records a node's configuration. Call it after anything that may have changed it. Interfaces that a user's command
    * has shut down are not restored. `isLinkFault` means that a fault shut them down.
    */
-  record(name: string, isLinkFault = false): void {
+  takeSnapshot(name: string, isLinkFault = false): void {
     const node = this.#lab.node(name);
     if (isPoweredOff(node)) return;
-    const snapshot = this.#nodes.get(name);
-    const lost = snapshot?.lost ?? new Map<number, SavedNetwork>();
+    const snapshot = this.#snapshots.get(name);
+    const deletedConfig = snapshot?.deletedConfig ?? new Map<number, SavedNetwork>();
     withNodeNetlink(node, (socket) => {
-      if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxies.length > 0) {
+      if (snapshot !== undefined && snapshot.nextHops.length + snapshot.proxyNeighbors.length > 0) {
         // The report of a carrier loss may not have arrived yet.
         for (const link of socket.dump(dumpLinks(), decodeLink)) {
           if ((link.adminUp || isLinkFault) && !link.carrier)
@@ -60,26 +60,33 @@ export class CarrierLossRestorer {
       const routes = all.filter(
         (route) => route.nextHopId !== 0 && isStaticProtocol(route.protocol),
       );
-      this.#nodes.set(name, { nextHops, routes, proxies: listProxyNeighbors(socket), lost });
+      this.#snapshots.set(name, {
+        nextHops,
+        routes,
+        proxyNeighbors: listProxyNeighbors(socket),
+        deletedConfig,
+      });
     });
   }
 
   onReport(report: LinkNamespaceReport): void {
     if (report.type !== 'link') return;
     const { node: name, ifindex, gone, adminUp, carrier } = report;
-    const snapshot = this.#nodes.get(name);
+    const snapshot = this.#snapshots.get(name);
     if (snapshot === undefined) return;
-    const lost = snapshot.lost.get(ifindex);
+    const deletedConfig = snapshot.deletedConfig.get(ifindex);
     if (gone || isPoweredOff(this.#lab.node(name))) {
       // A node that reboots runs its setup commands again.
-      snapshot.lost.delete(ifindex);
-      snapshot.nextHops = snapshot.nextHops.filter(({ index }) => index !== ifindex);
-      snapshot.proxies = snapshot.proxies.filter(
+      snapshot.deletedConfig.delete(ifindex);
+      snapshot.nextHops = snapshot.nextHops.filter(
+        ({ interfaceIndex }) => interfaceIndex !== ifindex,
+      );
+      snapshot.proxyNeighbors = snapshot.proxyNeighbors.filter(
         (body) => getNeighborInterfaceIndex(body) !== ifindex,
       );
-    } else if (carrier && lost !== undefined) {
-      snapshot.lost.delete(ifindex);
-      this.#restore(name, ifindex, report.interface, lost);
+    } else if (carrier && deletedConfig !== undefined) {
+      snapshot.deletedConfig.delete(ifindex);
+      this.#restore(name, ifindex, report.interface, deletedConfig);
     } else if (adminUp && !carrier) recordCarrierLoss(snapshot, ifindex);
   }
 
@@ -93,11 +100,12 @@ export class CarrierLossRestorer {
     const node = this.#lab.node(name);
     const restored = restoreNetwork(node, saved)
       .then(() => {
-        this.record(name);
+        this.takeSnapshot(name);
       })
       .catch((error: unknown) => {
         // A link that has lost carrier again is restored when it returns.
-        if (isPoweredOff(node) || this.#nodes.get(name)?.lost.has(index) === true) return;
+        if (isPoweredOff(node) || this.#snapshots.get(name)?.deletedConfig.has(index) === true)
+          return;
         this.#failures.push(`${name}:${device}: ${errorMessage(error)}`);
       });
     this.#restoring = Promise.all([this.#restoring, restored]);
@@ -106,12 +114,14 @@ export class CarrierLossRestorer {
 
 function recordCarrierLoss(snapshot: NodeNetworkSnapshot, index: number): void {
   const nextHops = findNextHopsOn(snapshot.nextHops, new Set([index]));
-  const proxies = snapshot.proxies.filter((body) => getNeighborInterfaceIndex(body) === index);
-  if (nextHops.length + proxies.length === 0 || snapshot.lost.has(index)) return;
+  const proxies = snapshot.proxyNeighbors.filter(
+    (body) => getNeighborInterfaceIndex(body) === index,
+  );
+  if (nextHops.length + proxies.length === 0 || snapshot.deletedConfig.has(index)) return;
   const routes = snapshot.routes.filter((route) =>
     nextHops.some(({ id }) => id === route.nextHopId),
   );
-  snapshot.lost.set(index, {
+  snapshot.deletedConfig.set(index, {
     ...saveRoutes(routes, nextHops),
     neighbors: proxies.map((body) => body.toString('base64')),
   });
@@ -122,7 +132,7 @@ function withLostMembers(
   nextHop: NextHopObject,
   snapshot: NodeNetworkSnapshot | undefined,
 ): NextHopObject {
-  if (snapshot === undefined || snapshot.lost.size === 0) return nextHop;
+  if (snapshot === undefined || snapshot.deletedConfig.size === 0) return nextHop;
   const earlier = snapshot.nextHops.find(({ id }) => id === nextHop.id);
   return earlier !== undefined && earlier.members.size > nextHop.members.size ? earlier : nextHop;
 }

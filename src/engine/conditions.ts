@@ -22,7 +22,7 @@ export function getConditionStates(
   return conditions.map((condition) => {
     const value = evaluate(condition.expression, (path) => board.get(path));
     const paths = getSignalPaths(condition.expression);
-    const because = value === true ? [] : [...new Set(paths.flatMap(explain))];
+    const reasons = value === true ? [] : [...new Set(paths.flatMap(explain))];
     return {
       text: condition.text,
       value,
@@ -30,7 +30,7 @@ export function getConditionStates(
       shown: Object.fromEntries(
         paths.map((path) => [path, board.formatValue(path, board.get(path))]),
       ),
-      ...(because.length > 0 && { because }),
+      ...(reasons.length > 0 && { because: reasons }),
     };
   });
 }
@@ -39,14 +39,14 @@ export interface ConditionWaitOptions {
   readonly conditions: readonly PlannedCondition[];
   readonly board: SignalBoard;
   readonly holdNs: number;
-  readonly withinNs: number;
+  readonly timeoutNs: number;
   readonly now: () => number;
   readonly signal: AbortSignal;
   /**
    * Waits for signal values that are still outstanding. It is called once, when the hold is first complete, and the
    * conditions must stay true until it resolves.
    */
-  readonly confirm?: () => Promise<void>;
+  readonly waitForPendingValues?: () => Promise<void>;
 }
 
 /**
@@ -54,14 +54,14 @@ export interface ConditionWaitOptions {
  * became true, or null if `withinNs` elapses first. The hold is complete at the returned time plus `holdNs`.
  */
 export async function waitForConditions(options: ConditionWaitOptions): Promise<number | null> {
-  const { conditions, board, holdNs, withinNs, now, signal } = options;
+  const { conditions, board, holdNs, timeoutNs, now, signal } = options;
   signal.throwIfAborted();
   return new Promise((resolve, reject) => {
-    const deadlineNs = now() + withinNs;
-    let heldFromNs: number | null = null;
+    const deadlineNs = now() + timeoutNs;
+    let trueSinceNs: number | null = null;
     let timer: NodeJS.Timeout | undefined;
     let isDone = false;
-    let { confirm } = options;
+    let { waitForPendingValues } = options;
     let isConfirming = false;
     const finish = (settle: () => void): void => {
       isDone = true;
@@ -75,12 +75,12 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
     const check = (): void => {
       if (isDone) return;
       const nowNs = now();
-      if (areAllConditionsTrue(conditions, board)) heldFromNs ??= nowNs;
-      else heldFromNs = null;
-      if (heldFromNs !== null && nowNs - heldFromNs >= holdNs) {
-        if (confirm !== undefined) {
+      if (areAllConditionsTrue(conditions, board)) trueSinceNs ??= nowNs;
+      else trueSinceNs = null;
+      if (trueSinceNs !== null && nowNs - trueSinceNs >= holdNs) {
+        if (waitForPendingValues !== undefined) {
           isConfirming = true;
-          confirm().then(
+          waitForPendingValues().then(
             () => {
               isConfirming = false;
               check();
@@ -88,10 +88,10 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
             (error: unknown) =>
               finish(() => reject(error instanceof Error ? error : new Error(String(error)))),
           );
-          confirm = undefined;
+          waitForPendingValues = undefined;
         }
         if (isConfirming) return;
-        const from = heldFromNs;
+        const from = trueSinceNs;
         finish(() => {
           resolve(from);
         });
@@ -100,7 +100,9 @@ export async function waitForConditions(options: ConditionWaitOptions): Promise<
           resolve(null);
         });
       } else {
-        scheduleCheck(Math.min(deadlineNs, heldFromNs === null ? deadlineNs : heldFromNs + holdNs));
+        scheduleCheck(
+          Math.min(deadlineNs, trueSinceNs === null ? deadlineNs : trueSinceNs + holdNs),
+        );
       }
     };
     signal.addEventListener(

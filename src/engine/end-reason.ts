@@ -25,13 +25,16 @@ export function getEndReason(
 ): { reason: RunEndReason; message: string } {
   const original: unknown = signal.aborted ? signal.reason : error;
   // A resource limit of the user or the machine is not an internal error.
-  const shortage = isResourceExhausted(original)
+  const resourceError = isResourceExhausted(original)
     ? toFileError(original, { operation: 'read' })
     : undefined;
   const cause =
-    shortage === undefined
+    resourceError === undefined
       ? original
-      : new ChaosError('lab-failed', shortage.message, { hint: shortage.hint, cause: original });
+      : new ChaosError('lab-failed', resourceError.message, {
+          hint: resourceError.hint,
+          cause: original,
+        });
   if (cause instanceof ChaosError) {
     const hint = cause.hint === undefined ? '' : `\n${cause.hint}`;
     if (cause.code === 'interrupted') return { reason: 'interrupted', message: cause.message };

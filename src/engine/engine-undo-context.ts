@@ -80,17 +80,17 @@ export class EngineUndoContext implements UndoContext, EngineUndo {
     return `${name}: powered on, ${processesInNetns(node.netnsFd).length} processes`;
   }
 
-  servicePid(name: string, service: string): number | null {
+  getServicePid(name: string, service: string): number | null {
     return getNodeService(this.#node(name), service).pid;
   }
 
   /** Excludes the lab file's `cmd`, which may exit at any time. */
-  daemons(name: string): readonly string[] {
+  listDaemons(name: string): readonly string[] {
     const names = this.#node(name).services.map((service) => service.name);
     return names.filter((service) => service !== COMMAND_SERVICE);
   }
 
-  resize(mountPoint: string, bytes: number): void {
+  resizeTmpfs(mountPoint: string, bytes: number): void {
     resizeTmpfs(mountPoint, bytes);
   }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import { listSignals } from '../observe/signals.ts';
 import type {
@@ -45,18 +45,18 @@ const RECOVERY_CONFIRMATION_NS = 1_000_000_000;
 
 /** The state that all phases of a run share. */
 interface EngineRun extends LabResources {
-  readonly file: EngineFile;
+  readonly engineFile: EngineFile;
   readonly runner: RunnerChannel;
-  readonly log: EventLog;
-  readonly board: SignalBoard;
-  readonly watches: WatchManager;
+  readonly eventLog: EventLog;
+  readonly signalBoard: SignalBoard;
+  readonly watchManager: WatchManager;
   readonly timeline: TimelinePlayer;
   readonly nodeFaults: NodeFaultInjector;
-  readonly programs: ProgramWatch;
-  readonly abort: AbortController;
-  readonly hold: LabHold;
+  readonly programWatch: ProgramWatch;
+  readonly abortController: AbortController;
+  readonly labHold: LabHold;
   /** Set only with the real clock. */
-  readonly pace: PaceMonitor | undefined;
+  readonly paceMonitor: PaceMonitor | undefined;
 }
 
 /** Executes a run inside its sandbox, from creating the link namespace to closing events.ndjson. */
@@ -73,9 +73,13 @@ export async function executeRunInEngine(
   const isLiveEvent = createLiveEventFilter(file.plan);
   const log = new EventLog(join(directory, 'events.ndjson'), (event: RunEvent) => {
     if (!isLiveEvent(event)) return;
-    const shown =
-      event.type === 'signal' ? run.board.formatValue(event.signal, event.value) : undefined;
-    runner.send({ type: 'event', event, ...(shown !== undefined && { shown }) });
+    const formattedValue =
+      event.type === 'signal' ? run.signalBoard.formatValue(event.signal, event.value) : undefined;
+    runner.send({
+      type: 'event',
+      event,
+      ...(formattedValue !== undefined && { shown: formattedValue }),
+    });
   });
   const run = createRun(file, resources, runner, log);
   const stopHeartbeat = startHeartbeat(run);
@@ -84,24 +88,24 @@ export async function executeRunInEngine(
   let message: string | undefined;
   try {
     lab = await setUp(run);
-    reason = await execute(run, lab);
+    reason = await runScenario(run, lab);
   } catch (error) {
-    ({ reason, message } = getEndReason(error, run.abort.signal));
+    ({ reason, message } = getEndReason(error, run.abortController.signal));
     if (reason === 'bug') process.stderr.write(`${(error as Error).stack ?? String(error)}\n`);
   }
-  run.pace?.end();
+  run.paceMonitor?.stop();
   await run.nodeFaults.undoAll();
-  run.programs.stop();
+  run.programWatch.stop();
   stopHeartbeat();
-  run.abort.abort(new ChaosError('interrupted', 'the run has ended'));
+  run.abortController.abort(new ChaosError('interrupted', 'the run has ended'));
   const endNs = linkNamespace.now();
   log.add(endNs, { type: 'phase', phase: 'tear-down' });
   log.add(endNs, { type: 'run-ended', reason, ...(message !== undefined && { message }) });
-  const digest = log.close(endNs);
+  const checksum = log.close(endNs);
   if (log.failure !== null) runner.send({ type: 'log-failed', code: getErrorCode(log.failure) });
-  if (lab !== undefined) await run.hold.atEnd(lab, reason);
+  if (lab !== undefined) await run.labHold.holdAfterRun(lab, reason);
   await tearDownLab(run, lab, runner);
-  runner.send({ type: 'done', reason, digest });
+  runner.send({ type: 'done', reason, digest: checksum });
 }
 
 function chooseFrameWriter(
@@ -149,7 +153,7 @@ function createRun(
   const pace = file.clock === 'real' ? createPaceMonitor(linkNamespace, runner) : undefined;
   const hold = new LabHold({
     ...{ file, runner, directory: resources.directory },
-    freeze: () => timeline.freeze(),
+    freezeTimeline: () => timeline.freeze(),
     flushEvents: () => log.flush(linkNamespace.now()),
     end: (reason) => abort.abort(reason),
   });
@@ -163,50 +167,50 @@ function createRun(
         const { source, lost, sinceNs, tNs } = report;
         log.add(tNs, { type: 'gap', source, lost, since: sinceNs });
       }
-      pace?.report(report);
-      timeline.report(report);
-      watches.report(report);
+      pace?.onReport(report);
+      timeline.onReport(report);
+      watches.onReport(report);
     }
   });
   return {
     ...resources,
-    file,
+    engineFile: file,
     runner,
-    abort,
-    hold,
-    log,
-    board,
-    watches,
+    abortController: abort,
+    labHold: hold,
+    eventLog: log,
+    signalBoard: board,
+    watchManager: watches,
     timeline,
     nodeFaults,
-    programs,
-    pace,
+    programWatch: programs,
+    paceMonitor: pace,
   };
 }
 
 /** Starts the lab, the observers and the probes. The lab may not be ready yet. */
 async function setUp(run: EngineRun): Promise<StartedLab> {
-  const { file, linkNamespace, log, runner, abort } = run;
-  const { plan } = file;
+  const { engineFile, linkNamespace, eventLog, runner, abortController } = run;
+  const { plan } = engineFile;
   const startedNs = linkNamespace.now();
-  log.add(startedNs, { type: 'run-started', scenario: plan.name, seed: plan.seed });
+  eventLog.add(startedNs, { type: 'run-started', scenario: plan.name, seed: plan.seed });
   linkNamespace.watchLogs({
     root: join(run.directory, 'logs'),
     timesPath: join(run.directory, LOG_TIMES_FILE),
     startedNs,
   });
-  log.add(linkNamespace.now(), { type: 'phase', phase: 'set-up' });
-  run.board.declareAll(linkNamespace.now());
+  eventLog.add(linkNamespace.now(), { type: 'phase', phase: 'set-up' });
+  run.signalBoard.declareAll(linkNamespace.now());
   await run.timeline.prepare();
   runner.send({
     type: 'progress',
     text: `starting ${plan.topology.nodes.length} node${plan.topology.nodes.length === 1 ? '' : 's'}`,
   });
   for (const { node, key, message, otherLab } of mergeEqualNotices(
-    settingsIgnoredBy(plan.topology, file.driver),
+    getSettingsIgnoredBy(plan.topology, engineFile.driver),
   )) {
     const nodeField = node === undefined ? {} : { node };
-    log.add(linkNamespace.now(), {
+    eventLog.add(linkNamespace.now(), {
       type: 'notice',
       ...nodeField,
       key,
@@ -214,39 +218,39 @@ async function setUp(run: EngineRun): Promise<StartedLab> {
       ...(otherLab && { otherLab }),
     });
   }
-  const lab = await startLabWithDriver(run, plan.topology, file.driver, {
-    signal: abort.signal,
-    ...getFaultEnvironment(file),
-    ...locateImageLayers(file.images, process.env['CHAOS_LAYERS']),
+  const lab = await startLabWithDriver(run, plan.topology, engineFile.driver, {
+    signal: abortController.signal,
+    ...getFaultEnvironment(engineFile),
+    ...locateImageLayers(engineFile.images, process.env['CHAOS_LAYERS']),
     isHostRoot: process.env['CHAOS_ROOT_OF'] === 'machine',
     onEvent: (event: LabEvent) => {
-      log.add(linkNamespace.now(), event);
-      run.watches.onLabEvent(event);
-      run.programs.onLabEvent(event);
+      eventLog.add(linkNamespace.now(), event);
+      run.watchManager.onLabEvent(event);
+      run.programWatch.onLabEvent(event);
     },
   });
-  run.programs.start(lab, (error) => abort.abort(error));
+  run.programWatch.start(lab, (error) => abortController.abort(error));
   runner.send({ type: 'progress', text: 'lab is up; starting observers and probes' });
-  await run.watches.start(lab);
-  if (!file.noFaults) await run.nodeFaults.prepare(plan.steps);
+  await run.watchManager.start(lab);
+  if (!engineFile.noFaults) await run.nodeFaults.prepare(plan.steps);
   return lab;
 }
 
-async function execute(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
-  const { plan } = run.file;
+async function runScenario(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
+  const { plan } = run.engineFile;
   if (!(await waitUntilReady(run, lab))) return 'never-ready';
-  await run.timeline.play(lab, run.abort.signal, () => run.hold.pause(lab));
+  await run.timeline.play(lab, run.abortController.signal, () => run.labHold.pause(lab));
   await observeRecovery(run);
   // A check's window may extend beyond an early recovery.
-  await run.timeline.waitForCheckWindows(run.abort.signal);
-  await run.hold.released();
-  run.abort.signal.throwIfAborted();
-  const watchedToNs = run.linkNamespace.now();
-  run.log.add(watchedToNs, { type: 'phase', phase: 'settled' });
-  await run.watches.waitUntilKnown(watchedToNs);
-  await run.watches.stop();
-  const conditions = getConditionStates(plan.settled, run.board, run.watches.explain);
-  run.log.add(run.linkNamespace.now(), {
+  await run.timeline.waitForCheckWindows(run.abortController.signal);
+  await run.labHold.released();
+  run.abortController.signal.throwIfAborted();
+  const observationEndNs = run.linkNamespace.now();
+  run.eventLog.add(observationEndNs, { type: 'phase', phase: 'settled' });
+  await run.watchManager.waitUntilKnown(observationEndNs);
+  await run.watchManager.stop();
+  const conditions = getConditionStates(plan.settled, run.signalBoard, run.watchManager.explain);
+  run.eventLog.add(run.linkNamespace.now(), {
     type: 'settled',
     holds: conditions.every((condition) => condition.value === true),
     conditions,
@@ -255,62 +259,66 @@ async function execute(run: EngineRun, lab: StartedLab): Promise<RunEndReason> {
 }
 
 async function waitUntilReady(run: EngineRun, lab: StartedLab): Promise<boolean> {
-  const { linkNamespace, log, board, runner, abort } = run;
-  const { ready } = run.file.plan;
+  const { linkNamespace, eventLog, signalBoard, runner, abortController } = run;
+  const { ready } = run.engineFile.plan;
   runner.send({ type: 'progress', text: 'waiting until the lab is ready' });
-  const heldFromNs = await waitForConditions({
+  const readySinceNs = await waitForConditions({
     conditions: ready.that,
-    board,
+    board: signalBoard,
     holdNs: ready.holdNs,
-    withinNs: ready.withinNs,
+    timeoutNs: ready.withinNs,
     now: () => linkNamespace.now(),
-    signal: abort.signal,
+    signal: abortController.signal,
   });
   const originNs =
-    heldFromNs === null
+    readySinceNs === null
       ? linkNamespace.now()
-      : await run.watches.prepare(heldFromNs + ready.holdNs);
-  for (const event of collectServiceNotices(lab)) log.add(originNs, event);
-  if (heldFromNs === null) {
-    log.add(originNs, {
+      : await run.watchManager.prepare(readySinceNs + ready.holdNs);
+  for (const event of collectServiceNotices(lab)) eventLog.add(originNs, event);
+  if (readySinceNs === null) {
+    eventLog.add(originNs, {
       type: 'never-ready',
-      conditions: getConditionStates(ready.that, board, run.watches.explain),
+      conditions: getConditionStates(ready.that, signalBoard, run.watchManager.explain),
     });
     return false;
   }
-  log.startAt(originNs);
-  log.add(originNs, { type: 'ready' });
+  eventLog.setOrigin(originNs);
+  eventLog.add(originNs, { type: 'ready' });
   run.timeline.startAt(originNs);
-  run.hold.schedule(lab, linkNamespace.now() - originNs);
-  run.pace?.startAt(originNs);
+  run.labHold.scheduleDebugHold(lab, linkNamespace.now() - originNs);
+  run.paceMonitor?.startAt(originNs);
   return true;
 }
 
 async function observeRecovery(run: EngineRun): Promise<void> {
-  const { linkNamespace, log, board, abort } = run;
-  const { recovery } = run.file.plan;
+  const { linkNamespace, eventLog, signalBoard, abortController } = run;
+  const { recovery } = run.engineFile.plan;
   const startNs = linkNamespace.now();
-  run.timeline.recoverFrom(startNs);
+  run.timeline.startRecovery(startNs);
   if (recovery.type === 'time') {
-    await run.timeline.sleep(recovery.forNs, abort.signal);
+    await run.timeline.sleep(recovery.forNs, abortController.signal);
     return;
   }
   // A probe reports a lost packet only after its timeout, so a short hold could end on values from before the last step.
   const signals = recovery.conditions.flatMap(({ expression }) => getSignalPaths(expression));
   const confirmedToNs = startNs + Math.min(recovery.holdNs, RECOVERY_CONFIRMATION_NS);
   const sinceNs = await waitForConditions({
-    confirm: () => run.watches.waitUntilProbesKnown(signals, confirmedToNs),
+    waitForPendingValues: () => run.watchManager.waitUntilProbesKnown(signals, confirmedToNs),
     conditions: recovery.conditions,
-    board,
+    board: signalBoard,
     holdNs: recovery.holdNs,
-    withinNs: recovery.atMostNs,
+    timeoutNs: recovery.atMostNs,
     now: () => linkNamespace.now(),
-    signal: abort.signal,
+    signal: abortController.signal,
   });
-  if (sinceNs !== null) log.add(linkNamespace.now(), { type: 'recovered', since: sinceNs });
+  if (sinceNs !== null) eventLog.add(linkNamespace.now(), { type: 'recovered', since: sinceNs });
   else {
-    const conditions = getConditionStates(recovery.conditions, board, run.watches.explain);
-    log.add(linkNamespace.now(), { type: 'not-recovered', conditions });
+    const conditions = getConditionStates(
+      recovery.conditions,
+      signalBoard,
+      run.watchManager.explain,
+    );
+    eventLog.add(linkNamespace.now(), { type: 'not-recovered', conditions });
   }
 }
 
@@ -334,16 +342,18 @@ function getErrorCode(error: Error): string {
 
 /** Periodically flushes events and reports lab time to the runner. Returns a function that stops both. */
 function startHeartbeat(run: EngineRun): () => void {
-  const { clock } = run.file;
+  const { clock } = run.engineFile;
   const flushTimer = setInterval(() => {
-    const { log, linkNamespace, abort } = run;
-    log.flush(linkNamespace.now());
-    if (log.failure === null || abort.signal.aborted) return;
-    abort.abort(new ChaosError('lab-failed', `events.ndjson: ${log.failure.message}`));
+    const { eventLog, linkNamespace, abortController } = run;
+    eventLog.flush(linkNamespace.now());
+    if (eventLog.failure === null || abortController.signal.aborted) return;
+    abortController.abort(
+      new ChaosError('lab-failed', `events.ndjson: ${eventLog.failure.message}`),
+    );
   }, FLUSH_INTERVAL_MS[clock]);
   const heartbeatTimer = setInterval(() => {
-    run.pace?.flush();
-    run.runner.send({ type: 'beat', labMs: run.timeline.labMs() });
+    run.paceMonitor?.flush();
+    run.runner.send({ type: 'beat', labMs: run.timeline.getDisplayTimeMs() });
   }, HEARTBEAT_INTERVAL_MS[clock]);
   return () => {
     clearInterval(flushTimer);

@@ -11,7 +11,7 @@ const REORDER_WINDOW_NS = 500_000_000;
 
 interface BufferedEvent {
   readonly labNs: number;
-  readonly order: number;
+  readonly sequence: number;
   readonly event: RunEventBody;
 }
 
@@ -20,22 +20,22 @@ interface BufferedEvent {
  * time is known. Timestamp fields such as `since` and `from` are converted in the same way.
  */
 export class EventLog {
-  readonly #file: number;
+  readonly #fd: number;
   readonly #hash: Hash = createHash('sha256');
   readonly #onWritten: (event: RunEvent) => void;
   #buffer: BufferedEvent[] = [];
-  #order = 0;
+  #nextSequence = 0;
   #originNs: number | null = null;
   #failure: Error | null = null;
 
   constructor(path: string, onWritten: (event: RunEvent) => void) {
     // Private like run.json, because it contains the output of lab commands.
-    this.#file = openSync(path, 'w', 0o600);
+    this.#fd = openSync(path, 'w', 0o600);
     this.#onWritten = onWritten;
   }
 
   add(labNs: number, event: RunEventBody): void {
-    this.#buffer.push({ labNs, order: this.#order++, event });
+    this.#buffer.push({ labNs, sequence: this.#nextSequence++, event });
   }
 
   /** The first write error, such as a full disk. Nothing is written after it. */
@@ -44,7 +44,7 @@ export class EventLog {
   }
 
   /** Sets the lab time that becomes t = 0. */
-  startAt(labNs: number): void {
+  setOrigin(labNs: number): void {
     this.#originNs = labNs;
   }
 
@@ -58,8 +58,8 @@ export class EventLog {
     this.#originNs ??= nowNs;
     this.#write(Number.POSITIVE_INFINITY);
     this.#recordFailure(() => {
-      fsyncSync(this.#file);
-      closeSync(this.#file);
+      fsyncSync(this.#fd);
+      closeSync(this.#fd);
     });
     return this.#failure === null ? this.#hash.digest('hex') : null;
   }
@@ -76,12 +76,12 @@ export class EventLog {
     const due = this.#buffer.filter((buffered) => buffered.labNs <= upToNs);
     if (due.length === 0) return;
     this.#buffer = this.#buffer.filter((buffered) => buffered.labNs > upToNs);
-    due.sort((a, b) => a.labNs - b.labNs || a.order - b.order);
+    due.sort((a, b) => a.labNs - b.labNs || a.sequence - b.sequence);
     const events = due.map((buffered) => this.#rebase(buffered));
     const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
     if (this.#failure === null) {
       this.#recordFailure(() => {
-        writeAll(this.#file, text);
+        writeAll(this.#fd, text);
       });
     }
     this.#hash.update(text);

@@ -15,9 +15,9 @@ type FrameCapturePoint = Pick<ControlFrame, 'tNs' | 'link' | 'direction' | 'stag
 interface FrameRateWindow {
   second: number;
   /** Counted per protocol, so that a storm cannot crowd out the hellos that it delays. */
-  written: Map<string, number>;
-  omitted: number;
-  sinceNs: number;
+  loggedByProtocol: Map<string, number>;
+  omittedCount: number;
+  firstOmittedNs: number;
 }
 
 /**
@@ -36,13 +36,13 @@ export class FrameLog {
     const { tNs, link, direction, stage } = frame;
     const { protocol } = frame.body;
     const rateWindow = this.#getWindow(frame);
-    const written = rateWindow.written.get(protocol) ?? 0;
-    if (written >= MAX_FRAMES_PER_SECOND) {
-      if (rateWindow.omitted === 0) rateWindow.sinceNs = tNs;
-      rateWindow.omitted += 1;
+    const loggedCount = rateWindow.loggedByProtocol.get(protocol) ?? 0;
+    if (loggedCount >= MAX_FRAMES_PER_SECOND) {
+      if (rateWindow.omittedCount === 0) rateWindow.firstOmittedNs = tNs;
+      rateWindow.omittedCount += 1;
       return;
     }
-    rateWindow.written.set(protocol, written + 1);
+    rateWindow.loggedByProtocol.set(protocol, loggedCount + 1);
     const summary = summarizeFrame(frame);
     this.#log.add(tNs, { type: 'frame', protocol, link, direction, stage, summary });
   }
@@ -50,8 +50,8 @@ export class FrameLog {
   /** Counts duplicate frames that the capture already dropped, so that observers did not see them either. */
   addOmitted(report: OmittedFramesReport): void {
     const rateWindow = this.#getWindow(report);
-    if (rateWindow.omitted === 0) rateWindow.sinceNs = report.sinceNs;
-    rateWindow.omitted += report.count;
+    if (rateWindow.omittedCount === 0) rateWindow.firstOmittedNs = report.sinceNs;
+    rateWindow.omittedCount += report.count;
   }
 
   #getWindow({
@@ -70,15 +70,15 @@ export class FrameLog {
         direction,
         stage,
         second,
-        written: new Map(),
-        omitted: 0,
-        sinceNs: tNs,
+        loggedByProtocol: new Map(),
+        omittedCount: 0,
+        firstOmittedNs: tNs,
       };
       this.#windows.set(key, rateWindow);
     }
     if (second > rateWindow.second) {
       this.#close(rateWindow, tNs);
-      Object.assign(rateWindow, { second, written: new Map() });
+      Object.assign(rateWindow, { second, loggedByProtocol: new Map() });
     }
     return rateWindow;
   }
@@ -89,9 +89,16 @@ export class FrameLog {
   }
 
   #close(rateWindow: FrameRateWindow & FrameCapturePoint, tNs: number): void {
-    if (rateWindow.omitted === 0) return;
-    const { link, direction, stage, omitted: count, sinceNs } = rateWindow;
-    this.#log.add(tNs, { type: 'frames-left-out', link, direction, stage, count, since: sinceNs });
-    rateWindow.omitted = 0;
+    if (rateWindow.omittedCount === 0) return;
+    const { link, direction, stage, omittedCount: count, firstOmittedNs } = rateWindow;
+    this.#log.add(tNs, {
+      type: 'frames-left-out',
+      link,
+      direction,
+      stage,
+      count,
+      since: firstOmittedNs,
+    });
+    rateWindow.omittedCount = 0;
   }
 }

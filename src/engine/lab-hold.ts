@@ -7,7 +7,7 @@ import type { StartedLab } from '../lab/lab.ts';
 import type { EngineFile } from '../events/engine-file.ts';
 import { KEEP_LAB_FILE, type HoldCause } from '../events/engine-message.ts';
 import type { RunEndReason } from '../events/events.ts';
-import { serveRelayed } from './lab-server.ts';
+import { serveLabViaRunner } from './lab-server.ts';
 import type { RunnerChannel } from './runner-channel.ts';
 
 /** The settings of kernel patch 0018. They work only on the warp clock, and not from inside a node. */
@@ -17,8 +17,8 @@ const KERNEL_TIME_PARAMETERS = '/sys/module/um_time/parameters';
  * Switches a run on the warp clock to real time, or back. In real time the kernel waits while the lab is idle, and input from
  * the runner wakes it up.
  */
-function setRealTime(on: boolean): void {
-  writeFileSync(`${KERNEL_TIME_PARAMETERS}/real_time`, on ? 'Y' : 'N');
+function setRealTime(isEnabled: boolean): void {
+  writeFileSync(`${KERNEL_TIME_PARAMETERS}/real_time`, isEnabled ? 'Y' : 'N');
 }
 
 /**
@@ -35,7 +35,7 @@ export interface LabHoldContext {
   readonly directory: string;
   readonly runner: RunnerChannel;
   /** Stops the timeline permanently. */
-  readonly freeze: () => void;
+  readonly freezeTimeline: () => void;
   readonly flushEvents: () => void;
   readonly end: (reason: unknown) => void;
 }
@@ -61,10 +61,10 @@ export class LabHold {
   }
 
   /** Schedules the hold that `chaos debug` requests. Call it when the lab is ready. */
-  schedule(lab: StartedLab, sinceReadyNs: number): void {
+  scheduleDebugHold(lab: StartedLab, sinceReadyNs: number): void {
     const { holdAtNs } = this.#context.file;
     const delayNs = holdAtNs === undefined ? undefined : holdAtNs - sinceReadyNs;
-    this.#schedule(lab, sinceReadyNs, delayNs, 'request');
+    this.#scheduleDebugHold(lab, sinceReadyNs, delayNs, 'request');
   }
 
   /** Resolves when the run may continue. `chaos lab down` interrupts the run instead. */
@@ -73,14 +73,14 @@ export class LabHold {
   }
 
   /** Holds the lab before its teardown, if that was requested. Call it after the last event. */
-  async atEnd(lab: StartedLab, reason: RunEndReason): Promise<void> {
+  async holdAfterRun(lab: StartedLab, reason: RunEndReason): Promise<void> {
     if (reason === 'interrupted' || reason === 'bug') return;
     if (existsSync(join(this.#context.directory, KEEP_LAB_FILE))) {
       await this.#holdInRealTime(lab, 'end');
     } else if (reason === 'never-ready' && !this.#isScheduled) {
       // With the boot time as the origin, a request for time 0 is due immediately.
       const delayNs = this.#context.file.holdAtNs === undefined ? undefined : 0;
-      this.#schedule(lab, Number(process.hrtime.bigint()), delayNs, 'end');
+      this.#scheduleDebugHold(lab, Number(process.hrtime.bigint()), delayNs, 'end');
       await sleep(5);
       await this.#released;
     }
@@ -91,7 +91,7 @@ export class LabHold {
     await this.#released;
   }
 
-  #schedule(
+  #scheduleDebugHold(
     lab: StartedLab,
     sinceOriginNs: number,
     delayNs: number | undefined,
@@ -110,7 +110,7 @@ export class LabHold {
   /** The kernel has already switched to real time. */
   async #holdForDebug(lab: StartedLab, cause: HoldCause): Promise<void> {
     if (cause === 'request') {
-      this.#context.freeze();
+      this.#context.freezeTimeline();
       await sleep(FLUSH_AFTER_MS);
       this.#context.flushEvents();
     }
@@ -135,14 +135,14 @@ export class LabHold {
     }
     if (this.#isInterrupted) return 'end';
     // The stall watchdog needs a clock that moves, even when the lab is idle.
-    const tick = setInterval(() => undefined, 1000);
+    const keepClockMovingTimer = setInterval(() => undefined, 1000);
     return new Promise((resolve) => {
       const release = (outcome: 'resume' | 'end'): void => {
-        clearInterval(tick);
+        clearInterval(keepClockMovingTimer);
         stopServing();
         resolve(outcome);
       };
-      const stopServing = serveRelayed(lab, runner, () => release('end'));
+      const stopServing = serveLabViaRunner(lab, runner, () => release('end'));
       runner.onResume(() => release('resume'));
       runner.onInterrupt(() => release('end'));
       runner.send({ type: 'held', cause });

@@ -68,13 +68,13 @@ export async function startLabWithDriver(
     journal: createLabJournal(journal, context.signal),
   });
   undoContext.lab = lab;
-  const switches = openPowerSwitches(lab, context);
+  const powerSwitches = openPowerSwitches(lab, context);
   return {
     topology: lab.topology,
     node: (name) => lab.node(name),
     // Close the power switches first. Otherwise the remaining nodes would fence the nodes that stop earlier.
     stop() {
-      switches.close();
+      powerSwitches.close();
       return lab.stop();
     },
   };

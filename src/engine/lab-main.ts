@@ -5,8 +5,8 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { collectServiceNotices } from '../lab/service-notices.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
-import { settingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
-import { serveLab, serveRelayed } from './lab-server.ts';
+import { getSettingsIgnoredBy, mergeEqualNotices } from '../lab/topology.ts';
+import { serveLab, serveLabViaRunner } from './lab-server.ts';
 import { createRunnerChannel } from './runner-channel.ts';
 import {
   tearDownLab,
@@ -32,7 +32,7 @@ async function main(): Promise<void> {
   const resources = openLabResources(directory, { sendAhead: false });
   const abort = new AbortController();
   for (const { node, key, message } of mergeEqualNotices(
-    settingsIgnoredBy(topology, file.driver),
+    getSettingsIgnoredBy(topology, file.driver),
   )) {
     runner.send({ type: 'progress', text: `${node ?? 'lab'}: ${key}: ${message}` });
   }
@@ -83,7 +83,7 @@ async function main(): Promise<void> {
     if (file.kernel === 'embedded') {
       // The console would echo the runner's lines into the engine's messages.
       execFileSync('stty', ['-echo'], { stdio: ['inherit', 'ignore', 'inherit'] });
-      serveRelayed(lab, runner, stopAndExit);
+      serveLabViaRunner(lab, runner, stopAndExit);
     } else await serveLab(lab, join(directory, 'control.sock'), stopAndExit);
   } catch (error) {
     // The lab is unusable without its control connection.

@@ -39,25 +39,25 @@ export async function serveLab(
  * Serves the same requests over the standard streams, which the runner relays to a socket. This is used for a lab in
  * the embedded kernel, and for a held run. The returned function closes all connections and ignores later requests.
  */
-export function serveRelayed(
+export function serveLabViaRunner(
   lab: StartedLab,
   runner: Pick<RunnerChannel, 'send' | 'onRelayChunk'>,
   onDown: () => void,
 ): () => void {
   const connections = new Map<number, Duplex>();
   let isServing = true;
-  runner.onRelayChunk(({ conversation, data }) => {
+  runner.onRelayChunk(({ connectionId, data }) => {
     if (!isServing) return;
     runner.send({ type: 'heard' });
-    const existing = connections.get(conversation);
+    const existing = connections.get(connectionId);
     if (data === null) {
       existing?.destroy();
       return;
     }
-    const connection = existing ?? createRelayedConnection(conversation, runner);
+    const connection = existing ?? createRelayedConnection(connectionId, runner);
     if (existing === undefined) {
-      connections.set(conversation, connection);
-      connection.once('close', () => connections.delete(conversation));
+      connections.set(connectionId, connection);
+      connection.once('close', () => connections.delete(connectionId));
       handleConnection(lab, connection, onDown);
     }
     connection.push(data);
@@ -69,11 +69,11 @@ export function serveRelayed(
 }
 
 function createRelayedConnection(
-  conversation: number,
+  connectionId: number,
   runner: Pick<RunnerChannel, 'send'>,
 ): Duplex {
   const send = (base64: string | null): void => {
-    runner.send({ type: 'talk', conversation, base64 });
+    runner.send({ type: 'talk', conversation: connectionId, base64 });
   };
   return new Duplex({
     read: () => undefined,
@@ -109,7 +109,7 @@ function handleConnection(lab: StartedLab, connection: Duplex, onDown: () => voi
         }, replyWithError);
         break;
       case 'exec':
-        child = execute(lab, request, reply, connection);
+        child = handleExecRequest(lab, request, reply, connection);
         break;
       case 'input':
         child?.stdin?.write(Buffer.from(request.base64, 'base64'));
@@ -134,7 +134,7 @@ function handleConnection(lab: StartedLab, connection: Duplex, onDown: () => voi
   });
 }
 
-function execute(
+function handleExecRequest(
   lab: StartedLab,
   request: Extract<LabRequest, { type: 'exec' }>,
   reply: (message: LabReply) => void,
@@ -190,9 +190,9 @@ function shellQuote(word: string): string {
 async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {
   return Promise.all(
     lab.topology.nodes.map(async (node) => {
-      const started = lab.node(node.name);
+      const startedNode = lab.node(node.name);
       // Use the engine's `ip`, because the node's image may not have one.
-      const { stdout } = await started.inNet(() => execFileAsync('ip', ['-br', 'address']));
+      const { stdout } = await startedNode.inNet(() => execFileAsync('ip', ['-br', 'address']));
       const addresses = stdout
         .trim()
         .split('\n')
@@ -202,7 +202,7 @@ async function listNodes(lab: StartedLab): Promise<readonly LabNodeState[]> {
       return {
         name: node.name,
         image: node.foreign ? node.image : node.mappedImage,
-        level: started.level,
+        level: startedNode.level,
         addresses,
       };
     }),

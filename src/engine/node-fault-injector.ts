@@ -59,7 +59,7 @@ export class NodeFaultInjector {
           : await this.#verifyAndHeal(splitByNode(change));
         this.#log(change, scheduledNs, results);
         for (const { node } of splitByNode(change))
-          this.#carrierRestorer?.record(node, dropsCarrier(change.fault));
+          this.#carrierRestorer?.takeSnapshot(node, dropsCarrier(change.fault));
       }),
     );
   }
@@ -78,8 +78,8 @@ export class NodeFaultInjector {
   }
 
   /** An operator's command may have changed the node's configuration. */
-  commandEnded(node: string): void {
-    this.#carrierRestorer?.record(node);
+  onCommandEnded(node: string): void {
+    this.#carrierRestorer?.takeSnapshot(node);
   }
 
   /**
@@ -90,20 +90,20 @@ export class NodeFaultInjector {
     const { failures, notRecovered, notReady } = await journal.undoAll(LAB_JOURNAL_OWNER);
     const differences = await undoContext.findRestartDifferences();
     this.#logNotRecovered([...notRecovered, ...(await undoContext.findExitedRestarts())]);
-    const what = [
+    const problems = [
       ...failures,
       ...notReady,
       ...differences,
       ...((await this.#carrierRestorer?.failures()) ?? []),
     ];
-    if (what.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what });
+    if (problems.length > 0) log.add(linkNamespace.now(), { type: 'not-undone', what: problems });
   }
 
   #logNotRecovered(texts: readonly string[]): void {
     const { linkNamespace, log } = this.#context;
-    const what = texts.filter((text) => !this.#reportedNotRecovered.has(text));
-    for (const text of what) this.#reportedNotRecovered.add(text);
-    if (what.length > 0) log.add(linkNamespace.now(), { type: 'not-back', what });
+    const messages = texts.filter((text) => !this.#reportedNotRecovered.has(text));
+    for (const text of messages) this.#reportedNotRecovered.add(text);
+    if (messages.length > 0) log.add(linkNamespace.now(), { type: 'not-back', what: messages });
   }
 
   /** Injects a fault into all of its nodes, or rolls it back in all of them. */
@@ -156,15 +156,15 @@ export class NodeFaultInjector {
   /** Checks whether an active fault had an effect, and then heals it. */
   #verifyAndHeal(parts: readonly NodeFaultPart[]): Promise<readonly NodeFaultPartResult[]> {
     return this.#forEachPart(parts, async ({ owner }) => {
-      const unheeded: string[] = [];
+      const noEffectReasons: string[] = [];
       for (const check of this.#effectChecks.get(owner) ?? []) {
         try {
-          unheeded.push(...[(await check()) ?? []].flat());
+          noEffectReasons.push(...[(await check()) ?? []].flat());
         } catch (error) {
-          unheeded.push(`its effect could not be verified: ${errorMessage(error)}`);
+          noEffectReasons.push(`its effect could not be verified: ${errorMessage(error)}`);
         }
       }
-      return { ...(await this.#undo(owner)), unheeded };
+      return { ...(await this.#undo(owner)), noEffectReasons };
     });
   }
 
@@ -190,18 +190,28 @@ export class NodeFaultInjector {
     );
   }
 
-  #log({ id, on }: NodeChange, scheduled: number, results: readonly NodeFaultPartResult[]): void {
+  #log(
+    { faultName, on }: NodeChange,
+    scheduledNs: number,
+    results: readonly NodeFaultPartResult[],
+  ): void {
     const { linkNamespace, log } = this.#context;
     const nowNs = linkNamespace.now();
-    const { step, index } = parseFaultName(id);
-    const unheeded = results.flatMap((each) => each.unheeded ?? []);
+    const { step, index } = parseFaultName(faultName);
+    const noEffectReasons = results.flatMap((each) => each.noEffectReasons ?? []);
     log.add(nowNs, {
-      ...{ type: 'node-fault', step, fault: index, edge: on ? 'on' : 'off', scheduled },
+      ...{
+        type: 'node-fault',
+        step,
+        fault: index,
+        edge: on ? 'on' : 'off',
+        scheduled: scheduledNs,
+      },
       from: Math.min(nowNs, ...results.map(({ fromNs }) => fromNs)),
       to: Math.max(...results.map(({ toNs }) => toNs), results.length === 0 ? nowNs : 0),
       readBack: results.flatMap(({ messages }) => messages).join('; '),
       problems: results.flatMap(({ problems }) => problems),
-      ...(unheeded.length > 0 && { unheeded }),
+      ...(noEffectReasons.length > 0 && { unheeded: noEffectReasons }),
     });
   }
 }
@@ -218,7 +228,7 @@ interface NodeFaultPart {
 interface NodeFaultPartResult {
   readonly messages: readonly string[];
   readonly problems: readonly string[];
-  readonly unheeded?: readonly string[];
+  readonly noEffectReasons?: readonly string[];
   readonly fromNs: number;
   readonly toNs: number;
 }
@@ -228,7 +238,7 @@ function dropsCarrier({ kind: name }: PlannedFault): boolean {
   return kind?.takesCarrier === true;
 }
 
-function splitByNode({ id, fault }: NodeChange): readonly NodeFaultPart[] {
+function splitByNode({ faultName, fault }: NodeChange): readonly NodeFaultPart[] {
   const { nodes = [], endpoints } = fault.target;
   const getNodeName = (endpoint: string): string => endpoint.slice(0, endpoint.indexOf(':'));
   return [...new Set([...nodes, ...endpoints.map(getNodeName)])].map((node) => {
@@ -237,6 +247,6 @@ function splitByNode({ id, fault }: NodeChange): readonly NodeFaultPart[] {
       endpoints: endpoints.filter((endpoint) => getNodeName(endpoint) === node),
     };
     const target = { directions: fault.target.directions, ...nodeTarget };
-    return { node, owner: `${id} ${node}`, fault: { ...fault, target } };
+    return { node, owner: `${faultName} ${node}`, fault: { ...fault, target } };
   });
 }

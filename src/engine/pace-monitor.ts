@@ -23,8 +23,8 @@ export class PaceMonitor {
   #timer: NodeJS.Timeout | undefined;
   #originNs: number | null = null;
   #lastSampleNs = 0;
-  #busyMs = 0;
-  #late = { count: 0, maxNs: 0 };
+  #lastCpuTimeMs = 0;
+  #lateSends = { count: 0, maxNs: 0 };
 
   constructor(context: PaceMonitorContext) {
     this.#context = context;
@@ -32,28 +32,28 @@ export class PaceMonitor {
 
   /** Starts monitoring, with `originNs` as t = 0. */
   startAt(originNs: number): void {
-    const { now, busyMs } = this.#context;
+    const { now, busyMs: getCpuTimeMs } = this.#context;
     this.#originNs = originNs;
     this.#lastSampleNs = now();
-    this.#busyMs = busyMs();
+    this.#lastCpuTimeMs = getCpuTimeMs();
     this.#timer = setInterval(() => {
       this.sample();
     }, SAMPLE_INTERVAL_MS);
   }
 
-  report(report: LinkNamespaceReport): void {
+  onReport(report: LinkNamespaceReport): void {
     if (this.#originNs === null || report.type !== 'stream' || report.lateSends === 0) return;
-    this.#late.count += report.lateSends;
-    this.#late.maxNs = Math.max(this.#late.maxNs, report.maxLateNs);
+    this.#lateSends.count += report.lateSends;
+    this.#lateSends.maxNs = Math.max(this.#lateSends.maxNs, report.maxLateNs);
   }
 
   /** Reports the late sends since the previous report, if there were any. */
   flush(): void {
-    if (this.#late.count > 0) this.#sendLateCount();
+    if (this.#lateSends.count > 0) this.#sendLateCount();
   }
 
   /** Stops monitoring. Always sends a final report, so that a missing report means that the pace was not monitored. */
-  end(): void {
+  stop(): void {
     if (this.#originNs !== null) this.sample();
     clearInterval(this.#timer);
     this.#originNs = null;
@@ -61,20 +61,20 @@ export class PaceMonitor {
   }
 
   sample(): void {
-    const { now, busyMs, send } = this.#context;
-    const [nowNs, busyNowMs] = [now(), busyMs()];
+    const { now, busyMs: getCpuTimeMs, send } = this.#context;
+    const [nowNs, cpuTimeMs] = [now(), getCpuTimeMs()];
     const lateMs = (nowNs - this.#lastSampleNs) / 1e6 - SAMPLE_INTERVAL_MS;
-    const ms = Math.round(lateMs - (busyNowMs - this.#busyMs));
+    const stallMs = Math.round(lateMs - (cpuTimeMs - this.#lastCpuTimeMs));
     this.#lastSampleNs = nowNs;
-    this.#busyMs = busyNowMs;
-    if (ms < MIN_STALL_MS) return;
+    this.#lastCpuTimeMs = cpuTimeMs;
+    if (stallMs < MIN_STALL_MS) return;
     const labMs = Math.round((nowNs - (this.#originNs ?? 0)) / 1e6);
-    send({ type: 'stood-still', labMs, ms });
+    send({ type: 'stood-still', labMs, ms: stallMs });
   }
 
   #sendLateCount(): void {
-    const { count, maxNs } = this.#late;
-    this.#late = { count: 0, maxNs: 0 };
+    const { count, maxNs } = this.#lateSends;
+    this.#lateSends = { count: 0, maxNs: 0 };
     this.#context.send({ type: 'late', count, maxMs: Math.ceil(maxNs / 1e6) });
   }
 }

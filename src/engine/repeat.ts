@@ -22,7 +22,7 @@ export function repeat({
   onFailure,
 }: RepeatOptions): void {
   let dueNs = firstNs;
-  const next = (): void => {
+  const scheduleNext = (): void => {
     if (signal.aborted) return;
     setTimeout(
       () => {
@@ -31,14 +31,14 @@ export function repeat({
           .then(body)
           .then(() => {
             // A timer may fire slightly early, so always advance by at least one period.
-            const missed = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
-            dueNs += (missed + 1) * periodNs;
-            next();
+            const missedPeriods = Math.max(0, Math.floor((linkNamespace.now() - dueNs) / periodNs));
+            dueNs += (missedPeriods + 1) * periodNs;
+            scheduleNext();
           })
           .catch(onFailure);
       },
       Math.max(1, Math.round((dueNs - linkNamespace.now()) / 1e6)),
     );
   };
-  next();
+  scheduleNext();
 }

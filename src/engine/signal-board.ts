@@ -8,12 +8,12 @@ export class SignalBoard {
   readonly #log: EventLog;
   readonly #specs: ReadonlyMap<string, SignalSpec>;
   /** When each signal took its current value. */
-  readonly #fromNs = new Map<string, number>();
+  readonly #valueSinceNs = new Map<string, number>();
   readonly #values = new Map<string, SignalValue>();
   readonly #listeners: ((labNs: number) => void)[] = [];
   readonly #settledListeners: ((labNs: number) => void)[] = [];
   /** The time of the last change. */
-  #lastNs = -Infinity;
+  #lastChangeNs = -Infinity;
   /** Whether the `onSettled` listeners have been notified of the last change. */
   #isSettled = true;
 
@@ -37,13 +37,14 @@ export class SignalBoard {
 
   set(path: string, value: SignalValue, atNs: number, sinceNs?: number): void {
     const fromNs = sinceNs ?? atNs;
-    const isUnknownLonger = value === null && fromNs < (this.#fromNs.get(path) ?? -Infinity);
-    if (this.#values.get(path) === value && !isUnknownLonger) return;
+    const isUnknownSinceEarlier =
+      value === null && fromNs < (this.#valueSinceNs.get(path) ?? -Infinity);
+    if (this.#values.get(path) === value && !isUnknownSinceEarlier) return;
     if (!this.#specs.has(path)) throw new Error(`signal '${path}' was never declared`);
     // Changes at the same instant settle together, so listeners never see a state of zero duration.
-    if (atNs > this.#lastNs) this.#notifySettled();
+    if (atNs > this.#lastChangeNs) this.#notifySettled();
     this.#values.set(path, value);
-    this.#fromNs.set(path, fromNs);
+    this.#valueSinceNs.set(path, fromNs);
     this.#log.add(atNs, {
       type: 'signal',
       signal: path,
@@ -51,7 +52,7 @@ export class SignalBoard {
       ...(sinceNs !== undefined && sinceNs !== atNs && { since: sinceNs }),
     });
     for (const listener of this.#listeners) listener(atNs);
-    this.#lastNs = Math.max(this.#lastNs, atNs);
+    this.#lastChangeNs = Math.max(this.#lastChangeNs, atNs);
     if (!this.#isSettled) return;
     this.#isSettled = false;
     queueMicrotask(() => {
@@ -62,7 +63,7 @@ export class SignalBoard {
   #notifySettled(): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
-    for (const listener of this.#settledListeners) listener(this.#lastNs);
+    for (const listener of this.#settledListeners) listener(this.#lastChangeNs);
   }
 
   /** Returns null while the signal is unknown. */

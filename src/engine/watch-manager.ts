@@ -2,7 +2,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { decodeFrame } from '../observe/decode/decode.ts';
 import type { ControlFrame } from '../observe/decode/frame.ts';
 import type { Watch, WatchContext } from '../observe/watch.ts';
-import { observerKind } from '../observe/registry.ts';
+import { findObserverKind } from '../observe/registry.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { LabEvent, StartedLab } from '../lab/lab.ts';
@@ -32,19 +32,19 @@ export interface WatchManagerContext {
  */
 export class WatchManager {
   readonly #context: WatchManagerContext;
-  readonly #frames: FrameLog;
+  readonly #frameLog: FrameLog;
   #watches: Watch[] = [];
-  readonly #byId = new Map<string, Watch>();
-  readonly #preparations: (() => void | Promise<void>)[] = [];
+  readonly #watchesById = new Map<string, Watch>();
+  readonly #beforeTimelineHooks: (() => void | Promise<void>)[] = [];
   readonly #labListeners: ((event: LabEvent) => void)[] = [];
   #bufferedReports: LinkNamespaceReport[] | null = [];
 
   constructor(context: WatchManagerContext) {
     this.#context = context;
-    this.#frames = new FrameLog(context.log);
+    this.#frameLog = new FrameLog(context.log);
   }
 
-  report(report: LinkNamespaceReport): void {
+  onReport(report: LinkNamespaceReport): void {
     if (this.#bufferedReports !== null) {
       this.#bufferedReports.push(report);
       return;
@@ -55,7 +55,7 @@ export class WatchManager {
   async start(lab: StartedLab): Promise<void> {
     const { plan } = this.#context;
     for (const { id, kind, params } of plan.observers) {
-      const start = await observerKind(kind)?.load();
+      const start = await findObserverKind(kind)?.load();
       this.#add(id, await start?.(params, this.#createContext(id, lab)));
     }
     for (const { id, kind, params, ok } of plan.probes) {
@@ -76,8 +76,8 @@ export class WatchManager {
    * it can start.
    */
   async prepare(readyNs: number): Promise<number> {
-    if (this.#preparations.length === 0) return readyNs;
-    await Promise.all(this.#preparations.map(async (body) => body()));
+    if (this.#beforeTimelineHooks.length === 0) return readyNs;
+    await Promise.all(this.#beforeTimelineHooks.map(async (body) => body()));
     return this.#context.linkNamespace.now();
   }
 
@@ -85,13 +85,13 @@ export class WatchManager {
     if (watch === undefined)
       throw new ChaosError('bug', `no observer or probe was created for '${id}'`);
     this.#watches.push(watch);
-    this.#byId.set(id, watch);
+    this.#watchesById.set(id, watch);
   }
 
   /** Returns explanations for a signal's current value. It also works after `stop`. */
   readonly explain = (path: string): readonly string[] => {
     const end = path.search(/[.[]/);
-    return this.#byId.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
+    return this.#watchesById.get(end === -1 ? path : path.slice(0, end))?.explain?.(path) ?? [];
   };
 
   /** Waits until all signals are known up to `toNs`, so that an outage that began just before is not missed. */
@@ -104,23 +104,25 @@ export class WatchManager {
     const probes = this.#context.plan.probes.filter(({ id }) =>
       paths.some((path) => path.startsWith(`${id}.`)),
     );
-    await Promise.all(probes.flatMap(({ id }) => this.#byId.get(id)?.waitUntilKnown?.(toNs) ?? []));
+    await Promise.all(
+      probes.flatMap(({ id }) => this.#watchesById.get(id)?.waitUntilKnown?.(toNs) ?? []),
+    );
   }
 
   async stop(): Promise<void> {
     const watches = this.#watches;
     await Promise.all(watches.map((watch) => watch.stop()));
     this.#watches = [];
-    this.#frames.close(this.#context.linkNamespace.now());
+    this.#frameLog.close(this.#context.linkNamespace.now());
   }
 
   #deliver(report: LinkNamespaceReport): void {
     for (const watch of this.#watches) watch.onReport?.(report);
-    if (report.type === 'frames-left-out') this.#frames.addOmitted(report);
+    if (report.type === 'frames-left-out') this.#frameLog.addOmitted(report);
     if (report.type !== 'frame') return;
     const frame = decodeFrame(report);
     if (frame === undefined) return;
-    this.#frames.add(frame);
+    this.#frameLog.add(frame);
     this.#context.onFrame(frame);
     for (const watch of this.#watches) watch.onFrame?.(frame);
   }
@@ -138,7 +140,7 @@ export class WatchManager {
       emit: (atNs, event) => {
         log.add(atNs, event);
       },
-      beforeTimeline: (body) => this.#preparations.push(body),
+      beforeTimeline: (body) => this.#beforeTimelineHooks.push(body),
       onLabEvent: (listener) => this.#labListeners.push(listener),
       limitResolution: (resolutionNs) =>
         board.limitResolution(id, resolutionNs, linkNamespace.now()),

@@ -26,12 +26,12 @@ export interface ExitStatus {
 }
 
 /** Returns the crash signal that ended a program or, for a shell, its last command. */
-export function crashSignal(status: ExitStatus): string | undefined {
+export function findCrashSignal(status: ExitStatus): string | undefined {
   return findSignal(CRASH_SIGNALS, status);
 }
 
 /** Returns the stop signal that ended a program or, for a shell, its last command. */
-export function stopSignal(status: ExitStatus): string | undefined {
+export function findStopSignal(status: ExitStatus): string | undefined {
   return findSignal(STOP_SIGNALS, status);
 }
 

@@ -10,28 +10,28 @@ export type RelayLine = `talk ${number} ${string}`;
  */
 const CHUNK_BYTES = 1500;
 
-export function encodeRelayLines(conversation: number, data: Buffer): readonly RelayLine[] {
+export function encodeRelayLines(connectionId: number, data: Buffer): readonly RelayLine[] {
   const count = Math.ceil(data.length / CHUNK_BYTES);
   return Array.from({ length: count }, (_, k): RelayLine => {
     const chunk = data.subarray(k * CHUNK_BYTES, (k + 1) * CHUNK_BYTES);
-    return `talk ${conversation} ${chunk.toString('base64')}`;
+    return `talk ${connectionId} ${chunk.toString('base64')}`;
   });
 }
 
-export function encodeRelayEnd(conversation: number): RelayLine {
-  return `talk ${conversation} `;
+export function encodeRelayEnd(connectionId: number): RelayLine {
+  return `talk ${connectionId} `;
 }
 
 export interface RelayChunk {
-  readonly conversation: number;
+  readonly connectionId: number;
   /** Null if the connection is closed. */
   readonly data: Buffer | null;
 }
 
 /** Returns undefined if the line is not a relay line. */
 export function parseRelayLine(line: string): RelayChunk | undefined {
-  const [word, conversation, base64 = ''] = line.trimEnd().split(' ');
+  const [word, connectionId, base64 = ''] = line.trimEnd().split(' ');
   if (word !== 'talk') return undefined;
   const data = base64 === '' ? null : Buffer.from(base64, 'base64');
-  return { conversation: Number(conversation), data };
+  return { connectionId: Number(connectionId), data };
 }

@@ -33,5 +33,5 @@ export type MeasureReaction = (activePeriod: {
  * parameters are bivariant, which makes a specific kind assignable to `FaultKind<unknown>`.
  */
 export type StartReactionCheck<P> = {
-  start(params: P, at: WireDirection, getListener: GetReactionListener): MeasureReaction;
+  start(params: P, direction: WireDirection, getListener: GetReactionListener): MeasureReaction;
 }['start'];

@@ -5,9 +5,9 @@ import type { RunEntry } from './run-entry.ts';
 /** One pass through the scenarios: a single command, or several commands that divided the scenarios among them. */
 export interface RunBatch {
   /** The start time of its first command, in ISO 8601. */
-  readonly at: string;
+  readonly startedAt: string;
   /** The `invokedAt` of each of its commands. */
-  readonly commands: readonly string[];
+  readonly commandStartTimes: readonly string[];
 }
 
 /** CI systems may start one command per scenario, in sequence or on several machines. */
@@ -24,27 +24,27 @@ export function groupIntoBatches(
   notRun: readonly NotRun[] = [],
 ): readonly RunBatch[] {
   const commands = new Map<string, { readonly keys: Set<string>; endMs: number }>();
-  const add = (member: BatchMember, endMs: number): void => {
+  const addToCommand = (member: BatchMember, endMs: number): void => {
     const { invokedAt } = member;
     const command = commands.get(invokedAt) ?? { keys: new Set(), endMs };
     commands.set(invokedAt, command);
-    for (const key of overlapKeys(member)) command.keys.add(key);
+    for (const key of getOverlapKeys(member)) command.keys.add(key);
     command.endMs = Math.max(command.endMs, endMs);
   };
-  for (const run of runs) add(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
-  for (const entry of notRun) add(entry, Date.parse(entry.invokedAt));
-  const batches: { at: string; commands: string[] }[] = [];
+  for (const run of runs) addToCommand(run, Date.parse(run.startedAt) + (run.wallMs ?? 0));
+  for (const entry of notRun) addToCommand(entry, Date.parse(entry.invokedAt));
+  const batches: { startedAt: string; commandStartTimes: string[] }[] = [];
   let keys = new Set<string>();
   let endMs = -Infinity;
   for (const [invokedAt, command] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const batch = batches.at(-1);
-    const isNear = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
-    const isRepeated = [...command.keys].some((key) => keys.has(conflictingKey(key)));
-    if (batch !== undefined && isNear && !isRepeated) {
-      batch.commands.push(invokedAt);
+    const isWithinGap = Date.parse(invokedAt) - endMs < MAX_GAP_MS;
+    const isRepeated = [...command.keys].some((key) => keys.has(getConflictingKey(key)));
+    if (batch !== undefined && isWithinGap && !isRepeated) {
+      batch.commandStartTimes.push(invokedAt);
       for (const key of command.keys) keys.add(key);
     } else {
-      batches.push({ at: invokedAt, commands: [invokedAt] });
+      batches.push({ startedAt: invokedAt, commandStartTimes: [invokedAt] });
       ({ keys } = command);
       endMs = -Infinity;
     }
@@ -53,28 +53,28 @@ export function groupIntoBatches(
   return batches;
 }
 
-const [REJECTED, REQUESTED] = ['!', '?'];
+const [REJECTED_PREFIX, REQUESTED_PREFIX] = ['!', '?'];
 
 /** A rejected scenario has no seed, and perhaps no name. It overlaps every run that has the same name or file. */
-function overlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
-  const mark = seed === null ? REJECTED : REQUESTED;
+function getOverlapKeys({ scenario, file, variant, seed }: BatchMember): readonly string[] {
+  const prefix = seed === null ? REJECTED_PREFIX : REQUESTED_PREFIX;
   const names = file === undefined ? [scenario] : [scenario, file];
-  return [JSON.stringify([scenario, variant, seed]), ...names.map((name) => mark + name)];
+  return [JSON.stringify([scenario, variant, seed]), ...names.map((name) => prefix + name)];
 }
 
-function conflictingKey(key: string): string {
-  if (key.startsWith(REJECTED)) return REQUESTED + key.slice(1);
-  return key.startsWith(REQUESTED) ? REJECTED + key.slice(1) : key;
+function getConflictingKey(key: string): string {
+  if (key.startsWith(REJECTED_PREFIX)) return REQUESTED_PREFIX + key.slice(1);
+  return key.startsWith(REQUESTED_PREFIX) ? REJECTED_PREFIX + key.slice(1) : key;
 }
 
 /** Returns the runs of each batch, oldest first. */
-export function runsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
+export function groupRunsByBatch(runs: readonly RunEntry[]): readonly (readonly RunEntry[])[] {
   const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
-  return groupIntoBatches(runs).map(({ commands }) =>
-    commands.flatMap((at) => byCommand.get(at) ?? []),
+  return groupIntoBatches(runs).map(({ commandStartTimes }) =>
+    commandStartTimes.flatMap((at) => byCommand.get(at) ?? []),
   );
 }
 
-export function newestBatchRuns(runs: readonly RunEntry[]): readonly RunEntry[] {
-  return runsByBatch(runs).at(-1) ?? [];
+export function getNewestBatchRuns(runs: readonly RunEntry[]): readonly RunEntry[] {
+  return groupRunsByBatch(runs).at(-1) ?? [];
 }

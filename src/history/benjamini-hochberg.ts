@@ -7,8 +7,8 @@ export function benjaminiHochberg(
   falseDiscoveryRate: number,
 ): ReadonlySet<number> {
   const order = pValues.map((_, i) => i).sort((a, b) => (pValues[a] ?? 1) - (pValues[b] ?? 1));
-  const last = order.findLastIndex((index, rank) => {
+  const lastSignificantRank = order.findLastIndex((index, rank) => {
     return (pValues[index] ?? 1) <= (falseDiscoveryRate * (rank + 1)) / pValues.length;
   });
-  return new Set(order.slice(0, last + 1));
+  return new Set(order.slice(0, lastSignificantRank + 1));
 }

@@ -5,7 +5,7 @@ import { createFixedShuffle } from './shuffle.ts';
 const MIN_LEVEL_LENGTH = 3;
 /** The false positive rate of each test. With ten batches, a single cut cannot reach a p-value below about 0.01. */
 const FALSE_POSITIVE_RATES = { cut: 0.02, stretch: 0.01 } as const;
-const SHUFFLES = 299;
+const PERMUTATION_COUNT = 299;
 /** Values that are farther from the median than this many median absolute deviations are clamped. */
 const OUTLIER_LIMIT = 4;
 
@@ -16,18 +16,18 @@ const OUTLIER_LIMIT = 4;
  * shuffled values, and recurses into the parts.
  */
 export function findChangePoints(values: readonly number[]): readonly number[] {
-  const exact = findExactLevels(values);
-  if (exact !== undefined) return exact;
+  const exactChangePoints = findExactLevels(values);
+  if (exactChangePoints !== undefined) return exactChangePoints;
   const centered = normalizeRobustly(values);
   const cuts =
-    significantCuts(centered, bestCut, FALSE_POSITIVE_RATES.cut) ??
-    significantCuts(centered, bestSegment, FALSE_POSITIVE_RATES.stretch) ??
+    findSignificantCuts(centered, findBestCut, FALSE_POSITIVE_RATES.cut) ??
+    findSignificantCuts(centered, findBestSegment, FALSE_POSITIVE_RATES.stretch) ??
     [];
   const boundaries = [0, ...cuts, values.length];
   return boundaries.slice(1).flatMap((to, i) => {
     const from = boundaries[i] ?? 0;
-    const within = cuts.length === 0 ? [] : findChangePoints(values.slice(from, to));
-    return [...within.map((index) => from + index), ...(to < values.length ? [to] : [])];
+    const innerChangePoints = cuts.length === 0 ? [] : findChangePoints(values.slice(from, to));
+    return [...innerChangePoints.map((index) => from + index), ...(to < values.length ? [to] : [])];
   });
 }
 
@@ -52,14 +52,17 @@ function findExactLevels(values: readonly number[]): readonly number[] | undefin
  * one outlier from dominating.
  */
 function normalizeRobustly(values: readonly number[]): Float64Array {
-  const middle = median([...values]);
-  const medianDeviation = median(values.map((value) => Math.abs(value - middle)));
-  const bounded = Float64Array.from(values, (value) => {
-    if (value === middle) return 0;
-    return Math.max(-OUTLIER_LIMIT, Math.min((value - middle) / medianDeviation, OUTLIER_LIMIT));
+  const medianValue = median([...values]);
+  const medianDeviation = median(values.map((value) => Math.abs(value - medianValue)));
+  const clamped = Float64Array.from(values, (value) => {
+    if (value === medianValue) return 0;
+    return Math.max(
+      -OUTLIER_LIMIT,
+      Math.min((value - medianValue) / medianDeviation, OUTLIER_LIMIT),
+    );
   });
-  const mean = bounded.reduce((sum, value) => sum + value, 0) / values.length;
-  return bounded.map((value) => value - mean);
+  const mean = clamped.reduce((sum, value) => sum + value, 0) / values.length;
+  return clamped.map((value) => value - mean);
 }
 
 interface BestSplit {
@@ -69,7 +72,7 @@ interface BestSplit {
 }
 
 /** Returns the best cuts, or undefined if shuffled values too often give equally good cuts. */
-function significantCuts(
+function findSignificantCuts(
   centered: Float64Array,
   findBest: (centered: Float64Array) => BestSplit,
   falsePositiveRate: number,
@@ -78,28 +81,28 @@ function significantCuts(
   const shuffled = centered.slice();
   const shuffle = createFixedShuffle();
   let atLeastAsExtreme = 0;
-  for (let i = 0; i < SHUFFLES; i++) {
+  for (let i = 0; i < PERMUTATION_COUNT; i++) {
     shuffle(shuffled);
     // Allow for rounding differences from summing in another order.
     if (findBest(shuffled).distance >= distance * (1 - 1e-9)) atLeastAsExtreme++;
-    if ((atLeastAsExtreme + 1) / (SHUFFLES + 1) > falsePositiveRate) return undefined;
+    if ((atLeastAsExtreme + 1) / (PERMUTATION_COUNT + 1) > falsePositiveRate) return undefined;
   }
   return cuts;
 }
 
-function bestCut(centered: Float64Array): BestSplit {
+function findBestCut(centered: Float64Array): BestSplit {
   const n = centered.length;
   let [sum, distance, at] = [0, 0, 0];
   for (let cut = 1; cut < n; cut++) {
     sum += centered[cut - 1] ?? NaN;
-    const found = (sum * sum) / (cut * (n - cut));
-    if (found > distance) [distance, at] = [found, cut];
+    const score = (sum * sum) / (cut * (n - cut));
+    if (score > distance) [distance, at] = [score, cut];
   }
   return { distance, cuts: [at] };
 }
 
 /** Finds an inner segment that differs from the values around it, which a single cut would miss. */
-function bestSegment(centered: Float64Array): BestSplit {
+function findBestSegment(centered: Float64Array): BestSplit {
   const n = centered.length;
   const sums = new Float64Array(n + 1);
   for (let i = 0; i < n; i++) sums[i + 1] = (sums[i] ?? NaN) + (centered[i] ?? NaN);
@@ -108,8 +111,8 @@ function bestSegment(centered: Float64Array): BestSplit {
     for (let to = from + MIN_LEVEL_LENGTH; to <= n - MIN_LEVEL_LENGTH; to++) {
       const sum = (sums[to] ?? NaN) - (sums[from] ?? NaN);
       const length = to - from;
-      const found = (sum * sum) / (length * (n - length));
-      if (found > distance) [distance, start, end] = [found, from, to];
+      const score = (sum * sum) / (length * (n - length));
+      if (score > distance) [distance, start, end] = [score, from, to];
     }
   }
   return { distance, cuts: [start, end] };

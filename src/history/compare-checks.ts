@@ -21,15 +21,22 @@ export function compareChecks(
     for (const [name, outcome] of outcomes) if (outcome === 'fail') names.add(name);
   }
   return [...names].map((name) => {
-    const [from = [], to = []] = [earlier, later].map((runs) =>
+    const [earlierOutcomes = [], laterOutcomes = []] = [earlier, later].map((runs) =>
       runs.flatMap((outcomes) => outcomes.get(name) ?? []),
     );
-    const failures = (all: readonly DecidedCheckOutcome[]): number[] =>
+    const toFailureIndicators = (all: readonly DecidedCheckOutcome[]): number[] =>
       all.map((outcome) => Number(outcome !== 'pass'));
-    const isComparable = from.length > 0 && to.length > 0;
+    const isComparable = earlierOutcomes.length > 0 && laterOutcomes.length > 0;
     return {
-      ...{ name, before: countOutcomes(from), after: countOutcomes(to), judged: 'unknown' },
-      difference: isComparable ? compareMeans(failures(from), failures(to)) : null,
+      ...{
+        name,
+        before: countOutcomes(earlierOutcomes),
+        after: countOutcomes(laterOutcomes),
+        judged: 'unknown',
+      },
+      difference: isComparable
+        ? compareMeans(toFailureIndicators(earlierOutcomes), toFailureIndicators(laterOutcomes))
+        : null,
     };
   });
 }
@@ -60,6 +67,6 @@ function countOutcomes(outcomes: readonly DecidedCheckOutcome[]): CheckCount {
   return { held: count('pass'), failed: count('fail'), known: count('known') };
 }
 
-export function totalCheckRuns({ held, failed, known }: CheckCount): number {
+export function countCheckRuns({ held, failed, known }: CheckCount): number {
   return held + failed + known;
 }

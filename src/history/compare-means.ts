@@ -1,6 +1,6 @@
 import { max, mean, min } from 'simple-statistics';
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
-import { chernoffBound, fisherPValue, smallestPValue } from './p-value.ts';
+import { chernoffBound, fisherPValue, computeMinPValue } from './p-value.ts';
 import { createFixedRandom } from './shuffle.ts';
 
 /** The difference between the means of two samples. */
@@ -15,7 +15,7 @@ export interface MeanDifference {
 
 const CONFIDENCE = 0.95;
 /** Permutations are drawn in stages. A stage is the last one if `enough` of them are as extreme as the samples. */
-const STAGES = [
+const PERMUTATION_STAGES = [
   { draws: 999, enough: 10 },
   { draws: 9_999, enough: 1 },
   { draws: 99_999, enough: 0 },
@@ -33,15 +33,15 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
     const { difference, low, high, chance } = compareMeans(to, from);
     return { difference: 0 - difference, low: 0 - high, high: 0 - low, chance };
   }
-  const smallest = smallestPValue(from.length, to.length);
-  const exact = gapBetween(from, to) > 0 ? smallest : fisherPValue(from, to);
+  const minPValue = computeMinPValue(from.length, to.length);
+  const exactPValue = getRangeGap(from, to) > 0 ? minPValue : fisherPValue(from, to);
   const permute = createPermuter(from, to);
   const shifts: number[] = [];
   let [below, above, unchanged] = [0, 0, 0];
-  const extreme = (): number => Math.min(below, above) + unchanged;
-  for (const { draws, enough } of STAGES) {
-    if (shifts.length > 0 && draws * to.length > MAX_DRAWN_VALUES) break;
-    while (shifts.length + unchanged < draws) {
+  const countExtreme = (): number => Math.min(below, above) + unchanged;
+  for (const { draws: totalDraws, enough: stopAtExtremeCount } of PERMUTATION_STAGES) {
+    if (shifts.length > 0 && totalDraws * to.length > MAX_DRAWN_VALUES) break;
+    while (shifts.length + unchanged < totalDraws) {
       const shift = permute();
       if (shift === undefined) unchanged++;
       else {
@@ -50,23 +50,24 @@ export function compareMeans(from: readonly number[], to: readonly number[]): Me
         if (shift >= 0) above++;
       }
     }
-    if (exact !== undefined || extreme() >= enough) break;
+    if (exactPValue !== undefined || countExtreme() >= stopAtExtremeCount) break;
   }
   const permutations = shifts.length + unchanged + 1;
-  const outside = Math.floor(((1 - CONFIDENCE) / 2) * permutations) - unchanged;
+  const tailCount = Math.floor(((1 - CONFIDENCE) / 2) * permutations) - unchanged;
   const sorted = Float64Array.from(shifts).sort();
-  const drawn = Math.min(1, (2 * (extreme() + 1)) / permutations);
-  const bound = exact === undefined && extreme() === 0 ? chernoffBound(from, to) : 1;
+  const sampledPValue = Math.min(1, (2 * (countExtreme() + 1)) / permutations);
+  const pValueBound =
+    exactPValue === undefined && countExtreme() === 0 ? chernoffBound(from, to) : 1;
   return {
     difference: mean([...to]) - mean([...from]),
-    low: outside < 1 ? -Infinity : (sorted[outside - 1] ?? -Infinity),
-    high: outside < 1 ? Infinity : (sorted[sorted.length - outside] ?? Infinity),
-    chance: exact ?? Math.max(smallest, Math.min(drawn, bound)),
+    low: tailCount < 1 ? -Infinity : (sorted[tailCount - 1] ?? -Infinity),
+    high: tailCount < 1 ? Infinity : (sorted[sorted.length - tailCount] ?? Infinity),
+    chance: exactPValue ?? Math.max(minPValue, Math.min(sampledPValue, pValueBound)),
   };
 }
 
 /** Returns the distance between the ranges of two samples. It is zero or negative if they overlap. */
-export function gapBetween(a: readonly number[], b: readonly number[]): number {
+export function getRangeGap(a: readonly number[], b: readonly number[]): number {
   return Math.max(min([...a]) - max([...b]), min([...b]) - max([...a]));
 }
 

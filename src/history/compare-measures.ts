@@ -9,27 +9,29 @@ export function compareMeasures(
   before: readonly RunEntry[],
   after: readonly RunEntry[],
 ): readonly ComparedMeasure[] {
-  const [earlier, later] = [before, after].map((runs) => measuresByName(runs.filter(isConclusive)));
+  const [earlier, later] = [before, after].map((runs) =>
+    groupMeasuresByName(runs.filter(isConclusive)),
+  );
   // The newest run comes first, because its scenario defines the measure now.
-  const all = measuresByName([...before, ...after].reverse());
-  return [...all].map(([name, found]) => {
-    const [from = [], to = []] = [earlier, later].map((side) =>
-      (side?.get(name) ?? []).flatMap((measure) => comparableValue(measure) ?? []),
+  const all = groupMeasuresByName([...before, ...after].reverse());
+  return [...all].map(([name, measures]) => {
+    const [earlierValues = [], laterValues = []] = [earlier, later].map((side) =>
+      (side?.get(name) ?? []).flatMap((measure) => getComparableValue(measure) ?? []),
     );
-    const isComparable = from.length > 0 && to.length > 0;
-    const isConvergence = found.some(({ status }) => status === 'no-change');
+    const isComparable = earlierValues.length > 0 && laterValues.length > 0;
+    const isConvergence = measures.some(({ status }) => status === 'no-change');
     return {
-      ...{ name, before: from, after: to, judged: 'unknown' },
-      unit: found.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
-      better: found[0]?.better ?? null,
+      ...{ name, before: earlierValues, after: laterValues, judged: 'unknown' },
+      unit: measures.find(({ unit }) => unit !== '')?.unit ?? (isConvergence ? 's' : ''),
+      better: measures[0]?.better ?? null,
       difference: isComparable
-        ? compareMeans(...toNumericSamples({ before: from, after: to }))
+        ? compareMeans(...toNumericSamples({ before: earlierValues, after: laterValues }))
         : null,
     };
   });
 }
 
-export function measuresByName(runs: readonly RunEntry[]): Map<string, EntryMeasure[]> {
+export function groupMeasuresByName(runs: readonly RunEntry[]): Map<string, EntryMeasure[]> {
   return groupBy(
     runs.flatMap(({ measures }) => measures),
     ({ name }) => name,
@@ -37,7 +39,7 @@ export function measuresByName(runs: readonly RunEntry[]): Map<string, EntryMeas
 }
 
 /** Returns the exact value of a measure. Traffic that a fault did not disturb has converged in 0 s. */
-export function comparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
+export function getComparableValue({ value, status }: EntryMeasure): ComparedValue | undefined {
   if (status === 'no-change') return 0;
   return status === undefined ? (value ?? undefined) : undefined;
 }
@@ -53,9 +55,9 @@ export function isOrdered({ before, after }: MeasureSamples): boolean {
 /**
  * Converts the values to numbers. Text values become 1 if they equal the most common earlier value, and 0 otherwise.
  */
-export function toNumericSamples(sides: MeasureSamples): [number[], number[]] {
-  const { before, after } = sides;
-  if (isOrdered(sides)) return [before.map(Number), after.map(Number)];
+export function toNumericSamples(samples: MeasureSamples): [number[], number[]] {
+  const { before, after } = samples;
+  if (isOrdered(samples)) return [before.map(Number), after.map(Number)];
   const [mostCommon] = [...groupBy(before, (value) => value)].sort(
     ([, a], [, b]) => b.length - a.length,
   );
@@ -64,7 +66,7 @@ export function toNumericSamples(sides: MeasureSamples): [number[], number[]] {
 }
 
 /** Returns the tolerance in the unit of the measure. */
-export function absoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
+export function toAbsoluteTolerance({ before }: MeasureSamples, tolerance: number): number {
   const numbers = before.filter((value) => typeof value === 'number');
   if (numbers.length < before.length || numbers.length === 0) return 0;
   return Math.abs(mean(numbers)) * tolerance;

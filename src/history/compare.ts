@@ -2,8 +2,8 @@ import { groupBy } from '../collections/group-by.ts';
 import { compareChecks } from './compare-checks.ts';
 import { compareMeasures } from './compare-measures.ts';
 import type { ComparedRuns, ComparedScenario, RunComparison, ScenarioName } from './comparison.ts';
-import { variantKey } from './latest-results.ts';
-import { findMissingEvidence, withoutRedefined } from './missing-evidence.ts';
+import { getVariantKey } from './latest-results.ts';
+import { findMissingEvidence, excludeRedefinedMeasures } from './missing-evidence.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { type RunEntries, isConclusive, type RunEntry } from './run-entry.ts';
 import { testSignificance } from './significance.ts';
@@ -21,12 +21,12 @@ export function compareRuns(
   after: RunEntries,
   { tolerance }: CompareOptions,
 ): RunComparison {
-  const renamed = createCheckRenamer([...before, ...after]);
+  const applyCheckRenames = createCheckRenamer([...before, ...after]);
   const [earlierGroups, laterGroups] = [
-    runsByScenario(before.map(renamed)),
-    runsByScenario(after.map(renamed)),
+    groupRunsByScenario(before.map(applyCheckRenames)),
+    groupRunsByScenario(after.map(applyCheckRenames)),
   ];
-  const onlyIn = (groups: typeof earlierGroups, others: typeof earlierGroups): ScenarioName[] =>
+  const findOnlyIn = (groups: typeof earlierGroups, others: typeof earlierGroups): ScenarioName[] =>
     [...groups].flatMap(([key, [run]]) => {
       if (run === undefined || others.has(key)) return [];
       return [{ scenario: run.scenario, variant: run.variant }];
@@ -40,20 +40,20 @@ export function compareRuns(
     schema: 'chaos.compare/1',
     tolerance,
     scenarios: testSignificance(pairs, tolerance),
-    onlyBefore: onlyIn(earlierGroups, laterGroups),
-    onlyAfter: onlyIn(laterGroups, earlierGroups),
+    onlyBefore: findOnlyIn(earlierGroups, laterGroups),
+    onlyAfter: findOnlyIn(laterGroups, earlierGroups),
     ...(renames.length > 0 && { renamed: renames }),
   };
 }
 
 /** Groups runs by `variantKey`. An inconclusive attempt is left out if the same command retried it. */
-export function runsByScenario(runs: RunEntries): ReadonlyMap<string, RunEntries> {
+export function groupRunsByScenario(runs: RunEntries): ReadonlyMap<string, RunEntries> {
   const attemptKey = (run: RunEntry): string =>
-    JSON.stringify([variantKey(run), run.seed, run.invokedAt]);
+    JSON.stringify([getVariantKey(run), run.seed, run.invokedAt]);
   const lastAttempts = new Map(runs.map((run) => [attemptKey(run), run]));
   return groupBy(
     runs.filter((run) => isConclusive(run) || lastAttempts.get(attemptKey(run)) === run),
-    variantKey,
+    getVariantKey,
   );
 }
 
@@ -63,22 +63,22 @@ function compareScenario(
   tolerance: number,
 ): ComparedScenario {
   const [first] = after;
-  const [earlier, later] = [distinctRuns(before), distinctRuns(after)];
-  const identities = new Set(earlier.map(resultIdentity));
+  const [earlier, later] = [deduplicateRuns(before), deduplicateRuns(after)];
+  const earlierResultKeys = new Set(earlier.map(getResultKey));
   const laterRuns = new Set(after);
   return {
     scenario: first?.scenario ?? '',
     variant: first?.variant ?? [],
     before: summarizeSide(before),
     after: summarizeSide(after),
-    repeated: after.filter((run) => run.digest !== '' && identities.has(resultIdentity(run)))
+    repeated: after.filter((run) => run.digest !== '' && earlierResultKeys.has(getResultKey(run)))
       .length,
     changed: diffRunInputs(before.at(-1)?.madeOf ?? {}, after.at(-1)?.madeOf ?? {}),
     unrepeatable: [...findUnrepeatableRuns([...before, ...after])]
       .filter(([run]) => laterRuns.has(run))
       .map(([run, other]) => ({ before: other.directory, after: run.directory })),
-    checks: compareChecks(withoutRedefined(earlier, later), later),
-    measures: compareMeasures(withoutRedefined(earlier, later), later),
+    checks: compareChecks(excludeRedefinedMeasures(earlier, later), later),
+    measures: compareMeasures(excludeRedefinedMeasures(earlier, later), later),
     missing: findMissingEvidence(before, after, tolerance),
   };
 }
@@ -86,16 +86,16 @@ function compareScenario(
 /**
  * Includes the results, because the same events give other results if the scenario's checks or measures have changed.
  */
-function resultIdentity({ digest, outcome, checks, measures }: RunEntry): string {
+function getResultKey({ digest, outcome, checks, measures }: RunEntry): string {
   const values = measures.map(({ name, value }) => [name, value]);
   const outcomes = checks.map((check) => [check.name, check.outcome]);
   return JSON.stringify([digest, outcome, outcomes, values]);
 }
 
 /** Counts identical runs with the warp clock as one sample, and keeps the newest of them. */
-function distinctRuns(runs: RunEntries): RunEntries {
+function deduplicateRuns(runs: RunEntries): RunEntries {
   const getKey = (run: RunEntry): string | RunEntry =>
-    run.clock === 'warp' && run.digest !== '' ? resultIdentity(run) : run;
+    run.clock === 'warp' && run.digest !== '' ? getResultKey(run) : run;
   const newest = new Set(new Map(runs.map((run) => [getKey(run), run])).values());
   return runs.filter((run) => newest.delete(run));
 }

@@ -2,7 +2,7 @@ import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import { formatMeasure } from '../report/format-values.ts';
-import { isOrdered, absoluteTolerance } from './compare-measures.ts';
+import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import {
   formatScenarioName,
   type CheckCount,
@@ -127,7 +127,7 @@ export function classifyMeasureChange(
   tolerance: number,
 ): ChangeDirection | undefined {
   const delta = measure.difference?.difference ?? 0;
-  if (measure.judged !== 'moved' || Math.abs(delta) <= absoluteTolerance(measure, tolerance))
+  if (measure.judged !== 'moved' || Math.abs(delta) <= toAbsoluteTolerance(measure, tolerance))
     return undefined;
   const { better } = measure;
   if (better === null || better === 'neither' || !isOrdered(measure)) return 'moved';
@@ -141,7 +141,7 @@ export function classifyMeasureChange(
 export function classifyCheckChange({
   before,
   after,
-  judged,
+  judged: significance,
   difference,
 }: ComparedCheck): ChangeDirection | undefined {
   const failures = [before, after].map(({ failed, known }) => failed + known);
@@ -149,7 +149,7 @@ export function classifyCheckChange({
   if (before.held > 0 && failuresBefore === 0 && failuresAfter > 0) return 'worse';
   if (before.held === 0 && failuresBefore > 0 && failuresAfter === 0 && after.held > 0)
     return 'better';
-  if (judged !== 'moved') return undefined;
+  if (significance !== 'moved') return undefined;
   return (difference?.difference ?? 0) > 0 ? 'worse' : 'better';
 }
 
@@ -164,23 +164,25 @@ export interface ClassifiedResults {
     readonly direction: ChangeDirection;
   }[];
   /** Measures whose means differ, but with too few runs to rule out chance. */
-  readonly differing: readonly ComparedMeasure[];
+  readonly possiblyChangedMeasures: readonly ComparedMeasure[];
   /** Checks that fail more often, but not significantly. */
-  readonly suspect: readonly ComparedCheck[];
-  readonly withinTolerance: number;
+  readonly possiblyWorseChecks: readonly ComparedCheck[];
+  readonly withinToleranceCount: number;
   /** The number of results that are equal, but in too few runs to prove anything. */
-  readonly tooFewRuns: number;
-  readonly notSignificant: number;
+  readonly tooFewRunsCount: number;
+  readonly notSignificantCount: number;
   readonly unknown: number;
 }
 
-const WORST_FIRST: readonly ChangeDirection[] = ['worse', 'moved', 'better'];
+const DIRECTIONS_WORST_FIRST: readonly ChangeDirection[] = ['worse', 'moved', 'better'];
 
 export function classifyResults(scenario: ComparedScenario, tolerance: number): ClassifiedResults {
   const sortByDirection = <T extends { direction: ChangeDirection }>(
     all: readonly T[],
   ): readonly T[] =>
-    WORST_FIRST.flatMap((direction) => all.filter((each) => each.direction === direction));
+    DIRECTIONS_WORST_FIRST.flatMap((direction) =>
+      all.filter((each) => each.direction === direction),
+    );
   const checks = scenario.checks.flatMap((check) => {
     const direction = classifyCheckChange(check);
     return direction === undefined ? [] : [{ check, direction }];
@@ -189,26 +191,33 @@ export function classifyResults(scenario: ComparedScenario, tolerance: number): 
     const direction = classifyMeasureChange(measure, tolerance);
     return direction === undefined ? [] : [{ measure, direction }];
   });
-  const shown = new Set<unknown>([
+  const changedItems = new Set<unknown>([
     ...checks.map(({ check }) => check),
     ...measures.map(({ measure }) => measure),
   ]);
-  const rest = [...scenario.checks, ...scenario.measures].filter((item) => !shown.has(item));
-  const isDifferent = (item: (typeof rest)[number]): boolean =>
+  const remainingItems = [...scenario.checks, ...scenario.measures].filter(
+    (item) => !changedItems.has(item),
+  );
+  const isDifferent = (item: (typeof remainingItems)[number]): boolean =>
     item.seedsNeeded !== undefined &&
     ('unit' in item
-      ? Math.abs(item.difference?.difference ?? 0) > absoluteTolerance(item, tolerance)
+      ? Math.abs(item.difference?.difference ?? 0) > toAbsoluteTolerance(item, tolerance)
       : (item.difference?.difference ?? 0) > 0);
-  const count = (judged: readonly string[]): number =>
-    rest.filter((item) => judged.includes(item.judged) && !isDifferent(item)).length;
+  const count = (significance: readonly string[]): number =>
+    remainingItems.filter((item) => significance.includes(item.judged) && !isDifferent(item))
+      .length;
   return {
     checks: sortByDirection(checks),
     measures: sortByDirection(measures),
-    differing: scenario.measures.filter((measure) => !shown.has(measure) && isDifferent(measure)),
-    suspect: scenario.checks.filter((check) => !shown.has(check) && isDifferent(check)),
-    withinTolerance: count(['steady', 'moved']),
-    tooFewRuns: count(['too-few']),
-    notSignificant: count(['open']),
+    possiblyChangedMeasures: scenario.measures.filter(
+      (measure) => !changedItems.has(measure) && isDifferent(measure),
+    ),
+    possiblyWorseChecks: scenario.checks.filter(
+      (check) => !changedItems.has(check) && isDifferent(check),
+    ),
+    withinToleranceCount: count(['steady', 'moved']),
+    tooFewRunsCount: count(['too-few']),
+    notSignificantCount: count(['open']),
     unknown: count(['unknown']),
   };
 }
@@ -217,8 +226,15 @@ export function hasNothingToReport(
   scenario: ComparedScenario,
   classified: ClassifiedResults,
 ): boolean {
-  const { checks, measures, differing, suspect, unknown } = classified;
-  const lists = [scenario.unrepeatable, scenario.missing, checks, measures, differing, suspect];
+  const { checks, measures, possiblyChangedMeasures, possiblyWorseChecks, unknown } = classified;
+  const lists = [
+    scenario.unrepeatable,
+    scenario.missing,
+    checks,
+    measures,
+    possiblyChangedMeasures,
+    possiblyWorseChecks,
+  ];
   const hasNewInputs =
     (scenario.inputs?.files.length ?? 0) + (scenario.inputs?.parameters.length ?? 0) > 0;
   return unknown === 0 && !hasNewInputs && lists.every((list) => list.length === 0);
@@ -248,22 +264,23 @@ function formatChangeCounts({ scenarios, tolerance }: RunComparison): string {
   const directions = classified.flatMap(({ checks, measures }) =>
     [...checks, ...measures].map(({ direction }) => direction),
   );
-  const counts = WORST_FIRST.flatMap((direction) => {
+  const counts = DIRECTIONS_WORST_FIRST.flatMap((direction) => {
     const count = directions.filter((each) => each === direction).length;
     const noun =
       direction === 'moved' && count < directions.length ? 'other change' : CHANGE_NOUNS[direction];
     return count === 0 ? [] : [formatCount(count, noun)];
   });
-  const differing = classified.reduce(
-    (sum, item) => sum + item.differing.length + item.suspect.length,
+  const possibleChangeCount = classified.reduce(
+    (sum, item) => sum + item.possiblyChangedMeasures.length + item.possiblyWorseChecks.length,
     0,
   );
-  const all = formatCount(scenarios.length, 'scenario');
-  if (counts.length > 0) return `${formatList(counts)} in ${all}`;
-  if (differing > 0) return `Results differ in ${all}, but more runs are needed to rule out chance`;
+  const scenarioCount = formatCount(scenarios.length, 'scenario');
+  if (counts.length > 0) return `${formatList(counts)} in ${scenarioCount}`;
+  if (possibleChangeCount > 0)
+    return `Results differ in ${scenarioCount}, but more runs are needed to rule out chance`;
   return scenarios.every(({ repeated, after }) => repeated === after.runs.length)
-    ? `The runs are identical in ${all}`
-    : `No significant change in ${all}`;
+    ? `The runs are identical in ${scenarioCount}`
+    : `No significant change in ${scenarioCount}`;
 }
 
 const CHANGE_NOUNS: Readonly<Record<ChangeDirection, string>> = {
@@ -274,15 +291,17 @@ const CHANGE_NOUNS: Readonly<Record<ChangeDirection, string>> = {
 
 /** Returns, for example, 'other checks and measures: 21 within the 10 % tolerance, 3 with no significant change'. */
 export function formatUnchangedCounts(
-  { withinTolerance, tooFewRuns, notSignificant, unknown }: ClassifiedResults,
+  { withinToleranceCount, tooFewRunsCount, notSignificantCount, unknown }: ClassifiedResults,
   tolerance: number,
 ): string {
   const parts = [
-    ...(withinTolerance > 0
-      ? [`${String(withinTolerance)} within the ${formatPercent(tolerance)} tolerance`]
+    ...(withinToleranceCount > 0
+      ? [`${String(withinToleranceCount)} within the ${formatPercent(tolerance)} tolerance`]
       : []),
-    ...(tooFewRuns > 0 ? [`${String(tooFewRuns)} with too few runs to tell`] : []),
-    ...(notSignificant > 0 ? [`${String(notSignificant)} with no significant change`] : []),
+    ...(tooFewRunsCount > 0 ? [`${String(tooFewRunsCount)} with too few runs to tell`] : []),
+    ...(notSignificantCount > 0
+      ? [`${String(notSignificantCount)} with no significant change`]
+      : []),
     ...(unknown > 0 ? [`${String(unknown)} with no result before or after`] : []),
   ];
   return parts.length === 0 ? '' : `other checks and measures: ${parts.join(', ')}`;

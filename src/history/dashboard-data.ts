@@ -1,6 +1,6 @@
 import { replaceControlCharacters } from '../errors/chaos-error.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { createBoardCell, type BoardCell } from './board.ts';
+import { createDashboardCell, type DashboardCell } from './board.ts';
 import type { LatestResults } from './latest-results.ts';
 import { groupIntoBatches } from './batches.ts';
 import {
@@ -36,10 +36,10 @@ export function buildDashboardData(data: HistoryData, latest: LatestResults): Da
     const row = rows.get(
       JSON.stringify([replaceControlCharacters(scenario), variant.map(replaceControlCharacters)]),
     );
-    const batch = batches.find(({ commands }) => commands.includes(invokedAt));
+    const batch = batches.find(({ commandStartTimes }) => commandStartTimes.includes(invokedAt));
     return [
       row ?? -1,
-      packed.batches.indexOf(batch?.at ?? ''),
+      packed.batches.indexOf(batch?.startedAt ?? ''),
       packed.texts.indexOf(replaceControlCharacters(reason)),
     ];
   });
@@ -60,10 +60,10 @@ function limitRuns(runs: readonly RunEntry[], latest: ReadonlySet<RunEntry>): Ru
 }
 
 /** Maps each row to one cell that holds its latest results, dated by the newest of them. */
-export function latestCells(
+export function getLatestCells(
   { latest, texts }: DashboardData,
   runs: readonly DashboardRun[],
-): ReadonlyMap<number, BoardCell> {
+): ReadonlyMap<number, DashboardCell> {
   const runsByRow = groupBy(
     latest.runs.flatMap((index) => runs[index] ?? []),
     ({ row }) => row,
@@ -74,7 +74,7 @@ export function latestCells(
       const [rowRuns, rowNotRun] = [runsByRow.get(row) ?? [], notRun.get(row) ?? []];
       const batch = Math.max(...rowRuns.map((run) => run.batch), ...rowNotRun.map(([, at]) => at));
       const reasons = rowNotRun.map(([, , reason]) => texts[reason] ?? '');
-      return [row, createBoardCell(row, batch, rowRuns, reasons)];
+      return [row, createDashboardCell(row, batch, rowRuns, reasons)];
     }),
   );
 }

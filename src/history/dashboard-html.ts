@@ -14,7 +14,10 @@ export function renderDashboardHtml(data: LiveHistory, assets: PageAssets): stri
   const title = `chaos: ${formatCount(data.runs.length, 'run')}`;
   const latest = selectLatestResults(data);
   const plain = renderNoscriptList(data, latest, title);
-  return renderHtmlPage({ title, data: buildDashboardData(data, latest), plain }, assets);
+  return renderHtmlPage(
+    { title, data: buildDashboardData(data, latest), noscriptHtml: plain },
+    assets,
+  );
 }
 
 /** Some CI systems block scripts in artifacts. The page then lists this many of the newest runs, failures first. */

@@ -25,10 +25,10 @@ import {
   type ClassifiedResults,
   type ChangeDirection,
 } from './comparison-summary.ts';
-import { formatInputChanges, inputLabel } from './input-changes.ts';
+import { formatInputChanges, getInputLabel } from './input-changes.ts';
 import { joinLineBlocks } from '../report/paint.ts';
 
-const WIDTH = 80;
+const TERMINAL_WIDTH = 80;
 
 /** Renders a comparison for a terminal: the significant changes in detail, and the rest in one line. */
 export function renderComparisonText(
@@ -49,13 +49,13 @@ export function renderComparisonText(
   const blocks = [
     ...shown.filter(hasRegression),
     ...shown.filter((each) => !hasRegression(each)),
-  ].map((each) => scenarioLines(each.scenario, each.classified, { tolerance, isVerbose }));
-  const quiet = all
+  ].map((each) => formatScenarioLines(each.scenario, each.classified, { tolerance, isVerbose }));
+  const unchangedNames = all
     .filter((each) => !shown.includes(each))
     .map(({ scenario }) => formatScenarioName(scenario));
-  const rest = [
+  const footerLines = [
     ...absent.map(({ scenario, what, why }) => `? ${scenario === '' ? what : scenario}: ${why}`),
-    ...(quiet.length > 0 ? [`no significant change: ${quiet.join(', ')}`] : []),
+    ...(unchangedNames.length > 0 ? [`no significant change: ${unchangedNames.join(', ')}`] : []),
     ...(onlyBefore.length > 0
       ? [`only in the earlier runs: ${onlyBefore.map(formatScenarioName).join(', ')}`]
       : []),
@@ -66,7 +66,7 @@ export function renderComparisonText(
   return joinLineBlocks([
     [formatComparisonHeadline(comparison)],
     ...blocks,
-    rest,
+    footerLines,
     formatRenameLines(renamed),
   ]);
 }
@@ -76,20 +76,20 @@ interface ComparisonTextOptions {
   readonly isVerbose: boolean;
 }
 
-function scenarioLines(
+function formatScenarioLines(
   scenario: ComparedScenario,
   classified: ClassifiedResults,
   options: ComparisonTextOptions,
 ): readonly string[] {
   const { before, after, unrepeatable } = scenario;
   const checks = classified.checks.flatMap(({ check, direction }) => [
-    `  ${MARKS[direction]} ${check.name}`,
+    `  ${DIRECTION_SYMBOLS[direction]} ${check.name}`,
     `      ${formatCheckChange(check)}`,
   ]);
-  const rest = formatUnchangedCounts(classified, options.tolerance);
+  const unchangedSummary = formatUnchangedCounts(classified, options.tolerance);
   return [
     formatScenarioName(scenario),
-    ...indented([
+    ...formatIndentedRows([
       ['before:', formatComparedRuns(before)],
       ['after:', formatComparedRuns(after)],
       ['changed:', formatChangedInputs(scenario)],
@@ -97,21 +97,25 @@ function scenarioLines(
     ...(unrepeatable.length > 0 ? [`  ! ${formatUnrepeatable(unrepeatable.length)}`] : []),
     ...scenario.missing.map(({ what, why }) => `  ? ${what}: ${why}`),
     ...checks,
-    ...classified.suspect.flatMap((check) => [
+    ...classified.possiblyWorseChecks.flatMap((check) => [
       `  ? ${check.name}`,
       `      ${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
     ]),
-    ...measureLines(scenario, classified, options),
-    ...(rest === '' || options.isVerbose ? [] : [`  ${rest}`]),
+    ...formatMeasureLines(scenario, classified, options),
+    ...(unchangedSummary === '' || options.isVerbose ? [] : [`  ${unchangedSummary}`]),
     ...(scenario.inputs?.files ?? []).flatMap(({ diff }) =>
       diff === undefined ? [] : ['', diff.trimEnd()],
     ),
   ];
 }
 
-const MARKS: Readonly<Record<ChangeDirection, string>> = { worse: '✗', better: '✓', moved: '~' };
+const DIRECTION_SYMBOLS: Readonly<Record<ChangeDirection, string>> = {
+  worse: '✗',
+  better: '✓',
+  moved: '~',
+};
 
-function indented(rows: readonly (readonly [string, string])[]): readonly string[] {
+function formatIndentedRows(rows: readonly (readonly [string, string])[]): readonly string[] {
   return alignColumns(rows, ['left']).map((line) => `  ${line}`);
 }
 
@@ -127,14 +131,14 @@ export function formatChangedInputs({
       ? 'nothing: the runs are identical'
       : `${parts.join(', ')}; the runs have the same events as earlier ones`;
   }
-  const unknown = changed.unknown.map(inputLabel);
-  const named =
+  const unknown = changed.unknown.map(getInputLabel);
+  const unknownLabels =
     unknown.length > 3 ? [...unknown.slice(0, 2), `${String(unknown.length - 2)} others`] : unknown;
-  if (named.length > 0) parts.push(`not recorded: ${formatList(named)}`);
+  if (unknownLabels.length > 0) parts.push(`not recorded: ${formatList(unknownLabels)}`);
   return parts.length === 0 ? 'nothing, except possibly the seeds' : parts.join(', ');
 }
 
-function measureLines(
+function formatMeasureLines(
   { measures }: ComparedScenario,
   classified: ClassifiedResults,
   { tolerance, isVerbose }: ComparisonTextOptions,
@@ -143,35 +147,37 @@ function measureLines(
     ? measures.map((measure) => ({ measure, direction: classifyMeasureChange(measure, tolerance) }))
     : classified.measures;
   const rows = listed.map(({ measure, direction }) => [
-    ...cells(direction === undefined ? ' ' : MARKS[direction], measure),
+    ...formatMeasureCells(direction === undefined ? ' ' : DIRECTION_SYMBOLS[direction], measure),
     isVerbose && direction === undefined
       ? SIGNIFICANCE_LABELS[measure.judged]
       : formatConfidenceInterval(measure),
   ]);
-  const differing = isVerbose ? [] : classified.differing.map((measure) => cells('?', measure));
+  const differing = isVerbose
+    ? []
+    : classified.possiblyChangedMeasures.map((measure) => formatMeasureCells('?', measure));
   return [
     ...(rows.length === 0
       ? []
       : renderTable([
-          [...HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'],
+          [...TABLE_HEADER, isVerbose ? 'result / 95 % confidence' : '95 % confidence'],
           ...rows,
         ])),
     ...(differing.length === 0
       ? []
       : [
           '  these values differ, but more runs are needed to rule out chance',
-          ...renderTable([HEADER, ...differing]),
+          ...renderTable([TABLE_HEADER, ...differing]),
         ]),
-    ...(classified.differing.length === 0
+    ...(classified.possiblyChangedMeasures.length === 0
       ? []
-      : [`  ${formatSeedsNeeded(...classified.differing)}`]),
+      : [`  ${formatSeedsNeeded(...classified.possiblyChangedMeasures)}`]),
   ];
 }
 
 /** Drops the change column if the table is too wide, because before and after imply it. */
 function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
   const all = alignColumns(rows, ['left', 'right']);
-  const fits = all.every((line) => line.length + 2 <= WIDTH);
+  const fits = all.every((line) => line.length + 2 <= TERMINAL_WIDTH);
   const lines = fits
     ? all
     : alignColumns(
@@ -181,9 +187,9 @@ function renderTable(rows: readonly (readonly string[])[]): readonly string[] {
   return lines.map((line) => `  ${line}`);
 }
 
-const HEADER = ['  measure', 'before', 'after', 'change'];
+const TABLE_HEADER = ['  measure', 'before', 'after', 'change'];
 
-function cells(mark: string, measure: ComparedMeasure): readonly string[] {
+function formatMeasureCells(mark: string, measure: ComparedMeasure): readonly string[] {
   const { name, before, after, unit } = measure;
   return [
     `${mark} ${name}`,

@@ -2,8 +2,8 @@ import { formatCount } from '../check/format.ts';
 import { sanitizeStrings } from '../report/sanitize-strings.ts';
 import { formatRenameLines } from './comparison-summary.ts';
 import {
-  sharedRunCount,
-  withoutCandidate,
+  countSharedRuns,
+  excludeCandidateRuns,
   type GateFinding,
   type GateResult,
   type RunSet,
@@ -18,40 +18,44 @@ const HEADLINES: Readonly<Record<GateResult['outcome'], string>> = {
 
 /** Describes the compared runs, so that the reader notices if the result is about old batches. */
 export function formatComparedSets(baseline: RunSet, candidate: RunSet): string {
-  const describe = ({ runs }: RunSet): string => {
+  const describeRunSet = ({ runs }: RunSet): string => {
     const newest = runs.at(-1)?.startedAt.slice(0, 16).replace('T', ' ');
     return `${formatCount(runs.length, 'run')}${newest === undefined ? '' : `, the newest from ${newest} UTC`}`;
   };
-  const used = withoutCandidate(baseline, candidate);
-  const leftOut = baseline.runs.length - used.runs.length;
-  const shared = sharedRunCount(used, candidate);
+  const effectiveBaseline = excludeCandidateRuns(baseline, candidate);
+  const excludedCount = baseline.runs.length - effectiveBaseline.runs.length;
+  const sharedCount = countSharedRuns(effectiveBaseline, candidate);
   const notes = [
-    ...(leftOut > 0 ? [`${formatCount(leftOut, 'run')} from the tested commands left out`] : []),
-    ...(shared > 0 ? [`includes ${formatCount(shared, 'tested run')} with no other baseline`] : []),
+    ...(excludedCount > 0
+      ? [`${formatCount(excludedCount, 'run')} from the tested commands left out`]
+      : []),
+    ...(sharedCount > 0
+      ? [`includes ${formatCount(sharedCount, 'tested run')} with no other baseline`]
+      : []),
   ];
   const note = notes.length === 0 ? '' : ` (${notes.join('; ')})`;
-  return `tested    ${describe(candidate)}\nbaseline  ${describe(used)}${note}\n`;
+  return `tested    ${describeRunSet(candidate)}\nbaseline  ${describeRunSet(effectiveBaseline)}${note}\n`;
 }
 
 /** Renders the gate for a terminal: the outcome, its reasons, and the failures and renames that it accepted. */
 export function renderGateText(rawGate: GateResult): string {
   const gate = sanitizeStrings(rawGate);
   const { outcome, worse, unknown, stillFailing, expectedFailures, renamed } = gate;
-  const lines = (mark: string, findings: readonly GateFinding[]): string[] =>
+  const formatFindings = (mark: string, findings: readonly GateFinding[]): string[] =>
     findings.flatMap((finding) => [`${mark} ${formatSubject(finding)}`, `    ${finding.why}`]);
-  const accepted = (title: string, findings: readonly GateFinding[]): string[] =>
-    findings.length === 0 ? [] : [title, ...lines('~', findings)];
+  const formatAcceptedSection = (title: string, findings: readonly GateFinding[]): string[] =>
+    findings.length === 0 ? [] : [title, ...formatFindings('~', findings)];
   const blocks = [
     [`${HEADLINES[outcome]}${outcome === 'nothing-worse' ? formatAcceptedFailures(gate) : ''}`],
-    lines('✗', worse),
+    formatFindings('✗', worse),
     outcome === 'worse' && unknown.length > 0
       ? [
           `${formatCount(unknown.length, 'more result')} ${unknown.length === 1 ? 'is' : 'are'} unknown:`,
-          ...lines('?', unknown),
+          ...formatFindings('?', unknown),
         ]
-      : lines('?', unknown),
-    accepted('still failing, as in the baseline:', stillFailing),
-    accepted('expected failures, which never fail the gate:', expectedFailures),
+      : formatFindings('?', unknown),
+    formatAcceptedSection('still failing, as in the baseline:', stillFailing),
+    formatAcceptedSection('expected failures, which never fail the gate:', expectedFailures),
     formatRenameLines(renamed),
   ];
   return joinLineBlocks(blocks);

@@ -4,8 +4,8 @@ import {
   formatBeforeAfter,
   formatSeedsNeeded,
 } from './comparison-summary.ts';
-import { totalCheckRuns } from './compare-checks.ts';
-import { isOrdered, absoluteTolerance } from './compare-measures.ts';
+import { countCheckRuns } from './compare-checks.ts';
+import { isOrdered, toAbsoluteTolerance } from './compare-measures.ts';
 import type { ComparedCheck, ComparedMeasure } from './comparison.ts';
 
 /** The reason why one check or measure does not pass the gate. */
@@ -24,21 +24,21 @@ export function findCheckObjection(check: ComparedCheck): GateObjection | undefi
   const { before, after, judged, difference } = check;
   // Expected failures do not fail the gate.
   if (after.failed === 0) return undefined;
-  const failed = `failed in ${String(after.failed)} of ${formatCount(totalCheckRuns(after), 'run')}`;
+  const failureText = `failed in ${String(after.failed)} of ${formatCount(countCheckRuns(after), 'run')}`;
   if (difference === null) {
-    return { kind: 'suspect', why: `${failed}, and the baseline has no result for it` };
+    return { kind: 'suspect', why: `${failureText}, and the baseline has no result for it` };
   }
-  const total = totalCheckRuns(before);
-  if (before.held === total) {
+  const baselineRunCount = countCheckRuns(before);
+  if (before.held === baselineRunCount) {
     return {
       kind: 'worse',
-      why: `${failed}, but never in the baseline (${formatCount(total, 'run')})`,
+      why: `${failureText}, but never in the baseline (${formatCount(baselineRunCount, 'run')})`,
     };
   }
-  const both = `${failed}, and in ${String(total - before.held)} of ${String(total)} in the baseline`;
-  const isMoreFrequent = after.held * total < before.held * totalCheckRuns(after);
-  if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: both };
-  const why = `${both}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
+  const comparisonText = `${failureText}, and in ${String(baselineRunCount - before.held)} of ${String(baselineRunCount)} in the baseline`;
+  const isMoreFrequent = after.held * baselineRunCount < before.held * countCheckRuns(after);
+  if (isMoreFrequent && judged === 'moved') return { kind: 'worse', why: comparisonText };
+  const why = `${comparisonText}: too few runs to rule out chance; ${formatSeedsNeeded(check)}`;
   if (isMoreFrequent) return { kind: 'suspect', why };
   return judged === 'too-few' && before.held > 0 ? { kind: 'imprecise', why } : undefined;
 }
@@ -53,11 +53,11 @@ export function findMeasureObjection(
   const { better, before, after, difference, judged } = measure;
   // The comparison lists a measure without values as missing evidence.
   if (better === 'neither' || difference === null) return undefined;
-  const unseen = new Set(
+  const newValues = new Set(
     after.filter((value) => typeof value === 'string' && !before.includes(value)),
   );
-  if (unseen.size > 0) {
-    const values = formatList([...unseen].map((value) => `'${String(value)}'`));
+  if (newValues.size > 0) {
+    const values = formatList([...newValues].map((value) => `'${String(value)}'`));
     return {
       kind: 'suspect',
       why: `the baseline never had the value ${values}. ${TEXT_VALUE_HINT}`,
@@ -69,9 +69,9 @@ export function findMeasureObjection(
     if (!hasDirection) return Math.abs(change);
     return better === 'lower' ? change : -change;
   };
-  const tolerated = absoluteTolerance(measure, tolerance);
+  const allowedChange = toAbsoluteTolerance(measure, tolerance);
   const change = `${formatBeforeAfter(measure)} (${formatDifferenceWithInterval(measure)})`;
-  if (toRegression(difference.difference) > tolerated) {
+  if (toRegression(difference.difference) > allowedChange) {
     if (!hasDirection) {
       const hint = isOrdered(measure) ? DIRECTION_HINT : TEXT_VALUE_HINT;
       return {
@@ -83,8 +83,9 @@ export function findMeasureObjection(
     const why = `${change}: too few runs to rule out chance; ${formatSeedsNeeded(measure)}`;
     return { kind: 'suspect', why };
   }
-  const worst = Math.max(toRegression(difference.low), toRegression(difference.high));
-  if (judged === 'moved' || worst <= MARGIN_IN_TOLERANCES * tolerated) return undefined;
+  const worstCaseRegression = Math.max(toRegression(difference.low), toRegression(difference.high));
+  if (judged === 'moved' || worstCaseRegression <= MARGIN_IN_TOLERANCES * allowedChange)
+    return undefined;
   const runs = `${String(before.length)} before, ${String(after.length)} now`;
   const margin = formatPercent(MARGIN_IN_TOLERANCES * tolerance);
   const why = `${change}: too few runs (${runs}) to rule out a regression of ${margin} (twice the tolerance); ${formatSeedsNeeded(measure)}`;

@@ -1,6 +1,6 @@
 import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { compareRuns, runsByScenario, type CompareOptions } from './compare.ts';
+import { compareRuns, groupRunsByScenario, type CompareOptions } from './compare.ts';
 import { formatCheckChange } from './comparison-summary.ts';
 import {
   formatScenarioName,
@@ -10,9 +10,9 @@ import {
 } from './comparison.ts';
 import { findCheckObjection, findMeasureObjection, type GateObjection } from './gate-rules.ts';
 import { findLastingRegressions } from './lasting-regressions.ts';
-import { variantKey } from './latest-results.ts';
+import { getVariantKey } from './latest-results.ts';
 import { findInconclusiveRuns } from './missing-evidence.ts';
-import { newestBatchRuns, runsByBatch } from './batches.ts';
+import { getNewestBatchRuns, groupRunsByBatch } from './batches.ts';
 import type { NotRun } from './history-data.ts';
 import { createCheckRenamer, findRenamedChecks } from './renamed-checks.ts';
 import { isConclusive, type RunEntry } from './run-entry.ts';
@@ -56,42 +56,44 @@ export function evaluateGate(
   givenCandidate: RunSet,
   options: CompareOptions,
 ): GateResult {
-  const earlier = withoutCandidate(givenBaseline, givenCandidate);
+  const filteredBaseline = excludeCandidateRuns(givenBaseline, givenCandidate);
   // Renames are resolved over all runs, because the rules below also compare single batches.
-  const allRuns = [...earlier.runs, ...givenCandidate.runs];
-  const renamed = createCheckRenamer(allRuns);
-  const baseline = { ...earlier, runs: earlier.runs.map(renamed) };
-  const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(renamed) };
+  const allRuns = [...filteredBaseline.runs, ...givenCandidate.runs];
+  const applyCheckRenames = createCheckRenamer(allRuns);
+  const baseline = { ...filteredBaseline, runs: filteredBaseline.runs.map(applyCheckRenames) };
+  const candidate = { ...givenCandidate, runs: givenCandidate.runs.map(applyCheckRenames) };
   const comparison = compareRuns(baseline.runs, candidate.runs, options);
-  const all = [
+  const allFindings = [
     ...findObjections(comparison),
     ...findRecentObjections(baseline.runs, candidate.runs, options),
     ...findLastingObjections(baseline.runs, candidate.runs, options),
   ];
   // Each check or measure is listed once, with its most severe finding.
-  const objections = [...groupBy(all, findingKey).values()].flatMap(
+  const objections = [...groupBy(allFindings, getFindingKey).values()].flatMap(
     (group) => group.find(({ kind }) => kind === 'worse') ?? group.slice(0, 1),
   );
-  const findings = (isWorse: boolean): GateFinding[] =>
+  const selectFindings = (isWorse: boolean): GateFinding[] =>
     objections
       .filter(({ kind }) => (kind === 'worse') === isWorse)
       .map(({ scenario, what, why }) => ({ scenario, what, why }));
-  const worse = findings(true);
+  const worse = selectFindings(true);
   const unknown = [
     ...findAbsentRuns(baseline, candidate),
     ...findUnmatchedScenarios(comparison, baseline, candidate),
-    ...findSelfComparisons(earlier, givenCandidate),
+    ...findSelfComparisons(filteredBaseline, givenCandidate),
     ...findIncompleteScenarios(comparison),
-    ...findings(false),
+    ...selectFindings(false),
   ];
-  const reported = new Set(objections.map(findingKey));
-  const accepted = (predicate: (after: CheckCount) => boolean): readonly GateFinding[] =>
-    checksWhere(comparison, predicate).filter((finding) => !reported.has(findingKey(finding)));
+  const reported = new Set(objections.map(getFindingKey));
+  const selectAcceptedChecks = (
+    predicate: (after: CheckCount) => boolean,
+  ): readonly GateFinding[] =>
+    selectChecks(comparison, predicate).filter((finding) => !reported.has(getFindingKey(finding)));
   const details = {
     worse,
     unknown,
-    stillFailing: accepted(({ failed }) => failed > 0),
-    expectedFailures: accepted(({ failed, known }) => failed === 0 && known > 0),
+    stillFailing: selectAcceptedChecks(({ failed }) => failed > 0),
+    expectedFailures: selectAcceptedChecks(({ failed, known }) => failed === 0 && known > 0),
     renamed: findRenamedChecks(allRuns),
   };
   if (worse.length > 0) return { outcome: 'worse', ...details };
@@ -99,7 +101,7 @@ export function evaluateGate(
 }
 
 /** Selects checks by their results in the tested runs. */
-function checksWhere(
+function selectChecks(
   { scenarios }: RunComparison,
   predicate: (after: CheckCount) => boolean,
 ): readonly GateFinding[] {
@@ -118,9 +120,9 @@ function checksWhere(
  * Removes the tested runs from the baseline, because a run is no evidence for itself. A scenario may be its own
  * baseline only if all its runs pass.
  */
-export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
+export function excludeCandidateRuns(baseline: RunSet, candidate: RunSet): RunSet {
   const isTested = createMembershipTest(candidate);
-  const runs = [...groupBy(baseline.runs, variantKey).values()].flatMap((group) => {
+  const runs = [...groupBy(baseline.runs, getVariantKey).values()].flatMap((group) => {
     const shared = group.filter(isTested);
     const commands = new Set(shared.map(({ invokedAt }) => invokedAt));
     const others = group.filter(({ invokedAt }) => !commands.has(invokedAt));
@@ -132,11 +134,11 @@ export function withoutCandidate(baseline: RunSet, candidate: RunSet): RunSet {
 }
 
 function createMembershipTest({ runs }: RunSet): (run: RunEntry) => boolean {
-  const identities = new Set(runs.map(runIdentity));
-  return (run) => identities.has(runIdentity(run));
+  const identities = new Set(runs.map(getRunKey));
+  return (run) => identities.has(getRunKey(run));
 }
 
-function runIdentity(run: RunEntry): string {
+function getRunKey(run: RunEntry): string {
   return JSON.stringify([run.id, run.startedAt, run.digest]);
 }
 
@@ -147,18 +149,18 @@ function findSelfComparisons(baseline: RunSet, candidate: RunSet): readonly Gate
   const isInBaseline = createMembershipTest(baseline);
   const why =
     'the baseline contains only the tested runs. To compare the last batch with earlier ones, use DIR@last --baseline DIR@earlier';
-  return [...groupBy(candidate.runs, variantKey).values()]
-    .filter((runs) => runsByBatch(runs).length > 1)
-    .filter((runs) => newestBatchRuns(runs).some(isInBaseline))
+  return [...groupBy(candidate.runs, getVariantKey).values()]
+    .filter((runs) => groupRunsByBatch(runs).length > 1)
+    .filter((runs) => getNewestBatchRuns(runs).some(isInBaseline))
     .map((runs) => ({ scenario: formatScenarioName(runs[0]!), what: 'baseline', why }));
 }
 
 /** Returns the number of baseline runs that are also tested runs. */
-export function sharedRunCount(baseline: RunSet, candidate: RunSet): number {
+export function countSharedRuns(baseline: RunSet, candidate: RunSet): number {
   return baseline.runs.filter(createMembershipTest(candidate)).length;
 }
 
-function findingKey({ scenario, what }: GateFinding): string {
+function getFindingKey({ scenario, what }: GateFinding): string {
   return JSON.stringify([scenario, what]);
 }
 
@@ -187,7 +189,7 @@ function findRecentObjections(
   options: CompareOptions,
 ): readonly ClassifiedFinding[] {
   const [before = [], after = []] = [baseline, candidate].map((runs) =>
-    [...runsByScenario(runs.filter(isConclusive)).values()].flatMap(newestBatchRuns),
+    [...groupRunsByScenario(runs.filter(isConclusive)).values()].flatMap(getNewestBatchRuns),
   );
   const all = [...baseline, ...candidate].filter(isConclusive);
   if (before.length + after.length === all.length) return [];
@@ -204,8 +206,8 @@ function findLastingObjections(
   candidate: readonly RunEntry[],
   { tolerance }: CompareOptions,
 ): readonly ClassifiedFinding[] {
-  const before = runsByScenario(baseline.filter(isConclusive));
-  return [...runsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
+  const before = groupRunsByScenario(baseline.filter(isConclusive));
+  return [...groupRunsByScenario(candidate.filter(isConclusive))].flatMap(([key, runs]) =>
     findLastingRegressions(before.get(key) ?? [], runs, tolerance).map((regression) => ({
       ...{ scenario: formatScenarioName(runs[0]!), kind: 'worse' as const },
       ...regression,
@@ -234,9 +236,9 @@ function findUnmatchedScenarios(
   baseline: RunSet,
   candidate: RunSet,
 ): readonly GateFinding[] {
-  const explained = new Set(candidate.notRun.map(variantKey));
+  const notRunKeys = new Set(candidate.notRun.map(getVariantKey));
   const findings: GateFinding[] = onlyBefore
-    .filter((name) => !explained.has(variantKey(name)))
+    .filter((name) => !notRunKeys.has(getVariantKey(name)))
     .map((name) => ({
       scenario: formatScenarioName(name),
       what: 'scenario',
@@ -249,11 +251,11 @@ function findUnmatchedScenarios(
       why: 'the baseline has no runs of these scenarios, other than the tested runs themselves',
     });
   }
-  const runs = runsByScenario(candidate.runs);
+  const runs = groupRunsByScenario(candidate.runs);
   for (const name of onlyAfter) {
-    const group = runs.get(variantKey(name)) ?? [];
+    const group = runs.get(getVariantKey(name)) ?? [];
     findings.push(
-      ...newScenarioProblems(group, baseline.notRun).map((problem) => ({
+      ...findNewScenarioProblems(group, baseline.notRun).map((problem) => ({
         scenario: formatScenarioName(name),
         ...problem,
       })),
@@ -263,7 +265,7 @@ function findUnmatchedScenarios(
 }
 
 /** A scenario that the baseline lacks passes only if it is new and all of its runs pass. */
-function newScenarioProblems(
+function findNewScenarioProblems(
   runs: readonly RunEntry[],
   notRunBefore: readonly NotRun[],
 ): readonly Omit<GateFinding, 'scenario'>[] {

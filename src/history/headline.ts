@@ -1,6 +1,6 @@
 import { formatCount } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
-import { isFailingState, type BoardState } from './board.ts';
+import { isFailingState, type DashboardCellState } from './board.ts';
 
 export interface DashboardHeadline {
   readonly text: string;
@@ -10,13 +10,13 @@ export interface DashboardHeadline {
 
 export interface ScenarioState {
   readonly scenario: string;
-  readonly state: BoardState;
+  readonly state: DashboardCellState;
 }
 
 /** Sorted with the most severe first. A scenario is counted once, under its first problem. */
-const PROBLEMS: readonly {
+const PROBLEM_CATEGORIES: readonly {
   readonly label: string;
-  readonly matches: (state: BoardState) => boolean;
+  readonly matches: (state: DashboardCellState) => boolean;
 }[] = [
   { label: 'failing', matches: isFailingState },
   { label: 'could not run', matches: (state) => state === 'not-run' },
@@ -38,18 +38,20 @@ export function buildDashboardHeadline(
       runningCount === 0 ? 'No runs' : `${formatCount(runningCount, 'scenario')} running`;
     return { text, outcome: '' };
   }
-  const worst = scenarios.map((states) =>
-    PROBLEMS.find(({ matches }) => states.some(({ state }) => matches(state))),
+  const worstProblems = scenarios.map((states) =>
+    PROBLEM_CATEGORIES.find(({ matches }) => states.some(({ state }) => matches(state))),
   );
   const total = formatCount(scenarios.length, 'scenario');
   const noun = scenarios.length === 1 ? 'scenario ' : `of ${total} `;
-  const problems = PROBLEMS.filter((problem) => worst.includes(problem)).map((problem, i) => {
-    const count = worst.filter((candidate) => candidate === problem).length;
-    return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
-  });
-  const passing =
+  const problems = PROBLEM_CATEGORIES.filter((problem) => worstProblems.includes(problem)).map(
+    (problem, i) => {
+      const count = worstProblems.filter((candidate) => candidate === problem).length;
+      return `${String(count)} ${i === 0 ? noun : ''}${problem.label}`;
+    },
+  );
+  const allPassText =
     ['The scenario passes', 'Both scenarios pass'][scenarios.length - 1] ?? `All ${total} pass`;
-  const parts = problems.length > 0 ? problems : [passing];
+  const parts = problems.length > 0 ? problems : [allPassText];
   const isFailing = results.some(({ state }) => isFailingState(state));
   return {
     text: [...parts, ...(runningCount > 0 ? [`${String(runningCount)} running`] : [])].join(', '),

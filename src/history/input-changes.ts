@@ -63,8 +63,8 @@ export function formatInputChanges(
 
 /** Compares the recorded inputs of two runs. */
 export function diffRunInputs(before: RunInputVersions, after: RunInputVersions): InputChanges {
-  const daemons = new Set([before, after].flatMap((inputs) => daemonNames(inputs)));
-  const bothHaveDaemons = [before, after].every((inputs) => daemonNames(inputs).length > 0);
+  const daemons = new Set([before, after].flatMap((inputs) => getDaemonNames(inputs)));
+  const bothHaveDaemons = [before, after].every((inputs) => getDaemonNames(inputs).length > 0);
   const changes: InputChange[] = [];
   const unknown: string[] = [];
   for (const name of [...COMMON_INPUTS, ...(bothHaveDaemons ? daemons : [])]) {
@@ -77,7 +77,7 @@ export function diffRunInputs(before: RunInputVersions, after: RunInputVersions)
   return { changes, unknown };
 }
 
-function daemonNames(inputs: RunInputVersions): readonly string[] {
+function getDaemonNames(inputs: RunInputVersions): readonly string[] {
   return Object.keys(inputs).filter((name) => !COMMON_INPUTS.includes(name));
 }
 
@@ -95,13 +95,13 @@ const INPUT_LABELS: ReadonlyMap<string, string> = new Map([
   ['versions of daemons', 'daemon versions'],
 ]);
 
-export function inputLabel(name: string): string {
+export function getInputLabel(name: string): string {
   return INPUT_LABELS.get(name) ?? name;
 }
 
 /** Returns, for example, 'keepalived 2.2.7 → 2.2.8' or 'scenario file'. */
 export function formatInputChange(change: InputChange): string {
-  return formatChange({ ...change, name: inputLabel(change.name) });
+  return formatChange({ ...change, name: getInputLabel(change.name) });
 }
 
 function formatChange({ name, from, to }: InputChange): string {

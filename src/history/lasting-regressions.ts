@@ -2,15 +2,15 @@ import { mean } from 'simple-statistics';
 import { formatBeforeAfter } from './comparison-summary.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
 import {
-  comparableValue,
+  getComparableValue,
   isOrdered,
-  measuresByName,
+  groupMeasuresByName,
   toNumericSamples,
-  absoluteTolerance,
+  toAbsoluteTolerance,
 } from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
-import { withoutRedefined } from './missing-evidence.ts';
-import { newestBatchRuns, runsByBatch } from './batches.ts';
+import { excludeRedefinedMeasures } from './missing-evidence.ts';
+import { getNewestBatchRuns, groupRunsByBatch } from './batches.ts';
 import type { RunEntries } from './run-entry.ts';
 import { isDeterministicChange } from './significance.ts';
 
@@ -25,15 +25,15 @@ export function findLastingRegressions(
   candidate: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const newest = newestBatchRuns(candidate);
-  return runsByBatch(withoutRedefined(baseline, newest))
+  const newest = getNewestBatchRuns(candidate);
+  return groupRunsByBatch(excludeRedefinedMeasures(baseline, newest))
     .toReversed()
     .flatMap((batch) => {
-      const since = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
+      const prefix = `compared with the batch of ${batch[0]?.invokedAt.slice(0, 16) ?? ''}`;
       return [
         ...findBrokenChecks(batch, newest),
         ...findWorseMeasures(batch, newest, tolerance),
-      ].map(({ what, why }) => ({ what, why: `${since}: ${why}` }));
+      ].map(({ what: name, why }) => ({ what: name, why: `${prefix}: ${why}` }));
     });
 }
 
@@ -42,7 +42,7 @@ function findBrokenChecks(before: RunEntries, after: RunEntries): readonly Missi
   return [...(later[0]?.keys() ?? [])]
     .filter((name) => later.every((outcomes) => outcomes.get(name) === 'fail'))
     .filter((name) => earlier.every((outcomes) => outcomes.get(name) === 'pass'))
-    .map((what) => ({ what, why: 'passed in every run then, and fails in every run now' }));
+    .map((name) => ({ what: name, why: 'passed in every run then, and fails in every run now' }));
 }
 
 function findWorseMeasures(
@@ -50,19 +50,19 @@ function findWorseMeasures(
   after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const earlier = measuresByName(before);
-  return [...measuresByName(after)].flatMap(([what, measures]) => {
+  const earlier = groupMeasuresByName(before);
+  return [...groupMeasuresByName(after)].flatMap(([name, measures]) => {
     const { better, unit = '' } = measures.at(-1) ?? {};
-    const [from = [], to = []] = [earlier.get(what) ?? [], measures].map((side) =>
-      side.flatMap((measure) => comparableValue(measure) ?? []),
+    const [earlierValues = [], laterValues = []] = [earlier.get(name) ?? [], measures].map((side) =>
+      side.flatMap((measure) => getComparableValue(measure) ?? []),
     );
-    const sides = { before: from, after: to };
-    if ((better !== 'lower' && better !== 'higher') || !isOrdered(sides)) return [];
-    const [earlierSamples, laterSamples] = toNumericSamples(sides);
+    const samples = { before: earlierValues, after: laterValues };
+    if ((better !== 'lower' && better !== 'higher') || !isOrdered(samples)) return [];
+    const [earlierSamples, laterSamples] = toNumericSamples(samples);
     if (!isDeterministicChange(earlierSamples, laterSamples)) return [];
     const regression = (mean(laterSamples) - mean(earlierSamples)) * (better === 'lower' ? 1 : -1);
-    return regression > absoluteTolerance(sides, tolerance)
-      ? [{ what, why: formatBeforeAfter({ ...sides, unit }) }]
+    return regression > toAbsoluteTolerance(samples, tolerance)
+      ? [{ what: name, why: formatBeforeAfter({ ...samples, unit }) }]
       : [];
   });
 }

@@ -32,32 +32,32 @@ export function selectLatestResults(history: LiveHistory): LatestResults {
   const attempts = [...runs, ...unstarted];
 
   const isInNewestBatch = createNewestBatchTest(runs, unstarted);
-  const lastRuns = lastBy(runs, seedKey);
+  const lastRuns = findLatestByKey(runs, getSeedKey);
   // A rejected scenario has no seed or parameters, so the rejection applies to all of them.
-  const rejected = [
-    ...lastBy(
+  const rejections = [
+    ...findLatestByKey(
       notRun.filter(({ seed }) => seed === null),
-      (entry) => normalizedFile(entry) ?? entry.scenario,
+      (entry) => getNormalizedFile(entry) ?? entry.scenario,
     ).values(),
   ].filter((rejection) => !attempts.some((attempt) => supersedesRejection(attempt, rejection)));
 
   const isCurrent = (run: RunEntry): boolean => {
-    if (lastRuns.get(seedKey(run)) !== run) return false;
+    if (lastRuns.get(getSeedKey(run)) !== run) return false;
     if (run.outcome !== 'pass') return true;
     const isRejectedSince = (rejection: NotRun): boolean =>
       isSameScenario(run, rejection) && run.startedAt < rejection.invokedAt;
-    return isInNewestBatch(run) && !rejected.some(isRejectedSince);
+    return isInNewestBatch(run) && !rejections.some(isRejectedSince);
   };
-  const unresolved = new Set([
-    ...rejected,
-    ...[...lastBy(unstarted, seedKey).values()].filter((entry) => {
-      const run = lastRuns.get(seedKey(entry));
+  const currentNotRun = new Set([
+    ...rejections,
+    ...[...findLatestByKey(unstarted, getSeedKey).values()].filter((entry) => {
+      const run = lastRuns.get(getSeedKey(entry));
       return isInNewestBatch(entry) && (run === undefined || run.startedAt < entry.invokedAt);
     }),
   ]);
   return {
     runs: runs.filter(isCurrent),
-    notRun: notRun.filter((entry) => unresolved.has(entry)),
+    notRun: notRun.filter((entry) => currentNotRun.has(entry)),
     running,
   };
 }
@@ -70,7 +70,7 @@ export function findRunningEntries({ runs, running = [] }: LiveHistory): readonl
 }
 
 /** Identifies a scenario with its parameters. The order of `--set` options does not matter. */
-export function variantKey({
+export function getVariantKey({
   scenario,
   variant,
 }: Pick<RunAttempt, 'scenario' | 'variant'>): string {
@@ -78,8 +78,8 @@ export function variantKey({
 }
 
 /** Identifies a scenario with its parameters and seed. */
-export function seedKey(attempt: RunAttempt): string {
-  return `${variantKey(attempt)} ${String(attempt.seed)}`;
+export function getSeedKey(attempt: RunAttempt): string {
+  return `${getVariantKey(attempt)} ${String(attempt.seed)}`;
 }
 
 /**
@@ -87,8 +87,8 @@ export function seedKey(attempt: RunAttempt): string {
  * scenario.
  */
 export function withoutReplays(runs: readonly RunEntry[]): readonly RunEntry[] {
-  const originals = new Set(runs.filter(({ isReplay }) => isReplay !== true).map(variantKey));
-  return runs.filter((run) => run.isReplay !== true || !originals.has(variantKey(run)));
+  const originals = new Set(runs.filter(({ isReplay }) => isReplay !== true).map(getVariantKey));
+  return runs.filter((run) => run.isReplay !== true || !originals.has(getVariantKey(run)));
 }
 
 function createNewestBatchTest(
@@ -96,19 +96,21 @@ function createNewestBatchTest(
   unstarted: readonly NotRun[],
 ): (attempt: RunAttempt) => boolean {
   const batches = new Map(
-    groupIntoBatches(runs, unstarted).flatMap(({ commands }, i) => commands.map((at) => [at, i])),
+    groupIntoBatches(runs, unstarted).flatMap(({ commandStartTimes }, i) =>
+      commandStartTimes.map((at) => [at, i]),
+    ),
   );
   const getBatchIndex = ({ invokedAt }: RunAttempt): number => batches.get(invokedAt) ?? -1;
   const newest = new Map(
-    [...groupBy([...runs, ...unstarted], variantKey)].map(([key, attempts]) => [
+    [...groupBy([...runs, ...unstarted], getVariantKey)].map(([key, attempts]) => [
       key,
       attempts.reduce((max, attempt) => Math.max(max, getBatchIndex(attempt)), -1),
     ]),
   );
-  return (attempt) => getBatchIndex(attempt) === newest.get(variantKey(attempt));
+  return (attempt) => getBatchIndex(attempt) === newest.get(getVariantKey(attempt));
 }
 
-function lastBy<T extends RunAttempt>(
+function findLatestByKey<T extends RunAttempt>(
   attempts: readonly T[],
   getKey: (attempt: T) => string,
 ): ReadonlyMap<string, T> {
@@ -116,18 +118,19 @@ function lastBy<T extends RunAttempt>(
   for (const attempt of attempts) {
     const key = getKey(attempt);
     const before = last.get(key);
-    if (before === undefined || attemptTime(before) <= attemptTime(attempt)) last.set(key, attempt);
+    if (before === undefined || getAttemptTime(before) <= getAttemptTime(attempt))
+      last.set(key, attempt);
   }
   return last;
 }
 
-function attemptTime(attempt: RunAttempt): string {
+function getAttemptTime(attempt: RunAttempt): string {
   return 'startedAt' in attempt ? attempt.startedAt : attempt.invokedAt;
 }
 
 /** Returns true if the attempt shows that the rejected scenario has been accepted since. */
 function supersedesRejection(attempt: RunAttempt, rejection: NotRun): boolean {
-  if (attemptTime(attempt) < rejection.invokedAt) return false;
+  if (getAttemptTime(attempt) < rejection.invokedAt) return false;
   // Within one command, another file may have the same scenario name.
   return attempt.invokedAt === rejection.invokedAt
     ? isSameFile(attempt, rejection)
@@ -140,9 +143,9 @@ function isSameScenario(a: RunAttempt, b: RunAttempt): boolean {
 }
 
 function isSameFile(a: RunAttempt, b: RunAttempt): boolean {
-  return a.file !== undefined && normalizedFile(a) === normalizedFile(b);
+  return a.file !== undefined && getNormalizedFile(a) === getNormalizedFile(b);
 }
 
-function normalizedFile({ file }: RunAttempt): string | undefined {
+function getNormalizedFile({ file }: RunAttempt): string | undefined {
   return file?.replace(/^(?:\.\/)+/u, '');
 }

@@ -1,9 +1,9 @@
 import { mean } from 'simple-statistics';
 import { formatCount, formatList, formatPercent } from '../check/format.ts';
 import { getDecidedOutcomes } from './compare-checks.ts';
-import { comparableValue, measuresByName } from './compare-measures.ts';
+import { getComparableValue, groupMeasuresByName } from './compare-measures.ts';
 import type { MissingEvidence } from './comparison.ts';
-import { newestBatchRuns } from './batches.ts';
+import { getNewestBatchRuns } from './batches.ts';
 import { findAmbiguousRenames } from './renamed-checks.ts';
 import { type RunEntries, isConclusive, type EntryMeasure, type RunEntry } from './run-entry.ts';
 
@@ -30,12 +30,12 @@ export function findMissingEvidence(
     ...findAmbiguousRenames([...before, ...after]),
     ...findMissingChecks(earlier, later),
     ...findRedefinedMeasures(earlier, later),
-    ...findMissingMeasures(withoutRedefined(earlier, later), later, tolerance),
+    ...findMissingMeasures(excludeRedefinedMeasures(earlier, later), later, tolerance),
   ];
 }
 
 /** Removes the earlier measures that have the name of a later measure but another expression or window. */
-export function withoutRedefined(before: RunEntries, after: RunEntries): RunEntries {
+export function excludeRedefinedMeasures(before: RunEntries, after: RunEntries): RunEntries {
   const current = new Map(
     after.flatMap(({ measures }) => measures.map((item) => [item.name, item.definition])),
   );
@@ -48,10 +48,10 @@ export function withoutRedefined(before: RunEntries, after: RunEntries): RunEntr
 
 function findRedefinedMeasures(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const [comparable, later] = [
-    measuresByName(withoutRedefined(before, after)),
-    measuresByName(after),
+    groupMeasuresByName(excludeRedefinedMeasures(before, after)),
+    groupMeasuresByName(after),
   ];
-  return [...measuresByName(before)].flatMap(([what, measures]) => {
+  return [...groupMeasuresByName(before)].flatMap(([what, measures]) => {
     const [previous, current] = [measures.at(-1), later.get(what)?.at(-1)];
     if (comparable.has(what) || current?.better === 'neither') return [];
     return [
@@ -74,23 +74,26 @@ export function findInconclusiveRuns(runs: RunEntries): readonly MissingEvidence
 
 function findSeedShortfall(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
   const seedCount = (runs: RunEntries): number => new Set(runs.map(({ seed }) => seed)).size;
-  const [expected, found] = [seedCount(newestBatchRuns(before)), seedCount(after)];
-  if (found >= expected) return [];
-  const why = `only ${formatCount(found, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
+  const [expected, actual] = [seedCount(getNewestBatchRuns(before)), seedCount(after)];
+  if (actual >= expected) return [];
+  const why = `only ${formatCount(actual, 'seed')} ran, but the baseline has ${String(expected)}; run at least ${String(expected)} seeds`;
   return [{ what: 'runs', why }];
 }
 
 function findMissingChecks(before: RunEntries, after: RunEntries): readonly MissingEvidence[] {
-  const has = (name: string) => (run: RunEntry) => run.checks.some((item) => item.name === name);
+  const hasCheck = (name: string) => (run: RunEntry) =>
+    run.checks.some((item) => item.name === name);
   const names = new Set([...before, ...after].flatMap(({ checks }) => checks.map((c) => c.name)));
   const decided = new Map(after.map((run) => [run, getDecidedOutcomes(run)]));
   return [...names].flatMap((what) => {
-    const undecided = after.filter(has(what)).filter((run) => decided.get(run)?.has(what) !== true);
+    const undecided = after
+      .filter(hasCheck(what))
+      .filter((run) => decided.get(run)?.has(what) !== true);
     if (undecided.length > 0) {
       const why = `inconclusive in ${String(undecided.length)} of ${formatCount(after.length, 'run')}`;
       return [{ what, why }];
     }
-    const why = explainAbsence(before, after, has(what));
+    const why = explainAbsence(before, after, hasCheck(what));
     if (why === undefined) return [];
     return [{ what, why: mayBeRenamed(what, before, after) ? `${why}. ${RENAME_HINT}` : why }];
   });
@@ -100,23 +103,25 @@ const RENAME_HINT = "If you renamed the check, put its old name under 'formerly'
 
 /** Returns true if a check is gone, no `formerly` names it, and another check has appeared since it last ran. */
 function mayBeRenamed(name: string, before: RunEntries, after: RunEntries): boolean {
-  const now = after.flatMap(({ checks }) => checks);
-  if (now.some((check) => check.name === name || check.formerly?.includes(name) === true))
+  const currentChecks = after.flatMap(({ checks }) => checks);
+  if (currentChecks.some((check) => check.name === name || check.formerly?.includes(name) === true))
     return false;
-  const last = before.findLast(({ checks }) => checks.some((check) => check.name === name));
-  const earlier = new Set(last?.checks.map((check) => check.name));
-  return now.some((check) => !earlier.has(check.name));
+  const lastRunWithCheck = before.findLast(({ checks }) =>
+    checks.some((check) => check.name === name),
+  );
+  const earlier = new Set(lastRunWithCheck?.checks.map((check) => check.name));
+  return currentChecks.some((check) => !earlier.has(check.name));
 }
 
 /** Compares the fractions of runs that have a check or measure, because it may exist for some seeds only. */
 function explainAbsence(
   before: RunEntries,
   after: RunEntries,
-  has: (run: RunEntry) => boolean,
+  hasItem: (run: RunEntry) => boolean,
 ): string | undefined {
-  const [had, have] = [before.filter(has).length, after.filter(has).length];
-  if (have * before.length >= had * after.length) return undefined;
-  return `missing in ${String(after.length - have)} of ${formatCount(after.length, 'run')}, although the baseline has it`;
+  const [earlierCount, laterCount] = [before.filter(hasItem).length, after.filter(hasItem).length];
+  if (laterCount * before.length >= earlierCount * after.length) return undefined;
+  return `missing in ${String(after.length - laterCount)} of ${formatCount(after.length, 'run')}, although the baseline has it`;
 }
 
 function findMissingMeasures(
@@ -124,7 +129,7 @@ function findMissingMeasures(
   after: RunEntries,
   tolerance: number,
 ): readonly MissingEvidence[] {
-  const [earlier, later] = [measuresByName(before), measuresByName(after)];
+  const [earlier, later] = [groupMeasuresByName(before), groupMeasuresByName(after)];
   return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((what) => {
     const [from, to] = [earlier.get(what) ?? [], later.get(what) ?? []];
     if ((to.at(-1) ?? from.at(-1))?.better === 'neither') return [];
@@ -143,16 +148,21 @@ type EntryMeasureList = readonly EntryMeasure[];
 function hasResult(measure: EntryMeasure): boolean {
   const { status } = measure;
   return (
-    comparableValue(measure) !== undefined || status === 'not-converged' || status === 'no-reroute'
+    getComparableValue(measure) !== undefined ||
+    status === 'not-converged' ||
+    status === 'no-reroute'
   );
 }
 
 function explainInexact(before: EntryMeasureList, after: EntryMeasureList): string | undefined {
-  const [had, have] = [before.filter(hasResult).length, after.filter(hasResult).length];
-  if (have === after.length && (had > 0 || before.length === 0)) return undefined;
+  const [earlierCount, laterCount] = [
+    before.filter(hasResult).length,
+    after.filter(hasResult).length,
+  ];
+  if (laterCount === after.length && (earlierCount > 0 || before.length === 0)) return undefined;
   const partial = after.filter(({ status }) => status === 'partial').length;
   return [
-    `has a value in ${String(had)} of ${formatCount(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`,
+    `has a value in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`,
     ...(partial > 0
       ? [`part of its window was not observed in ${formatCount(partial, 'run')}`]
       : []),
@@ -164,11 +174,11 @@ function explainRerouteChange(
   before: EntryMeasureList,
   after: EntryMeasureList,
 ): string | undefined {
-  const [had = 0, have = 0] = [before, after].map(
+  const [earlierCount = 0, laterCount = 0] = [before, after].map(
     (side) => side.filter(({ status }) => status === 'no-reroute').length,
   );
-  if (had * after.length === have * before.length) return undefined;
-  return `traffic was lost without a reroute in ${String(had)} of ${formatCount(before.length, 'run')} before, and in ${String(have)} of ${String(after.length)} now`;
+  if (earlierCount * after.length === laterCount * before.length) return undefined;
+  return `traffic was lost without a reroute in ${String(earlierCount)} of ${formatCount(before.length, 'run')} before, and in ${String(laterCount)} of ${String(after.length)} now`;
 }
 
 function explainIncomparable(
@@ -179,10 +189,15 @@ function explainIncomparable(
   const numeric = [...before, ...after].filter(({ value }) => typeof value === 'number');
   const units = [...new Set(numeric.map(({ unit }) => `'${unit}'`))];
   if (units.length > 1) return `its values have different units: ${formatList(units)}`;
-  const [had, have] = [before, after].map((side) => {
+  const [earlierAnsweredRatio, laterAnsweredRatio] = [before, after].map((side) => {
     const ratios = side.flatMap(({ answered }) => answered ?? []);
     return ratios.length === 0 ? undefined : mean(ratios);
   });
-  if (had === undefined || have === undefined || have >= had * (1 - tolerance)) return undefined;
-  return `latency counts only answered requests, and fewer were answered: ${formatPercent(had)} before, ${formatPercent(have)} now`;
+  if (
+    earlierAnsweredRatio === undefined ||
+    laterAnsweredRatio === undefined ||
+    laterAnsweredRatio >= earlierAnsweredRatio * (1 - tolerance)
+  )
+    return undefined;
+  return `latency counts only answered requests, and fewer were answered: ${formatPercent(earlierAnsweredRatio)} before, ${formatPercent(laterAnsweredRatio)} now`;
 }

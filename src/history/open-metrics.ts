@@ -1,10 +1,10 @@
 import { max, mean, min } from 'simple-statistics';
 import { groupBy } from '../collections/group-by.ts';
-import { selectLatestResults, variantKey, type LiveHistory } from './latest-results.ts';
+import { selectLatestResults, getVariantKey, type LiveHistory } from './latest-results.ts';
 import { groupIntoBatches } from './batches.ts';
 import { createCheckRenamer } from './renamed-checks.ts';
 import type { RunEntry } from './run-entry.ts';
-import { measuresByName } from './compare-measures.ts';
+import { groupMeasuresByName } from './compare-measures.ts';
 
 /** An OpenMetrics gauge. This is the only type that has the same name in the older Prometheus text format. */
 interface MetricFamily {
@@ -21,7 +21,7 @@ interface MetricSample {
 }
 
 /** Maps each unit of a measure to the name of its base unit and the conversion factor. */
-const UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> = {
+const BASE_UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> = {
   s: ['seconds', 1],
   ms: ['seconds', 1e-3],
   '%': ['ratio', 1e-2],
@@ -38,45 +38,50 @@ const UNITS: Readonly<Record<string, readonly [unit: string, factor: number]>> =
 export function renderOpenMetrics(history: LiveHistory): string {
   const batch = groupIntoBatches(history.runs, history.notRun).at(-1);
   const { runs, notRun, running } = selectLatestResults(history);
-  const all = [...groupBy(runs.map(createCheckRenamer(history.runs)), variantKey).values()];
-  const results: readonly VariantResult[] = [
-    ...runs.map((of) => ({ of, outcome: of.outcome })),
-    ...notRun.map((of) => ({ of, outcome: 'not-run' as const })),
-    ...running.map((of) => ({ of, outcome: 'running' as const })),
+  const runsByVariant = [
+    ...groupBy(runs.map(createCheckRenamer(history.runs)), getVariantKey).values(),
   ];
-  const resultsByVariant = [...groupBy(results, ({ of }) => variantKey(of)).values()];
+  const results: readonly VariantResult[] = [
+    ...runs.map((attempt) => ({ of: attempt, outcome: attempt.outcome })),
+    ...notRun.map((attempt) => ({ of: attempt, outcome: 'not-run' as const })),
+    ...running.map((attempt) => ({ of: attempt, outcome: 'running' as const })),
+  ];
+  const resultsByVariant = [
+    ...groupBy(results, ({ of: attempt }) => getVariantKey(attempt)).values(),
+  ];
   const families: readonly MetricFamily[] = [
     {
       name: 'chaos_night_start_time_seconds',
       unit: 'seconds',
       help: 'Start time of the latest batch of runs, in seconds since the Unix epoch.',
-      samples: batch === undefined ? [] : [{ labels: {}, value: Date.parse(batch.at) / 1000 }],
+      samples:
+        batch === undefined ? [] : [{ labels: {}, value: Date.parse(batch.startedAt) / 1000 }],
     },
     {
       name: 'chaos_result_time_seconds',
       unit: 'seconds',
       help: 'Start time of the command that produced the latest result of a scenario, in seconds since the Unix epoch.',
-      samples: resultsByVariant.flatMap(resultTimeSamples),
+      samples: resultsByVariant.flatMap(buildResultTimeSamples),
     },
     {
       name: 'chaos_runs',
       unit: '',
       help: 'Number of runs in the latest result of a scenario, by outcome.',
-      samples: resultsByVariant.flatMap(outcomeSamples),
+      samples: resultsByVariant.flatMap(buildOutcomeSamples),
     },
     {
       name: 'chaos_check_runs',
       unit: '',
       help: 'Number of runs in the latest result of a scenario, by check and outcome of the check.',
-      samples: all.flatMap(checkSamples),
+      samples: runsByVariant.flatMap(buildCheckSamples),
     },
     {
       name: 'chaos_measure_missing_runs',
       unit: '',
       help: 'Number of runs that have no value for a measure, for example because the network never converged.',
-      samples: all.flatMap(missingValueSamples),
+      samples: runsByVariant.flatMap(buildMissingValueSamples),
     },
-    ...measureFamilies(all),
+    ...buildMeasureFamilies(runsByVariant),
   ];
   return [...families.flatMap(formatFamily), '# EOF', ''].join('\n');
 }
@@ -98,26 +103,28 @@ interface VariantResult {
   readonly outcome: (typeof OUTCOMES)[number];
 }
 
-function variantLabels([run]: readonly VariantResult['of'][]): MetricSample['labels'] {
+function getVariantLabels([run]: readonly VariantResult['of'][]): MetricSample['labels'] {
   return { scenario: run?.scenario ?? '', variant: run?.variant.join(' ') ?? '' };
 }
 
-function outcomeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
-  const labels = variantLabels(results.map(({ of }) => of));
+function buildOutcomeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
+  const labels = getVariantLabels(results.map(({ of: attempt }) => attempt));
   return OUTCOMES.map((outcome) => {
     const value = results.filter((result) => result.outcome === outcome).length;
     return { labels: { ...labels, outcome }, value };
   });
 }
 
-function resultTimeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
-  const ended = results.filter(({ outcome }) => outcome !== 'running').map(({ of }) => of);
+function buildResultTimeSamples(results: readonly VariantResult[]): readonly MetricSample[] {
+  const ended = results
+    .filter(({ outcome }) => outcome !== 'running')
+    .map(({ of: attempt }) => attempt);
   if (ended.length === 0) return [];
   const value = max(ended.map(({ invokedAt }) => Date.parse(invokedAt))) / 1000;
-  return [{ labels: variantLabels(ended), value }];
+  return [{ labels: getVariantLabels(ended), value }];
 }
 
-function checkSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
+function buildCheckSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
   const checks = groupBy(
     variantRuns.flatMap((run) => run.checks),
     ({ name }) => name,
@@ -125,7 +132,7 @@ function checkSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[]
   return [...checks].flatMap(([check, group]) =>
     CHECK_OUTCOMES.map((outcome) => {
       const value = group.filter((item) => item.outcome === outcome).length;
-      return { labels: { ...variantLabels(variantRuns), check, outcome }, value };
+      return { labels: { ...getVariantLabels(variantRuns), check, outcome }, value };
     }),
   );
 }
@@ -134,33 +141,33 @@ function checkSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[]
  * Counts the runs without a value. The minimum, mean and maximum omit these runs, so they can look better than the
  * network is.
  */
-function missingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
-  return [...measuresByName(variantRuns)]
+function buildMissingValueSamples(variantRuns: readonly RunEntry[]): readonly MetricSample[] {
+  return [...groupMeasuresByName(variantRuns)]
     .filter(([, group]) => group.every(({ value }) => value === null || typeof value === 'number'))
     .map(([measure, group]) => {
       const known = group.filter(({ value }) => value !== null).length;
       return {
-        labels: { ...variantLabels(variantRuns), measure },
+        labels: { ...getVariantLabels(variantRuns), measure },
         value: variantRuns.length - known,
       };
     });
 }
 
 /** Returns one family per unit. A measure without a value in any run has no sample. */
-function measureFamilies(variants: readonly (readonly RunEntry[])[]): readonly MetricFamily[] {
-  const found = variants.flatMap((variantRuns) => {
-    return [...measuresByName(variantRuns)].flatMap(([measure, group]) => {
+function buildMeasureFamilies(variants: readonly (readonly RunEntry[])[]): readonly MetricFamily[] {
+  const samplesWithUnits = variants.flatMap((variantRuns) => {
+    return [...groupMeasuresByName(variantRuns)].flatMap(([measure, group]) => {
       const known = group.filter(({ value }) => typeof value === 'number');
       const values = known.flatMap(({ value }) => (typeof value === 'number' ? [value] : []));
-      const [unit, factor] = UNITS[known[0]?.unit ?? ''] ?? ['', 1];
+      const [unit, factor] = BASE_UNITS[known[0]?.unit ?? ''] ?? ['', 1];
       if (values.length === 0) return [];
       return Object.entries({ min, mean, max }).map(([statistic, compute]) => {
-        const labels = { ...variantLabels(variantRuns), measure, statistic };
+        const labels = { ...getVariantLabels(variantRuns), measure, statistic };
         return { unit, sample: { labels, value: compute(values) * factor } };
       });
     });
   });
-  return [...groupBy(found, ({ unit }) => unit)].map(([unit, group]) => ({
+  return [...groupBy(samplesWithUnits, ({ unit }) => unit)].map(([unit, group]) => ({
     name: unit === '' ? 'chaos_measure' : `chaos_measure_${unit}`,
     unit,
     help: 'Minimum, mean and maximum of a measure, over the runs that have a value for it.',

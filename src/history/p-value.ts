@@ -3,8 +3,8 @@ import { max, mean } from 'simple-statistics';
 /** Exact p-values and bounds for the permutation test of two means. All of them are two-sided. */
 
 /** Returns the smallest p-value that samples of these sizes can give. It occurs when the samples do not overlap. */
-export function smallestPValue(from: number, to: number): number {
-  return Math.min(1, 2 * Math.exp(-logBinomial(from + to, to)));
+export function computeMinPValue(firstSize: number, secondSize: number): number {
+  return Math.min(1, 2 * Math.exp(-logBinomial(firstSize + secondSize, secondSize)));
 }
 
 /**
@@ -16,22 +16,22 @@ export function fisherPValue(from: readonly number[], to: readonly number[]): nu
   if (new Set(all).size > 2) return undefined;
   const count = (values: readonly number[]): number =>
     values.filter((value) => value === all[0]).length;
-  const [marked, observed] = [count(all), count(to)];
-  const others = all.length - marked;
-  const first = Math.max(0, to.length - others);
+  const [firstValueCount, observed] = [count(all), count(to)];
+  const otherValueCount = all.length - firstValueCount;
+  const minCount = Math.max(0, to.length - otherValueCount);
   let logProbability =
-    logBinomial(marked, first) +
-    logBinomial(others, to.length - first) -
+    logBinomial(firstValueCount, minCount) +
+    logBinomial(otherValueCount, to.length - minCount) -
     logBinomial(all.length, to.length);
-  let [lower, upper] = [0, 0];
-  for (let k = first; k <= Math.min(marked, to.length); k++) {
-    if (k <= observed) lower += Math.exp(logProbability);
-    if (k >= observed) upper += Math.exp(logProbability);
+  let [lowerTail, upperTail] = [0, 0];
+  for (let k = minCount; k <= Math.min(firstValueCount, to.length); k++) {
+    if (k <= observed) lowerTail += Math.exp(logProbability);
+    if (k >= observed) upperTail += Math.exp(logProbability);
     logProbability += Math.log(
-      ((marked - k) * (to.length - k)) / ((k + 1) * (others - to.length + k + 1)),
+      ((firstValueCount - k) * (to.length - k)) / ((k + 1) * (otherValueCount - to.length + k + 1)),
     );
   }
-  return lower >= 0.5 && upper >= 0.5 ? 1 : 2 * Math.min(lower, upper);
+  return lowerTail >= 0.5 && upperTail >= 0.5 ? 1 : 2 * Math.min(lowerTail, upperTail);
 }
 
 /**

@@ -67,8 +67,8 @@ class InternTable<T> {
   private readonly indexes = new Map<string, number>();
 
   add(item: T, key = String(item)): number {
-    const known = this.indexes.get(key);
-    if (known !== undefined) return known;
+    const existingIndex = this.indexes.get(key);
+    if (existingIndex !== undefined) return existingIndex;
     this.indexes.set(key, this.items.length);
     return this.items.push(item) - 1;
   }
@@ -82,18 +82,18 @@ interface MutableDashboardRow extends DashboardRow {
 export function packHistory(data: HistoryData): PackedHistory {
   const { runs: all, tables = [] } = data;
   const runs = all.slice(-MAX_DASHBOARD_RUNS);
-  const notRun = stillNotRun(data);
+  const notRun = getUnresolvedNotRun(data);
   const texts = new InternTable<string>();
   const madeOf = new InternTable<RunEntry['madeOf']>();
   const rows = new InternTable<MutableDashboardRow>();
   const internText = (text: string): number =>
     text === '' ? -1 : texts.add(replaceControlCharacters(text));
   const internRow = (scenario: string, variant: readonly string[], about: string): number => {
-    const shown = variant.map(replaceControlCharacters);
+    const printableVariant = variant.map(replaceControlCharacters);
     const indexes = new Map<string, number>();
     const row = {
       scenario: replaceControlCharacters(scenario),
-      variant: shown,
+      variant: printableVariant,
       about,
       measures: [],
       measureIndexes: indexes,
@@ -101,17 +101,21 @@ export function packHistory(data: HistoryData): PackedHistory {
     return rows.add(row, JSON.stringify([scenario, variant]));
   };
   const batches = groupIntoBatches(runs, notRun);
-  const batchIndexes = new Map(batches.flatMap(({ commands }, i) => commands.map((at) => [at, i])));
+  const batchIndexes = new Map(
+    batches.flatMap(({ commandStartTimes }, i) =>
+      commandStartTimes.map((startedAt) => [startedAt, i]),
+    ),
+  );
   const indexes = new Map(runs.map((run, i) => [run, i]));
-  const differing = findUnrepeatableRuns(runs);
+  const unrepeatableRuns = findUnrepeatableRuns(runs);
   const packed = runs.map((run): PackedRun => {
-    const at = internRow(run.scenario, run.variant, '');
-    const row = rows.items[at];
+    const startedAt = internRow(run.scenario, run.variant, '');
+    const row = rows.items[startedAt];
     const failed = run.checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => name);
-    const original = differing.get(run);
+    const original = unrepeatableRuns.get(run);
     const { answer = '' } = run;
     return [
-      at,
+      startedAt,
       batchIndexes.get(run.invokedAt) ?? -1,
       run.seed,
       RUN_OUTCOMES.indexOf(run.outcome),
@@ -121,7 +125,7 @@ export function packHistory(data: HistoryData): PackedHistory {
       run.directory,
       run.report,
       internText(answer),
-      internText(reasonWithoutAnswer(run)),
+      internText(getReasonWithoutAnswer(run)),
       internText(failed.join('; ')),
       madeOf.add(run.madeOf, JSON.stringify(run.madeOf)),
       original === undefined ? -1 : (indexes.get(original) ?? -1),
@@ -129,7 +133,7 @@ export function packHistory(data: HistoryData): PackedHistory {
     ];
   });
   // A scenario's description may change, so use the newest one.
-  const abouts = new Map(
+  const descriptionByScenario = new Map(
     runs.map(({ scenario, about }) => [replaceControlCharacters(scenario), about]),
   );
   const packedNotRun = notRun.map(({ scenario, variant, invokedAt, reason }): PackedNotRun => {
@@ -141,9 +145,12 @@ export function packHistory(data: HistoryData): PackedHistory {
   });
   return {
     rows: rows.items.map(({ measureIndexes: _, ...row }) => {
-      return { ...row, about: replaceControlCharacters(abouts.get(row.scenario) ?? '').trim() };
+      return {
+        ...row,
+        about: replaceControlCharacters(descriptionByScenario.get(row.scenario) ?? '').trim(),
+      };
     }),
-    batches: batches.map(({ at }) => at),
+    batches: batches.map(({ startedAt }) => startedAt),
     texts: texts.items,
     madeOf: madeOf.items,
     runs: packed,
@@ -155,7 +162,7 @@ export function packHistory(data: HistoryData): PackedHistory {
 }
 
 /** Drops the entries of runs that took place after all, when an interrupted batch was resumed. */
-function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
+function getUnresolvedNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   if (notRun.length === 0) return [];
   const getKey = ({ scenario, variant, seed, invokedAt }: Omit<NotRun, 'reason'>): string =>
     JSON.stringify([scenario, variant, seed, invokedAt]);
@@ -164,7 +171,7 @@ function stillNotRun({ runs, notRun = [] }: HistoryData): readonly NotRun[] {
   return [...last.values()];
 }
 
-function reasonWithoutAnswer({ answer, reason }: RunEntry): string {
+function getReasonWithoutAnswer({ answer, reason }: RunEntry): string {
   const start = answer?.replace(/[.]$/u, '');
   if (start === undefined || !reason.startsWith(start)) return reason;
   return reason.slice(start.length).replace(/^[.]\s*/u, '');

@@ -1,16 +1,16 @@
 import { formatList } from '../check/format.ts';
 import { groupBy } from '../collections/group-by.ts';
 import type { MissingEvidence, RenamedCheck } from './comparison.ts';
-import { variantKey } from './latest-results.ts';
+import { getVariantKey } from './latest-results.ts';
 import type { EntryCheck, RunEntry, RunEntries } from './run-entry.ts';
 
 /** All names that `formerly:` connects, directly or through several renames. */
 interface CheckRenameGroup {
   readonly names: ReadonlySet<string>;
   /** The name in the newest run that has the check. */
-  readonly current: string;
+  readonly currentName: string;
   /** The names that a single run uses for different checks. Empty if there is no such run. */
-  readonly ambiguous: readonly string[];
+  readonly ambiguousNames: readonly string[];
 }
 
 /**
@@ -19,15 +19,17 @@ interface CheckRenameGroup {
  */
 export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntry {
   const currentNames = new Map(
-    [...groupBy(runs, variantKey)].map(([key, group]) => {
+    [...groupBy(runs, getVariantKey)].map(([key, group]) => {
       const pairs = groupRenames(group)
-        .filter(({ ambiguous }) => ambiguous.length === 0)
-        .flatMap(({ names, current }) => [...names].map((name) => [name, current] as const));
+        .filter(({ ambiguousNames }) => ambiguousNames.length === 0)
+        .flatMap(({ names, currentName }) =>
+          [...names].map((name) => [name, currentName] as const),
+        );
       return [key, new Map(pairs)];
     }),
   );
   return (run) => {
-    const names = currentNames.get(variantKey(run));
+    const names = currentNames.get(getVariantKey(run));
     if (names === undefined || names.size === 0) return run;
     const checks = run.checks.map((check): EntryCheck => {
       const name = names.get(check.name);
@@ -42,13 +44,13 @@ export function createCheckRenamer(runs: RunEntries): (run: RunEntry) => RunEntr
  * visible.
  */
 export function findRenamedChecks(runs: RunEntries): readonly RenamedCheck[] {
-  return [...groupBy(runs, variantKey).values()].flatMap((group) => {
+  return [...groupBy(runs, getVariantKey).values()].flatMap((group) => {
     const { scenario, variant } = group[0]!;
-    const used = new Set(group.flatMap(({ checks }) => checks.map(({ name }) => name)));
-    return groupRenames(group).flatMap(({ names, current, ambiguous }) => {
-      const matched = [...used].filter((name) => name !== current && names.has(name));
-      const isMatched = ambiguous.length === 0 && matched.length > 0;
-      return isMatched ? [{ scenario, variant, name: current, matched }] : [];
+    const usedNames = new Set(group.flatMap(({ checks }) => checks.map(({ name }) => name)));
+    return groupRenames(group).flatMap(({ names, currentName, ambiguousNames }) => {
+      const matched = [...usedNames].filter((name) => name !== currentName && names.has(name));
+      const isMatched = ambiguousNames.length === 0 && matched.length > 0;
+      return isMatched ? [{ scenario, variant, name: currentName, matched }] : [];
     });
   });
 }
@@ -60,11 +62,11 @@ export function findRenamedChecks(runs: RunEntries): readonly RenamedCheck[] {
  */
 export function findAmbiguousRenames(runs: RunEntries): readonly MissingEvidence[] {
   return groupRenames(runs)
-    .filter(({ ambiguous }) => ambiguous.length > 0)
-    .map(({ current, ambiguous }) => {
-      const names = formatList(ambiguous.map((name) => `'${name}'`));
+    .filter(({ ambiguousNames }) => ambiguousNames.length > 0)
+    .map(({ currentName, ambiguousNames }) => {
+      const names = formatList(ambiguousNames.map((name) => `'${name}'`));
       const why = `'formerly' makes ${names} one check, but some runs have them as separate checks`;
-      return { what: current, why };
+      return { what: currentName, why };
     });
 }
 
@@ -78,13 +80,13 @@ function groupRenames(runs: RunEntries): readonly CheckRenameGroup[] {
     for (const alias of merged) groups.set(alias, merged);
   }
   return [...new Set(groups.values())].map((names) => {
-    const used = runs.map(({ checks }) =>
+    const usedNames = runs.map(({ checks }) =>
       checks.map(({ name }) => name).filter((name) => names.has(name)),
     );
     return {
       names,
-      current: used.flat().at(-1) ?? '',
-      ambiguous: used.find((group) => group.length > 1) ?? [],
+      currentName: usedNames.flat().at(-1) ?? '',
+      ambiguousNames: usedNames.find((group) => group.length > 1) ?? [],
     };
   });
 }

@@ -81,13 +81,17 @@ export function isConclusive({ outcome, isAsAsked }: RunEntry): boolean {
 }
 
 /** Creates an entry from a report of this version or an older one. */
-export function toRunEntry(report: Report, directory: string, page: string | null): RunEntry {
+export function toRunEntry(
+  report: Report,
+  directory: string,
+  reportFileName: string | null,
+): RunEntry {
   const { run, verdict } = report;
   const isMeasured = ranAsConfigured(report);
   return {
-    ...{ id: run.id, directory, report: page, scenario: run.scenario, about: run.about },
+    ...{ id: run.id, directory, report: reportFileName, scenario: run.scenario, about: run.about },
     ...{
-      variant: variantWithNoFaults(run),
+      variant: getVariantWithControlFlag(run),
       seed: run.seed,
       clock: run.clock,
       digest: report.digest,
@@ -106,7 +110,7 @@ export function toRunEntry(report: Report, directory: string, page: string | nul
     })),
     measures: report.measures.map((measure) => {
       const { name, unit, value, better = null, answered } = measure;
-      const status = isMeasured ? (measure.status ?? statusFromNotes(measure)) : 'unknown';
+      const status = isMeasured ? (measure.status ?? inferStatusFromNotes(measure)) : 'unknown';
       return {
         ...{ name, unit, value: isMeasured ? value : null, better },
         definition: `${measure.form}: ${measure.text}, ${measure.window}`,
@@ -120,7 +124,7 @@ export function toRunEntry(report: Report, directory: string, page: string | nul
 }
 
 /** Reports of older versions have no status. Their notes state the same facts in fixed phrases. */
-function statusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
+function inferStatusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
   const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
   if (value !== null) {
     return hasNote('which is left out') || hasNote('before the end of the window')
@@ -131,7 +135,7 @@ function statusFromNotes({ value, notes }: ReportMeasure): MeasureStatus {
   return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
 }
 
-function variantWithNoFaults({
+function getVariantWithControlFlag({
   variant,
   noFaults,
 }: Pick<Report['run'], 'variant' | 'noFaults'>): readonly string[] {
@@ -153,14 +157,14 @@ function collectInputs({
   sources,
 }: RunInputSources): RunEntry['madeOf'] {
   const { kernel, ...others } = versions;
-  const parts = {
+  const inputs = {
     ...{ scenario: sources?.scenario, lab: sources?.lab, 'files of the lab': sources?.files },
     ...{ chaos: build['chaos'], engine: build['engine'], 'kernel build': build['kernel'] },
     ...{ images: build['root'], driver, clock, kernel },
     ...others,
   };
   return Object.fromEntries(
-    Object.entries(parts).filter((part): part is [string, string] => (part[1] ?? '') !== ''),
+    Object.entries(inputs).filter((part): part is [string, string] => (part[1] ?? '') !== ''),
   );
 }
 
@@ -172,7 +176,7 @@ export function toUnfinishedEntry(run: RunFile, directory: string, reason: strin
   const { plan } = run;
   return {
     ...{ id: run.id, directory, report: null, scenario: plan.name, about: plan.about },
-    variant: variantWithNoFaults({ variant: getRunVariant(run), noFaults: run.noFaults }),
+    variant: getVariantWithControlFlag({ variant: getRunVariant(run), noFaults: run.noFaults }),
     ...{ file: plan.file, seed: plan.seed, clock: run.clock, digest: '' },
     ...{ startedAt: run.startedAt, invokedAt: run.invokedAt ?? run.startedAt },
     ...{ durationMs: 0, wallMs: null, outcome: 'unfinished', reason, isAsAsked: false },

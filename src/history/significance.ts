@@ -1,11 +1,11 @@
 import { max, mean, min, variance } from 'simple-statistics';
-import { gapBetween } from './compare-means.ts';
-import { totalCheckRuns } from './compare-checks.ts';
-import { isOrdered, toNumericSamples, absoluteTolerance } from './compare-measures.ts';
+import { getRangeGap } from './compare-means.ts';
+import { countCheckRuns } from './compare-checks.ts';
+import { isOrdered, toNumericSamples, toAbsoluteTolerance } from './compare-measures.ts';
 import type { CheckCount, ComparedCheck, ComparedMeasure } from './comparison.ts';
 import type { ComparedScenario, SignificanceResult } from './comparison.ts';
 import { benjaminiHochberg } from './benjamini-hochberg.ts';
-import { smallestPValue } from './p-value.ts';
+import { computeMinPValue } from './p-value.ts';
 
 const FALSE_DISCOVERY_RATE = 0.01;
 
@@ -20,42 +20,50 @@ export function testSignificance(
     .flatMap((scenario): readonly TestedItem[] => [...scenario.checks, ...scenario.measures])
     .filter((item) => item.difference !== null && new Set(toSamples(item).flat()).size > 1);
   // An item with too few runs to ever be significant would only make the test stricter for the others.
-  const tested = varying.filter((item) => minPValue(item) <= FALSE_DISCOVERY_RATE);
-  const found = benjaminiHochberg(
+  const tested = varying.filter((item) => getMinPValue(item) <= FALSE_DISCOVERY_RATE);
+  const significantIndexes = benjaminiHochberg(
     tested.map(({ difference }) => difference?.chance ?? 1),
     FALSE_DISCOVERY_RATE,
   );
-  const significant = new Set(tested.filter((_, i) => found.has(i)));
+  const significant = new Set(tested.filter((_, i) => significantIndexes.has(i)));
 
   const classify = (
     item: TestedItem,
-    tolerated: number,
-    isRepeated: boolean,
+    allowedChange: number,
+    areRunsIdentical: boolean,
   ): SignificanceResult => {
     const { difference } = item;
     if (difference === null) return 'unknown';
-    if (isRepeated && Math.abs(difference.difference) <= tolerated) return 'steady';
+    if (areRunsIdentical && Math.abs(difference.difference) <= allowedChange) return 'steady';
     if (significant.has(item)) return 'moved';
     if ('unit' in item && isOrdered(item) && isDeterministicChange(...toNumericSamples(item)))
       return 'moved';
-    if (Math.max(-difference.low, difference.high) <= tolerated) return 'steady';
-    return minPValue(item) * Math.max(1, tested.length) > FALSE_DISCOVERY_RATE ? 'too-few' : 'open';
+    if (Math.max(-difference.low, difference.high) <= allowedChange) return 'steady';
+    return getMinPValue(item) * Math.max(1, tested.length) > FALSE_DISCOVERY_RATE
+      ? 'too-few'
+      : 'open';
   };
   return scenarios.map((scenario) => {
-    const withResult = <F extends TestedItem>(item: F, tolerated: number): F => {
-      const result = classify(item, tolerated, scenario.repeated === scenario.after.runs.length);
+    const withResult = <F extends TestedItem>(item: F, allowedChange: number): F => {
+      const result = classify(
+        item,
+        allowedChange,
+        scenario.repeated === scenario.after.runs.length,
+      );
       const isUndecided = result === 'open' || result === 'too-few';
       return {
         ...item,
         judged: result,
-        ...(isUndecided && { seedsNeeded: estimateSeedsNeeded(item, tolerated, varying.length) }),
+        ...(isUndecided && {
+          seedsNeeded: estimateSeedsNeeded(item, allowedChange, varying.length),
+        }),
       };
     };
     return {
       ...scenario,
       checks: scenario.checks.map((check) => withResult(check, 0)),
       measures: scenario.measures.map((measure) =>
-        withResult(measure, absoluteTolerance(measure, tolerance)),
+        withResult(measure, toAbsoluteTolerance(measure, tolerance)),
       ),
     };
   });
@@ -68,7 +76,7 @@ const MIN_GAP_IN_RANGES = 4;
 export function isDeterministicChange(from: number[], to: number[]): boolean {
   if (Math.min(from.length, to.length) < MIN_DETERMINISTIC_RUNS) return false;
   const range = Math.max(max(from) - min(from), max(to) - min(to));
-  return gapBetween(from, to) > MIN_GAP_IN_RANGES * range;
+  return getRangeGap(from, to) > MIN_GAP_IN_RANGES * range;
 }
 
 /** With fewer runs on each side, the 95 % confidence interval is infinite. */
@@ -77,30 +85,38 @@ const MIN_RUNS_FOR_INTERVAL = 4;
  * The number of standard errors that the difference must span: for a p-value of 1 % with a power of 80 %, and for a 95
  * % interval.
  */
-const [ERRORS_TO_DETECT, ERRORS_TO_BOUND] = [3.4, 2];
+const [STANDARD_ERRORS_TO_DETECT, STANDARD_ERRORS_TO_BOUND] = [3.4, 2];
 
 /** Estimates the runs on each side that would confirm the observed change, or show that it is within the tolerance. */
-function estimateSeedsNeeded(item: TestedItem, tolerated: number, itemCount: number): number {
+function estimateSeedsNeeded(item: TestedItem, allowedChange: number, itemCount: number): number {
   const [from, to] = toSamples(item);
   const change = Math.abs(mean(to) - mean(from));
-  const runsFor = (errors: number, distance: number): number =>
-    distance === 0 ? 0 : Math.ceil((variance(from) + variance(to)) * (errors / distance) ** 2);
-  const oneMore = Math.min(from.length, to.length) + 1;
-  if (change <= tolerated) {
-    return Math.max(oneMore, MIN_RUNS_FOR_INTERVAL, runsFor(ERRORS_TO_BOUND, tolerated));
+  const getRequiredRuns = (standardErrors: number, distance: number): number =>
+    distance === 0
+      ? 0
+      : Math.ceil((variance(from) + variance(to)) * (standardErrors / distance) ** 2);
+  const minNextRunCount = Math.min(from.length, to.length) + 1;
+  if (change <= allowedChange) {
+    return Math.max(
+      minNextRunCount,
+      MIN_RUNS_FOR_INTERVAL,
+      getRequiredRuns(STANDARD_ERRORS_TO_BOUND, allowedChange),
+    );
   }
   let minRuns = MIN_RUNS_FOR_INTERVAL;
-  while (smallestPValue(minRuns, minRuns) * itemCount > FALSE_DISCOVERY_RATE) minRuns++;
-  return Math.max(oneMore, minRuns, runsFor(ERRORS_TO_DETECT, change));
+  while (computeMinPValue(minRuns, minRuns) * itemCount > FALSE_DISCOVERY_RATE) minRuns++;
+  return Math.max(minNextRunCount, minRuns, getRequiredRuns(STANDARD_ERRORS_TO_DETECT, change));
 }
 
 function toSamples(item: TestedItem): [number[], number[]] {
-  const failures = (count: CheckCount): number[] =>
-    Array.from({ length: totalCheckRuns(count) }, (_, i) => Number(i >= count.held));
-  return 'unit' in item ? toNumericSamples(item) : [failures(item.before), failures(item.after)];
+  const toFailureIndicators = (count: CheckCount): number[] =>
+    Array.from({ length: countCheckRuns(count) }, (_, i) => Number(i >= count.held));
+  return 'unit' in item
+    ? toNumericSamples(item)
+    : [toFailureIndicators(item.before), toFailureIndicators(item.after)];
 }
 
-function minPValue(item: TestedItem): number {
+function getMinPValue(item: TestedItem): number {
   const [from, to] = toSamples(item);
-  return smallestPValue(from.length, to.length);
+  return computeMinPValue(from.length, to.length);
 }

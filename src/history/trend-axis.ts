@@ -1,10 +1,10 @@
 /** The axis spans at least this fraction of the values, so that tiny variations look flat and the labels differ. */
-const MIN_SPAN = 0.05;
+const MIN_SPAN_FRACTION = 0.05;
 const MAX_TICKS = 4;
 
 /** Returns evenly spaced round values, in ascending order, that cover the range from `min` to `max`. */
-export function axisTicks(min: number, max: number): readonly number[] {
-  const span = Math.max(max - min, MIN_SPAN * Math.max(Math.abs(min), Math.abs(max)));
+export function computeAxisTicks(min: number, max: number): readonly number[] {
+  const span = Math.max(max - min, MIN_SPAN_FRACTION * Math.max(Math.abs(min), Math.abs(max)));
   if (min === max || !Number.isFinite(span)) return [min];
   const power = 10 ** Math.floor(Math.log10(span / 2));
   const steps = [1, 2, 5, 10, 20].map((factor) => factor * power);

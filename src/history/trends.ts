@@ -19,12 +19,17 @@ export interface TrendPoint {
  * Builds the trend of a measure. Batches without a numeric value get no point.
  * @param runs the runs of one row
  */
-export function buildTrend(runs: readonly DashboardRun[], measure: number): readonly TrendPoint[] {
+export function buildTrend(
+  runs: readonly DashboardRun[],
+  measureIndex: number,
+): readonly TrendPoint[] {
   const batches = [...groupBy(runs, ({ batch }) => batch)].sort(([a], [b]) => a - b);
   return batches.flatMap(([batch, batchRuns]) => {
-    const known = batchRuns.filter((run) => typeof run.values[measure] === 'number');
-    const values = known.map((run) => run.values[measure] as number).sort((a, b) => a - b);
-    const [first] = known;
+    const runsWithValue = batchRuns.filter((run) => typeof run.values[measureIndex] === 'number');
+    const values = runsWithValue
+      .map((run) => run.values[measureIndex] as number)
+      .sort((a, b) => a - b);
+    const [first] = runsWithValue;
     if (first === undefined) return [];
     const [min = NaN, max = NaN] = [values[0], values.at(-1)];
     return [{ batch, min, median: medianSorted(values), max, values, madeOf: first.madeOf }];
@@ -46,16 +51,16 @@ export interface TrendChange {
  */
 export function detectTrendChanges(trend: readonly TrendPoint[]): readonly TrendChange[] {
   const medians = trend.map(({ median }) => median);
-  const starts = findChangePoints(medians);
-  const levelFrom = (i: number): number => {
-    return median(medians.slice(i < 0 ? 0 : starts[i], starts[i + 1]));
+  const changePoints = findChangePoints(medians);
+  const getLevelMedian = (i: number): number => {
+    return median(medians.slice(i < 0 ? 0 : changePoints[i], changePoints[i + 1]));
   };
-  return starts.map((index, i) => {
+  return changePoints.map((index, i) => {
     const [before = {}, after = {}] = [trend[index - 1]?.madeOf, trend[index]?.madeOf];
     return {
       index,
-      from: levelFrom(i - 1),
-      to: levelFrom(i),
+      from: getLevelMedian(i - 1),
+      to: getLevelMedian(i),
       inputs: diffRunInputs(before, after),
     };
   });

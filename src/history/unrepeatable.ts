@@ -9,13 +9,13 @@ export function findUnrepeatableRuns(runs: readonly RunEntry[]): ReadonlyMap<Run
   const comparable = runs.filter(
     (run) => run.clock === 'warp' && run.isAsAsked && hasKnownInputs(run),
   );
-  const found = new Map<RunEntry, RunEntry>();
-  for (const [first, ...later] of groupBy(comparable, inputIdentity).values()) {
+  const originalByRun = new Map<RunEntry, RunEntry>();
+  for (const [first, ...later] of groupBy(comparable, getInputKey).values()) {
     for (const run of later) {
-      if (first !== undefined && run.digest !== first.digest) found.set(run, first);
+      if (first !== undefined && run.digest !== first.digest) originalByRun.set(run, first);
     }
   }
-  return found;
+  return originalByRun;
 }
 
 const REQUIRED_INPUTS = ['files of the lab', 'engine', 'images', 'kernel build'];
@@ -24,10 +24,10 @@ function hasKnownInputs({ digest, plan, madeOf }: RunEntry): boolean {
   return (
     digest !== '' &&
     plan !== undefined &&
-    REQUIRED_INPUTS.every((part) => madeOf[part] !== undefined)
+    REQUIRED_INPUTS.every((inputName) => madeOf[inputName] !== undefined)
   );
 }
 
-function inputIdentity({ plan = '', madeOf }: RunEntry): string {
-  return JSON.stringify([plan, ...REQUIRED_INPUTS.map((part) => madeOf[part])]);
+function getInputKey({ plan = '', madeOf }: RunEntry): string {
+  return JSON.stringify([plan, ...REQUIRED_INPUTS.map((inputName) => madeOf[inputName])]);
 }

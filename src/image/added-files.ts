@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 /** Files that chaos adds to those of a Debian package. Paths are relative to the image's root. */
 export interface AddedFiles {
   /** Symbolic link targets by path. An existing file is not replaced. */
-  readonly links?: Readonly<Record<string, string>>;
-  readonly programs?: Readonly<Record<string, string>>;
+  readonly symlinks?: Readonly<Record<string, string>>;
+  readonly scripts?: Readonly<Record<string, string>>;
 }
 
 /** BusyBox applets that scripts written for Alpine call, and that no base package provides. */
@@ -29,14 +29,14 @@ const BUSYBOX_APPLETS = [
 /** Files that public images have but Debian lacks or puts elsewhere, by the package that they depend on. */
 export const ADDED_FILES: Readonly<Record<string, AddedFiles>> = {
   busybox: {
-    links: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
+    symlinks: Object.fromEntries(BUSYBOX_APPLETS.map((name) => [`usr/bin/${name}`, 'busybox'])),
   },
   // frrouting/frr starts through this path, and labs put their own script in front of it.
-  tini: { links: { 'usr/sbin/tini': '../bin/tini' } },
+  tini: { symlinks: { 'usr/sbin/tini': '../bin/tini' } },
   frr: {
     // Debian 13 has only a systemd unit.
-    links: { 'etc/init.d/frr': '/usr/lib/frr/frrinit.sh' },
-    programs: {
+    symlinks: { 'etc/init.d/frr': '/usr/lib/frr/frrinit.sh' },
+    scripts: {
       'usr/lib/frr/docker-start': `#!/bin/bash
 # The daemons that /etc/frr/daemons turns on, watched in the foreground.
 . /usr/lib/frr/frrcommon.sh
@@ -49,13 +49,15 @@ exec /usr/lib/frr/watchfrr $(daemon_list)
 
 /** Adds the extra files for packages that are installed in `root`. */
 export function addPackageFiles(root: string, packages: readonly string[]): void {
-  for (const { links = {}, programs = {} } of packages.flatMap((name) => ADDED_FILES[name] ?? [])) {
-    for (const [name, target] of Object.entries(links)) {
+  for (const { symlinks = {}, scripts = {} } of packages.flatMap(
+    (name) => ADDED_FILES[name] ?? [],
+  )) {
+    for (const [name, target] of Object.entries(symlinks)) {
       if (entryExists(join(root, name))) continue;
       mkdirSync(dirname(join(root, name)), { recursive: true });
       symlinkSync(target, join(root, name));
     }
-    for (const [name, text] of Object.entries(programs)) {
+    for (const [name, text] of Object.entries(scripts)) {
       if (!existsSync(join(root, name))) writeFileSync(join(root, name), text, { mode: 0o755 });
     }
   }

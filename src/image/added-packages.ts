@@ -21,20 +21,20 @@ export function packagesNotInImage(image: string, packages: readonly string[]): 
 const MAX_NAME_LENGTH = 80;
 
 /** Returns a name such as 'keepalived+haproxy'. */
-export function extendedImageName({ below, packages }: AddedPackagesRequest): string {
-  const name = [below.name, ...packages].join('+');
+export function extendedImageName({ below: baseImage, packages }: AddedPackagesRequest): string {
+  const name = [baseImage.name, ...packages].join('+');
   if (name.length <= MAX_NAME_LENGTH) return name;
   return `${name.slice(0, MAX_NAME_LENGTH)}-${shortDigest(packages).slice(0, 8)}`;
 }
 
 /** Returns a digest of the image's inputs. A different package version gives a different image. */
-export function extendedImageRecipe(
-  { below, packages }: AddedPackagesRequest,
+export function extendedImageRecipeDigest(
+  { below: baseImage, packages }: AddedPackagesRequest,
   added: LockedPackages,
 ): string {
   const sorted = Object.entries(added).sort(([a], [b]) => (a < b ? -1 : 1));
   return shortDigest([
-    below.layers,
+    baseImage.layers,
     packages,
     sorted.map(([name, { version, sha256 }]) => [name, version, sha256]),
   ]);
@@ -48,7 +48,7 @@ export function matchesAddedPackages(
 ): boolean {
   if (added === undefined || release !== request.below.release) return false;
   return (
-    recipe === extendedImageRecipe(request, added) &&
+    recipe === extendedImageRecipeDigest(request, added) &&
     findLockDifferences(added, locked).length === 0
   );
 }
@@ -57,7 +57,7 @@ export function matchesAddedPackages(
 export interface PackageDifference {
   readonly name: string;
   readonly locked: LockedPackage;
-  readonly found: LockedPackage;
+  readonly actual: LockedPackage;
 }
 
 /** Packages that are not locked are skipped. */
@@ -69,12 +69,12 @@ export function findLockDifferences(
     const expected = Object.hasOwn(locked, name) ? locked[name] : undefined;
     if (expected === undefined) return [];
     const isSame = expected.version === actual.version && expected.sha256 === actual.sha256;
-    return isSame ? [] : [{ name, locked: expected, found: actual }];
+    return isSame ? [] : [{ name, locked: expected, actual }];
   });
 }
 
 /** Returns the entries for which no other version may be used. */
-export function requiredPackages(locked: LockedPackages): LockedPackages {
+export function selectMandatoryPackages(locked: LockedPackages): LockedPackages {
   return Object.fromEntries(
     Object.entries(locked).filter(([, entry]) => entry.isReplaceable !== true),
   );

@@ -15,7 +15,7 @@ import { architecture } from './package-lock.ts';
 export const DPKG_UNSAFE_IO = 'force-unsafe-io';
 
 /** Returns the sources.list lines for a release, from the mirror or from the snapshot at `time`. */
-export function releaseSourceLines(
+export function formatReleaseSources(
   mirror: DebianMirror,
   release: DebianRelease,
   time?: string,
@@ -25,21 +25,24 @@ export function releaseSourceLines(
 }
 
 /** A private apt setup that is independent of the host's packages and sources. */
-export interface Apt {
+export interface AptSetup {
   /** The apt.conf(5) file for APT_CONFIG. */
   readonly config: string;
   readonly lists: string;
   /** The preferences file that pins versions. */
-  readonly preferences: string;
+  readonly preferencesFile: string;
   /** The directory for downloaded packages. */
   readonly archives: string;
   /** The sources.list(5) file. */
-  readonly sources: string;
+  readonly sourcesFile: string;
   readonly mirror: DebianMirror;
 }
 
 /** Sets up apt in a directory, initially without sources. */
-export async function createApt(directory: string, environment: NodeJS.ProcessEnv): Promise<Apt> {
+export async function createApt(
+  directory: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<AptSetup> {
   const mirror = resolveDebianMirror(environment);
   const pathTo = (...names: string[]): string => join(directory, ...names);
   const lists = pathTo('state', 'lists');
@@ -86,11 +89,18 @@ export async function createApt(directory: string, environment: NodeJS.ProcessEn
     ...(await readHostNetworkSettings()),
   ];
   writeFileSync(config, `${settings.join('\n')}\n`);
-  return { config, lists, preferences, archives, sources: pathTo('etc', 'sources.list'), mirror };
+  return {
+    config,
+    lists,
+    preferencesFile: preferences,
+    archives,
+    sourcesFile: pathTo('etc', 'sources.list'),
+    mirror,
+  };
 }
 
-export function writeSources({ sources }: Apt, lines: readonly string[]): void {
-  writeFileSync(sources, lines.map((line) => `${line}\n`).join(''));
+export function writeSources({ sourcesFile }: AptSetup, lines: readonly string[]): void {
+  writeFileSync(sourcesFile, lines.map((line) => `${line}\n`).join(''));
 }
 
 /** Returns only the network settings of the host's apt, such as proxies and timeouts. */
@@ -109,7 +119,7 @@ interface AptOptions {
 
 /** Runs apt-get with this setup. On failure, the error contains its output. */
 export async function runApt(
-  apt: Pick<Apt, 'config'>,
+  apt: Pick<AptSetup, 'config'>,
   argv: readonly string[],
   { env = {}, timeoutMs = 0, runsScripts = false }: AptOptions = {},
 ): Promise<string> {

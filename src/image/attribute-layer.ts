@@ -16,7 +16,7 @@ import { libc } from '../linux/syscall/libc.ts';
 import {
   ATTRIBUTES_FILE,
   readAttributes,
-  TYPE_MASK,
+  FILE_TYPE_MASK,
   getFileType,
   type FileAttributes,
 } from './layer-files.ts';
@@ -51,13 +51,13 @@ export function detectAttributeLayerMode(directory: string): AttributeLayerMode 
  * Creates a directory to put directly above a plain layer in an overlay. It gives the files their real modes, owners
  * and capabilities. Returns false without creating anything if the layer's files already have them.
  */
-export function makeAttributeLayer(
+export function createAttributeLayer(
   layer: string,
   target: string,
   layerMode: AttributeLayerMode,
 ): boolean {
-  const listed = readAttributes(layer);
-  if (listed === undefined) return false;
+  const attributesByPath = readAttributes(layer);
+  if (attributesByPath === undefined) return false;
   const directories = new Map<string, FileAttributes>();
   const makeDirectory = (name: string): void => {
     if (directories.has(name)) return;
@@ -65,10 +65,10 @@ export function makeAttributeLayer(
     mkdirSync(join(target, name), { recursive: name === '' });
     // This directory hides the layer's. If it is not listed, its mode on disk is correct.
     const { mode } = lstatSync(join(layer, name));
-    directories.set(name, listed.get(name) ?? { mode, uid: 0, gid: 0 });
+    directories.set(name, attributesByPath.get(name) ?? { mode, uid: 0, gid: 0 });
   };
   makeDirectory('');
-  for (const [name, attributes] of listed) {
+  for (const [name, attributes] of attributesByPath) {
     if (getFileType(attributes) === 'directory') {
       makeDirectory(name);
       continue;
@@ -100,7 +100,7 @@ function makeFile(
       break;
     case 'special':
       // A node has a separate /dev, and a socket from an image has no listener.
-      libc.mknod(to, (attributes.mode & TYPE_MASK) === FIFO ? FIFO : WHITEOUT, 0);
+      libc.mknod(to, (attributes.mode & FILE_TYPE_MASK) === FIFO ? FIFO : WHITEOUT, 0);
       break;
     default:
       if (layerMode === 'copy') copyFileSync(from, to);

@@ -9,7 +9,7 @@ const DOWNLOAD_VARIABLES =
  * Returns the environment of an image build. System directories come first in PATH, so that the user's `tar` or
  * `dpkg-deb` cannot change an image. The user's directories follow, because npm may be installed only there.
  */
-export function buildEnvironment(environment: Environment): Record<string, string> {
+export function createBuildEnvironment(environment: Environment): Record<string, string> {
   const inherited = Object.entries(environment).flatMap(([name, value]) =>
     DOWNLOAD_VARIABLES.test(name) && value !== undefined ? [[name, value] as const] : [],
   );

@@ -2,12 +2,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { libc } from '../linux/syscall/libc.ts';
 import { MNT_DETACH } from '../linux/syscall/mount.ts';
-import type { Apt } from './apt.ts';
-import { makeAttributeLayer } from './attribute-layer.ts';
+import type { AptSetup } from './apt.ts';
+import { createAttributeLayer } from './attribute-layer.ts';
 import { addPackageFiles } from './added-files.ts';
 import { downloadPackages } from './download.ts';
 import { DPKG_STATUS_PATH, readPackageVersions } from './dpkg-status.ts';
-import { finishLayer } from './finish-layer.ts';
+import { normalizeLayer } from './finish-layer.ts';
 import { bootstrapRoot, installPackages } from './install.ts';
 import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
@@ -22,8 +22,8 @@ import { loadPackageLists } from './load-package-lists.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, RECIPES } from './recipes.ts';
 import type { DebianRelease } from '../service/release.ts';
-import { ENGINE_NODE, fetchEngineNode } from './engine-node.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { ENGINE_NODEJS, fetchEngineNodejs } from './engine-node.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import type { ImageManifest } from './manifest.ts';
 import { removeOverlayAttributes } from './upper-layer.ts';
 
@@ -39,7 +39,7 @@ export interface BuildImagesCommand {
 export async function buildLayers(
   workspace: StoreWorkspace,
   command: BuildImagesCommand,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
   const { release } = command;
   report(`${release}: reading the package lists`);
@@ -60,18 +60,18 @@ export async function buildLayers(
     const packages = RECIPES[name]?.packages ?? [];
     const layers: string[] = [];
     if (packages.length > 0) {
-      const below = base.layers.map((layer) => join(workspace.layers, layer));
+      const baseLayers = base.layers.map((layer) => join(workspace.layers, layer));
       const builtInLock = getPackageLock(release, name).packages;
-      await downloadPackages(apt, { packages, layers: below, builtInLock }, (line) => {
+      await downloadPackages(apt, { packages, layers: baseLayers, builtInLock }, (line) => {
         report(`${release}: ${name}: ${line}`);
       });
       layers.push(await buildLayer(workspace, apt, base, { name, packages }));
     }
-    const status = join(workspace.layers, layers[0] ?? base.layers[0] ?? '', DPKG_STATUS_PATH);
+    const statusFile = join(workspace.layers, layers[0] ?? base.layers[0] ?? '', DPKG_STATUS_PATH);
     const manifest = {
       ...{ name, layers: [...base.layers, ...layers], release },
       recipe: imageRecipeDigest({ name, release }),
-      ...{ packages: readPackageVersions(status, packages), config: {} },
+      ...{ packages: readPackageVersions(statusFile, packages), config: {} },
     };
     storeManifest(workspace, manifest, report);
   }
@@ -80,17 +80,17 @@ export async function buildLayers(
 async function buildEngine(
   workspace: StoreWorkspace,
   release: DebianRelease,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
-  report(`${release}: ${ENGINE_IMAGE}: node ${ENGINE_NODE.version}`);
+  report(`${release}: ${ENGINE_IMAGE}: node ${ENGINE_NODEJS.version}`);
   const startedMs = Date.now();
   const layer = await finishAndStoreLayer(
     workspace,
-    await fetchEngineNode(workspace.work),
+    await fetchEngineNodejs(workspace.work),
     startedMs,
   );
   const recipe = imageRecipeDigest({ name: ENGINE_IMAGE, release });
-  const packages = { [ENGINE_NODE.package]: ENGINE_NODE.version };
+  const packages = { [ENGINE_NODEJS.package]: ENGINE_NODEJS.version };
   storeManifest(
     workspace,
     { name: ENGINE_IMAGE, layers: [layer], release, recipe, packages, config: {} },
@@ -101,8 +101,8 @@ async function buildEngine(
 async function buildBase(
   workspace: StoreWorkspace,
   release: DebianRelease,
-  apt: Apt,
-  report: StoreProgress,
+  apt: AptSetup,
+  report: StoreProgressCallback,
 ): Promise<ImageManifest> {
   const packages = RECIPES[BASE_IMAGE]?.packages ?? [];
   const builtInLock = getPackageLock(release).packages;
@@ -139,7 +139,7 @@ export interface LayerRecipe {
 /** Installs downloaded packages in an overlay on an image. The upper directory becomes the new layer. */
 export async function buildLayer(
   workspace: StoreWorkspace,
-  apt: Apt,
+  apt: AptSetup,
   base: ImageManifest,
   { name, packages, needsManDirectories }: LayerRecipe,
 ): Promise<string> {
@@ -149,7 +149,7 @@ export async function buildLayer(
   const lower = base.layers.map((layer) => join(workspace.layers, layer)).reverse();
   const lowerDirectories = lower.flatMap((layer, index) => {
     const attributes = pathTo(`attributes-${String(index)}`);
-    return makeAttributeLayer(layer, attributes, 'copy') ? [attributes, layer] : [layer];
+    return createAttributeLayer(layer, attributes, 'copy') ? [attributes, layer] : [layer];
   });
   mountOverlay(workspace, pathTo(), lowerDirectories);
   try {
@@ -170,7 +170,7 @@ async function finishAndStoreLayer(
   root: string,
   startedMs: number,
 ): Promise<string> {
-  finishLayer(root, startedMs);
+  normalizeLayer(root, startedMs);
   const digest = layerDigest(root);
   await storeLayer(workspace, root, digest);
   return digest;

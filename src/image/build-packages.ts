@@ -5,8 +5,8 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import {
   findLockDifferences,
   extendedImageName,
-  extendedImageRecipe,
-  requiredPackages,
+  extendedImageRecipeDigest,
+  selectMandatoryPackages,
   type LockedPackages,
   type AddedPackagesRequest,
 } from './added-packages.ts';
@@ -19,7 +19,7 @@ import { readLockTimes } from './lock-times.ts';
 import { listPackageNames } from './package-lists.ts';
 import { getPackageLock } from './package-lock.ts';
 import { savePackageNames, requirePackages } from './package-names.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { loadPackageLists } from './load-package-lists.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { manifestFileName, formatImageName } from './store.ts';
@@ -36,21 +36,21 @@ export interface AddPackagesCommand extends AddedPackagesRequest {
 export async function buildPackages(
   workspace: StoreWorkspace,
   command: AddPackagesCommand,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
-  const { below, packages, locked } = command;
-  const builtIn = parseBuiltInName(formatImageName(below));
-  if (builtIn === undefined) throw new Error(`${below.name} is not a built-in image`);
+  const { below: baseImage, packages, locked } = command;
+  const builtIn = parseBuiltInName(formatImageName(baseImage));
+  if (builtIn === undefined) throw new Error(`${baseImage.name} is not a built-in image`);
   const { release } = builtIn;
   const name = extendedImageName(command);
-  const reportStep: StoreProgress = (line) => {
+  const reportStep: StoreProgressCallback = (line) => {
     report(`${release}: ${name}: ${line}`);
   };
   reportStep('reading the package lists');
-  const lock = getPackageLock(release, below.name);
+  const lock = getPackageLock(release, baseImage.name);
   const times = [
     ...Object.values(locked).flatMap(({ lockedAt }) => lockedAt ?? []),
-    ...readLockTimes(release, [below.name]),
+    ...readLockTimes(release, [baseImage.name]),
   ];
   const locks = [lock, { packages: locked }];
   const apt = await loadPackageLists(
@@ -70,8 +70,8 @@ export async function buildPackages(
     labLock: locked,
   };
   const added = await downloadPackages(apt, request, reportStep);
-  requireLocked(added, command);
-  const recipe = extendedImageRecipe(command, added);
+  requireLockedVersions(added, command);
+  const recipe = extendedImageRecipeDigest(command, added);
   const existing = findStoredImage(workspace, { name, release, recipe });
   if (existing !== undefined) {
     storeManifest(workspace, existing, report);
@@ -80,11 +80,11 @@ export async function buildPackages(
   reportStep('installing');
   for (const directory of command.directories) await copyLowerLayer(workspace, directory);
   const layerRecipe = { name, packages, needsManDirectories: true } as const;
-  const layer = await buildLayer(workspace, apt, below, layerRecipe);
+  const layer = await buildLayer(workspace, apt, baseImage, layerRecipe);
   // The new layer may have upgraded or removed packages of the image below.
-  const reportedPackages = [...Object.keys(below.packages), ...packages];
+  const reportedPackages = [...Object.keys(baseImage.packages), ...packages];
   const manifest = {
-    ...{ name, layers: [...below.layers, layer], release, recipe, added, config: {} },
+    ...{ name, layers: [...baseImage.layers, layer], release, recipe, added, config: {} },
     packages: readPackageVersions(
       join(workspace.layers, layer, DPKG_STATUS_PATH),
       reportedPackages,
@@ -105,15 +105,18 @@ async function copyLowerLayer(workspace: StoreWorkspace, directory: string): Pro
 }
 
 /** @throws ChaosError 'cannot-run-here' if the archive no longer has a locked package file */
-function requireLocked(added: LockedPackages, { locked, ...request }: AddPackagesCommand): void {
-  const [first, ...more] = findLockDifferences(added, requiredPackages(locked));
+function requireLockedVersions(
+  added: LockedPackages,
+  { locked, ...request }: AddPackagesCommand,
+): void {
+  const [first, ...more] = findLockDifferences(added, selectMandatoryPackages(locked));
   if (first === undefined) return;
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
   const image = formatImageName({
     name: extendedImageName(request),
     release: request.below.release,
   });
-  const message = `the Debian archive has ${first.name} ${first.found.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
+  const message = `the Debian archive has ${first.name} ${first.actual.version}, but the locked version ${first.locked.version} is unavailable or incompatible with the image`;
   throw new ChaosError('cannot-run-here', `${message}${others}`, {
     hint: `set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive, or lock the current versions with chaos lab lock LAB. You can also run chaos images export FILE ${image} on a machine that has the image, then chaos images import FILE here`,
   });

@@ -18,7 +18,7 @@ const MAX_BASE_ID = 65534;
 const LOCAL_DISK_HINT = 'put the cache on a local disk: XDG_CACHE_HOME=/DIRECTORY chaos …';
 
 /** Tries each kind of operation in an image build once, without downloads. It runs as root in the sandbox. */
-export async function buildTrial(workspace: StoreWorkspace): Promise<void> {
+export async function runTrialBuild(workspace: StoreWorkspace): Promise<void> {
   const pathTo = (...names: string[]): string => join(workspace.work, ...names);
   await Promise.all([
     ...['apt-get', 'dpkg-deb', 'tar', 'bash'].map((program) => execa(program, ['--version'])),
@@ -45,13 +45,13 @@ export async function buildTrial(workspace: StoreWorkspace): Promise<void> {
 }
 
 async function tryStep(
-  failure: string,
+  failureMessage: string,
   hint: string,
   action: () => void | Promise<void>,
 ): Promise<void> {
   try {
     await action();
   } catch (error) {
-    throw new ChaosError('cannot-run-here', `${failure} (${errorMessage(error)})`, { hint });
+    throw new ChaosError('cannot-run-here', `${failureMessage} (${errorMessage(error)})`, { hint });
   }
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { ExecaError } from 'execa';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { RELEASES } from '../service/release.ts';
-import { createApt, runApt, releaseSourceLines, writeSources } from './apt.ts';
+import { createApt, runApt, formatReleaseSources, writeSources } from './apt.ts';
 import { readLockTimes } from './lock-times.ts';
-import { failureOutput, explainImageFailure, type ImageFailure } from './explain-failure.ts';
+import { getFailureOutput, explainImageFailure, type ImageFailure } from './explain-failure.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -24,8 +24,8 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
     const apt = await createApt(directory, process.env);
     // Without the opt-in to snapshots, both calls give the same lines.
     const sources = RELEASES.flatMap((release) => [
-      ...releaseSourceLines(apt.mirror, release),
-      ...releaseSourceLines(apt.mirror, release, readLockTimes(release, [])[0]),
+      ...formatReleaseSources(apt.mirror, release),
+      ...formatReleaseSources(apt.mirror, release, readLockTimes(release, [])[0]),
     ]);
     writeSources(apt, [...new Set(sources)]);
     const options = [RELEASE_FILES_ONLY, 'Acquire::Retries=0'].flatMap((option) => ['-o', option]);
@@ -36,7 +36,7 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
     if (error instanceof ChaosError) return { reason: error.message };
     if (!(error instanceof ExecaError)) throw error;
     if (error.timedOut) return { reason: `no response within ${String(TIMEOUT_MS / 1000)} s` };
-    return explainImageFailure(failureOutput(error));
+    return explainImageFailure(getFailureOutput(error));
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -2,11 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { ExecaError } from 'execa';
 import { ChaosError } from '../errors/chaos-error.ts';
 import type { LockedPackages } from './added-packages.ts';
-import { runApt, type Apt } from './apt.ts';
+import { runApt, type AptSetup } from './apt.ts';
 import { readInstalledVersions } from './dpkg-status.ts';
-import { missingFromLists, withSameSource, type PackageVersions } from './package-lists.ts';
+import {
+  findUnavailablePackages,
+  addSameSourcePackages,
+  type PackageVersions,
+} from './package-lists.ts';
 import { formatAptPreferences } from './package-lock.ts';
-import { failureOutput } from './explain-failure.ts';
+import { getFailureOutput } from './explain-failure.ts';
 
 export interface AptInstallRequest {
   readonly packages: readonly string[];
@@ -29,27 +33,37 @@ export interface AptSolution {
  * @throws ChaosError 'cannot-run-here' if apt finds no solution, or if a locked version is missing in snapshot mode
  */
 export async function chooseVersions(
-  apt: Apt,
+  apt: AptSetup,
   installation: AptInstallRequest,
 ): Promise<AptSolution> {
-  const builtIn = toVersions(installation.builtInLock);
-  const lab = withSameSource(apt, toVersions(installation.labLock ?? {}));
+  const builtInVersions = toVersions(installation.builtInLock);
+  const labVersions = addSameSourcePackages(apt, toVersions(installation.labLock ?? {}));
   if (apt.mirror.snapshot !== undefined) {
-    return chooseExactly(apt, installation, { ...builtIn, ...lab }, builtIn);
+    return chooseLockedVersionsOnly(
+      apt,
+      installation,
+      { ...builtInVersions, ...labVersions },
+      builtInVersions,
+    );
   }
   // A pin also matches the installed version, and then holds the package. After a security update, a new package may need
   // the updated version of a package in the image. So pins are given up step by step, and only if necessary.
   const installed = readInstalledVersions(installation.statusFile);
-  const notInstalled = Object.entries(builtIn).filter(([name]) => !installed.has(name));
-  const steps = [{ ...builtIn, ...lab }, { ...Object.fromEntries(notInstalled), ...lab }, lab, {}];
+  const notInstalled = Object.entries(builtInVersions).filter(([name]) => !installed.has(name));
+  const pinSets = [
+    { ...builtInVersions, ...labVersions },
+    { ...Object.fromEntries(notInstalled), ...labVersions },
+    labVersions,
+    {},
+  ];
   let best: { readonly choice: AptSolution; readonly pins: PackageVersions } | undefined;
   let failure = '';
-  for (const pins of steps) {
-    const choice = await simulate(apt, installation, pins);
-    if (typeof choice === 'string') failure = choice;
-    else if (choice.removes.length === 0) return choice;
-    else if (choice.removes.length < (best?.choice.removes.length ?? Infinity)) {
-      best = { choice, pins };
+  for (const pins of pinSets) {
+    const solution = await simulateInstall(apt, installation, pins);
+    if (typeof solution === 'string') failure = solution;
+    else if (solution.removes.length === 0) return solution;
+    else if (solution.removes.length < (best?.choice.removes.length ?? Infinity)) {
+      best = { choice: solution, pins };
     }
   }
   if (best === undefined) {
@@ -59,50 +73,53 @@ export async function chooseVersions(
       'if two of these packages conflict, put them in different nodes; otherwise the mirror may be out of date: try again later, or check CHAOS_DEBIAN_MIRROR and CHAOS_DEBIAN_SECURITY_MIRROR',
     );
   }
-  writeFileSync(apt.preferences, formatAptPreferences(best.pins));
+  writeFileSync(apt.preferencesFile, formatAptPreferences(best.pins));
   return best.choice;
 }
 
-async function chooseExactly(
-  apt: Apt,
+async function chooseLockedVersionsOnly(
+  apt: AptSetup,
   installation: AptInstallRequest,
   locked: PackageVersions,
-  builtIn: PackageVersions,
+  builtInVersions: PackageVersions,
 ): Promise<AptSolution> {
   // A package that is not locked yet gets the version that fits the locked image.
-  const choice = await simulate(apt, installation, { ...withSameSource(apt, builtIn), ...locked });
+  const solution = await simulateInstall(apt, installation, {
+    ...addSameSourcePackages(apt, builtInVersions),
+    ...locked,
+  });
   const installed = readInstalledVersions(installation.statusFile);
-  const suspects = Object.entries(locked).filter(([name, version]) =>
-    typeof choice === 'string'
+  const unsatisfiedPins = Object.entries(locked).filter(([name, version]) =>
+    typeof solution === 'string'
       ? installed.get(name) !== version
-      : Object.hasOwn(choice.installs, name) && choice.installs[name] !== version,
+      : Object.hasOwn(solution.installs, name) && solution.installs[name] !== version,
   );
-  const ids = suspects.map(([name, version]) => `${name} ${version}`);
-  const missing = typeof choice === 'string' ? missingFromLists(apt, ids) : ids;
+  const ids = unsatisfiedPins.map(([name, version]) => `${name} ${version}`);
+  const missing = typeof solution === 'string' ? findUnavailablePackages(apt, ids) : ids;
   if (missing.length > 0) {
     throw new ChaosError(
       'cannot-run-here',
-      `neither the mirror nor the snapshots have these locked versions: ${shortList(missing)}`,
+      `neither the mirror nor the snapshots have these locked versions: ${formatShortList(missing)}`,
       {
         hint: `check CHAOS_DEBIAN_SNAPSHOT, or unset it to accept other versions. In a lab's lock file, give the package a "lockedAt" time (such as "20261201T000000Z") at which Debian had it, or run: chaos lab lock LAB`,
       },
     );
   }
-  if (typeof choice !== 'string') return choice;
+  if (typeof solution !== 'string') return solution;
   throw unresolvedError(
     installation,
-    choice,
+    solution,
     'CHAOS_DEBIAN_SNAPSHOT allows only the locked versions: unset it, or run: chaos lab lock LAB',
   );
 }
 
 /** Returns apt's explanation if there is no solution. */
-async function simulate(
-  apt: Apt,
+async function simulateInstall(
+  apt: AptSetup,
   { packages, statusFile }: AptInstallRequest,
   pins: PackageVersions,
 ): Promise<AptSolution | string> {
-  writeFileSync(apt.preferences, formatAptPreferences(pins));
+  writeFileSync(apt.preferencesFile, formatAptPreferences(pins));
   // Only at this level does apt list the unmet dependencies.
   const options = ['--quiet=1', '-o', `Dir::State::status=${statusFile}`];
   let output: string;
@@ -111,7 +128,7 @@ async function simulate(
   } catch (error) {
     if (!(error instanceof ExecaError) || error.exitCode === undefined) throw error;
     const unmet = /unmet dependencies:\n((?: .*\n?)+)/.exec(String(error.stdout))?.[1];
-    return unmet ?? failureOutput(error);
+    return unmet ?? getFailureOutput(error);
   }
   const installs = [...output.matchAll(/^Inst (\S+) (?:\[\S+\] )?\((\S+) /gm)];
   return {
@@ -127,14 +144,18 @@ function unresolvedError(
 ): ChaosError {
   const lines = explanation.trim().split('\n').slice(0, MAX_LISTED);
   const text = lines.map((line) => `\n  ${line.trim()}`).join('');
-  return new ChaosError('cannot-run-here', `apt cannot install ${shortList(packages)}:${text}`, {
-    hint,
-  });
+  return new ChaosError(
+    'cannot-run-here',
+    `apt cannot install ${formatShortList(packages)}:${text}`,
+    {
+      hint,
+    },
+  );
 }
 
 const MAX_LISTED = 12;
 
-function shortList(items: readonly string[]): string {
+function formatShortList(items: readonly string[]): string {
   const more = items.length > MAX_LISTED ? ` and ${String(items.length - MAX_LISTED)} more` : '';
   return `${items.slice(0, MAX_LISTED).join(', ')}${more}`;
 }

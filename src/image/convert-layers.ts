@@ -4,8 +4,8 @@ import { execa } from 'execa';
 import { libc } from '../linux/syscall/libc.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
-import { makePlain } from './make-plain.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { convertToPlainLayer } from './make-plain.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { formatImageName, readManifests } from './store.ts';
 
 /** Converts layers that are not plain. The caller must have locked them. */
@@ -21,13 +21,13 @@ const RENAME_EXCHANGE = 2;
  * Returns the digests of the layers that other users could have modified, or could use to gain another user's
  * privileges.
  */
-export function findLegacyLayers(layers: string): readonly string[] {
-  const { uid } = lstatSync(layers);
-  return readdirSync(layers).filter((digest) => {
-    const stats = lstatSync(join(layers, digest));
+export function findLegacyLayers(layersDirectory: string): readonly string[] {
+  const { uid } = lstatSync(layersDirectory);
+  return readdirSync(layersDirectory).filter((digest) => {
+    const stats = lstatSync(join(layersDirectory, digest));
     // If other users can write to the layer, they may have written the attributes file.
     const isProtected = stats.isDirectory() && stats.uid === uid && (stats.mode & 0o022) === 0;
-    return !isProtected || !existsSync(join(layers, digest, ATTRIBUTES_FILE));
+    return !isProtected || !existsSync(join(layersDirectory, digest, ATTRIBUTES_FILE));
   });
 }
 
@@ -38,7 +38,7 @@ export function findLegacyLayers(layers: string): readonly string[] {
 export async function convertLayers(
   workspace: StoreWorkspace,
   command: ConvertLayersCommand,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
   for (const digest of command.layers) {
     const copy = await createPlainCopy(workspace, digest);
@@ -62,7 +62,7 @@ export async function createPlainCopy(
   const copy = join(work, digest);
   await execa('cp', ['--archive', '--reflink=auto', '--', join(layers, digest), copy]);
   if (!lstatSync(copy).isDirectory() || layerDigest(copy) !== digest) return undefined;
-  makePlain(copy, canChown);
+  convertToPlainLayer(copy, canChown);
   return copy;
 }
 
@@ -81,7 +81,7 @@ function swapDirectories(copy: string, directory: string): void {
 function removeModifiedLayer(
   { layers, images }: StoreWorkspace,
   digest: string,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): void {
   const affected = readManifests(images).filter(({ manifest }) => manifest.layers.includes(digest));
   const names = affected.map(({ manifest }) => formatImageName(manifest)).join(', ');

@@ -1,12 +1,12 @@
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { LockedPackages } from './added-packages.ts';
-import { runApt, type Apt } from './apt.ts';
+import { runApt, type AptSetup } from './apt.ts';
 import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
 import { findStatusFile } from './dpkg-status.ts';
 import { hashFile } from './layer-digest.ts';
 import { compareWithLock, parsePackageFileName } from './package-lock.ts';
-import type { StoreProgress } from './store-workspace.ts';
+import type { StoreProgressCallback } from './store-workspace.ts';
 
 interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
   /** The layer directories of the image that gets the packages, lowest first. Empty for a new image. */
@@ -19,12 +19,12 @@ interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
  * @returns Every package that this apt will install or upgrade.
  */
 export async function downloadPackages(
-  apt: Apt,
+  apt: AptSetup,
   request: PackageDownloadRequest,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<LockedPackages> {
   const { packages, builtInLock, labLock } = request;
-  const statusFile = copyStatus(apt, request.layers);
+  const statusFile = copyDpkgStatus(apt, request.layers);
   const { installs, removes } = await chooseVersions(apt, { ...request, statusFile });
   const install = ['-o', `Dir::State::status=${statusFile}`, 'install'];
   const uris = await runApt(apt, [...install, '--print-uris', ...packages]);
@@ -44,7 +44,7 @@ export async function downloadPackages(
   const locked = { ...builtInLock, ...labLock };
   // The packages that a lab adds are not expected to be locked yet.
   const compared = labLock ? files.filter(({ name }) => Object.hasOwn(locked, name)) : files;
-  const { otherVersions, checksumMismatches } = compareWithLock(compared, {
+  const { versionMismatches, checksumMismatches } = compareWithLock(compared, {
     packages: locked,
   });
   if (checksumMismatches.length > 0) {
@@ -52,19 +52,19 @@ export async function downloadPackages(
       `downloaded packages do not match their locked checksums:\n${checksumMismatches.join('\n')}`,
     );
   }
-  if (otherVersions.length > 0) {
-    const optIn =
+  if (versionMismatches.length > 0) {
+    const snapshotHint =
       apt.mirror.snapshot === undefined
         ? ". Set CHAOS_DEBIAN_SNAPSHOT=1 to get the locked versions from Debian's snapshot archive"
         : '';
-    report(`these versions differ from the lock: ${otherVersions.join(', ')}${optIn}`);
+    report(`these versions differ from the lock: ${versionMismatches.join(', ')}${snapshotHint}`);
   }
   if (removes.length > 0) report(`removing conflicting packages: ${removes.join(', ')}`);
   return Object.fromEntries(files.map(({ name, version, sha256 }) => [name, { version, sha256 }]));
 }
 
 /** Copies the status file, because apt creates lock files next to it and a layer must not change. */
-function copyStatus({ config }: Apt, layers: readonly string[]): string {
+function copyDpkgStatus({ config }: AptSetup, layers: readonly string[]): string {
   const copy = join(dirname(config), 'installed', 'status');
   mkdirSync(dirname(copy), { recursive: true });
   if (layers.length === 0) {

@@ -50,22 +50,22 @@ async function buildMissing(
   release: DebianRelease,
   options: StoreOptions,
 ): Promise<void> {
-  const missing = (): readonly string[] =>
+  const listMissing = (): readonly string[] =>
     images.filter((name) => findCurrentBuild({ name, release }, options) === undefined);
-  const isDone = (): boolean => missing().length === 0;
+  const isDone = (): boolean => listMissing().length === 0;
   if (isDone()) return;
-  await importPrebuilt(missing, release, options);
+  await importPrebuilt(listMissing, release, options);
   const chooseCommand = (): BuildImagesCommand | undefined => {
     if (isDone()) return undefined;
     // A base image in another user's store has owners that do not exist in this user's namespace.
     const userImages = listUsableImagesIn(userStorePath(options.environment), options.environment);
-    const base = userImages.find(isCurrent({ name: BASE_IMAGE, release }));
-    return { action: 'build', release, names: missing(), ...(base && { base }) };
+    const base = userImages.find(matchesCurrentRecipe({ name: BASE_IMAGE, release }));
+    return { action: 'build', release, names: listMissing(), ...(base && { base }) };
   };
   try {
     await updateStore(options, chooseCommand, isDone);
   } catch (error) {
-    const hasOlderBuilds = missing().every(
+    const hasOlderBuilds = listMissing().every(
       (name) => findAnyBuild({ name, release }, options) !== undefined,
     );
     if (!(error instanceof ChaosError) || error.code === 'interrupted' || !hasOlderBuilds)
@@ -78,20 +78,21 @@ async function buildMissing(
  * Imports missing images from an npm package with prebuilt images (docs/contributing/releasing.md), if one has them.
  */
 async function importPrebuilt(
-  missing: () => readonly string[],
+  listMissing: () => readonly string[],
   release: DebianRelease,
   options: StoreOptions,
 ): Promise<void> {
   for (const directory of findPrebuiltDirectories('images')) {
-    const contents = join(directory, ARCHIVE_INDEX_FILE);
-    if (!existsSync(contents)) continue;
-    const manifests = JSON.parse(readFileSync(contents, 'utf8')) as readonly ImageManifest[];
-    const has = (name: string): boolean => manifests.some(isCurrent({ name, release }));
-    if (!missing().some(has)) continue;
+    const indexFile = join(directory, ARCHIVE_INDEX_FILE);
+    if (!existsSync(indexFile)) continue;
+    const manifests = JSON.parse(readFileSync(indexFile, 'utf8')) as readonly ImageManifest[];
+    const hasPrebuilt = (name: string): boolean =>
+      manifests.some(matchesCurrentRecipe({ name, release }));
+    if (!listMissing().some(hasPrebuilt)) continue;
     options.progress(`unpacking prebuilt images from ${directory}`);
     const file = join(directory, 'images.tar');
     await updateStore(options, () =>
-      missing().some(has) ? { action: 'import', file } : undefined,
+      listMissing().some(hasPrebuilt) ? { action: 'import', file } : undefined,
     );
   }
 }
@@ -109,10 +110,10 @@ function findCurrentBuild(
   name: BuiltInImageName,
   { environment, kernel }: StoreOptions,
 ): ImageManifest | undefined {
-  return listUsableImages(environment, kernel).find(isCurrent(name));
+  return listUsableImages(environment, kernel).find(matchesCurrentRecipe(name));
 }
 
-function isCurrent(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
+function matchesCurrentRecipe(name: BuiltInImageName): (manifest: ImageManifest) => boolean {
   const recipe = imageRecipeDigest(name);
   return (manifest) => isBuildOf(manifest, name) && manifest.recipe === recipe;
 }

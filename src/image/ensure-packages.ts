@@ -6,7 +6,7 @@ import {
   findLockDifferences,
   matchesAddedPackages,
   extendedImageName,
-  requiredPackages,
+  selectMandatoryPackages,
   type LockedPackages,
   type AddedPackagesRequest,
 } from './added-packages.ts';
@@ -67,12 +67,12 @@ function findLatestBuild(
 ): ImageManifest | undefined {
   const hasLayer = (digest: string): boolean =>
     layerDirectory(digest, environment, kernel) !== undefined;
-  const isExact = snapshotServer(environment) !== undefined;
+  const isSnapshotMode = snapshotServer(environment) !== undefined;
   const matches = (manifest: ImageManifest): boolean =>
-    isExact
+    isSnapshotMode
       ? matchesAddedPackages(manifest, request, locked) &&
-        keepsBuiltInLock(manifest, request, locked)
-      : matchesAddedPackages(manifest, request, requiredPackages(locked));
+        respectsBuiltInLock(manifest, request, locked)
+      : matchesAddedPackages(manifest, request, selectMandatoryPackages(locked));
   const found = imageStorePaths(environment, kernel).flatMap((store) => {
     const images = join(store, 'images');
     return readManifests(images)
@@ -95,20 +95,20 @@ function findLatestBuild(
  * Checks that the added layer replaces a version of the built-in lock only if the lab's lock requires it. The lab may
  * lock the package itself, or another package from the same source, which has the same version.
  */
-function keepsBuiltInLock(
+function respectsBuiltInLock(
   { added = {} }: ImageManifest,
-  { below }: AddedPackagesRequest,
+  { below: baseImage }: AddedPackagesRequest,
   locked: LockedPackages,
 ): boolean {
-  const builtInName = parseBuiltInName(formatImageName(below));
+  const builtInName = parseBuiltInName(formatImageName(baseImage));
   const builtIn =
     builtInName === undefined ? {} : getPackageLock(builtInName.release, builtInName.name).packages;
   const labVersions = new Set(Object.values(locked).map(({ version }) => version));
-  return findLockDifferences(added, builtIn).every(({ found }) => labVersions.has(found.version));
+  return findLockDifferences(added, builtIn).every(({ actual }) => labVersions.has(actual.version));
 }
 
 /** Returns when the image was stored on this machine, or the current time if it is not here. */
-export function storedAtMs(
+export function getStoredTimeMs(
   manifest: ImageManifest,
   environment: StoreOptions['environment'],
 ): number {

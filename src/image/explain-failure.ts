@@ -85,7 +85,7 @@ const NOT_DEBIAN_HINT =
 const MAX_LINES = 12;
 
 /** Returns the error output of a failed program, or the message of any other error. */
-export function failureOutput(error: unknown): string {
+export function getFailureOutput(error: unknown): string {
   const { stdout, stderr, message } = error as Partial<
     Record<'stdout' | 'stderr' | 'message', string>
   >;

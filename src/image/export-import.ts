@@ -7,7 +7,7 @@ import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import { storeLayer, storeManifest } from './write-store.ts';
 import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { createPlainCopy } from './convert-layers.ts';
 import { ARCHIVE_INDEX_FILE } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
@@ -102,7 +102,7 @@ async function copyForArchive(workspace: StoreWorkspace, digest: string): Promis
 export async function importExportArchive(
   workspace: StoreWorkspace,
   { file }: ImportImagesCommand,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
   await runTar([
     '--extract',

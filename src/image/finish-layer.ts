@@ -68,7 +68,7 @@ const EMPTY_FILES = ['etc/hostname', 'etc/hosts', 'etc/machine-id', 'etc/resolv.
  * Turns a directory in which packages were installed since `startedMs` into a reproducible layer. It removes
  * machine-specific files, makes everything world-readable, and uses the packages' timestamps.
  */
-export function finishLayer(root: string, startedMs: number): void {
+export function normalizeLayer(root: string, startedMs: number): void {
   for (const name of EMPTIED_DIRECTORIES) {
     const directory = join(root, name);
     if (!existsSync(directory)) continue;

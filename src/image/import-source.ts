@@ -9,11 +9,11 @@ import { parseBuiltInName } from './recipes.ts';
 import { ARCHIVE_INDEX_FILE } from './store.ts';
 
 /** An entry in the manifest of `docker save`. */
-interface SavedImage {
+interface DockerSaveEntry {
   readonly RepoTags?: readonly string[] | null;
 }
 
-interface LayoutIndex {
+interface OciLayoutIndex {
   readonly manifests?: readonly { readonly annotations?: Readonly<Record<string, string>> }[];
 }
 
@@ -76,14 +76,17 @@ async function listImagesInFile(path: string): Promise<readonly ImageToPull[] | 
   if (members.has('manifest.json')) {
     return parseDockerArchive(
       path,
-      JSON.parse(await read('manifest.json')) as readonly SavedImage[],
+      JSON.parse(await read('manifest.json')) as readonly DockerSaveEntry[],
     );
   }
   if (!members.has('index.json')) throw noImagesError(path);
   return parseOciLayout({ transport: 'oci-archive', path }, await read('index.json'));
 }
 
-function parseDockerArchive(path: string, saved: readonly SavedImage[]): readonly ImageToPull[] {
+function parseDockerArchive(
+  path: string,
+  saved: readonly DockerSaveEntry[],
+): readonly ImageToPull[] {
   return saved.flatMap(({ RepoTags }, index) => {
     const source: ImageFileSource = {
       transport: 'docker-archive',
@@ -96,7 +99,7 @@ function parseDockerArchive(path: string, saved: readonly SavedImage[]): readonl
 }
 
 function parseOciLayout(source: ImageFileSource, text: string): readonly ImageToPull[] {
-  const { manifests = [] } = JSON.parse(text) as LayoutIndex;
+  const { manifests = [] } = JSON.parse(text) as OciLayoutIndex;
   if (manifests.length === 0) throw noImagesError(source.path);
   return manifests.map(({ annotations = {} }) => {
     const reference = annotations[REFERENCE_ANNOTATION];

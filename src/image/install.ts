@@ -3,12 +3,12 @@ import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { libc } from '../linux/syscall/libc.ts';
 import { MNT_DETACH, MOUNT_FLAG } from '../linux/syscall/mount.ts';
-import { DPKG_UNSAFE_IO, runApt, type Apt } from './apt.ts';
+import { DPKG_UNSAFE_IO, runApt, type AptSetup } from './apt.ts';
 import { runInChroot } from './chroot.ts';
 import { DPKG_STATUS_PATH } from './dpkg-status.ts';
 import { architecture } from './package-lock.ts';
 
-const ARCHIVES = 'var/cache/apt/archives';
+const APT_ARCHIVES_PATH = 'var/cache/apt/archives';
 
 /** Images contain no documentation or translations. */
 const EXCLUDED_PATHS = [
@@ -29,10 +29,10 @@ const DPKG_OPTIONS = [
 ];
 
 /** The directories of apt and dpkg that no base package creates. */
-const DIRECTORIES = [
+const REQUIRED_DIRECTORIES = [
   ...['apt.conf.d', 'preferences.d', 'sources.list.d'].map((name) => `etc/apt/${name}`),
   'etc/dpkg/dpkg.cfg.d',
-  `${ARCHIVES}/partial`,
+  `${APT_ARCHIVES_PATH}/partial`,
   ...['auxfiles', 'partial'].map((name) => `var/lib/apt/lists/${name}`),
   ...['alternatives', 'info', 'triggers', 'updates'].map((name) => `var/lib/dpkg/${name}`),
   'var/log/apt',
@@ -43,11 +43,11 @@ const DIRECTORIES = [
  */
 export async function bootstrapRoot(
   root: string,
-  apt: Apt,
+  apt: AptSetup,
   packages: readonly string[],
 ): Promise<void> {
   const pathTo = (...names: string[]): string => join(root, ...names);
-  for (const name of DIRECTORIES) mkdirSync(pathTo(name), { recursive: true });
+  for (const name of REQUIRED_DIRECTORIES) mkdirSync(pathTo(name), { recursive: true });
   writeFileSync(pathTo(DPKG_STATUS_PATH), '');
   writeFileSync(pathTo('var/lib/dpkg/arch'), `${architecture}\n`);
   writeFileSync(pathTo('etc/dpkg/dpkg.cfg.d/99mmdebstrap'), `${DPKG_OPTIONS.join('\n')}\n`);
@@ -59,10 +59,10 @@ export async function bootstrapRoot(
   libc.mount(root, root, null, MOUNT_FLAG.BIND, null);
   try {
     mountChrootFileSystems(root, apt);
-    const files = essential.map((path) => join('/', ARCHIVES, basename(path)));
+    const files = essential.map((path) => join('/', APT_ARCHIVES_PATH, basename(path)));
     const dpkg = ['dpkg', '--install', '--force-depends', `--${DPKG_UNSAFE_IO}`, ...files];
     await runInChroot(root, dpkg);
-    await runAptIn(root, apt, packages);
+    await runAptInRoot(root, apt, packages);
   } finally {
     libc.umount2(root, MNT_DETACH);
   }
@@ -77,7 +77,7 @@ for deb; do
 done`;
 
 /** Returns the essential package files in apt's installation order. */
-async function listEssentialFiles(apt: Apt): Promise<readonly string[]> {
+async function listEssentialFiles(apt: AptSetup): Promise<readonly string[]> {
   const list = join(apt.archives, '..', 'essential');
   // These options make apt do everything except call dpkg.
   const options = ['Debug::pkgDpkgPm=1', 'Debug::NoLocking=1', 'Dir::Log=/dev/null'];
@@ -92,15 +92,15 @@ async function listEssentialFiles(apt: Apt): Promise<readonly string[]> {
 /** Installs downloaded packages in a mounted root. */
 export async function installPackages(
   root: string,
-  apt: Apt,
+  apt: AptSetup,
   packages: readonly string[],
 ): Promise<void> {
   mountChrootFileSystems(root, apt);
-  await runAptIn(root, apt, packages);
+  await runAptInRoot(root, apt, packages);
 }
 
 /** Mounts the file systems that package scripts need, without exposing the host's. */
-export function mountChrootFileSystems(root: string, apt: Pick<Apt, 'archives'>): void {
+export function mountChrootFileSystems(root: string, apt: Pick<AptSetup, 'archives'>): void {
   const pathTo = (...names: string[]): string => join(root, ...names);
   libc.mount('proc', pathTo('proc'), 'proc', 0, null);
   libc.mount('dev', pathTo('dev'), 'tmpfs', 0, 'mode=755');
@@ -112,16 +112,20 @@ export function mountChrootFileSystems(root: string, apt: Pick<Apt, 'archives'>)
   libc.mount('run', pathTo('run'), 'tmpfs', 0, 'mode=755');
   libc.mount('tmp', pathTo('tmp'), 'tmpfs', 0, 'mode=1777');
   // The dpkg in the chroot reads the packages from here.
-  mkdirSync(pathTo(ARCHIVES), { recursive: true });
-  libc.mount(apt.archives, pathTo(ARCHIVES), null, MOUNT_FLAG.BIND, null);
+  mkdirSync(pathTo(APT_ARCHIVES_PATH), { recursive: true });
+  libc.mount(apt.archives, pathTo(APT_ARCHIVES_PATH), null, MOUNT_FLAG.BIND, null);
   // Keeps packages from starting their services. `finishLayer` removes the file.
   writeFileSync(pathTo('usr', 'sbin', 'policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
 }
 
-async function runAptIn(root: string, apt: Apt, packages: readonly string[]): Promise<void> {
+async function runAptInRoot(
+  root: string,
+  apt: AptSetup,
+  packages: readonly string[],
+): Promise<void> {
   const options = [
     `Dir::State::status=${join(root, DPKG_STATUS_PATH)}`,
-    `Dir::Cache::archives=${join(root, ARCHIVES)}`,
+    `Dir::Cache::archives=${join(root, APT_ARCHIVES_PATH)}`,
     `DPkg::Chroot-Directory=${root}`,
   ].flatMap((option) => ['-o', option]);
   await runApt(apt, [...options, 'install', '--no-download', ...packages], { runsScripts: true });

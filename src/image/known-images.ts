@@ -1,8 +1,8 @@
 import type { Environment } from '../linux/process/environment.ts';
 import { getPackageLock } from './package-lock.ts';
 import type { BuiltInImageName } from './recipes.ts';
-import { canonicalReference } from '../service/image-reference.ts';
-import { mainPackage, upstreamVersion } from './resolve.ts';
+import { normalizeImageReference } from '../service/image-reference.ts';
+import { getMainPackage, upstreamVersion } from './resolve.ts';
 import { listUsableImages } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
@@ -11,8 +11,8 @@ export function createPulledImageCheck(
   manifests: readonly ImageManifest[],
 ): (image: string) => boolean {
   const pulled = manifests.filter(({ release }) => release === '');
-  const names = new Set(pulled.map(({ name }) => canonicalReference(name)));
-  return (image) => names.has(canonicalReference(image));
+  const names = new Set(pulled.map(({ name }) => normalizeImageReference(name)));
+  return (image) => names.has(normalizeImageReference(image));
 }
 
 /** Finds a stored foreign image by any spelling of its reference. */
@@ -20,15 +20,15 @@ export function findPulledImage(
   image: string,
   environment: Environment,
 ): ImageManifest | undefined {
-  const reference = canonicalReference(image);
+  const reference = normalizeImageReference(image);
   return listUsableImages(environment).find(
-    ({ name, release }) => release === '' && canonicalReference(name) === reference,
+    ({ name, release }) => release === '' && normalizeImageReference(name) === reference,
   );
 }
 
 /** Returns the locked version of a built-in image's main program. */
 export function builtInImageVersion({ name, release }: BuiltInImageName): string | undefined {
-  const program = mainPackage(name);
+  const program = getMainPackage(name);
   const locked =
     program === undefined ? undefined : getPackageLock(release, name).packages[program];
   return locked && upstreamVersion(locked.version);

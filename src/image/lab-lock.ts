@@ -9,7 +9,7 @@ import type { LockedPackages } from './added-packages.ts';
 import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
 import { architecture, type LockedPackage } from './package-lock.ts';
 import type { ImageManifest } from './manifest.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** The locked versions of the packages that a lab adds to its nodes, so that all users of the lab get the same ones. */
 export interface LabLock {
@@ -79,7 +79,7 @@ function mapPackages(
 }
 
 /** Earlier versions of chaos stored no times. For such entries the lock file's modification time is the best guess. */
-export function withGuessedTimes(lock: LabLock): LabLock {
+export function withEstimatedLockTimes(lock: LabLock): LabLock {
   const stats =
     lock.file === undefined ? undefined : statSync(lock.file, { throwIfNoEntry: false });
   if (stats === undefined) return lock;
@@ -91,7 +91,7 @@ function readLockFile(file: string | undefined): LabLock {
   const text = file === undefined ? undefined : readTextFileIfExists(file);
   if (file === undefined || text === undefined) return { file, packages: {} };
   const document = readYaml(text, file);
-  const result = schema.safeParse(document.value, PLAIN_MESSAGES);
+  const result = schema.safeParse(document.value, USER_ERROR_MESSAGES);
   if (result.success) return { file, packages: result.data.packages };
   const problems = result.error.issues.map(({ path, message }) => ({
     position: document.positionOf(path),
@@ -127,11 +127,16 @@ export function addToLabLock(
   builtMs?: number,
 ): LabLock {
   const existing = getLockedPackages(lock, release);
-  const fresh = Object.entries(added).filter(([name]) => !Object.hasOwn(existing, name));
-  if (fresh.length === 0) return lock;
+  const newEntries = Object.entries(added).filter(([name]) => !Object.hasOwn(existing, name));
+  if (newEntries.length === 0) return lock;
   const time = builtMs === undefined ? {} : { lockedAt: formatSnapshotTime(builtMs) };
-  const dated = Object.fromEntries(fresh.map(([name, entry]) => [name, { ...entry, ...time }]));
-  return { ...lock, packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...dated } } };
+  const entriesWithTime = Object.fromEntries(
+    newEntries.map(([name, entry]) => [name, { ...entry, ...time }]),
+  );
+  return {
+    ...lock,
+    packages: { ...lock.packages, [lockKey(release)]: { ...existing, ...entriesWithTime } },
+  };
 }
 
 function lockKey(release: string): string {

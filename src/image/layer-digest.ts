@@ -10,7 +10,7 @@ export function layerDigest(root: string): string {
   const digest = createHash('sha256');
   for (const file of listLayerFiles(root)) {
     const { mode, uid, gid, capability } = file.attributes;
-    const fields = [file.name, mode.toString(8), uid, gid];
+    const fields = [file.relativePath, mode.toString(8), uid, gid];
     if (capability !== undefined) fields.push(capability);
     digest.update(`${fields.join('\0')}\0${describeContent(file)}\n`);
   }

@@ -23,7 +23,7 @@ export interface FileAttributes {
 export interface LayerFile {
   readonly path: string;
   /** The path in the layer. Its root is ''. */
-  readonly name: string;
+  readonly relativePath: string;
   /** The attributes on disk. */
   readonly stats: Stats;
   /** The attributes in the image. */
@@ -32,14 +32,14 @@ export interface LayerFile {
 
 /** The file type bits of `st_mode`. */
 const FILE_TYPES = { link: 0o120000, file: 0o100000, directory: 0o040000 } as const;
-export const TYPE_MASK = 0o170000;
+export const FILE_TYPE_MASK = 0o170000;
 
 /** 'special' covers devices, whiteouts, sockets and pipes. */
 export type FileType = keyof typeof FILE_TYPES | 'special';
 
 export function getFileType({ mode }: { readonly mode: number }): FileType {
   const types = Object.keys(FILE_TYPES) as (keyof typeof FILE_TYPES)[];
-  return types.find((type) => FILE_TYPES[type] === (mode & TYPE_MASK)) ?? 'special';
+  return types.find((type) => FILE_TYPES[type] === (mode & FILE_TYPE_MASK)) ?? 'special';
 }
 
 /** A whiteout marks a file of a lower layer as deleted (Documentation/filesystems/overlayfs.rst). */
@@ -62,22 +62,22 @@ export function* walkDirectory(
 
 /** Yields every file of a layer, in the same order whether the layer is plain or not. */
 export function* listLayerFiles(root: string): Generator<LayerFile> {
-  const listed = readAttributes(root);
+  const attributesByPath = readAttributes(root);
   const attributesPath = join(root, ATTRIBUTES_FILE);
   for (const [path, stats] of walkDirectory(root)) {
     if (path === attributesPath) continue;
     const name = relative(root, path);
     const attributes =
-      listed === undefined
+      attributesByPath === undefined
         ? attributesOnDisk(path, stats)
-        : (listed.get(name) ?? { mode: stats.mode, uid: 0, gid: 0 });
+        : (attributesByPath.get(name) ?? { mode: stats.mode, uid: 0, gid: 0 });
     const type = getFileType(attributes);
     if (type !== getFileType(stats) && !(type === 'special' && stats.isFile())) {
       throw new Error(
         `${ATTRIBUTES_FILE}: ${JSON.stringify(name)} has a different file type on disk`,
       );
     }
-    yield { path, name, stats, attributes };
+    yield { path, relativePath: name, stats, attributes };
   }
 }
 
@@ -103,8 +103,8 @@ export function readAttributes(root: string): ReadonlyMap<string, FileAttributes
 }
 
 /** Writes one line per file, with the mode in octal. */
-export function formatAttributes(listed: ReadonlyMap<string, FileAttributes>): string {
-  const lines = [...listed].map(([name, { mode, ...others }]) => {
+export function formatAttributes(attributesByPath: ReadonlyMap<string, FileAttributes>): string {
+  const lines = [...attributesByPath].map(([name, { mode, ...others }]) => {
     return `${JSON.stringify(name)}: ${JSON.stringify({ mode: mode.toString(8), ...others })}`;
   });
   return lines.length === 0 ? '{}\n' : `{\n${lines.join(',\n')}\n}\n`;

@@ -8,7 +8,7 @@ import { readArgv } from '../linux/process/processes.ts';
  * Keeps layers from being removed while a lab uses them, until the result is disposed or the process exits.
  * @throws ChaosError 'cannot-run-here' if a layer is being removed
  */
-export function holdLayers(directories: readonly string[]): Disposable {
+export function lockLayersForUse(directories: readonly string[]): Disposable {
   const fds: number[] = [];
   const release = (): void => {
     for (const fd of fds.splice(0)) closeSync(fd);
@@ -59,21 +59,25 @@ export function lockUnusedLayers(
     directory,
     fd: openSync(directory, 'r'),
   }));
-  const free = (): void => {
+  const release = (): void => {
     for (const { fd } of opened) closeSync(fd);
   };
-  const used = opened.filter(({ fd }) => tryLock(fd) === 'busy').map((each) => each.directory);
-  const users = new Set(
-    used.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
+  const busyDirectories = opened
+    .filter(({ fd }) => tryLock(fd) === 'busy')
+    .map((each) => each.directory);
+  const lockHolders = new Set(
+    busyDirectories.filter((path) => directories.includes(path)).flatMap(describeLockHolders),
   );
-  if (!used.some((path) => directories.includes(path))) {
-    const unused = opened.map((each) => each.directory).filter((path) => !used.includes(path));
-    return { directories: unused, release: free };
+  if (!busyDirectories.some((path) => directories.includes(path))) {
+    const unused = opened
+      .map((each) => each.directory)
+      .filter((path) => !busyDirectories.includes(path));
+    return { directories: unused, release };
   }
-  free();
+  release();
   throw new ChaosError(
     'cannot-run-here',
-    `the image is in use by ${[...users].join(', ') || 'another process'}`,
+    `the image is in use by ${[...lockHolders].join(', ') || 'another process'}`,
     {
       hint: 'wait for the run to end, or find the lab with chaos lab list and stop it with chaos lab down NAME',
     },

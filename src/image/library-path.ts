@@ -4,10 +4,10 @@ import { runInChroot } from './chroot.ts';
 import { walkDirectory } from './layer-files.ts';
 
 /** The elf(5) constants for 64-bit little-endian, which covers all supported CPUs. */
-const HEADER = { magic: '\x7fELF\x02\x01', programs: 32, programBytes: 54, programCount: 56 };
-const SEGMENT = { load: 1, dynamic: 2 };
-const TAG = { end: 0n, strings: 5n, rpath: 15n, runpath: 29n };
-const ENTRY_BYTES = 16;
+const ELF_HEADER = { magic: '\x7fELF\x02\x01', programs: 32, programBytes: 54, programCount: 56 };
+const SEGMENT_TYPE = { load: 1, dynamic: 2 };
+const DYNAMIC_TAG = { end: 0n, strings: 5n, rpath: 15n, runpath: 29n };
+const DYNAMIC_ENTRY_BYTES = 16;
 
 interface ElfSegment {
   readonly type: number;
@@ -23,11 +23,14 @@ const LD_CONFIG_PATH = 'etc/ld.so.conf.d/chaos.conf';
  * Makes the programs below `installed` find their libraries in the same way on every CPU. `root` is the writable image
  * in which they run, and also contains them.
  */
-export async function moveRunpathsToLdConfig(root: string, installed: string): Promise<void> {
-  const files = [...walkDirectory(installed)].filter(
+export async function moveRunpathsToLdConfig(
+  root: string,
+  newFilesDirectory: string,
+): Promise<void> {
+  const files = [...walkDirectory(newFilesDirectory)].filter(
     ([path, stats]) => stats.isFile() && isElf(path),
   );
-  const paths = files.map(([path]) => join(root, relative(installed, path)));
+  const paths = files.map(([path]) => join(root, relative(newFilesDirectory, path)));
   const directories = new Set(paths.flatMap((path) => removeRunpath(path) ?? []));
   if (directories.size === 0) return;
   mkdirSync(join(root, 'etc/ld.so.conf.d'), { recursive: true });
@@ -36,14 +39,14 @@ export async function moveRunpathsToLdConfig(root: string, installed: string): P
 }
 
 function isElf(path: string): boolean {
-  const start = Buffer.alloc(HEADER.magic.length);
+  const start = Buffer.alloc(ELF_HEADER.magic.length);
   const fd = openSync(path, 'r');
   try {
     readSync(fd, start, 0, start.length, 0);
   } finally {
     closeSync(fd);
   }
-  return start.toString('latin1') === HEADER.magic;
+  return start.toString('latin1') === ELF_HEADER.magic;
 }
 
 /**
@@ -59,7 +62,7 @@ export function removeRunpath(path: string): string | undefined {
   const found = findRunpath(file);
   if (found === undefined) return undefined;
   // Move the following entries up. The terminating entry then appears twice.
-  file.copy(file, found.entry, found.entry + ENTRY_BYTES, found.end);
+  file.copy(file, found.entry, found.entry + DYNAMIC_ENTRY_BYTES, found.end);
   writeFileSync(path, file);
   return found.directory;
 }
@@ -67,37 +70,37 @@ export function removeRunpath(path: string): string | undefined {
 function findRunpath(
   file: Buffer,
 ): { readonly directory: string; readonly entry: number; readonly end: number } | undefined {
-  if (file.toString('latin1', 0, HEADER.magic.length) !== HEADER.magic) return undefined;
+  if (file.toString('latin1', 0, ELF_HEADER.magic.length) !== ELF_HEADER.magic) return undefined;
   const segments = readSegments(file);
-  const dynamic = segments.find(({ type }) => type === SEGMENT.dynamic);
+  const dynamic = segments.find(({ type }) => type === SEGMENT_TYPE.dynamic);
   if (dynamic === undefined) return undefined;
   const entries = new Map<bigint, number>();
   let end = dynamic.offset;
-  for (; end < dynamic.offset + dynamic.bytes; end += ENTRY_BYTES) {
+  for (; end < dynamic.offset + dynamic.bytes; end += DYNAMIC_ENTRY_BYTES) {
     const tag = file.readBigUInt64LE(end);
-    if (tag === TAG.end) break;
+    if (tag === DYNAMIC_TAG.end) break;
     if (!entries.has(tag)) entries.set(tag, end);
   }
-  const entry = entries.get(TAG.runpath) ?? entries.get(TAG.rpath);
-  const strings = entries.get(TAG.strings);
+  const entry = entries.get(DYNAMIC_TAG.runpath) ?? entries.get(DYNAMIC_TAG.rpath);
+  const strings = entries.get(DYNAMIC_TAG.strings);
   if (entry === undefined || strings === undefined) return undefined;
   const readValue = (position: number): number => Number(file.readBigUInt64LE(position + 8));
   const table = readValue(strings);
   const segment = segments.find(
     ({ type, address, bytes }) =>
-      type === SEGMENT.load && address <= table && table < address + bytes,
+      type === SEGMENT_TYPE.load && address <= table && table < address + bytes,
   );
   if (segment === undefined) return undefined;
   const start = table - segment.address + segment.offset + readValue(entry);
   const directory = file.toString('utf8', start, file.indexOf(0, start));
   if (!/^\/[^:$]*$/.test(directory)) return undefined;
-  return { directory, entry, end: end + ENTRY_BYTES };
+  return { directory, entry, end: end + DYNAMIC_ENTRY_BYTES };
 }
 
 function readSegments(file: Buffer): readonly ElfSegment[] {
-  const start = Number(file.readBigUInt64LE(HEADER.programs));
-  const bytes = file.readUInt16LE(HEADER.programBytes);
-  return Array.from({ length: file.readUInt16LE(HEADER.programCount) }, (_, index) => {
+  const start = Number(file.readBigUInt64LE(ELF_HEADER.programs));
+  const bytes = file.readUInt16LE(ELF_HEADER.programBytes);
+  return Array.from({ length: file.readUInt16LE(ELF_HEADER.programCount) }, (_, index) => {
     const position = start + index * bytes;
     return {
       type: file.readUInt32LE(position),

@@ -1,11 +1,11 @@
 import { ExecaError } from 'execa';
 import type { DebianRelease } from '../service/release.ts';
-import { createApt, runApt, releaseSourceLines, writeSources, type Apt } from './apt.ts';
+import { createApt, runApt, formatReleaseSources, writeSources, type AptSetup } from './apt.ts';
 import { parseSnapshotTime, formatSnapshotTime } from './lock-times.ts';
-import { lockedIds, missingFromLists } from './package-lists.ts';
+import { listLockedPackageIds, findUnavailablePackages } from './package-lists.ts';
 import type { PackageLock } from './package-lock.ts';
-import type { StoreProgress } from './store-workspace.ts';
-import { failureOutput } from './explain-failure.ts';
+import type { StoreProgressCallback } from './store-workspace.ts';
+import { getFailureOutput } from './explain-failure.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -29,12 +29,12 @@ export async function loadPackageLists(
   directory: string,
   release: DebianRelease,
   { locks, times }: PackageListsRequest,
-  report: StoreProgress,
+  report: StoreProgressCallback,
   // eslint-disable-next-line no-restricted-properties -- This runs in store-main.ts, which has the build environment.
   environment: NodeJS.ProcessEnv = process.env,
-): Promise<Apt> {
+): Promise<AptSetup> {
   const apt = await createApt(directory, environment);
-  const sources = [...releaseSourceLines(apt.mirror, release)];
+  const sources = [...formatReleaseSources(apt.mirror, release)];
   writeSources(apt, sources);
   if (apt.mirror.snapshot === undefined) {
     await runApt(apt, UPDATE_ARGS);
@@ -45,10 +45,10 @@ export async function loadPackageLists(
   // A version that was new when it was locked may appear only in a later import of the snapshot server.
   const dayAfter = times.map((time) => formatSnapshotTime(parseSnapshotTime(time) + DAY_MS));
   for (const time of new Set([...times, ...dayAfter])) {
-    const { length } = missingFromLists(apt, lockedIds(locks));
+    const { length } = findUnavailablePackages(apt, listLockedPackageIds(locks));
     if (length === 0) break;
     report(`reading the snapshot of ${time} (locked versions still missing: ${String(length)})`);
-    const lines = releaseSourceLines(apt.mirror, release, time).filter(
+    const lines = formatReleaseSources(apt.mirror, release, time).filter(
       (line) => !sources.includes(line),
     );
     sources.push(...lines);
@@ -60,11 +60,15 @@ export async function loadPackageLists(
 }
 
 /** A failed source only leaves versions missing, because apt keeps no list whose signature it cannot verify. */
-async function tryUpdate(apt: Apt, source: string, report: StoreProgress): Promise<void> {
+async function tryUpdate(
+  apt: AptSetup,
+  source: string,
+  report: StoreProgressCallback,
+): Promise<void> {
   try {
     await runApt(apt, UPDATE_ARGS);
   } catch (error) {
     if (!(error instanceof ExecaError) || error.exitCode === undefined) throw error;
-    report(`cannot read ${source}: ${failureOutput(error).split('\n')[0] ?? ''}`);
+    report(`cannot read ${source}: ${getFailureOutput(error).split('\n')[0] ?? ''}`);
   }
 }

@@ -20,18 +20,19 @@ const PRIVILEGED_XATTRS = /^(?:security\.capability$|system\.posix_acl_|trusted\
  * @param canChown Whether the caller is root, possibly of a user namespace, and takes ownership of all files. Any other
  * caller already owns them.
  */
-export function makePlain(root: string, canChown: boolean): void {
+export function convertToPlainLayer(root: string, canChown: boolean): void {
   // Read all attributes before changing any, because a file may have several hard links.
   const files = [...listLayerFiles(root)];
-  const listed = new Map<string, FileAttributes>();
+  const attributesByPath = new Map<string, FileAttributes>();
   for (const file of files) {
     const mode = plainMode(file);
-    if (!matchesDisk(file.attributes, mode)) listed.set(file.name, file.attributes);
+    if (!matchesDisk(file.attributes, mode))
+      attributesByPath.set(file.relativePath, file.attributes);
     makeFilePlain(file, mode, canChown);
   }
   const attributesPath = join(root, ATTRIBUTES_FILE);
   rmSync(attributesPath, { force: true });
-  writeFileSync(attributesPath, formatAttributes(listed));
+  writeFileSync(attributesPath, formatAttributes(attributesByPath));
   chmodSync(attributesPath, 0o644);
   const [rootEntry] = files;
   if (rootEntry !== undefined)

@@ -9,7 +9,7 @@ import type { ImageToPull } from './pull.ts';
 import { parseBuiltInName } from './recipes.ts';
 import { didYouMean } from '../scenario/suggest-name.ts';
 import {
-  canonicalReference,
+  normalizeImageReference,
   isLoopbackRegistry,
   isImageReference,
   dropTagIfDigest,
@@ -45,12 +45,12 @@ export function findStoredImages(
   return names.map((name) => {
     const builtIn = parseBuiltInName(name);
     const canonicalName =
-      builtIn === undefined ? canonicalReference(name) : formatImageName(builtIn);
+      builtIn === undefined ? normalizeImageReference(name) : formatImageName(builtIn);
     // An image with added packages has a name such as 'keepalived+haproxy'.
     const builtInNames = [canonicalName, name, formatImageName({ name, release: DEFAULT_RELEASE })];
     const found = stored.find(({ manifest }) =>
       manifest.release === ''
-        ? canonicalReference(manifest.name) === canonicalName
+        ? normalizeImageReference(manifest.name) === canonicalName
         : builtInNames.includes(formatImageName(manifest)),
     );
     if (found !== undefined) return found;
@@ -124,11 +124,11 @@ export async function exportImages(
   if (chosen.length === 0) {
     throw new ChaosError('not-found', 'this machine has no images', { hint: 'chaos images build' });
   }
-  const [store = '', another] = new Set(chosen.map((entry) => entry.store));
-  if (another !== undefined) {
+  const [store = '', secondStore] = new Set(chosen.map((entry) => entry.store));
+  if (secondStore !== undefined) {
     throw new ChaosError(
       'usage',
-      `cannot export from two image stores at once: ${store} and ${another}`,
+      `cannot export from two image stores at once: ${store} and ${secondStore}`,
       {
         hint: 'name images from one store only; see chaos images list',
       },
@@ -182,12 +182,12 @@ async function removeManifests(
       const layerPath = (digest: string): string => join(layers, digest);
       const unused = lockUnusedLayers(
         removal.layers.map(layerPath),
-        removal.orphans.map(layerPath),
+        removal.orphanedLayers.map(layerPath),
       );
       release = unused.release;
       const digests = unused.directories.map((path) => basename(path));
-      if (removal.files.length + digests.length === 0) return undefined;
-      return { action: 'remove', files: removal.files, layers: digests };
+      if (removal.manifestFiles.length + digests.length === 0) return undefined;
+      return { action: 'remove', files: removal.manifestFiles, layers: digests };
     });
   } finally {
     release();

@@ -21,18 +21,18 @@ export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
     return separator < 0 ? [line, ''] : [line.slice(0, separator), line.slice(separator + 1)];
   });
   return {
-    ...(hasAny(Entrypoint) && { entrypoint: Entrypoint }),
-    ...(hasAny(Cmd) && { cmd: Cmd }),
+    ...(isNonEmptyList(Entrypoint) && { entrypoint: Entrypoint }),
+    ...(isNonEmptyList(Cmd) && { cmd: Cmd }),
     ...(env.length > 0 && { env: Object.fromEntries(env) }),
-    ...(hasText(User) && { user: User }),
-    ...(hasText(WorkingDir) && { workingDirectory: WorkingDir }),
+    ...(isNonEmptyString(User) && { user: User }),
+    ...(isNonEmptyString(WorkingDir) && { workingDirectory: WorkingDir }),
   };
 }
 
-function hasAny(list: readonly string[] | null | undefined): list is readonly string[] {
+function isNonEmptyList(list: readonly string[] | null | undefined): list is readonly string[] {
   return list !== null && list !== undefined && list.length > 0;
 }
 
-function hasText(text: string | undefined): text is string {
+function isNonEmptyString(text: string | undefined): text is string {
   return text !== undefined && text !== '';
 }

@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Apt } from './apt.ts';
+import type { AptSetup } from './apt.ts';
 import type { PackageLock } from './package-lock.ts';
 
-type AptLists = Pick<Apt, 'lists'>;
+type AptLists = Pick<AptSetup, 'lists'>;
 
 /** Versions by package name. */
 export type PackageVersions = Readonly<Record<string, string>>;
 
 /** Yields apt's package lists as deb822(5) paragraphs, each starting with the package name. */
-function* packageLists({
+function* readPackageLists({
   lists,
 }: AptLists): Generator<readonly [file: string, paragraphs: string[]]> {
   for (const name of readdirSync(lists).filter((entry) => entry.endsWith('_Packages'))) {
@@ -20,7 +20,7 @@ function* packageLists({
 }
 
 function readParagraphs(apt: AptLists): readonly string[] {
-  return [...packageLists(apt)].flatMap(([, paragraphs]) => paragraphs);
+  return [...readPackageLists(apt)].flatMap(([, paragraphs]) => paragraphs);
 }
 
 function parseName(paragraph: string): string {
@@ -42,7 +42,9 @@ export function listPackageNames(apt: AptLists): ReadonlySet<string> {
 }
 
 /** Returns each package of these locks as 'name version'. */
-export function lockedIds(locks: readonly Pick<PackageLock, 'packages'>[]): readonly string[] {
+export function listLockedPackageIds(
+  locks: readonly Pick<PackageLock, 'packages'>[],
+): readonly string[] {
   const ids = locks.flatMap(({ packages }) =>
     Object.entries(packages).map(([name, { version }]) => `${name} ${version}`),
   );
@@ -50,7 +52,7 @@ export function lockedIds(locks: readonly Pick<PackageLock, 'packages'>[]): read
 }
 
 /** Returns the IDs ('name version') that are in none of the lists. */
-export function missingFromLists(apt: AptLists, ids: readonly string[]): readonly string[] {
+export function findUnavailablePackages(apt: AptLists, ids: readonly string[]): readonly string[] {
   const listed = new Set(readParagraphs(apt).map(parseId));
   return ids.filter((id) => !listed.has(id));
 }
@@ -59,15 +61,15 @@ export function missingFromLists(apt: AptLists, ids: readonly string[]): readonl
  * Adds the packages that were built from the same source at the same version. They often depend on each other's exact
  * version, as python3.11-venv does on python3.11.
  */
-export function withSameSource(apt: AptLists, versions: PackageVersions): PackageVersions {
+export function addSameSourcePackages(apt: AptLists, versions: PackageVersions): PackageVersions {
   if (Object.keys(versions).length === 0) return versions;
   const sourceId = (paragraph: string): string =>
     `${/\nSource: (\S+)/.exec(paragraph)?.[1] ?? parseName(paragraph)} ${parseVersion(paragraph)}`;
   const all = readParagraphs(apt);
-  const builds = new Set(
+  const sourceIds = new Set(
     all.filter((entry) => versions[parseName(entry)] === parseVersion(entry)).map(sourceId),
   );
-  const related = all.filter((entry) => builds.has(sourceId(entry)));
+  const related = all.filter((entry) => sourceIds.has(sourceId(entry)));
   return {
     ...Object.fromEntries(related.map((entry) => [parseName(entry), parseVersion(entry)])),
     ...versions,
@@ -79,8 +81,8 @@ export function withSameSource(apt: AptLists, versions: PackageVersions): Packag
  * version is missing, the lists stay complete because another version must replace it.
  */
 export function pruneListsToLocked(apt: AptLists, locks: readonly PackageLock[]): void {
-  const locked = new Set(lockedIds(locks));
-  const kept = [...packageLists(apt)].map(
+  const locked = new Set(listLockedPackageIds(locks));
+  const kept = [...readPackageLists(apt)].map(
     ([file, paragraphs]) =>
       [file, paragraphs.filter((entry) => locked.has(parseId(entry)))] as const,
   );

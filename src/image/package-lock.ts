@@ -40,12 +40,12 @@ export function getPackageLock(release: DebianRelease, image?: string): PackageL
   return { ...shared, packages: { ...shared.packages, ...packages } };
 }
 
-const locks = new Map<string, PackageLock>();
+const lockCache = new Map<string, PackageLock>();
 
 function readLockCached(release: DebianRelease, image?: string): PackageLock {
   const file = lockFileName(release, image);
-  let lock = locks.get(file);
-  if (lock === undefined) locks.set(file, (lock = readLock(release, file)));
+  let lock = lockCache.get(file);
+  if (lock === undefined) lockCache.set(file, (lock = readLock(release, file)));
   return lock;
 }
 
@@ -84,7 +84,7 @@ export function parsePackageFileName(file: string): {
 
 export interface LockComparison {
   /** The packages for which the archive had a different version. */
-  readonly otherVersions: readonly string[];
+  readonly versionMismatches: readonly string[];
   /** The packages with the locked version but a different checksum. */
   readonly checksumMismatches: readonly string[];
 }
@@ -94,18 +94,18 @@ export function compareWithLock(
   files: readonly PackageFile[],
   lock: Pick<PackageLock, 'packages'>,
 ): LockComparison {
-  const otherVersions: string[] = [];
+  const versionMismatches: string[] = [];
   const checksumMismatches: string[] = [];
   // There is no lock for this architecture.
-  if (Object.keys(lock.packages).length === 0) return { otherVersions, checksumMismatches };
+  if (Object.keys(lock.packages).length === 0) return { versionMismatches, checksumMismatches };
   for (const { file, sha256 } of files) {
     const { name, version } = parsePackageFileName(file);
     const locked = Object.hasOwn(lock.packages, name) ? lock.packages[name] : undefined;
     if (locked?.version !== version) {
-      otherVersions.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
+      versionMismatches.push(`${name} ${version}${locked ? ` instead of ${locked.version}` : ''}`);
     } else if (locked.sha256 !== sha256) {
       checksumMismatches.push(`${name} ${version}: sha256 ${sha256}, locked ${locked.sha256}`);
     }
   }
-  return { otherVersions, checksumMismatches };
+  return { versionMismatches, checksumMismatches };
 }

@@ -14,8 +14,8 @@ import { layerDigest } from './layer-digest.ts';
 import { ATTRIBUTES_FILE } from './layer-files.ts';
 import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { architecture } from './package-lock.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
-import { failureOutput } from './explain-failure.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
+import { getFailureOutput } from './explain-failure.ts';
 
 export interface PullImagesCommand {
   readonly action: 'pull';
@@ -40,7 +40,7 @@ export interface ImageFileSource {
 }
 
 /** The tag of the single image in the layout that skopeo writes and umoci reads. */
-const TAG = 'image';
+const LAYOUT_TAG = 'image';
 
 /** The mount points of every container. A minimal image may lack them, so a runtime creates them. */
 const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
@@ -49,7 +49,7 @@ const MOUNT_POINTS = ['dev', 'etc', 'proc', 'run', 'sys', 'tmp'];
 export async function fetchForeignImages(
   workspace: StoreWorkspace,
   { images }: PullImagesCommand,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): Promise<void> {
   // Check for umoci before a large download.
   await execa('umoci', ['--version']);
@@ -63,7 +63,10 @@ export async function fetchForeignImages(
         // umoci reads zstd only since 0.5. Layers that are already gzip stay unchanged.
         ...['--dest-compress-format', 'gzip'],
         ...(image.isLocal === true ? ['--src-tls-verify=false'] : []),
-        ...[await toSkopeoSource(image.source, pathTo('source')), `oci:${pathTo('oci')}:${TAG}`],
+        ...[
+          await toSkopeoSource(image.source, pathTo('source')),
+          `oci:${pathTo('oci')}:${LAYOUT_TAG}`,
+        ],
       ],
       { stdin: 'ignore' },
     );
@@ -95,11 +98,11 @@ export async function fetchForeignImages(
  * hide the cause.
  */
 async function unpack(layout: string, bundle: string): Promise<void> {
-  const argv = ['unpack', '--image', `${layout}:${TAG}`, bundle];
+  const argv = ['unpack', '--image', `${layout}:${LAYOUT_TAG}`, bundle];
   try {
     await execa('umoci', argv, { stdin: 'ignore' });
   } catch (error) {
-    if (!failureOutput(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
+    if (!getFailureOutput(error).includes('pgzip.(*Reader).doReadAhead')) throw error;
     rmSync(bundle, { recursive: true, force: true });
     await execa('umoci', argv, { stdin: 'ignore' });
   }
@@ -143,8 +146,8 @@ interface OciDescriptor {
 function readConfig(layout: string): OciConfig {
   const read = (...names: string[]): unknown =>
     JSON.parse(readFileSync(join(layout, ...names), 'utf8'));
-  const blob = ({ digest }: OciDescriptor): unknown => read('blobs', ...digest.split(':'));
+  const readBlob = ({ digest }: OciDescriptor): unknown => read('blobs', ...digest.split(':'));
   const [manifest] = (read('index.json') as { manifests: readonly OciDescriptor[] }).manifests;
   if (manifest === undefined) throw new Error('the image has no manifest');
-  return blob((blob(manifest) as { config: OciDescriptor }).config) as OciConfig;
+  return readBlob((readBlob(manifest) as { config: OciDescriptor }).config) as OciConfig;
 }

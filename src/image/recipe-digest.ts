@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto';
 import { ADDED_FILES } from './added-files.ts';
 import { getPackageLock } from './package-lock.ts';
-import { ENGINE_NODE } from './engine-node.ts';
+import { ENGINE_NODEJS } from './engine-node.ts';
 import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './recipes.ts';
 
 /** Returns a digest of a built-in image's inputs. It changes with the recipe and with the lock. */
 export function imageRecipeDigest(image: BuiltInImageName): string {
   const key = `${image.name}@${image.release}`;
-  let digest = digests.get(key);
-  if (digest === undefined) digests.set(key, (digest = shortDigest(recipeInputs(image))));
+  let digest = digestCache.get(key);
+  if (digest === undefined) digestCache.set(key, (digest = shortDigest(recipeInputs(image))));
   return digest;
 }
 
-const digests = new Map<string, string>();
+const digestCache = new Map<string, string>();
 
 function recipeInputs({ name, release }: BuiltInImageName): unknown {
-  if (name === ENGINE_IMAGE) return ENGINE_NODE;
+  if (name === ENGINE_IMAGE) return ENGINE_NODEJS;
   const packages = [BASE_IMAGE, name].map((entry) => RECIPES[entry]?.packages ?? []);
   const added = packages.flat().flatMap((entry) => ADDED_FILES[entry] ?? []);
   return [...packages, added, getPackageLock(release, name)];

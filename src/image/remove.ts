@@ -14,11 +14,11 @@ export interface RemoveImagesCommand {
 
 interface RemovalPlan {
   /** The manifest files from all versions of chaos that built the images. */
-  readonly files: readonly string[];
+  readonly manifestFiles: readonly string[];
   /** The digests of their layers that no other image uses. */
   readonly layers: readonly string[];
   /** The layers that belong to no image, for example after a tag moved to a newer image. */
-  readonly orphans: readonly string[];
+  readonly orphanedLayers: readonly string[];
 }
 
 /** Determines the files and layers to remove with these images. */
@@ -34,9 +34,9 @@ export function planRemoval(
   const removedLayers = new Set(removed.flatMap(({ manifest }) => manifest.layers));
   const unneeded = readdirSync(layers).filter((digest) => !needed.has(digest));
   return {
-    files: removed.map(({ file }) => file),
+    manifestFiles: removed.map(({ file }) => file),
     layers: unneeded.filter((digest) => removedLayers.has(digest)),
-    orphans: unneeded.filter((digest) => !removedLayers.has(digest)),
+    orphanedLayers: unneeded.filter((digest) => !removedLayers.has(digest)),
   };
 }
 

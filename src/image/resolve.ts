@@ -76,7 +76,7 @@ function versionToNumber(version: string): number {
  * Returns one notice for each image that runs in a different version than requested, or that has no version and is
  * replaced by a built-in image.
  */
-export function versionNotices(
+export function getImageVersionNotices(
   topology: Topology,
   lookUpVersion: ImageVersionLookup,
   driver = 'netns',
@@ -110,13 +110,13 @@ function describeVersionDifference(
       : `using the built-in image "${builtIn.name}" ${actual} from Debian ${builtIn.release} instead of ${requested}`;
   }
   // A built-in image that is named directly or selected by a label needs no notice.
-  if (findBuiltInImage(image)?.exact !== false) return undefined;
+  if (findBuiltInImage(image)?.isExact !== false) return undefined;
   const version = actual === undefined ? '' : ` ${actual}`;
   return `using the built-in image "${builtIn.name}"${version} from Debian ${builtIn.release} instead`;
 }
 
 /** Returns the package that determines an image's version, if the image has a main program. */
-export function mainPackage(name: string): string | undefined {
+export function getMainPackage(name: string): string | undefined {
   const { packages = [], mainPackage: main } = RECIPES[name] ?? {};
   return packages.length === 1 ? packages[0] : main;
 }

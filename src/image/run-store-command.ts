@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { dieWithParent } from '../linux/process/die-with-parent.ts';
 import type { Environment } from '../linux/process/environment.ts';
-import { buildEnvironment } from './build-environment.ts';
+import { createBuildEnvironment } from './build-environment.ts';
 import {
   CHAOS_ERROR_EXIT_CODE,
   type StoreCommand,
@@ -52,7 +52,7 @@ export async function runStoreCommand(
   const child = execa(file, argv, {
     ...{ stdin: 'ignore', reject: false },
     ...(INSTALLING_COMMANDS.includes(command.action) && {
-      env: buildEnvironment(environment),
+      env: createBuildEnvironment(environment),
       extendEnv: false,
     }),
     ...(signal && { cancelSignal: signal }),

@@ -1,25 +1,25 @@
 import { ChaosError } from '../errors/chaos-error.ts';
 import { buildLayers } from './build-layers.ts';
 import { buildPackages } from './build-packages.ts';
-import { buildTrial } from './build-trial.ts';
+import { runTrialBuild } from './build-trial.ts';
 import { writeExportArchive, importExportArchive } from './export-import.ts';
 import {
   CHAOS_ERROR_EXIT_CODE,
   type StoreCommand,
   type StoreCommandError,
 } from './store-command.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { fetchForeignImages } from './pull.ts';
 import { removeFromStore } from './remove.ts';
 import { convertLayers } from './convert-layers.ts';
-import { failureOutput } from './explain-failure.ts';
+import { getFailureOutput } from './explain-failure.ts';
 
 /**
  * The program that writes to a store. It runs as root of the store's sandbox, because file owners are part of an image.
  * Its arguments are a workspace and a command, and it prints its progress to standard output.
  */
 async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<void> {
-  const report: StoreProgress = (line) => void process.stdout.write(`${line}\n`);
+  const report: StoreProgressCallback = (line) => void process.stdout.write(`${line}\n`);
   switch (command.action) {
     case 'build':
       return buildLayers(workspace, command, report);
@@ -36,7 +36,7 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
     case 'convert':
       return convertLayers(workspace, command, report);
     case 'trial':
-      return buildTrial(workspace);
+      return runTrialBuild(workspace);
   }
 }
 
@@ -56,7 +56,7 @@ main(JSON.parse(workspaceJson) as StoreWorkspace, JSON.parse(commandJson) as Sto
       process.exitCode = CHAOS_ERROR_EXIT_CODE;
       return;
     }
-    process.stderr.write(`${failureOutput(error)}\n`);
+    process.stderr.write(`${getFailureOutput(error)}\n`);
     process.exitCode = 1;
   },
 );

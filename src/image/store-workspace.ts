@@ -14,4 +14,4 @@ export interface StoreWorkspace {
 }
 
 /** Reports a line of progress. */
-export type StoreProgress = (line: string) => void;
+export type StoreProgressCallback = (line: string) => void;

@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { runNextToStore, type StoreOptions } from './update-store.ts';
+import { runOnStoreFileSystem, type StoreOptions } from './update-store.ts';
 import type { ImageFailure } from './explain-failure.ts';
 
 /**
@@ -11,7 +11,7 @@ export async function tryImageBuild(
   environment: StoreOptions['environment'],
 ): Promise<ImageFailure | undefined> {
   try {
-    await runNextToStore({ action: 'trial' }, { environment, progress: () => undefined });
+    await runOnStoreFileSystem({ action: 'trial' }, { environment, progress: () => undefined });
     return undefined;
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;

@@ -113,7 +113,10 @@ async function runInStore(
 }
 
 /** Runs a command on the file system of this user's store. The store is not created, locked or changed. */
-export async function runNextToStore(command: StoreCommand, options: StoreOptions): Promise<void> {
+export async function runOnStoreFileSystem(
+  command: StoreCommand,
+  options: StoreOptions,
+): Promise<void> {
   const store = userStorePath(options.environment);
   let parent = store;
   while (!existsSync(parent)) parent = dirname(parent);
@@ -153,8 +156,8 @@ export async function exportFromStore(
   command: ExportImagesCommand,
   options: StoreOptions,
 ): Promise<void> {
-  const isOwn = store === userStorePath(options.environment);
-  const sandboxArgv = isOwn ? storeSandboxArgv(command.action) : [];
+  const isUserStore = store === userStorePath(options.environment);
+  const sandboxArgv = isUserStore ? storeSandboxArgv(command.action) : [];
   const work = mkdtempSync(join(workParent, '.chaos-export-'));
   try {
     await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);

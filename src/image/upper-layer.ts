@@ -30,8 +30,8 @@ export async function removeOverlayAttributes(
 
 /** Returns the names that this directory has in the lower layers but not in the upper one. */
 function listHiddenNames(path: string, name: string, lower: readonly string[]): readonly string[] {
-  const below = lower.map((layer) => join(layer, name)).filter(isDirectory);
-  const names = new Set(below.flatMap((directory) => readdirSync(directory)));
+  const lowerDirectories = lower.map((layer) => join(layer, name)).filter(isDirectory);
+  const names = new Set(lowerDirectories.flatMap((directory) => readdirSync(directory)));
   return [...names].filter((entry) => !lstatSync(join(path, entry), { throwIfNoEntry: false }));
 }
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { makePlain } from './make-plain.ts';
-import type { StoreWorkspace, StoreProgress } from './store-workspace.ts';
+import { convertToPlainLayer } from './make-plain.ts';
+import type { StoreWorkspace, StoreProgressCallback } from './store-workspace.ts';
 import { manifestFileName, formatImageName } from './store.ts';
 import type { ImageManifest } from './manifest.ts';
 
@@ -17,7 +17,7 @@ export async function storeLayer(
     rmSync(root, { recursive: true });
     return;
   }
-  makePlain(root, canChown);
+  convertToPlainLayer(root, canChown);
   // The files must be on disk before the layer's name is.
   await execa('sync', ['--file-system', root]);
   renameSync(root, directory);
@@ -27,7 +27,7 @@ export async function storeLayer(
 export function storeManifest(
   { images, work }: StoreWorkspace,
   manifest: ImageManifest,
-  report: StoreProgress,
+  report: StoreProgressCallback,
 ): void {
   const file = join(images, manifestFileName(manifest));
   const previous = existsSync(file)

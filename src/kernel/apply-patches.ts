@@ -25,14 +25,14 @@ export function splitFileDiffs(patch: string): readonly FileDiff[] {
  * @returns the changes that needed fuzz, as 'PATCH (FILE)'
  * @throws ChaosError 'cannot-run-here' if a patch does not apply; the tree is then partly patched
  */
-export function applyPatches(tree: string, patches: readonly string[]): readonly string[] {
-  const fuzzy: string[] = [];
+export function applyPatches(sourceTree: string, patches: readonly string[]): readonly string[] {
+  const fuzzyChanges: string[] = [];
   for (const path of patches) {
     for (const { file, text } of splitFileDiffs(readFileSync(path, 'utf8'))) {
       const fuzz = hasSpareContext(text) ? 1 : 0;
       const options = ['-p1', '--force', `--fuzz=${fuzz}`, '--no-backup-if-mismatch', '-r', '-'];
       const { status, signal, stdout, stderr, error } = spawnSync('patch', options, {
-        cwd: tree,
+        cwd: sourceTree,
         input: text,
         encoding: 'utf8',
         env: { ...process.env, LC_ALL: 'C' },
@@ -45,10 +45,10 @@ export function applyPatches(tree: string, patches: readonly string[]): readonly
           `${basename(path)} does not apply to ${file}\n${output}`,
         );
       }
-      if (stdout.includes(' with fuzz ')) fuzzy.push(`${basename(path)} (${file})`);
+      if (stdout.includes(' with fuzz ')) fuzzyChanges.push(`${basename(path)} (${file})`);
     }
   }
-  return fuzzy;
+  return fuzzyChanges;
 }
 
 /** Returns whether every hunk starts and ends with at least two lines of context. */

@@ -26,11 +26,11 @@ export function requireBootMemory(): void {
 }
 
 /** Boots the kernel as far as a shell. */
-export async function bootCheck(
+export async function checkKernelBoots(
   kernel: string,
   { parameters = [], timeoutMs = DEFAULT_TIMEOUT_MS }: BootOptions = {},
 ): Promise<BootResult> {
-  const [starter, ...argv] = dieWithParent([
+  const [program, ...argv] = dieWithParent([
     kernel,
     `mem=${MEMORY_MB}M`,
     'root=/dev/root',
@@ -48,7 +48,7 @@ export async function bootCheck(
     '-c',
     `"echo ${BOOT_MARKER}; while :; do :; done"`,
   ]);
-  const child = spawn(starter, argv, {
+  const child = spawn(program, argv, {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
     cwd: '/',

@@ -16,7 +16,7 @@ export interface BuildCommandOptions {
   readonly log: string;
   readonly env?: Readonly<Record<string, string>>;
   /** The lock's file descriptor. The command inherits it, so the lock is held until the last build process exits. */
-  readonly lock: number;
+  readonly lockFd: number;
   readonly onLine?: (line: string) => void;
   /** A command prefix that makes all descendants die with this process. See `getDieWithParentPrefix`. */
   readonly prefix?: readonly string[];
@@ -43,9 +43,11 @@ export async function runBuildCommand(
  * @throws ChaosError 'interrupted' if SIGINT, SIGTERM or SIGHUP stopped the command or the shell around it
  */
 export function throwIfInterrupted(code: number | null, signal: NodeJS.Signals | null): void {
-  const stopped = INTERRUPTS.find((name) => name === signal || code === 128 + signals[name]);
-  if (stopped === undefined) return;
-  throw new ChaosError('interrupted', `the kernel build was interrupted by ${stopped}`, {
+  const interruptSignal = INTERRUPTS.find(
+    (name) => name === signal || code === 128 + signals[name],
+  );
+  if (interruptSignal === undefined) return;
+  throw new ChaosError('interrupted', `the kernel build was interrupted by ${interruptSignal}`, {
     hint: 'run the same command again to continue the build',
   });
 }
@@ -57,11 +59,11 @@ export async function tryBuildCommand(
 ): Promise<number> {
   const log = openSync(options.log, 'a');
   const [program, ...args] = [...(options.prefix ?? []), ...argv] as [string, ...string[]];
-  const piped = options.onLine === undefined ? log : ('pipe' as const);
+  const stdoutTarget = options.onLine === undefined ? log : ('pipe' as const);
   try {
     const child = spawn(program, args, {
       cwd: options.cwd,
-      stdio: ['ignore', piped, log, options.lock],
+      stdio: ['ignore', stdoutTarget, log, options.lockFd],
       env: { ...process.env, LC_ALL: 'C', ...options.env },
     });
     if (options.onLine !== undefined) onEachLine(child.stdout!, options.onLine);

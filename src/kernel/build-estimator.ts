@@ -21,27 +21,28 @@ const MIN_FRACTION = 0.01;
  * depend on other load. It is divided by the CPU rate of the last minute.
  */
 export class BuildTimeEstimator {
-  #first: BuildSample | undefined;
-  #latest: readonly BuildSample[] = [];
+  #firstSample: BuildSample | undefined;
+  #recentSamples: readonly BuildSample[] = [];
 
   add(sample: BuildSample): void {
     // The fraction drops when the build restarts with another series or other flags.
-    if (sample.fraction < (this.#latest.at(-1)?.fraction ?? 0)) this.#first = sample;
-    this.#first ??= sample;
-    this.#latest = [...this.#latest, sample].filter(
+    if (sample.fraction < (this.#recentSamples.at(-1)?.fraction ?? 0)) this.#firstSample = sample;
+    this.#firstSample ??= sample;
+    this.#recentSamples = [...this.#recentSamples, sample].filter(
       ({ atMs }) => atMs >= sample.atMs - SPEED_WINDOW_MS,
     );
   }
 
   /** Undefined if there is too little progress for an estimate. */
   get remainingMs(): number | undefined {
-    const [from] = this.#latest;
-    const now = this.#latest.at(-1);
-    if (this.#first === undefined || from === undefined || now === undefined) return undefined;
-    const fraction = now.fraction - this.#first.fraction;
-    const cpuPerMs = (now.cpuMs - from.cpuMs) / (now.atMs - from.atMs);
+    const [oldest] = this.#recentSamples;
+    const newest = this.#recentSamples.at(-1);
+    if (this.#firstSample === undefined || oldest === undefined || newest === undefined)
+      return undefined;
+    const fraction = newest.fraction - this.#firstSample.fraction;
+    const cpuPerMs = (newest.cpuMs - oldest.cpuMs) / (newest.atMs - oldest.atMs);
     if (fraction < MIN_FRACTION || !(cpuPerMs > 0)) return undefined;
-    const cpuMs = ((now.cpuMs - this.#first.cpuMs) / fraction) * (1 - now.fraction);
+    const cpuMs = ((newest.cpuMs - this.#firstSample.cpuMs) / fraction) * (1 - newest.fraction);
     return cpuMs / cpuPerMs;
   }
 }

@@ -10,7 +10,7 @@ import { ChaosError } from '../errors/chaos-error.ts';
  */
 export async function lockDirectory(
   directory: string,
-  onWait: (holder: string) => void,
+  onWait: (holderPid: string) => void,
 ): Promise<{ readonly fd: number; release(): void }> {
   const path = join(directory, 'lock');
   // Only the owner may open the file, because any user who can open it could hold the lock forever.

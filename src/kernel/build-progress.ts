@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { processTreeCpuMs, isAlive, readProcess } from '../linux/process/processes.ts';
 import { BuildTimeEstimator } from './build-estimator.ts';
-import { kernelCaches } from './package-paths.ts';
+import { kernelCacheDirectories } from './package-paths.ts';
 import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 
 const SCHEMA = 'chaos.kernel-progress/1';
@@ -12,9 +12,9 @@ const SCHEMA = 'chaos.kernel-progress/1';
 /** Receives the progress of a kernel build, in the process that started it or in one that waits for it. */
 export interface BuildListener {
   /** Receives a one-line description of the current step. */
-  readonly progress: (line: string) => void;
+  readonly onStep: (line: string) => void;
   /** Receives the completed fraction of the longest step (0 to 1) and the remaining time, about once a second. */
-  readonly fraction?: (done: number, leftMs?: number) => void;
+  readonly onProgress?: (done: number, leftMs?: number) => void;
 }
 
 /**
@@ -39,7 +39,7 @@ export interface RunningBuild {
   readonly progress: BuildProgress;
 }
 
-const FILE = 'progress.json';
+const PROGRESS_FILE = 'progress.json';
 const HEARTBEAT_MS = 1000;
 
 /** A build that is silent for this long is stopped or hung, so runs stop waiting for it. */
@@ -54,24 +54,24 @@ export class BuildReporter implements Disposable {
   #state: BuildProgress;
 
   constructor(cache: string, recipe: string, listener: BuildListener) {
-    this.#path = join(cache, FILE);
+    this.#path = join(cache, PROGRESS_FILE);
     this.#listener = listener;
     const { pid } = process;
     const startTicks = readProcess(pid)?.startTicks ?? '';
     this.#state = { schema: SCHEMA, recipe, pid, startTicks, doing: 'starting', beat: 0 };
     this.#write({});
-    this.#timer = setInterval(() => this.#beat(), HEARTBEAT_MS);
+    this.#timer = setInterval(() => this.#heartbeat(), HEARTBEAT_MS);
     this.#timer.unref();
   }
 
-  readonly progress = (doing: string): void => {
+  readonly onStep = (doing: string): void => {
     this.#write({ doing });
-    this.#listener.progress(doing);
+    this.#listener.onStep(doing);
   };
 
-  readonly fraction = (share: number): void => {
+  readonly onProgress = (share: number): void => {
     this.#state = { ...this.#state, share };
-    if (share === 1) this.#beat();
+    if (share === 1) this.#heartbeat();
   };
 
   [Symbol.dispose](): void {
@@ -79,7 +79,7 @@ export class BuildReporter implements Disposable {
     rmSync(this.#path, { force: true });
   }
 
-  #beat(): void {
+  #heartbeat(): void {
     const { share } = this.#state;
     if (share === undefined) {
       this.#write({});
@@ -90,9 +90,9 @@ export class BuildReporter implements Disposable {
       cpuMs: processTreeCpuMs(process.pid),
       fraction: share,
     });
-    const { remainingMs: leftMs } = this.#estimator;
-    this.#write(leftMs === undefined ? {} : { leftMs });
-    this.#listener.fraction?.(share, leftMs);
+    const { remainingMs } = this.#estimator;
+    this.#write(remainingMs === undefined ? {} : { leftMs: remainingMs });
+    this.#listener.onProgress?.(share, remainingMs);
   }
 
   /** Writes atomically. The file is world-readable, because any user who runs a scenario may wait for the build. */
@@ -111,7 +111,7 @@ export class BuildReporter implements Disposable {
 
 /** Returns the progress of the running build in this cache, or undefined if there is none or it was killed. */
 export function readBuildProgress(cache: string): BuildProgress | undefined {
-  const text = readOrDefault('null', () => readFileSync(join(cache, FILE), 'utf8'));
+  const text = readOrDefault('null', () => readFileSync(join(cache, PROGRESS_FILE), 'utf8'));
   const progress = JSON.parse(text) as BuildProgress | null;
   return progress?.schema === SCHEMA && isAlive(progress) ? progress : undefined;
 }
@@ -119,7 +119,7 @@ export function readBuildProgress(cache: string): BuildProgress | undefined {
 /** Searches the kernel caches for a running build of this version's kernel. */
 export function findRunningBuild(config?: KernelConfig): RunningBuild | undefined {
   const recipe = kernelRecipeDigest(config);
-  for (const cache of kernelCaches()) {
+  for (const cache of kernelCacheDirectories()) {
     const progress = readBuildProgress(cache);
     if (progress?.recipe === recipe) return { cache, progress };
   }
@@ -140,32 +140,32 @@ export async function followBuilds(
 }
 
 /** Forwards the progress of the running build until it ends. Returns 'silent' if it reports nothing for a minute. */
-export async function awaitBuild(
+export async function waitForBuild(
   cache: string,
   listener: BuildListener,
 ): Promise<'ended' | 'silent'> {
   const report = createProgressForwarder(listener);
-  let beat = -1;
+  let lastHeartbeat = -1;
   for (let missed = 0; missed < MAX_MISSED_HEARTBEATS; missed++) {
     const current = readBuildProgress(cache);
     if (current === undefined) return 'ended';
     report(current);
-    if (current.beat !== beat) missed = 0;
-    beat = current.beat;
+    if (current.beat !== lastHeartbeat) missed = 0;
+    lastHeartbeat = current.beat;
     await sleep(HEARTBEAT_MS);
   }
   return 'silent';
 }
 
 function createProgressForwarder({
-  progress,
-  fraction,
+  onStep,
+  onProgress,
 }: BuildListener): (current: BuildProgress | undefined) => void {
   let doing = '';
   return (current) => {
     if (current === undefined) return;
-    if (current.doing !== doing) progress(current.doing);
+    if (current.doing !== doing) onStep(current.doing);
     doing = current.doing;
-    if (current.share !== undefined) fraction?.(current.share, current.leftMs);
+    if (current.share !== undefined) onProgress?.(current.share, current.leftMs);
   };
 }

@@ -16,24 +16,24 @@ import type { KernelSeries } from './series.ts';
 export interface SeriesWorkspace {
   readonly series: KernelSeries;
   readonly directory: string;
-  readonly tree: string;
+  readonly sourceTree: string;
   /** The compiler's output directory. */
   readonly out: string;
-  readonly log: string;
+  readonly logPath: string;
 }
 
 /** Each step throws if it fails. */
 export interface BuildSteps {
   /** Replaces `tree` with the unpatched source. Returns the version of the source package. */
-  readonly download: (work: SeriesWorkspace) => Promise<string>;
-  readonly patch: (work: SeriesWorkspace) => Promise<void> | void;
+  readonly download: (workspace: SeriesWorkspace) => Promise<string>;
+  readonly patch: (workspace: SeriesWorkspace) => Promise<void> | void;
   /** Continues with the objects in `out`. */
-  readonly compile: (work: SeriesWorkspace) => Promise<void>;
-  readonly boot: (work: SeriesWorkspace) => Promise<void>;
+  readonly compile: (workspace: SeriesWorkspace) => Promise<void>;
+  readonly boot: (workspace: SeriesWorkspace) => Promise<void>;
 }
 
 export interface BuiltSeries {
-  readonly work: SeriesWorkspace;
+  readonly workspace: SeriesWorkspace;
   readonly version: string;
   /** The series that failed before this one. */
   readonly failures: readonly SeriesFailure[];
@@ -53,7 +53,7 @@ interface SeriesBuild extends BuildListener {
  * and the next build continues with the same series.
  * @throws ChaosError 'cannot-run-here' with the reason for each series
  */
-export async function buildFirstSeries<T>(
+export async function buildFirstWorkingSeries<T>(
   build: SeriesBuild,
   install: (built: BuiltSeries) => Promise<T>,
 ): Promise<T> {
@@ -62,23 +62,23 @@ export async function buildFirstSeries<T>(
   const failures: SeriesFailure[] = [];
   const seriesDirectory = ({ name }: KernelSeries): string => join(root, `${recipe}-${name}`);
   for (const [index, series] of candidates.entries()) {
-    const work = toWorkspace(seriesDirectory(series), series);
+    const workspace = toWorkspace(seriesDirectory(series), series);
     const keptLog = join(cache, `failed-${series.name}.log`);
     const next = candidates[index + 1];
-    const earlier = next === undefined ? undefined : readFailure(work);
-    const result = earlier ?? (await trySeries(work, build.steps));
+    const earlierFailure = next === undefined ? undefined : readFailure(workspace);
+    const result = earlierFailure ?? (await trySeries(workspace, build.steps));
     if (typeof result === 'string') {
-      const installed = await install({ work, version: result, failures });
+      const installed = await install({ workspace, version: result, failures });
       for (const path of [root, keptLog]) rmSync(path, { recursive: true, force: true });
       return installed;
     }
-    const failure = earlier ?? discard(work, result, keptLog);
+    const failure = earlierFailure ?? discardFailedSeries(workspace, result, keptLog);
     failures.push(failure);
     if (next === undefined) break;
-    if (failure.stage === 'compile' || failure.stage === 'boot') build.fraction?.(0);
-    const prefix = earlier === undefined ? '' : 'before the last build was interrupted, ';
-    build.progress(`${prefix}${summarizeSeriesFailure(failure)}`);
-    build.progress(`trying Linux ${next.name} instead`);
+    if (failure.stage === 'compile' || failure.stage === 'boot') build.onProgress?.(0);
+    const prefix = earlierFailure === undefined ? '' : 'before the last build was interrupted, ';
+    build.onStep(`${prefix}${summarizeSeriesFailure(failure)}`);
+    build.onStep(`trying Linux ${next.name} instead`);
   }
   for (const series of candidates)
     rmSync(seriesDirectory(series), { recursive: true, force: true });
@@ -91,66 +91,70 @@ function toWorkspace(directory: string, series: KernelSeries): SeriesWorkspace {
   return {
     series,
     directory,
-    tree: resolveName('source'),
+    sourceTree: resolveName('source'),
     out: resolveName('out'),
-    log: resolveName('build.log'),
+    logPath: resolveName('build.log'),
   };
 }
 
 /** Returns the source version if the kernel boots. */
 async function trySeries(
-  work: SeriesWorkspace,
+  workspace: SeriesWorkspace,
   steps: BuildSteps,
 ): Promise<string | SeriesFailure> {
   // This file exists once the tree is fully patched.
-  const versionFile = join(work.directory, 'version');
+  const versionFile = join(workspace.directory, 'version');
   let stage: BuildStage = 'download';
   try {
-    mkdirSync(work.out, { recursive: true });
-    rmSync(failureFile(work), { force: true });
+    mkdirSync(workspace.out, { recursive: true });
+    rmSync(failureFile(workspace), { force: true });
     if (!existsSync(versionFile)) {
-      const version = await steps.download(work);
+      const version = await steps.download(workspace);
       stage = 'patch';
-      await steps.patch(work);
+      await steps.patch(workspace);
       writeAtomically(versionFile, version);
     }
     stage = 'compile';
-    await steps.compile(work);
+    await steps.compile(workspace);
     stage = 'boot';
-    await steps.boot(work);
+    await steps.boot(workspace);
     return readFileSync(versionFile, 'utf8');
   } catch (error) {
-    const known = error instanceof ChaosError ? error : undefined;
-    if (known?.code === 'interrupted') throw error;
-    const hint = known?.hint;
+    const chaosError = error instanceof ChaosError ? error : undefined;
+    if (chaosError?.code === 'interrupted') throw error;
+    const hint = chaosError?.hint;
     const message = errorMessage(error);
-    return { series: work.series.name, stage, message, ...(hint !== undefined && { hint }) };
+    return { series: workspace.series.name, stage, message, ...(hint !== undefined && { hint }) };
   }
 }
 
 /** Removes the files of a failed series. Records an expensive failure, so that an interrupted fallback does not repeat it. */
-function discard(work: SeriesWorkspace, failure: SeriesFailure, keptLog: string): SeriesFailure {
-  const hasLog = existsSync(work.log);
-  if (hasLog) renameSync(work.log, keptLog);
+function discardFailedSeries(
+  workspace: SeriesWorkspace,
+  failure: SeriesFailure,
+  keptLog: string,
+): SeriesFailure {
+  const hasLog = existsSync(workspace.logPath);
+  if (hasLog) renameSync(workspace.logPath, keptLog);
   // The version file goes first: a half-removed tree must not look complete after an interruption.
-  for (const path of [join(work.directory, 'version'), work.directory])
+  for (const path of [join(workspace.directory, 'version'), workspace.directory])
     rmSync(path, { recursive: true, force: true });
-  const kept = { ...failure, ...(hasLog && { log: keptLog }) };
+  const savedFailure = { ...failure, ...(hasLog && { log: keptLog }) };
   if (failure.stage === 'compile' || failure.stage === 'boot') {
-    mkdirSync(work.directory);
-    writeAtomically(failureFile(work), JSON.stringify(kept));
+    mkdirSync(workspace.directory);
+    writeAtomically(failureFile(workspace), JSON.stringify(savedFailure));
   }
-  return kept;
+  return savedFailure;
 }
 
 function failureFile({ directory }: SeriesWorkspace): string {
   return join(directory, 'failure.json');
 }
 
-function readFailure(work: SeriesWorkspace): SeriesFailure | undefined {
+function readFailure(workspace: SeriesWorkspace): SeriesFailure | undefined {
   return readOrDefault(
     undefined,
-    () => JSON.parse(readFileSync(failureFile(work), 'utf8')) as SeriesFailure,
+    () => JSON.parse(readFileSync(failureFile(workspace), 'utf8')) as SeriesFailure,
   );
 }
 

@@ -13,11 +13,11 @@ import { ChaosError } from '../errors/chaos-error.ts';
 import { makeCacheDirectory } from '../linux/paths/cache-directory.ts';
 import { resolveDebianMirror, type DebianMirror } from '../linux/debian/debian-mirror.ts';
 import { applyPatches } from './apply-patches.ts';
-import { bootCheck, requireBootMemory } from './boot-check.ts';
+import { checkKernelBoots, requireBootMemory } from './boot-check.ts';
 import { runBuildCommand, type BuildCommandOptions } from './build-command.ts';
 import { lockDirectory } from './build-lock.ts';
 import { BuildReporter, followBuilds } from './build-progress.ts';
-import { buildFirstSeries, type BuildSteps, type SeriesWorkspace } from './build-series.ts';
+import { buildFirstWorkingSeries, type BuildSteps, type SeriesWorkspace } from './build-series.ts';
 import { compileKernel, STRIPPED_KERNEL, type CompileOptions } from './compile.ts';
 import {
   listBuiltKernels,
@@ -26,9 +26,9 @@ import {
   type EmbeddedKernel,
   type KernelInfo,
 } from './find-kernel.ts';
-import { findSource, unpackSource } from './kernel-source.ts';
-import { kernelCache } from './package-paths.ts';
-import { buildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
+import { findKernelSource, unpackKernelSource } from './kernel-source.ts';
+import { kernelCacheDirectory } from './package-paths.ts';
+import { kernelBuildDigest, kernelRecipeDigest, listRecipePatches } from './recipe.ts';
 import { summarizeSeriesFailure } from './series-failure.ts';
 import { selectedSeries, seriesToBuild, type KernelSeries } from './series.ts';
 import { getDieWithParentPrefix, requireToolchain } from './toolchain.ts';
@@ -66,33 +66,33 @@ export async function buildKernel(options: BuildKernelOptions): Promise<Embedded
   const existingKernel = findExisting();
   if (existingKernel !== undefined) {
     const directory = dirname(existingKernel.path);
-    if (dirname(directory) === kernelCache()) makeWorldReadable(directory);
+    if (dirname(directory) === kernelCacheDirectory()) makeWorldReadable(directory);
     return existingKernel;
   }
   const mirror = resolveDebianMirror(process.env);
   requireToolchain();
   requireBootMemory();
-  const cache = options.into ?? kernelCache();
+  const cache = options.into ?? kernelCacheDirectory();
   makeCacheDirectory(cache);
   const waiting = new AbortController();
   const lock = await lockDirectory(cache, (holder) => {
-    options.progress(`waiting for another build to finish (pid ${holder})`);
+    options.onStep(`waiting for another build to finish (pid ${holder})`);
     void followBuilds(cache, options, waiting.signal);
   });
   waiting.abort();
   try {
     using reporter = new BuildReporter(cache, kernelRecipeDigest(options.config), options);
-    const { progress, fraction } = reporter;
-    const reported = { ...options, progress, fraction, ...(series && { series }) };
-    return findExisting() ?? (await buildLocked(cache, reported, mirror, lock.fd));
+    const { onStep, onProgress } = reporter;
+    const optionsWithReporter = { ...options, onStep, onProgress, ...(series && { series }) };
+    return findExisting() ?? (await buildWhileLocked(cache, optionsWithReporter, mirror, lock.fd));
   } finally {
     lock.release();
   }
 }
 
-type CommandOptionsFactory = (work: SeriesWorkspace) => BuildCommandOptions;
+type CommandOptionsFactory = (workspace: SeriesWorkspace) => BuildCommandOptions;
 
-function buildLocked(
+function buildWhileLocked(
   cache: string,
   options: BuildKernelOptions,
   mirror: DebianMirror,
@@ -102,26 +102,26 @@ function buildLocked(
   const { config, series, into } = options;
   const recipe = kernelRecipeDigest(config);
   const prefix = getDieWithParentPrefix();
-  const commandFor: CommandOptionsFactory = ({ directory, log }) => ({
+  const getCommandOptions: CommandOptionsFactory = ({ directory, logPath }) => ({
     cwd: directory,
-    log,
-    lock,
+    log: logPath,
+    lockFd: lock,
     prefix,
   });
   // A build for publication does not depend on the kernels in the cache.
   const existing = into === undefined ? listDefaultKernels().map(({ version }) => version) : [];
   const candidates = series === undefined ? seriesToBuild(existing) : [series];
-  const steps = buildSteps(options, mirror, commandFor);
+  const steps = createBuildSteps(options, mirror, getCommandOptions);
   const build = { ...options, cache, recipe, candidates, steps };
-  return buildFirstSeries(build, async ({ work, version, failures }) => {
-    const linux = join(work.out, STRIPPED_KERNEL);
+  return buildFirstWorkingSeries(build, async ({ workspace, version, failures }) => {
+    const linux = join(workspace.out, STRIPPED_KERNEL);
     const info: KernelInfo = {
       schema: 'chaos.kernel/1',
       recipe,
-      digest: buildDigest(recipe, version),
+      digest: kernelBuildDigest(recipe, version),
       binary: createHash('sha256').update(readFileSync(linux)).digest('hex').slice(0, 16),
       version,
-      seccomp: hasSeccompMode(work.tree),
+      seccomp: hasSeccompMode(workspace.sourceTree),
       builtAt: new Date().toISOString(),
       buildSeconds: Math.round((Date.now() - startedMs) / 1000),
       ...(failures.length > 0 && { fallbackReasons: failures.map(summarizeSeriesFailure) }),
@@ -129,44 +129,54 @@ function buildLocked(
     const directory = join(cache, info.digest);
     install(linux, info, directory);
     if (into !== undefined) {
-      options.progress('packing the source');
+      options.onStep('packing the source');
       const archive = join(directory, SOURCE_ARCHIVE);
       await runBuildCommand(
-        ['tar', '--force-local', ...REPRODUCIBLE_TAR_OPTIONS, '-cf', archive, '-C', work.tree, '.'],
-        commandFor(work),
+        [
+          'tar',
+          '--force-local',
+          ...REPRODUCIBLE_TAR_OPTIONS,
+          '-cf',
+          archive,
+          '-C',
+          workspace.sourceTree,
+          '.',
+        ],
+        getCommandOptions(workspace),
       );
     }
     return toEmbeddedKernel(info, directory);
   });
 }
 
-function buildSteps(
+function createBuildSteps(
   options: BuildKernelOptions,
   mirror: DebianMirror,
-  commandFor: CommandOptionsFactory,
+  getCommandOptions: CommandOptionsFactory,
 ): BuildSteps {
-  const { progress } = options;
+  const { onStep } = options;
   return {
-    async download(work) {
-      const { name, suite } = work.series;
-      const command = commandFor(work);
-      progress(`looking for Linux ${name} in Debian ${suite}`);
-      const source = await findSource(work.series, mirror, command);
-      progress(`downloading ${source.package} ${source.version}`);
+    async download(workspace) {
+      const { name, suite } = workspace.series;
+      const command = getCommandOptions(workspace);
+      onStep(`looking for Linux ${name} in Debian ${suite}`);
+      const source = await findKernelSource(workspace.series, mirror, command);
+      onStep(`downloading ${source.package} ${source.version}`);
       const deb = await source.download();
-      progress('unpacking and patching');
-      await unpackSource(deb, source, work.tree, command);
+      onStep('unpacking and patching');
+      await unpackKernelSource(deb, source, workspace.sourceTree, command);
       return source.version;
     },
-    patch({ tree, series }) {
-      for (const change of applyPatches(tree, listRecipePatches(series.name)))
-        progress(`warning: Debian's source has changed near ${change}; applied with fuzz`);
+    patch({ sourceTree, series }) {
+      for (const change of applyPatches(sourceTree, listRecipePatches(series.name)))
+        onStep(`warning: Debian's source has changed near ${change}; applied with fuzz`);
     },
-    compile: (work) => compileKernel(work.tree, work.out, commandFor(work), options),
-    async boot({ tree, out }) {
-      const { problem } = await bootCheck(join(out, STRIPPED_KERNEL), {
+    compile: (workspace) =>
+      compileKernel(workspace.sourceTree, workspace.out, getCommandOptions(workspace), options),
+    async boot({ sourceTree, out }) {
+      const { problem } = await checkKernelBoots(join(out, STRIPPED_KERNEL), {
         // Boot in the same modes as a run.
-        parameters: ['time-travel=inf-cpu', ...(hasSeccompMode(tree) ? ['seccomp=on'] : [])],
+        parameters: ['time-travel=inf-cpu', ...(hasSeccompMode(sourceTree) ? ['seccomp=on'] : [])],
         timeoutMs: BOOT_TIMEOUT_MS,
       });
       if (problem !== undefined) throw new ChaosError('cannot-run-here', problem || 'no output');

@@ -7,10 +7,10 @@ import { kernelBuildHint, findKernel, type EmbeddedKernel } from './find-kernel.
 import type { KernelConfig } from './recipe.ts';
 import {
   readResourceLimits,
-  findShortages,
+  findResourceShortages,
   DEFAULT_LAB_SIZE,
   type LabSize,
-  type Shortage,
+  type ResourceShortage,
 } from './limits.ts';
 import { findGuestMemoryShortage } from './memory-directory.ts';
 
@@ -44,11 +44,11 @@ export interface KernelAvailability {
   readonly host: HostFeatures;
   readonly embedded: EmbeddedKernel | undefined;
   /** Set while a kernel is being built. */
-  readonly building?: BuildProgress | undefined;
+  readonly buildProgress?: BuildProgress | undefined;
   /** Set if no directory has enough space for the guest's memory. */
-  readonly guestMemoryShortage?: Shortage | undefined;
+  readonly guestMemoryShortage?: ResourceShortage | undefined;
   /** The resource limits that are too low for this lab, for each kernel. */
-  readonly shortages?: Readonly<Record<KernelName, readonly Shortage[]>>;
+  readonly shortages?: Readonly<Record<KernelName, readonly ResourceShortage[]>>;
 }
 
 /** A feature that the host lacks, and how to get it. */
@@ -94,14 +94,14 @@ export async function chooseKernel(
       {
         hint: [
           guestMemoryShortage?.fix ?? kernelBuildHint(requirements.config),
-          ...missing.map(getFix),
+          ...missing.map(getFixHint),
         ].join('\n  or: '),
       },
     );
   return chooseEmbedded('real', requirements, available, `${why}; ${realTimeReason}`);
 }
 
-function getFix({ fix }: MissingHostFeature | Shortage): string {
+function getFixHint({ fix }: MissingHostFeature | ResourceShortage): string {
   return fix;
 }
 
@@ -118,10 +118,10 @@ export async function detectKernelAvailability(
       return (host ??= detectHostFeatures(requirements.features));
     },
     embedded: kernel,
-    building: findRunningBuild(requirements.config)?.progress,
+    buildProgress: findRunningBuild(requirements.config)?.progress,
     shortages: {
-      host: findShortages(size, 'host', limits),
-      embedded: findShortages(size, 'embedded', limits),
+      host: findResourceShortages(size, 'host', limits),
+      embedded: findResourceShortages(size, 'embedded', limits),
     },
     guestMemoryShortage: findGuestMemoryShortage(size.guestMemoryMb),
   };
@@ -131,13 +131,13 @@ export async function detectKernelAvailability(
 function explainNoWarp(
   requirements: KernelRequirements,
   requested: KernelRequest,
-  { embedded: kernel, guestMemoryShortage, building }: KernelAvailability,
+  { embedded: kernel, guestMemoryShortage, buildProgress }: KernelAvailability,
 ): string | undefined {
   if (requested.clock === 'real')
     return 'requested with --clock real; the warp clock would skip idle time';
   const build = `to skip idle time, run ${kernelBuildHint(requirements.config)} once`;
-  if (kernel?.warp !== true && building !== undefined)
-    return `the embedded kernel is still being built (${formatBuildProgress(building.share ?? 0, building.leftMs)})`;
+  if (kernel?.warp !== true && buildProgress !== undefined)
+    return `the embedded kernel is still being built (${formatBuildProgress(buildProgress.share ?? 0, buildProgress.leftMs)})`;
   if (kernel === undefined) return `no embedded kernel is installed (${build})`;
   if (!kernel.warp || !kernel.wires) return `${kernel.path} has no warp clock (${build})`;
   if (guestMemoryShortage !== undefined) return guestMemoryShortage.message;
@@ -212,7 +212,7 @@ function chooseHost(
       'cannot-run-here',
       `the host kernel has no ${formatFeatureNames(missing)}`,
       {
-        hint: [...missing.map(getFix), '--kernel embedded'].join('\n  or: '),
+        hint: [...missing.map(getFixHint), '--kernel embedded'].join('\n  or: '),
       },
     );
   rejectShortages(available.shortages?.host ?? []);
@@ -224,9 +224,9 @@ function chooseHost(
   return { kernel: 'host', clock: 'real', why };
 }
 
-function rejectShortages([first, ...others]: readonly Shortage[]): void {
+function rejectShortages([first, ...others]: readonly ResourceShortage[]): void {
   if (first === undefined) return;
-  const hint = [first, ...others].map(getFix).join('\n  and: ');
+  const hint = [first, ...others].map(getFixHint).join('\n  and: ');
   throw new ChaosError('cannot-run-here', first.message, { hint });
 }
 

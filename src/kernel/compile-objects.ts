@@ -108,30 +108,32 @@ export function writeObjectMakefile(
 ): void {
   const directory = dirname(path);
   const rules = [`all: ${objects.map(({ target }) => target).join(' ')}\n`];
-  const groups = groupBy(objects.map(splitObjectCommand), ({ sharedFlags: flags }) => flags);
+  const groups = groupBy(objects.map(splitObjectCommand), ({ sharedFlags }) => sharedFlags);
   for (const group of groups.values()) {
-    const shared = join(directory, `headers-${rules.length}.h`);
-    const isShared = group.length >= MIN_FILES_TO_PRECOMPILE;
+    const sharedHeader = join(directory, `headers-${rules.length}.h`);
+    const usesPrecompiledHeader = group.length >= MIN_FILES_TO_PRECOMPILE;
     let identifiers: ReadonlySet<string> = new Set();
-    if (isShared) {
-      writeFileSync(shared, headers);
+    if (usesPrecompiledHeader) {
+      writeFileSync(sharedHeader, headers);
       const [{ allFlags }] = group as [ObjectParts];
-      const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
-      identifiers = collectIdentifiers(readIncludedHeaders(shared, flags, out));
-      rules.push(formatRule(`${shared}.gch`, '', `${flags} -x c-header`, shared));
+      const sharedFlags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
+      identifiers = collectIdentifiers(readIncludedHeaders(sharedHeader, sharedFlags, out));
+      rules.push(formatRule(`${sharedHeader}.gch`, '', `${sharedFlags} -x c-header`, sharedHeader));
     }
     for (const { target, source, command, allFlags, defines } of group) {
       mkdirSync(join(out, dirname(target)), { recursive: true });
       writeFileSync(savedCommandPath(out, target), `savedcmd_${target} := ${command}\n`);
-      if (!isShared || definesHeaderMacro(identifiers, readFileSync(source, 'utf8'))) {
+      if (!usesPrecompiledHeader || definesHeaderMacro(identifiers, readFileSync(source, 'utf8'))) {
         rules.push(formatRule(target, '', `${allFlags} -c`, source));
         continue;
       }
       const definesHeader = join(directory, `${target.replaceAll('/', ',')}.h`);
       writeFileSync(definesHeader, defines);
-      const flags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
-      const first = ` -include ${shared} -include ${definesHeader}`;
-      rules.push(formatRule(target, ` ${shared}.gch`, `${first}${flags} -c`, source));
+      const sharedFlags = allFlags.replace(PER_FILE_DEFINES, '').replace(FORCED_INCLUDES, '');
+      const includeFlags = ` -include ${sharedHeader} -include ${definesHeader}`;
+      rules.push(
+        formatRule(target, ` ${sharedHeader}.gch`, `${includeFlags}${sharedFlags} -c`, source),
+      );
     }
   }
   writeFileSync(path, rules.join(''));

@@ -52,30 +52,30 @@ const REPRODUCIBLE_ENV = {
 
 /** Configures and compiles the patched source in `tree`. Objects that are already in `out` are reused. */
 export async function compileKernel(
-  tree: string,
+  sourceTree: string,
   out: string,
   command: BuildCommandOptions,
   options: CompileOptions,
 ): Promise<void> {
-  await configure(tree, out, command, options.config);
+  await configure(sourceTree, out, command, options.config);
   try {
-    await compileWith(COMPILER_FLAGS, tree, out, command, options);
+    await compileWith(COMPILER_FLAGS, sourceTree, out, command, options);
   } catch (error) {
     if (error instanceof ChaosError && error.code === 'interrupted') throw error;
-    options.progress(`compiling with ${COMPILER_FLAGS[0]} failed; trying the kernel's own flags`);
+    options.onStep(`compiling with ${COMPILER_FLAGS[0]} failed; trying the kernel's own flags`);
     rmSync(out, { recursive: true });
     mkdirSync(out);
-    await configure(tree, out, command, options.config);
-    await compileWith([], tree, out, command, options);
+    await configure(sourceTree, out, command, options.config);
+    await compileWith([], sourceTree, out, command, options);
   }
 }
 
-function makeCommand(tree: string, out: string): readonly [string, ...string[]] {
-  return ['make', '-C', tree, 'ARCH=um', `O=${out}`, 'CC=gcc'];
+function makeCommand(sourceTree: string, out: string): readonly [string, ...string[]] {
+  return ['make', '-C', sourceTree, 'ARCH=um', `O=${out}`, 'CC=gcc'];
 }
 
 async function configure(
-  tree: string,
+  sourceTree: string,
   out: string,
   command: BuildCommandOptions,
   config: KernelConfig,
@@ -83,7 +83,7 @@ async function configure(
   const allConfig = join(out, 'chaos.config');
   writeFileSync(allConfig, readRecipeConfig(config));
   const env = { ...REPRODUCIBLE_ENV, KCONFIG_ALLCONFIG: allConfig };
-  await runBuildCommand([...makeCommand(tree, out), 'allnoconfig'], { ...command, env });
+  await runBuildCommand([...makeCommand(sourceTree, out), 'allnoconfig'], { ...command, env });
   const result = readFileSync(join(out, '.config'), 'utf8');
   const missing = REQUIRED_OPTIONS.filter((name) => !result.includes(`\nCONFIG_${name}=y\n`));
   if (missing.length > 0)
@@ -95,15 +95,15 @@ async function configure(
 
 async function compileWith(
   flags: readonly string[],
-  tree: string,
+  sourceTree: string,
   out: string,
   command: BuildCommandOptions,
   options: CompileOptions,
 ): Promise<void> {
-  const make = [...makeCommand(tree, out), ...flags] as const;
+  const make = [...makeCommand(sourceTree, out), ...flags] as const;
   const env = REPRODUCIBLE_ENV;
   const jobs = options.jobs ?? availableParallelism();
-  options.progress('compiling');
+  options.onStep('compiling');
   await runBuildCommand([...make, `-j${jobs}`, 'prepare'], { ...command, env });
   const lines: string[] = [];
   const dryRun = { ...command, env, onLine: (line: string) => lines.push(line) };
@@ -117,14 +117,14 @@ async function compileWith(
     out,
     headers: readRecipeHeaders(),
   });
-  let done = 0;
+  let compiledCount = 0;
   let lastReportMs = Date.now();
   const onLine = (line: string): void => {
     if (!/^ *(CC|AS) /.test(line)) return;
-    done++;
+    compiledCount++;
     if (Date.now() - lastReportMs < 1000) return;
     lastReportMs = Date.now();
-    options.fraction?.(Math.min(done / (objects.length * TOTAL_OBJECTS_FACTOR), 0.99));
+    options.onProgress?.(Math.min(compiledCount / (objects.length * TOTAL_OBJECTS_FACTOR), 0.99));
   };
   await runBuildCommand(['make', `-j${jobs}`, '-f', makefile], {
     ...command,
@@ -133,6 +133,6 @@ async function compileWith(
     onLine,
   });
   await runBuildCommand([...make, `-j${jobs}`, 'linux'], { ...command, env, onLine });
-  options.fraction?.(1);
+  options.onProgress?.(1);
   await runBuildCommand(['strip', '-o', STRIPPED_KERNEL, 'linux'], { ...command, cwd: out });
 }

@@ -22,13 +22,28 @@ export function buildConfinementRules({
   docker,
   layers = [],
 }: Pick<SandboxOptions, 'docker' | 'layers'>): string {
-  const { init, dist, modules, runDirectory, node, programs, disk, layers: first } = GUEST_FD;
-  const opened = [init, dist, modules, node, ...layers.map((_, index) => first + index)];
+  const {
+    init,
+    dist,
+    modules,
+    runDirectory,
+    node,
+    programs,
+    disk,
+    layers: firstLayerFd,
+  } = GUEST_FD;
+  const readableFds = [
+    init,
+    dist,
+    modules,
+    node,
+    ...layers.map((_, index) => firstLayerFd + index),
+  ];
   const hostPaths = docker !== undefined ? SYSTEM_DIRECTORIES : layers.length === 0 ? ['/'] : [];
-  if (docker !== undefined) opened.push(programs, disk);
+  if (docker !== undefined) readableFds.push(programs, disk);
   return [
     ...hostPaths.map((path) => `r${path}`),
-    ...opened.map((fd) => `r/proc/self/fd/${fd}`),
+    ...readableFds.map((fd) => `r/proc/self/fd/${fd}`),
     `w/proc/self/fd/${runDirectory}`,
     // For unused consoles.
     'w/dev/null',

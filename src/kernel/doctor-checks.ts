@@ -16,7 +16,7 @@ import type { EmbeddedKernel } from './find-kernel.ts';
 import { findProgram } from './find-program.ts';
 import { canDisableAslr } from './host-features.ts';
 import type { KernelName } from '../events/run-file.ts';
-import { readResourceLimits, findShortages, type LabSize } from './limits.ts';
+import { readResourceLimits, findResourceShortages, type LabSize } from './limits.ts';
 import { requireMemoryDirectory, findGuestMemoryShortage } from './memory-directory.ts';
 import { packageRoot } from './package-paths.ts';
 import { missingBuildPackages } from './toolchain.ts';
@@ -24,7 +24,7 @@ import { spawnSync } from 'node:child_process';
 
 export type Argv = readonly [string, ...string[]];
 
-export interface TryOptions {
+export interface ProgramTestOptions {
   /** The PATH to search instead of the user's. */
   readonly path?: string;
   readonly cwd?: string;
@@ -41,7 +41,7 @@ const TIMEOUT_MS = 60_000;
 /** Runs a program once. Returns undefined if it exits with code 0. */
 function tryProgram(
   [program, ...args]: Argv,
-  { path, cwd }: TryOptions = {},
+  { path, cwd }: ProgramTestOptions = {},
 ): ProgramFailure | undefined {
   const { error, status, signal, stderr } = spawnSync(program, args, {
     ...{ cwd, encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] },
@@ -85,20 +85,20 @@ export function checkNodeVersion(): DoctorCheck {
 }
 
 /** A command that shows whether a program works, and the Debian package of the program. */
-export interface ProgramTrial extends TryOptions {
+export interface ProgramTest extends ProgramTestOptions {
   readonly argv: Argv;
   readonly package: string;
 }
 
 /** Runs every command. The fix installs the packages of the programs that were not found. */
-export function checkPrograms(name: string, trials: readonly ProgramTrial[]): DoctorCheck {
-  const failures = trials.flatMap((trial) => {
-    const failure = tryProgram(trial.argv, trial);
-    return failure === undefined ? [] : [{ ...failure, package: trial.package }];
+export function checkPrograms(name: string, tests: readonly ProgramTest[]): DoctorCheck {
+  const failures = tests.flatMap((test) => {
+    const failure = tryProgram(test.argv, test);
+    return failure === undefined ? [] : [{ ...failure, package: test.package }];
   });
   const check = { name, optional: true };
   if (failures.length === 0) {
-    return { ...check, ok: true, detail: `ran ${trials.map(({ argv }) => argv[0]).join(', ')}` };
+    return { ...check, ok: true, detail: `ran ${tests.map(({ argv }) => argv[0]).join(', ')}` };
   }
   const packages = new Set(
     failures.filter((failure) => failure.isMissing).map((failure) => failure.package),
@@ -113,15 +113,19 @@ export function checkPrograms(name: string, trials: readonly ProgramTrial[]): Do
 
 /** A run finds util-linux in the user's PATH. Inside its sandbox it uses the system's PATH. */
 export function checkBasicTools(): DoctorCheck[] {
-  const group = (name: string, commands: readonly Argv[], options?: TryOptions): DoctorCheck => {
-    const trials = commands.map((argv) => ({ argv, package: name, ...options }));
-    return { ...checkPrograms(name, trials), optional: false };
+  const checkPackage = (
+    name: string,
+    commands: readonly Argv[],
+    options?: ProgramTestOptions,
+  ): DoctorCheck => {
+    const tests = commands.map((argv) => ({ argv, package: name, ...options }));
+    return { ...checkPrograms(name, tests), optional: false };
   };
   const versions = ['unshare', 'setarch', 'flock', 'taskset'].map((name): Argv => [name, '-V']);
   const inSandbox = { path: SYSTEM_PATH };
   return [
-    group('util-linux', [['setpriv', '--pdeathsig', 'KILL', '--', 'true'], ...versions]),
-    group(
+    checkPackage('util-linux', [['setpriv', '--pdeathsig', 'KILL', '--', 'true'], ...versions]),
+    checkPackage(
       'iproute2',
       [
         ['ip', '-V'],
@@ -129,7 +133,7 @@ export function checkBasicTools(): DoctorCheck[] {
       ],
       inSandbox,
     ),
-    group('nftables', [['nft', '--version']], inSandbox),
+    checkPackage('nftables', [['nft', '--version']], inSandbox),
   ];
 }
 
@@ -166,8 +170,12 @@ export function checkBuildTools(): DoctorCheck[] {
   try {
     return inScratchDirectory(tmpdir(), (cwd) => {
       for (const [file, text] of Object.entries(TEST_SOURCES)) writeFileSync(join(cwd, file), text);
-      const trials = BUILD_STEPS.map(([debian, ...argv]) => ({ argv, package: debian, cwd }));
-      return [checkPrograms(check.name, trials)];
+      const tests = BUILD_STEPS.map(([debianPackage, ...argv]) => ({
+        argv,
+        package: debianPackage,
+        cwd,
+      }));
+      return [checkPrograms(check.name, tests)];
     });
   } catch (error) {
     return [{ ...check, ok: false, detail: errorMessage(error) }];
@@ -230,7 +238,7 @@ export function checkConfinement(
 }
 
 /** Checks that address space randomization can be disabled. Otherwise, runs are not reproducible. */
-export function checkFixedAddresses(): DoctorCheck {
+export function checkAslrCanBeDisabled(): DoctorCheck {
   const ok = canDisableAslr();
   return {
     name: 'setarch -R',
@@ -256,7 +264,7 @@ export function checkGuestMemory({ guestMemoryMb }: LabSize): DoctorCheck {
 
 /** Compares the limits of the user, the cgroup and the machine with the needs of a lab of this size. */
 export function checkLimits(size: LabSize, kernel: KernelName): DoctorCheck {
-  const found = findShortages(size, kernel, readResourceLimits());
+  const found = findResourceShortages(size, kernel, readResourceLimits());
   const detail = found.map(({ message, fix }) => `${message}: ${fix}`).join('; ');
   return {
     name: kernel === 'host' ? 'limits' : 'limits of the embedded kernel',
@@ -276,8 +284,8 @@ export interface FaultProgram {
 
 /** Only scenarios with these faults need the programs. */
 export function checkFaultPrograms(needed: readonly FaultProgram[]): DoctorCheck[] {
-  return needed.map(({ fault, path, package: debian, trialArguments = ['--version'] }) =>
-    checkPrograms(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debian }]),
+  return needed.map(({ fault, path, package: debianPackage, trialArguments = ['--version'] }) =>
+    checkPrograms(`fault ${fault}`, [{ argv: [path, ...trialArguments], package: debianPackage }]),
   );
 }
 

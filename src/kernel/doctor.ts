@@ -1,7 +1,7 @@
 import { errorMessage } from '../errors/chaos-error.ts';
 import type { ClockName, KernelName } from '../events/run-file.ts';
 import { detectHostFeatures } from './host-features.ts';
-import { bootCheck } from './boot-check.ts';
+import { checkKernelBoots } from './boot-check.ts';
 import { findMissingHostFeatures } from './choose-kernel.ts';
 import { findKernel } from './find-kernel.ts';
 import * as doctorChecks from './doctor-checks.ts';
@@ -16,56 +16,60 @@ export interface DoctorReport {
   readonly checks: readonly DoctorCheck[];
 }
 
-export interface NodeTrialOptions {
+export interface NodeStartTestOptions {
   readonly kernel: KernelName;
   readonly clock: ClockName;
   readonly memoryMb: number;
 }
 
 /** The result of starting a node. Only 'failed' rules a kernel out. */
-export interface NodeTrial {
+export interface NodeStartResult {
   readonly outcome: 'passed' | 'failed' | 'not-tried';
   readonly detail: string;
 }
 
 export interface DoctorOptions {
-  readonly faults: readonly FaultProgram[];
+  readonly faultPrograms: readonly FaultProgram[];
   /** Checks that the caller has already made. */
-  readonly others: readonly DoctorCheck[];
+  readonly additionalChecks: readonly DoctorCheck[];
   /** The size of the largest lab. */
-  readonly size: LabSize;
+  readonly labSize: LabSize;
   /** Absent if the labs do not use chaos images. */
-  readonly tryNode?: ((options: NodeTrialOptions) => Promise<NodeTrial>) | undefined;
+  readonly tryStartNode?: ((options: NodeStartTestOptions) => Promise<NodeStartResult>) | undefined;
 }
 
 /** Tests everything that a run needs on this machine. This takes a few seconds. */
 export async function checkMachine({
-  faults,
-  others,
-  size,
-  tryNode,
+  faultPrograms,
+  additionalChecks,
+  labSize,
+  tryStartNode,
 }: DoctorOptions): Promise<DoctorReport> {
-  const addNodeTrial = async (
+  const addNodeStartCheck = async (
     result: KernelCheckResult,
     kernel: KernelName,
   ): Promise<KernelCheckResult> => {
-    if (!result.ok || tryNode === undefined) return result;
+    if (!result.ok || tryStartNode === undefined) return result;
     const { clock } = result;
-    const { outcome, detail } = await tryNode({ kernel, clock, memoryMb: size.guestMemoryMb });
+    const { outcome, detail } = await tryStartNode({
+      kernel,
+      clock,
+      memoryMb: labSize.guestMemoryMb,
+    });
     const name =
       kernel === 'host' ? "a node on the host's kernel" : 'a node in the embedded kernel';
     const check = { name, ok: outcome === 'passed', optional: true, detail };
     return { clock, ok: outcome !== 'failed', checks: [...result.checks, check] };
   };
-  const host = await addNodeTrial(checkHostKernel(size), 'host');
-  const embedded = await addNodeTrial(await checkEmbeddedKernel(size), 'embedded');
+  const host = await addNodeStartCheck(checkHostKernel(labSize), 'host');
+  const embedded = await addNodeStartCheck(await checkEmbeddedKernel(labSize), 'embedded');
   const checks = [
     doctorChecks.checkNodeVersion(),
     ...doctorChecks.checkBasicTools(),
     ...host.checks,
     ...embedded.checks,
-    ...doctorChecks.checkFaultPrograms(faults),
-    ...others,
+    ...doctorChecks.checkFaultPrograms(faultPrograms),
+    ...additionalChecks,
   ];
   const anyKernelCheck: DoctorCheck = {
     name: 'a kernel for labs',
@@ -84,7 +88,7 @@ export async function checkMachine({
  * where needed. With `onlyFor`, it returns only the fixes for that option. Otherwise, it returns those for ordinary
  * runs.
  */
-export function fixCommands(
+export function collectFixCommands(
   report: DoctorReport,
   onlyFor?: string,
 ): readonly (readonly string[])[] {
@@ -166,7 +170,7 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
     const check = { name: 'embedded kernel', ok: false, optional: true, detail, fix: build };
     return { clock: 'real', ok: false, checks: [check, ...doctorChecks.checkBuildTools()] };
   }
-  const booted = await bootCheck(kernel.path).catch((error: unknown) => ({
+  const booted = await checkKernelBoots(kernel.path).catch((error: unknown) => ({
     problem: errorMessage(error),
     unconfined: undefined,
   }));
@@ -183,7 +187,7 @@ async function checkEmbeddedKernel(size: LabSize): Promise<KernelCheckResult> {
     checks: [
       { ...check, detail: boots ? `${detail}; it boots` : `${detail}: ${booted.problem}` },
       ...(boots ? [doctorChecks.checkConfinement(kernel, booted)] : []),
-      doctorChecks.checkFixedAddresses(),
+      doctorChecks.checkAslrCanBeDisabled(),
       ...resourceChecks,
     ],
   };

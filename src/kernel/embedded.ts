@@ -11,10 +11,10 @@ import {
   findKernelByDigest,
   type EmbeddedKernel,
 } from './find-kernel.ts';
-import { GUEST_FD, guestArguments, guestEnvironment } from './guest-command.ts';
+import { GUEST_FD, buildKernelArguments, buildKernelEnvironment } from './guest-command.ts';
 import { canDisableAslr } from './host-features.ts';
 import { requireMemoryDirectory } from './memory-directory.ts';
-import { distDirectory, kernelFiles, modulesDirectory } from './package-paths.ts';
+import { distDirectory, kernelFilesDirectory, modulesDirectory } from './package-paths.ts';
 import { reserveCpu } from './reserve-cpu.ts';
 import { SandboxProcess } from './sandbox-process.ts';
 import type { Sandbox, SandboxOptions } from './sandbox.ts';
@@ -31,10 +31,12 @@ const ROUTINE_OUTPUT =
  * Guest processes are its children and die with it. It leaves nothing on disk: its memory is an unlinked file, and it
  * creates no directory.
  */
-export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
+export async function startEmbeddedSandbox(options: SandboxOptions): Promise<Sandbox> {
   const config = options.docker === undefined ? 'lab' : 'full';
   const kernel =
-    options.build === undefined ? await findKernel(config) : findKernelByDigest(options.build);
+    options.kernelDigest === undefined
+      ? await findKernel(config)
+      : findKernelByDigest(options.kernelDigest);
   if (kernel === undefined)
     throw new ChaosError('cannot-run-here', 'no embedded kernel is installed', {
       hint: kernelBuildHint(config),
@@ -48,11 +50,11 @@ export async function startEmbedded(options: SandboxOptions): Promise<Sandbox> {
     reservation.release();
     throw error;
   });
-  reservation.started(sandbox.pid);
+  reservation.onKernelStarted(sandbox.pid);
   void sandbox.exited.then(reservation.release);
   sandbox.onDiagnostic((line) => {
     const ended = ENGINE_ENDED.exec(line);
-    if (ended?.[1] !== undefined) sandbox.engineCode = Number(ended[1]);
+    if (ended?.[1] !== undefined) sandbox.engineExitCode = Number(ended[1]);
   });
   if (options.clock === 'warp') watchForStall(sandbox, options.stallAfterMs);
   return sandbox;
@@ -69,18 +71,18 @@ async function spawnKernel(
   options: SandboxOptions,
   cpu: number | undefined,
 ): Promise<SandboxProcess> {
-  const pinned = cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)];
+  const cpuPinPrefix = cpu === undefined ? [] : ['taskset', '--cpu-list', String(cpu)];
   const noAslr = canDisableAslr() ? ['setarch', '-R'] : [];
-  const guest = guestArguments({ ...options, kernel, engine: engineCommand(options) });
-  const [starter, ...argv] = dieWithParent([...pinned, ...noAslr, kernel.path, ...guest]);
-  const directories = openGuestDescriptors(options);
+  const guest = buildKernelArguments({ ...options, kernel, engine: engineCommand(options) });
+  const [program, ...argv] = dieWithParent([...cpuPinPrefix, ...noAslr, kernel.path, ...guest]);
+  const guestFds = openGuestDescriptors(options);
   try {
-    const child = spawn(starter, argv, {
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...directories],
+    const child = spawn(program, argv, {
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', ...guestFds],
       detached: true,
       cwd: '/',
       env: {
-        ...guestEnvironment(options.clock, options.seed),
+        ...buildKernelEnvironment(options.clock, options.seed),
         ...(options.realTimeAfterNs !== undefined && {
           UML_REAL_TIME_AFTER: String(options.realTimeAfterNs),
         }),
@@ -98,25 +100,25 @@ async function spawnKernel(
       ignoredLines: ROUTINE_OUTPUT,
     });
   } finally {
-    for (const fd of directories) closeSync(fd);
+    for (const fd of guestFds) closeSync(fd);
   }
 }
 
 /** Opens the directories and files, in the order of their numbers in `GUEST_FD`. */
 function openGuestDescriptors({
   runDirectory,
-  frames,
+  captureFile,
   docker,
   layers = [],
   node = dirname(process.execPath),
 }: SandboxOptions): number[] {
-  const paths = [kernelFiles, distDirectory(), modulesDirectory(), runDirectory, node];
+  const paths = [kernelFilesDirectory, distDirectory(), modulesDirectory(), runDirectory, node];
   const opened = paths.map((path) => openSync(path, 'r'));
   // The kernel's arguments refer to later descriptors by number, so unused positions are filled with /dev/null.
-  opened.push(frames === undefined ? openDevNull() : openSync(frames, 'w'));
+  opened.push(captureFile === undefined ? openDevNull() : openSync(captureFile, 'w'));
   if (docker !== undefined) {
-    opened.push(openSync(docker.programs, 'r'));
-    opened.push(openSync(docker.disk, 'r'));
+    opened.push(openSync(docker.programsDirectory, 'r'));
+    opened.push(openSync(docker.diskImage, 'r'));
   } else if (layers.length > 0) opened.push(openDevNull(), openDevNull());
   return [...opened, ...layers.map((path) => openSync(path, 'r'))];
 }

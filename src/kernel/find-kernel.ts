@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { findPrebuiltDirectories } from '../linux/paths/prebuilt.ts';
-import { kernelCaches } from './package-paths.ts';
+import { kernelCacheDirectories } from './package-paths.ts';
 import { kernelRecipeDigest, type KernelConfig } from './recipe.ts';
 import { selectedSeries, parseSeriesName, type KernelSeries } from './series.ts';
 
@@ -122,7 +122,7 @@ export function toEmbeddedKernel(info: KernelInfo, directory: string): EmbeddedK
  * their binaries are the same for all users.
  */
 export function listCachedKernels(): { readonly info: KernelInfo; readonly directory: string }[] {
-  const inCaches = kernelCaches()
+  const inCaches = kernelCacheDirectories()
     .filter((cache) => existsSync(cache))
     .flatMap((cache) => readdirSync(cache).map((name) => join(cache, name)));
   return [...findPrebuiltDirectories('kernel'), ...inCaches]

@@ -61,20 +61,20 @@ export interface GuestOptions {
  * Returns the kernel's arguments. They are mixed into the kernel's random numbers, so they must not differ between runs
  * or checkouts.
  */
-export function guestArguments(options: GuestOptions): readonly string[] {
+export function buildKernelArguments(options: GuestOptions): readonly string[] {
   const { kernel, clock, memoryMb, engine, docker, layers = [] } = options;
   for (const word of engine)
     assert.match(word, /^[\w./:=,@+-]+$/, 'cannot be quoted for the kernel');
   const startNs = BigInt(Date.parse(options.labDate ?? DEFAULT_LAB_DATE)) * 1_000_000n;
-  const time = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
-  const fd = (number: number): string => `/proc/self/fd/${number}/.`;
+  const timeTravelArguments = [`time-travel-start=${String(startNs)}`, 'time-travel=inf-cpu'];
+  const toFdPath = (number: number): string => `/proc/self/fd/${number}/.`;
   // A guest with its own Docker uses the host's Docker programs.
   const usesHostRoot = layers.length === 0 || docker !== undefined;
   return [
     `mem=${memoryMb}M`,
     'root=/dev/root',
     'rootfstype=hostfs',
-    `rootflags=${usesHostRoot ? '/' : fd(GUEST_FD.layers)}`,
+    `rootflags=${usesHostRoot ? '/' : toFdPath(GUEST_FD.layers)}`,
     'ro',
     'quiet',
     // An unpatched kernel requires a directory. It cannot create files under /dev/null.
@@ -85,7 +85,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     'con=null',
     'con0=null,fd:1',
     `con1=fd:${GUEST_FD.console}`,
-    ...(clock === 'warp' ? [...time, `af_packet.host_fd=${GUEST_FD.frames}`] : []),
+    ...(clock === 'warp' ? [...timeTravelArguments, `af_packet.host_fd=${GUEST_FD.frames}`] : []),
     ...(docker === undefined ? [] : [`ubd0r=/proc/self/fd/${GUEST_FD.disk}`, 'chaos_docker=1']),
     ...(layers.length === 0
       ? []
@@ -97,7 +97,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
     'init=/bin/sh',
     '--',
     '-c',
-    `"mount -r -t hostfs -o ${fd(GUEST_FD.init)} none /mnt && exec unshare --net sh /mnt/guest-init.sh $@"`,
+    `"mount -r -t hostfs -o ${toFdPath(GUEST_FD.init)} none /mnt && exec unshare --net sh /mnt/guest-init.sh $@"`,
     'sh',
     '/node/node',
     ...(clock === 'warp' ? WARP_NODE_FLAGS : []),
@@ -109,7 +109,7 @@ export function guestArguments(options: GuestOptions): readonly string[] {
  * Returns the complete environment of the kernel process. The seed is hashed, so that consecutive seeds give unrelated
  * random streams.
  */
-export function guestEnvironment(clock: ClockName, seed: number): Record<string, string> {
+export function buildKernelEnvironment(clock: ClockName, seed: number): Record<string, string> {
   const fixed = { PATH: SYSTEM_PATH };
   if (clock === 'real') return fixed;
   const digest = createHash('sha256').update(`chaos ${seed}`).digest();

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { SYSTEM_PATH } from './find-program.ts';
-import { detectHostIsolation, type Isolation } from './host-isolation.ts';
+import { detectHostIsolation, type HostIsolation } from './host-isolation.ts';
 
 /** An optional kernel feature: a device type of `ip link add`, or a qdisc of `tc`. */
 export interface KernelFeature {
@@ -14,7 +14,7 @@ export interface KernelFeature {
  */
 export interface HostFeatures {
   /** How this user can create namespaces, or null if that is not permitted. */
-  readonly namespaces: Isolation['method'] | null;
+  readonly namespaces: HostIsolation['method'] | null;
   readonly veth: boolean;
   readonly bridge: boolean;
   /** The qdisc that delays, drops and reorders packets. */
@@ -30,7 +30,7 @@ export interface HostFeatures {
 const BASIC_FEATURES = ['veth', 'bridge', 'netem', 'nftNetdev'] as const;
 
 /** Device names have two letters and a digit, because ip(8) reads shorter names as abbreviated keywords. */
-const SCRIPT = `
+const FEATURE_TEST_SCRIPT = `
 attempt() { name=$1; shift; output=$("$@" 2>&1) && echo "$name yes" || echo "$name no $output" | tr '\\n' ' '; echo; }
 ruleset='table netdev t { chain c { type filter hook ingress device "cw0" priority 0; fwd to "cw1"; }; }'
 attempt veth ip link add cw0 type veth peer name cw1
@@ -67,7 +67,7 @@ const UNSUPPORTED_ERROR =
 export function detectHostFeatures(features: readonly KernelFeature[] = []): HostFeatures {
   const isolation = detectHostIsolation();
   const results =
-    isolation === undefined ? new Map<string, string>() : runAttempts(isolation, features);
+    isolation === undefined ? new Map<string, string>() : runFeatureTests(isolation, features);
   const lacking = features.filter((feature) =>
     UNSUPPORTED_ERROR.test(results.get(featureKey(feature)) ?? ''),
   );
@@ -111,14 +111,14 @@ function toAttemptArguments(feature: KernelFeature, index: number): string {
   return `${featureKey(feature)} ${command}`;
 }
 
-function runAttempts(
-  isolation: Isolation,
+function runFeatureTests(
+  isolation: HostIsolation,
   features: readonly KernelFeature[],
 ): Map<string, string> {
   const [program, ...argv] = isolation.prefix;
   const result = spawnSync(
     program,
-    [...argv, 'sh', '-c', SCRIPT, 'sh', ...features.map(toAttemptArguments)],
+    [...argv, 'sh', '-c', FEATURE_TEST_SCRIPT, 'sh', ...features.map(toAttemptArguments)],
     {
       encoding: 'utf8',
       env: { PATH: SYSTEM_PATH, LC_ALL: 'C' },

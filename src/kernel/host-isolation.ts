@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-const NAMESPACES = [
+const UNSHARE_ARGUMENTS = [
   '--mount',
   '--net',
   '--uts',
@@ -24,7 +24,7 @@ const ISOLATION_METHODS = [
   { method: 'user', arguments: ['--user', '--map-root-user'] },
 ] as const;
 
-export interface Isolation {
+export interface HostIsolation {
   readonly method: (typeof ISOLATION_METHODS)[number]['method'] | 'root in a user namespace';
   /** A command prefix that runs a command in all the new namespaces that a lab needs. */
   readonly prefix: readonly [string, ...string[]];
@@ -62,17 +62,17 @@ exec nsenter --user=/proc/self/fd/9 --setuid 0 --setgid 0 -- setpriv --pdeathsig
   sh -c 'exec "$@" 9<&-' sh "$@"
 `;
 
-let cachedIsolation: { readonly isolation: Isolation | undefined } | undefined;
-let cachedDockerIsolation: { readonly isolation: Isolation | undefined } | undefined;
+let cachedIsolation: { readonly isolation: HostIsolation | undefined } | undefined;
+let cachedDockerIsolation: { readonly isolation: HostIsolation | undefined } | undefined;
 
 /** Finds a working method of creating namespaces by trying each one. The result is cached. */
-export function detectHostIsolation(): Isolation | undefined {
+export function detectHostIsolation(): HostIsolation | undefined {
   cachedIsolation ??= { isolation: tryIsolationMethods() };
   return cachedIsolation.isolation;
 }
 
 /** Finds a method of creating a sandbox that can run Docker. Containers need all capabilities and multiple users. */
-export function detectDockerIsolation(): Isolation | undefined {
+export function detectDockerIsolation(): HostIsolation | undefined {
   cachedDockerIsolation ??= { isolation: tryDockerIsolationMethods() };
   return cachedDockerIsolation.isolation;
 }
@@ -80,31 +80,34 @@ export function detectDockerIsolation(): Isolation | undefined {
 /** Returns whether the bounding set has all capabilities. It is reduced in containers and on hardened CI runners. */
 export function hasAllCapabilities(): boolean {
   const bounding = /^CapBnd:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1];
-  const last = BigInt(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8').trim());
-  return BigInt(`0x${bounding ?? '0'}`) === (1n << (last + 1n)) - 1n;
+  const lastCapability = BigInt(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8').trim());
+  return BigInt(`0x${bounding ?? '0'}`) === (1n << (lastCapability + 1n)) - 1n;
 }
 
-function tryIsolationMethods(): Isolation | undefined {
-  for (const { method, arguments: user } of ISOLATION_METHODS) {
-    const isolation: Isolation = { method, prefix: ['unshare', ...user, ...NAMESPACES, '--'] };
-    if (works(isolation)) return isolation;
+function tryIsolationMethods(): HostIsolation | undefined {
+  for (const { method, arguments: userArguments } of ISOLATION_METHODS) {
+    const isolation: HostIsolation = {
+      method,
+      prefix: ['unshare', ...userArguments, ...UNSHARE_ARGUMENTS, '--'],
+    };
+    if (isIsolationUsable(isolation)) return isolation;
   }
   return undefined;
 }
 
-function tryDockerIsolationMethods(): Isolation | undefined {
+function tryDockerIsolationMethods(): HostIsolation | undefined {
   const standard = detectHostIsolation();
   if (standard?.method === 'user with subordinate UIDs') return standard;
   if (standard?.method !== 'root') return undefined;
   if (hasAllCapabilities()) return standard;
-  const isolation: Isolation = {
+  const isolation: HostIsolation = {
     method: 'root in a user namespace',
-    prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', 'unshare', ...NAMESPACES, '--'],
+    prefix: ['sh', '-c', IDENTITY_USERNS_SCRIPT, 'sh', 'unshare', ...UNSHARE_ARGUMENTS, '--'],
   };
-  return works(isolation) ? isolation : undefined;
+  return isIsolationUsable(isolation) ? isolation : undefined;
 }
 
-function works({ prefix }: Isolation): boolean {
+function isIsolationUsable({ prefix }: HostIsolation): boolean {
   const [program, ...argv] = prefix;
   return spawnSync(program, [...argv, 'true'], { stdio: 'ignore' }).status === 0;
 }

@@ -25,7 +25,7 @@ const REAPER_SCRIPT = `${SETUP_SCRIPT}; "$@"; exit $?`;
 const HOST_DOCKER_SCRIPT = `${SETUP_SCRIPT}; exec "$@"`;
 
 /** Starts the engine in new namespaces on the host kernel. They are removed when the engine or this process exits. */
-export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
+export async function startHostSandbox(options: SandboxOptions): Promise<Sandbox> {
   if (options.clock !== 'real')
     throw new ChaosError('cannot-run-here', 'the host kernel only supports real time', {
       hint: '--kernel embedded --clock warp',
@@ -35,8 +35,8 @@ export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
   // Without this limit, a burst of events grows the young generation of each thread to 32 MB.
   const engine = [process.execPath, '--max-semi-space-size=4', program, runDirectory, ...args];
   // Changing the user clears the parent-death signal, so later commands must not change it outside the namespaces.
-  const [starter, ...argv] = dieWithParent([...buildSandboxPrefix(options), ...engine]);
-  const child = spawn(starter, argv, {
+  const [launcher, ...argv] = dieWithParent([...buildSandboxPrefix(options), ...engine]);
+  const child = spawn(launcher, argv, {
     stdio: ['pipe', 'pipe', 'pipe'],
     detached: true,
     cwd: runDirectory,
@@ -48,7 +48,7 @@ export async function startOnHost(options: SandboxOptions): Promise<Sandbox> {
       TZ: 'UTC',
       TERM: 'dumb',
       CHAOS_LAYERS: (options.layers ?? []).join(':'),
-      ...(isRootOfMachine(options) && { CHAOS_ROOT_OF: 'machine' }),
+      ...(isRealRoot(options) && { CHAOS_ROOT_OF: 'machine' }),
     },
   });
   await new Promise<void>((resolve, reject) => {
@@ -69,7 +69,7 @@ const MACHINE_WIDE_CAPABILITIES = [
 ];
 
 /** Returns whether root in the nodes is the real root, with no user namespace in between. */
-function isRootOfMachine({ containers }: SandboxOptions): boolean {
+function isRealRoot({ containers }: SandboxOptions): boolean {
   return containers === undefined && detectHostIsolation()?.method === 'root';
 }
 
@@ -83,8 +83,6 @@ function buildSandboxPrefix(options: SandboxOptions): readonly string[] {
       hint: 'run as root, or use chaos run --kernel embedded',
     });
   const dropped = MACHINE_WIDE_CAPABILITIES.map((name) => `-${name}`).join(',');
-  const dropCapabilities = isRootOfMachine(options)
-    ? ['setpriv', '--bounding-set', dropped, '--']
-    : [];
+  const dropCapabilities = isRealRoot(options) ? ['setpriv', '--bounding-set', dropped, '--'] : [];
   return [...isolation.prefix, ...dropCapabilities, 'sh', '-c', REAPER_SCRIPT, 'sh'];
 }

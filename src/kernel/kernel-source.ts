@@ -21,7 +21,7 @@ export interface KernelSource {
 const NOT_FOUND = / 404 |File not found|No such file or directory/;
 
 /** The mirror has answered, but it has no such suite or package. */
-export class SeriesNotOffered extends ChaosError {
+export class SeriesUnavailableError extends ChaosError {
   constructor(message: string) {
     super('cannot-run-here', message, {
       hint: "update chaos, set CHAOS_DEBIAN_MIRROR to a complete mirror, or set CHAOS_DEBIAN_SNAPSHOT=1 to use Debian's snapshot archive",
@@ -33,7 +33,7 @@ export class SeriesNotOffered extends ChaosError {
  * Finds the newest source of a series on the mirror. If that fails and the user has opted in to snapshots, it uses the snapshot that
  * the series was tested with. apt's files are kept in `command.cwd`.
  */
-export async function findSource(
+export async function findKernelSource(
   series: KernelSeries,
   mirror: DebianMirror,
   command: BuildCommandOptions,
@@ -104,7 +104,7 @@ class PrivateApt {
     const version = this.newestVersion(pkg);
     // A release candidate (7.3~rc1) does not belong to the series.
     if (version === undefined || parseSeriesName(version) !== name)
-      throw new SeriesNotOffered(`${suite} has no package ${pkg}`);
+      throw new SeriesUnavailableError(`${suite} has no package ${pkg}`);
     return { package: pkg, version, download: () => this.download(pkg, version) };
   }
 
@@ -116,7 +116,7 @@ class PrivateApt {
       // The Release file message also appears for other HTTP errors, such as 403 from a proxy.
       const { message } = error;
       if (message.includes('does not have a Release file') && NOT_FOUND.test(message))
-        throw new SeriesNotOffered(`the mirror has no suite ${suite}`);
+        throw new SeriesUnavailableError(`the mirror has no suite ${suite}`);
       throw new ChaosError(error.code, message, { hint: aptHint(message) });
     }
   }
@@ -175,7 +175,7 @@ const EXCLUDED_PATHS = [
  * Unpacks the source archive in the .deb into the directory `tree`.
  * @param files the files to unpack; by default, all that a build needs
  */
-export async function unpackSource(
+export async function unpackKernelSource(
   deb: string,
   source: KernelSource,
   tree: string,

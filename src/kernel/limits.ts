@@ -41,7 +41,7 @@ export interface ResourceLimits {
 }
 
 /** A resource that a run needs but cannot get, and how to fix that. */
-export interface Shortage {
+export interface ResourceShortage {
   /** A sentence without a final period. */
   readonly message: string;
   readonly fix: string;
@@ -50,30 +50,35 @@ export interface Shortage {
 /**
  * The files that the kernel itself opens. It needs two more per guest process: one for the process and one for its log.
  */
-const KERNEL_FILES = 100;
+const KERNEL_OPEN_FILES = 100;
 /** The kernel's code and the files that it maps. */
-const KERNEL_SPACE_MB = 64;
+const KERNEL_ADDRESS_SPACE_MB = 64;
 /** Node reserves address space for its heaps. */
-const ENGINE_SPACE_MB = 1792;
+const ENGINE_ADDRESS_SPACE_MB = 1792;
 /** The limit inside the guest: INR_OPEN_MAX in linux/fs.h. */
-const GUEST_FILES = 4096;
+const MAX_GUEST_OPEN_FILES = 4096;
 
 /** Returns the limits that are too low for a lab of this size. */
-export function findShortages(
+export function findResourceShortages(
   size: LabSize,
   kernel: KernelName,
   limits: ResourceLimits,
-): readonly Shortage[] {
+): readonly ResourceShortage[] {
   const isGuest = kernel === 'embedded';
   const { guestMemoryMb, memoryMb, processes, openFiles } = size;
-  const space = isGuest ? guestMemoryMb + KERNEL_SPACE_MB : ENGINE_SPACE_MB;
-  const files = isGuest ? KERNEL_FILES + 2 * processes : openFiles;
+  const addressSpaceMb = isGuest
+    ? guestMemoryMb + KERNEL_ADDRESS_SPACE_MB
+    : ENGINE_ADDRESS_SPACE_MB;
+  const files = isGuest ? KERNEL_OPEN_FILES + 2 * processes : openFiles;
   const kB = (megabytes: number): number => megabytes * 1024;
-  const all: readonly (Shortage & { readonly needed: number; readonly available: number })[] = [
+  const all: readonly (ResourceShortage & {
+    readonly needed: number;
+    readonly available: number;
+  })[] = [
     {
-      ...{ needed: space, available: limits.addressSpaceMb },
-      message: `${formatMb(space)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
-      fix: raiseLimitHint('-v', 'as', kB(space)),
+      ...{ needed: addressSpaceMb, available: limits.addressSpaceMb },
+      message: `${formatMb(addressSpaceMb)} of address space, but ulimit -v allows only ${formatMb(limits.addressSpaceMb)}`,
+      fix: raiseLimitHint('-v', 'as', kB(addressSpaceMb)),
     },
     {
       ...{ needed: isGuest ? guestMemoryMb : 0, available: limits.fileMb },
@@ -106,8 +111,8 @@ export function findShortages(
       fix: 'use fewer parallel runs (--jobs), a smaller lab, or a machine with more memory',
     },
     {
-      ...{ needed: isGuest ? openFiles : 0, available: GUEST_FILES },
-      message: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(GUEST_FILES)}`,
+      ...{ needed: isGuest ? openFiles : 0, available: MAX_GUEST_OPEN_FILES },
+      message: `${String(openFiles)} open files in the engine, but the embedded kernel allows only ${String(MAX_GUEST_OPEN_FILES)}`,
       fix: '--kernel host',
     },
   ];

@@ -2,7 +2,7 @@ import { readFileSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { runtimeDirectory } from '../linux/paths/runtime-directory.ts';
-import type { Shortage } from './limits.ts';
+import type { ResourceShortage } from './limits.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -18,7 +18,7 @@ export function requireMemoryDirectory(memoryMb: number): string {
 }
 
 /** Returns the problem if no directory can hold the guest's memory. */
-export function findGuestMemoryShortage(memoryMb: number): Shortage | undefined {
+export function findGuestMemoryShortage(memoryMb: number): ResourceShortage | undefined {
   if (findDirectoryWithSpace(memoryMb) !== undefined) return undefined;
   const details = candidateDirectories().map(
     (path) => `${path} has ${String(Math.floor(freeMb(path)))} MB`,

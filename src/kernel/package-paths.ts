@@ -12,7 +12,7 @@ import {
 export const packageRoot: string = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 /** The directory of this module. The build copies its non-TypeScript files to dist. */
-export const kernelFiles: string = dirname(fileURLToPath(import.meta.url));
+export const kernelFilesDirectory: string = dirname(fileURLToPath(import.meta.url));
 
 /** A sandbox always runs the compiled program, because Node 20 cannot run TypeScript. */
 export function distDirectory(): string {
@@ -40,12 +40,12 @@ export function modulesDirectory(): string {
  * Returns the directory in which kernels are built: ${XDG_CACHE_HOME:-~/.cache}/chaos/kernel, or
  * /var/cache/chaos/kernel for root.
  */
-export function kernelCache(): string {
+export function kernelCacheDirectory(): string {
   return join(cacheDirectory(process.env), 'kernel');
 }
 
 /** Returns the directories that are searched for kernels, starting with this user's cache. */
-export function kernelCaches(): readonly string[] {
+export function kernelCacheDirectories(): readonly string[] {
   const caches = [cacheDirectory(process.env), userCacheDirectory(process.env), SHARED_CACHE];
   return [...new Set(caches)].map((cache) => join(cache, 'kernel'));
 }

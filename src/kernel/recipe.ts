@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { groupBy } from '../collections/group-by.ts';
-import { kernelFiles } from './package-paths.ts';
+import { kernelFilesDirectory } from './package-paths.ts';
 
 /** The configuration and patches of the embedded kernel. See the README.md in this directory. */
-export const recipeDirectory: string = join(kernelFiles, 'recipe');
+export const recipeDirectory: string = join(kernelFilesDirectory, 'recipe');
 
 /** `lab` has the features that typical labs need. `full` adds those that Docker needs. */
 export type KernelConfig = 'lab' | 'full';
@@ -16,7 +16,7 @@ const CONFIGS: Readonly<Record<KernelConfig, readonly string[]>> = {
   full: ['lab.config', 'full.config'],
 };
 
-const VARIANT = /\.(?:for|only)-([\d.]+)\.patch$/;
+const PATCH_SERIES_SUFFIX = /\.(?:for|only)-([\d.]+)\.patch$/;
 
 /** Returns the content for KCONFIG_ALLCONFIG. */
 export function readRecipeConfig(config: KernelConfig): string {
@@ -41,7 +41,9 @@ export function readRecipeHeaders(): string {
 export function listRecipePatches(series: string): readonly string[] {
   const names = readdirSync(recipeDirectory).filter((name) => name.endsWith('.patch'));
   return [...groupBy(names.sort(), (name) => name.slice(0, 4))].flatMap(([number, variants]) => {
-    const chosen = variants.filter((name) => (VARIANT.exec(name)?.[1] ?? series) === series);
+    const chosen = variants.filter(
+      (name) => (PATCH_SERIES_SUFFIX.exec(name)?.[1] ?? series) === series,
+    );
     const isOptional = variants.every((name) => name.includes('.only-'));
     assert.ok(
       chosen.length === 1 || (isOptional && chosen.length === 0),
@@ -64,6 +66,6 @@ export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
 }
 
 /** Returns the digest of a recipe and an exact source version, as 16 hex digits. */
-export function buildDigest(recipe: string, sourceVersion: string): string {
+export function kernelBuildDigest(recipe: string, sourceVersion: string): string {
   return createHash('sha256').update(`${recipe} ${sourceVersion}`).digest('hex').slice(0, 16);
 }

@@ -13,9 +13,9 @@ export interface CpuReservation {
   /** Undefined if there is only one CPU. */
   readonly cpu: number | undefined;
   /** The number of runs that were already on this CPU. */
-  readonly others: number;
+  readonly otherRunCount: number;
   /** Call this when the kernel has started. If it shares its CPU, it moves as soon as another one is free. */
-  readonly started: (pid: number) => void;
+  readonly onKernelStarted: (pid: number) => void;
   /** Call this when the kernel has exited. */
   readonly release: () => void;
 }
@@ -29,27 +29,27 @@ const MAX_RUNS_PER_CPU = 64;
  * Reserves a CPU that no other run on this machine uses, or else one with the fewest runs.
  * @param purpose the lock namespace; reservations with different purposes ignore each other
  */
-export async function reserveCpu(purpose: string = 'chaos runs'): Promise<CpuReservation> {
+export async function reserveCpu(lockNamespace: string = 'chaos runs'): Promise<CpuReservation> {
   const cpus = listCpusByIdleTime();
   const [mostIdle] = cpus;
   let lock: CpuLock | undefined;
-  let others = 0;
-  while (cpus.length > 1 && lock === undefined && others < MAX_RUNS_PER_CPU) {
-    lock = await lockFirstFreeCpu(cpus, `${purpose} beside ${String(others)}`);
-    if (lock === undefined) others++;
+  let otherRunCount = 0;
+  while (cpus.length > 1 && lock === undefined && otherRunCount < MAX_RUNS_PER_CPU) {
+    lock = await lockFirstFreeCpu(cpus, `${lockNamespace} beside ${String(otherRunCount)}`);
+    if (lock === undefined) otherRunCount++;
   }
   if (lock === undefined) {
     const cpu = cpus.length > 1 ? mostIdle : undefined;
-    return { cpu, others, started: noop, release: noop };
+    return { cpu, otherRunCount, onKernelStarted: noop, release: noop };
   }
-  const migrator = new CpuMigrator(lock, cpus, purpose);
+  const migrator = new CpuMigrator(lock, cpus, lockNamespace);
   return {
     cpu: lock.cpu,
-    others,
-    started: (pid) => {
-      if (others > 0) migrator.schedulePoll(pid);
+    otherRunCount,
+    onKernelStarted: (pid) => {
+      if (otherRunCount > 0) migrator.schedulePoll(pid);
     },
-    release: () => migrator.end(),
+    release: () => migrator.release(),
   };
 }
 
@@ -61,28 +61,28 @@ function noop(): void {
 class CpuMigrator {
   #lock: CpuLock;
   readonly #cpus: readonly number[];
-  readonly #purpose: string;
+  readonly #lockNamespace: string;
   #timer: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
-  constructor(lock: CpuLock, cpus: readonly number[], purpose: string) {
+  constructor(lock: CpuLock, cpus: readonly number[], lockNamespace: string) {
     this.#lock = lock;
     this.#cpus = cpus;
-    this.#purpose = purpose;
+    this.#lockNamespace = lockNamespace;
   }
 
   schedulePoll(pid: number): void {
     this.#timer = setTimeout(() => void this.#poll(pid), POLL_INTERVAL_MS).unref();
   }
 
-  end(): void {
+  release(): void {
     this.#hasEnded = true;
     clearTimeout(this.#timer);
     this.#lock.server.close();
   }
 
   async #poll(pid: number): Promise<void> {
-    const found = await lockFirstFreeCpu(this.#cpus, `${this.#purpose} beside 0`);
+    const found = await lockFirstFreeCpu(this.#cpus, `${this.#lockNamespace} beside 0`);
     if (this.#hasEnded) found?.server.close();
     else if (found === undefined) this.schedulePoll(pid);
     else {
@@ -100,10 +100,10 @@ interface CpuLock {
 
 async function lockFirstFreeCpu(
   cpus: readonly number[],
-  purpose: string,
+  lockNamespace: string,
 ): Promise<CpuLock | undefined> {
   for (const cpu of cpus) {
-    const server = await bindAbstractSocket(`${purpose} on CPU ${String(cpu)} `);
+    const server = await bindAbstractSocket(`${lockNamespace} on CPU ${String(cpu)} `);
     if (server !== undefined) return { cpu, server };
   }
   return undefined;
@@ -112,7 +112,7 @@ async function lockFirstFreeCpu(
 /**
  * A socket name has 108 bytes (unix(7)). Older versions of Node pad shorter names with zeros, but newer ones do not.
  */
-const NAME_LENGTH = 108;
+const SOCKET_NAME_BYTES = 108;
 
 /**
  * Uses an abstract socket as a lock. Binding it is atomic and works across users. It is released however the process
@@ -123,7 +123,7 @@ function bindAbstractSocket(name: string): Promise<Server | undefined> {
     const server = createServer((socket) => socket.destroy());
     server.unref();
     server.once('error', () => resolve(undefined));
-    server.listen(`\0${name}`.padEnd(NAME_LENGTH, '.'), () => resolve(server));
+    server.listen(`\0${name}`.padEnd(SOCKET_NAME_BYTES, '.'), () => resolve(server));
   });
 }
 

@@ -3,7 +3,7 @@ import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { listDirectory } from '../linux/fs/list-directory.ts';
-import { kernelFiles } from './package-paths.ts';
+import { kernelFilesDirectory } from './package-paths.ts';
 
 const WORLD_READABLE = 0o004;
 
@@ -17,20 +17,20 @@ const IGNORED_PATHS = /^\/etc\/(resolv\.conf|adjtime|\.pwd\.lock|.*-)$/;
  * only by their size, so that all users get the same digest.
  * The result has 16 hex digits, and takes about 50 ms.
  */
-export function rootDigest(): string {
+export function computeRootFilesystemDigest(): string {
   const hash = createHash('sha256');
   hash.update(readOrEmpty('/var/lib/dpkg/status'));
   addTree('/etc', (text) => hash.update(text));
   addTree('/usr/local/sbin', (text) => hash.update(text));
   addTree('/usr/local/bin', (text) => hash.update(text));
-  return hash.update(guestDigest()).digest('hex').slice(0, 16);
+  return hash.update(computeGuestSetupDigest()).digest('hex').slice(0, 16);
 }
 
 /** Returns a digest of the files that set up a guest. */
-export function guestDigest(): string {
+export function computeGuestSetupDigest(): string {
   const hash = createHash('sha256');
   for (const name of ['guest-init.sh', 'guest.fstab'])
-    hash.update(readFileSync(join(kernelFiles, name)));
+    hash.update(readFileSync(join(kernelFilesDirectory, name)));
   return hash.digest('hex');
 }
 

@@ -8,15 +8,15 @@ const MAX_OUTPUT_CHARACTERS = 64 * 1024;
 
 /** Calls `listener` with each complete line, without its line ending. The guest's console uses CR LF. */
 export function onEachLine(stream: Readable, listener: (line: string) => void): void {
-  let rest = '';
+  let partialLine = '';
   stream.setEncoding('utf8');
   stream.on('data', (chunk: string) => {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() ?? '';
+    const lines = (partialLine + chunk).split('\n');
+    partialLine = lines.pop() ?? '';
     for (const line of lines) listener(line.endsWith('\r') ? line.slice(0, -1) : line);
   });
   stream.on('end', () => {
-    if (rest !== '') listener(rest);
+    if (partialLine !== '') listener(partialLine);
   });
   // A reset by a killed process counts as the end of the stream.
   stream.on('error', () => undefined);
@@ -38,18 +38,18 @@ export class SandboxProcess implements Sandbox {
   readonly pid: number;
   readonly exited: Promise<SandboxExit>;
   /** The engine's exit code as reported by the guest, for cases where the child's exit code does not show it. */
-  engineCode: number | null = null;
+  engineExitCode: number | null = null;
   stall: SandboxExit['stall'] = null;
 
   private readonly child: ChildProcess;
   private readonly input: Writable;
   private readonly ignoredLines: RegExp;
-  private readonly listeners: ((line: string) => void)[] = [];
+  private readonly lineListeners: ((line: string) => void)[] = [];
   private readonly messageListeners: (() => void)[] = [];
   private readonly diagnosticListeners: ((line: string) => void)[] = [];
   private earlyMessages: string[] | null = [];
   /** Lines that are queued until the engine's first message. Before that, the guest's console would drop them. */
-  private unsent: SandboxLine[] | null = [];
+  private queuedInput: SandboxLine[] | null = [];
   private recentOutput = '';
 
   constructor(pid: number, child: ChildProcess, streams: SandboxStreams) {
@@ -67,7 +67,7 @@ export class SandboxProcess implements Sandbox {
   }
 
   onLine(listener: (line: string) => void): void {
-    this.listeners.push(listener);
+    this.lineListeners.push(listener);
     const early = this.earlyMessages;
     this.earlyMessages = null;
     for (const line of early ?? []) listener(line);
@@ -86,12 +86,12 @@ export class SandboxProcess implements Sandbox {
     };
   }
 
-  output(): string {
+  getRecentOutput(): string {
     return this.recentOutput.slice(-MAX_OUTPUT_CHARACTERS);
   }
 
   send(line: SandboxLine): void {
-    if (this.unsent !== null) this.unsent.push(line);
+    if (this.queuedInput !== null) this.queuedInput.push(line);
     else if (this.input.writable) this.input.write(`${line}\n`);
   }
 
@@ -113,11 +113,11 @@ export class SandboxProcess implements Sandbox {
       this.handleDiagnostic(line);
       return;
     }
-    const unsent = this.unsent ?? [];
-    this.unsent = null;
-    for (const queued of unsent) this.send(queued);
+    const queuedInput = this.queuedInput ?? [];
+    this.queuedInput = null;
+    for (const queued of queuedInput) this.send(queued);
     this.earlyMessages?.push(line);
-    for (const listener of this.listeners) listener(line);
+    for (const listener of this.lineListeners) listener(line);
     for (const listener of this.messageListeners) listener();
   }
 
@@ -131,7 +131,7 @@ export class SandboxProcess implements Sandbox {
 
   /** An intermediate shell reports a signal as 128 plus its number (POSIX sh, section 2.8.2). */
   private toExit(childCode: number | null, childSignal: string | null): SandboxExit {
-    const code = this.engineCode ?? childCode;
+    const code = this.engineExitCode ?? childCode;
     if (code !== null && code > 128 && code < 192)
       return { code: null, signal: signalName(code - 128), stall: this.stall };
     return { code, signal: code === null ? childSignal : null, stall: this.stall };

@@ -25,9 +25,9 @@ export interface SandboxOptions {
   /** Warp clock only. The kernel switches to real time this long after the lab is ready, and signals the engine. */
   readonly realTimeAfterNs?: number | undefined;
   /** Warp clock only. The file to which the kernel writes every frame on the links. */
-  readonly frames?: string;
+  readonly captureFile?: string;
   /** Embedded kernel only. The digest of the kernel to use, instead of the default kernel for labs or for Docker. */
-  readonly build?: string;
+  readonly kernelDigest?: string;
   /** Embedded kernel only. Starts a private Docker daemon in the guest. */
   readonly docker?: GuestDocker;
   /**
@@ -47,9 +47,9 @@ export interface SandboxOptions {
 /** The files that the guest's init script mounts for Docker. */
 export interface GuestDocker {
   /** The directory with the unmodified containerlab. */
-  readonly programs: string;
+  readonly programsDirectory: string;
   /** An ext4 image that holds container images. It is read-only, so any number of runs can share it. */
-  readonly disk: string;
+  readonly diskImage: string;
 }
 
 /** A period in which lab time did not advance. */
@@ -72,7 +72,7 @@ export interface Sandbox {
   /** Calls the listener with each line of the engine's standard output that is a JSON object. */
   onLine(listener: (line: string) => void): void;
   /** Returns the end of all other output, such as kernel messages and stack traces, for the error report. */
-  output(): string;
+  getRecentOutput(): string;
   send(line: SandboxLine): void;
   kill(): void;
   readonly exited: Promise<SandboxExit>;

@@ -15,7 +15,9 @@ export interface SeriesFailure {
   readonly log?: string;
 }
 
-const STAGES: Readonly<Record<BuildStage, { readonly failed: string; readonly hint: string }>> = {
+const STAGE_MESSAGES: Readonly<
+  Record<BuildStage, { readonly failed: string; readonly hint: string }>
+> = {
   download: {
     failed: 'could not be downloaded',
     hint: 'check the network and the free disk space, or set CHAOS_DEBIAN_MIRROR to another mirror',
@@ -45,7 +47,7 @@ export function aptHint(output: string): string | undefined {
 
 /** Returns one line, such as `Linux 7.3 could not be patched: ...`. */
 export function summarizeSeriesFailure({ series, stage, message }: SeriesFailure): string {
-  return `Linux ${series} ${STAGES[stage].failed}: ${message.split('\n')[0] ?? ''}`;
+  return `Linux ${series} ${STAGE_MESSAGES[stage].failed}: ${message.split('\n')[0] ?? ''}`;
 }
 
 /** Returns the error for a build in which every series has failed. */
@@ -58,7 +60,7 @@ export function noKernelError(failures: readonly SeriesFailure[]): ChaosError {
       .map((line) => `    ${line}`),
     ...(failure.log === undefined ? [] : [`    log: ${failure.log}`]),
   ]);
-  const getHint = ({ hint, stage }: SeriesFailure): string => hint ?? STAGES[stage].hint;
+  const getHint = ({ hint, stage }: SeriesFailure): string => hint ?? STAGE_MESSAGES[stage].hint;
   const hints = new Set(failures.map(getHint));
   const hint = hints.size === 1 ? [...hints] : failures.map((f) => `${f.series}: ${getHint(f)}`);
   return new ChaosError(

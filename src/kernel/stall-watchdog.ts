@@ -3,11 +3,11 @@ import { processTreeCpuMs, isTreeRunnable } from '../linux/process/processes.ts'
 import type { Stall } from './sandbox.ts';
 import type { SandboxProcess } from './sandbox-process.ts';
 
-const SAMPLES = 5;
+const SAMPLE_COUNT = 5;
 const SAMPLE_INTERVAL_MS = 100;
-const STACK_LINES = 12;
+const MAX_STACK_LINES = 12;
 /** The maximum number of wires to report for a forwarding loop. */
-const MAX_BUSIEST_WIRES = 6;
+const MAX_BUSIEST_LINKS = 6;
 
 /**
  * With the warp clock, a loop without system calls stops lab time and all timers in the guest, so the watchdog runs
@@ -35,7 +35,7 @@ export function watchForStall(sandbox: SandboxProcess, stallAfterMs: number): vo
   }
   async function handleSilence(): Promise<void> {
     const before = messageCount;
-    const status = await sampleKernelStatus(sandbox, SAMPLES);
+    const status = await sampleKernelStatus(sandbox, SAMPLE_COUNT);
     // Messages arrived after all: this process was stopped, or the machine was suspended.
     if (messageCount !== before) return;
     const nowMs = status.clockMs.at(-1);
@@ -103,7 +103,7 @@ export class KernelStatusSamples {
   /** The lab time of each sample. */
   readonly clockMs: number[] = [];
   readonly #processCounts = new Map<string, number>();
-  readonly #received = new Map<string, { readonly first: number; last: number }>();
+  readonly #receiveCountersByDevice = new Map<string, { readonly first: number; last: number }>();
   #stack: string[] = [];
   #location = '';
 
@@ -126,10 +126,10 @@ export class KernelStatusSamples {
         return;
       case 'running-frames:': {
         const [device = '', count = '0'] = rest;
-        const known = this.#received.get(device);
-        if (known === undefined)
-          this.#received.set(device, { first: Number(count), last: Number(count) });
-        else known.last = Number(count);
+        const counter = this.#receiveCountersByDevice.get(device);
+        if (counter === undefined)
+          this.#receiveCountersByDevice.set(device, { first: Number(count), last: Number(count) });
+        else counter.last = Number(count);
         return;
       }
       default:
@@ -143,25 +143,25 @@ export class KernelStatusSamples {
   diagnose(): Pick<Stall, 'culprit' | 'busiest'> {
     const names = [...this.#processCounts]
       .sort((a, b) => b[1] - a[1])
-      .map(([name, n]) => `${name} (${n} of ${SAMPLES})`);
+      .map(([name, n]) => `${name} (${n} of ${SAMPLE_COUNT})`);
     if (names.length === 0)
       return { culprit: 'the guest did not respond, so the kernel itself is stuck', busiest: [] };
-    const stack = this.#stack.slice(0, STACK_LINES).join(' < ');
+    const stack = this.#stack.slice(0, MAX_STACK_LINES).join(' < ');
     return {
       culprit: `${names.join(', ')}; ${this.#location}; stack: ${stack}`,
-      busiest: this.#busiest(),
+      busiest: this.#findBusiestLinks(),
     };
   }
 
   /** In the link namespace, the devices of the first link are `w1a` and `w1b`. */
-  #busiest(): Stall['busiest'] {
+  #findBusiestLinks(): Stall['busiest'] {
     const frames = new Map<number, number>();
-    for (const [device, { first, last }] of this.#received) {
-      const wire = /^w(\d+)[ab]$/.exec(device)?.[1];
-      if (wire === undefined || last === first) continue;
-      frames.set(Number(wire), (frames.get(Number(wire)) ?? 0) + last - first);
+    for (const [device, { first, last }] of this.#receiveCountersByDevice) {
+      const linkNumber = /^w(\d+)[ab]$/.exec(device)?.[1];
+      if (linkNumber === undefined || last === first) continue;
+      frames.set(Number(linkNumber), (frames.get(Number(linkNumber)) ?? 0) + last - first);
     }
-    const wires = [...frames].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
-    return wires.slice(0, MAX_BUSIEST_WIRES).map(([wire]) => wire);
+    const links = [...frames].sort((a, b) => b[1] - a[1] || a[0] - b[0]);
+    return links.slice(0, MAX_BUSIEST_LINKS).map(([linkNumber]) => linkNumber);
   }
 }

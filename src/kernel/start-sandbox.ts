@@ -1,7 +1,7 @@
-import { startEmbedded } from './embedded.ts';
-import { startOnHost } from './host-sandbox.ts';
+import { startEmbeddedSandbox } from './embedded.ts';
+import { startHostSandbox } from './host-sandbox.ts';
 import type { StartSandbox } from './sandbox.ts';
 
 /** Starts the engine on the selected kernel. The engine dies with this process, however that exits. */
 export const startSandbox: StartSandbox = (options) =>
-  options.kernel === 'embedded' ? startEmbedded(options) : startOnHost(options);
+  options.kernel === 'embedded' ? startEmbeddedSandbox(options) : startHostSandbox(options);

@@ -51,17 +51,21 @@ export function requireToolchain(): void {
  * wait forever for adopted orphans.
  */
 export function getDieWithParentPrefix(): readonly string[] {
-  const pid = ['--pid', '--fork', '--kill-child=KILL', '--'];
-  for (const user of [[], ['--user', '--map-root-user']])
-    if (spawnSync('unshare', [...user, ...pid, 'true'], { stdio: 'ignore' }).status === 0)
+  const pidNamespaceFlags = ['--pid', '--fork', '--kill-child=KILL', '--'];
+  for (const userNamespaceFlags of [[], ['--user', '--map-root-user']])
+    if (
+      spawnSync('unshare', [...userNamespaceFlags, ...pidNamespaceFlags, 'true'], {
+        stdio: 'ignore',
+      }).status === 0
+    )
       return [
         'setpriv',
         '--pdeathsig',
         'KILL',
         '--',
         'unshare',
-        ...user,
-        ...pid,
+        ...userNamespaceFlags,
+        ...pidNamespaceFlags,
         'sh',
         '-c',
         '"$@"; exit $?',

@@ -23,7 +23,7 @@ const DEFAULT_BUILD_MS = 5 * 60_000;
  * @param labMs the lab time of the run, which equals its duration on the host kernel
  * @throws ChaosError if the run would also be rejected with the new kernel
  */
-export async function isWorthWaiting(
+export async function shouldWaitForKernelBuild(
   requirements: KernelRequirements,
   requested: KernelRequest,
   labMs: number,
@@ -37,7 +37,9 @@ export async function isWorthWaiting(
   if (choiceAfterBuild.kernel === 'host') return false;
   try {
     const choice = await chooseKernel(requirements, requested, current);
-    return choice.kernel === 'embedded' || labMs > (current.building?.leftMs ?? DEFAULT_BUILD_MS);
+    return (
+      choice.kernel === 'embedded' || labMs > (current.buildProgress?.leftMs ?? DEFAULT_BUILD_MS)
+    );
   } catch (error) {
     if (error instanceof ChaosError) return true;
     throw error;

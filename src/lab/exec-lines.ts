@@ -1,7 +1,7 @@
 import { errorMessage } from '../errors/chaos-error.ts';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { adviseOnMissingProgram } from '../service/missing-program.ts';
+import { getMissingProgramAdvice } from '../service/missing-program.ts';
 import type { ServiceSpec } from '../service/service.ts';
 import type { CommandResult, LabContext, NodeExecOptions, StartedNode } from './lab.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
@@ -130,7 +130,7 @@ async function runLine(
   } catch (error) {
     // The program is missing or not executable.
     const reason = diagnoseStartFailure(node.initPid, line[0] ?? '') ?? errorMessage(error);
-    const advice = adviseOnMissingProgram(basename(line[0] ?? ''));
+    const advice = getMissingProgramAdvice(basename(line[0] ?? ''));
     return advice === undefined ? reason : `${reason}; ${advice}`;
   }
   // The output of a failed line goes into its notice instead.

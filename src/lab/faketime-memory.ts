@@ -11,7 +11,7 @@ const MEMORY_BYTES = 4096;
  * them for its current user only, and then abort a program that is executed after a change of user. The version in Debian 12 has
  * no option to work without them.
  */
-export function createFaketimeMemory(
+export function createFaketimeSharedMemory(
   initPid: number | null,
   env: Readonly<Record<string, string>>,
 ): void {

@@ -29,7 +29,7 @@ export interface LabContext {
    * Journals the undo action for a resource that would outlive the engine. Call it before creating the resource. The
    * action runs after the lab stops, or in another process if the engine dies.
    */
-  journal?(about: string, undo: UndoAction): Promise<void>;
+  journal?(description: string, undo: UndoAction): Promise<void>;
   /** For drivers that start nodes from image layers. */
   readonly images?: AvailableImages;
   /** Whether the lab runs on the host kernel, and root in a node is the host's root. */
@@ -62,7 +62,7 @@ export interface StartedNode {
   /**
    * A descriptor for the root of the tmpfs that stores the node's file writes. Absent if the node has no such tmpfs.
    */
-  readonly memoryFd?: number | null;
+  readonly tmpfsRootFd?: number | null;
   /** The node's daemons in start order. Empty if the driver leaves them to the node. */
   readonly services: readonly NodeService[];
   /** Identifies the Docker container, so that another process can find it. */
@@ -98,7 +98,7 @@ export interface ServiceWarning {
    * Whether the cause is this image, version or kernel. The lab then differs from its file, and the run is
    * inconclusive.
    */
-  readonly changesLab: boolean;
+  readonly makesRunInconclusive: boolean;
 }
 
 /** A daemon that a node's image starts. */
@@ -113,9 +113,9 @@ export interface NodeService {
   /** Starts the service if it is not running. Resolves when it is ready. */
   start(): Promise<void>;
   /** Returns the configuration warnings so far, and reports an unexpected exit. */
-  warnings?(): readonly ServiceWarning[];
+  getWarnings?(): readonly ServiceWarning[];
   /** Returns an action that restarts the service, if a process other than the engine can do that. */
-  restartAction?(): UndoAction;
+  getRestartAction?(): UndoAction;
 }
 
 /**

@@ -5,11 +5,11 @@ import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
 import { addAddressRequest } from '../linux/rtnetlink/address.ts';
 import { createDummy, createVeth, setLinkUp } from '../linux/rtnetlink/link.ts';
 import { addThrowDefaultRoute } from '../linux/rtnetlink/route.ts';
-import type { LooseEnd, ManagementInterface, TopologyNode } from './topology.ts';
+import type { UnconnectedInterface, ManagementInterface, TopologyNode } from './topology.ts';
 
 /** Higher than the interface indexes that the link namespace assigns to wires. */
-const FIRST_INDEX = 1_000_000;
-let nextIndex = FIRST_INDEX;
+const FIRST_INTERFACE_INDEX = 1_000_000;
+let nextIndex = FIRST_INTERFACE_INDEX;
 
 /** Gives the route a lower priority than every other default route. */
 const LAST_RESORT_METRIC = 0xff000000;
@@ -25,7 +25,10 @@ function getEngineNetnsFd(): number {
  * Creates an interface that is up but has no peer, and returns its index. It is a dummy device or, if the kernel has
  * none, a veth pair whose other end is in the engine's namespace.
  */
-function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number): number {
+function createUnconnectedInterface(
+  { interface: name, mac, mtu }: UnconnectedInterface,
+  netnsFd: number,
+): number {
   const index = nextIndex++;
   const end = { name, index, mac, mtu, netnsFd };
   try {
@@ -49,8 +52,8 @@ function makeLooseEnd({ interface: name, mac, mtu }: LooseEnd, netnsFd: number):
  * every fault, but daemons derive their IDs from its address. A default route of type `throw` lets scripts start with
  * `ip route del default`, without giving any socket a source address.
  */
-function makeManagementInterface({ address, mac }: ManagementInterface, netnsFd: number): void {
-  const index = makeLooseEnd({ interface: 'eth0', mac, mtu: 1500 }, netnsFd);
+function createManagementInterface({ address, mac }: ManagementInterface, netnsFd: number): void {
+  const index = createUnconnectedInterface({ interface: 'eth0', mac, mtu: 1500 }, netnsFd);
   const [text = '', length] = address.split('/');
   const bytes = Uint8Array.from(text.split('.').map(Number));
   inNetns(netnsFd, () => {
@@ -64,7 +67,10 @@ function makeManagementInterface({ address, mac }: ManagementInterface, netnsFd:
 }
 
 /** Creates a node's management interface and other unconnected interfaces. They must not exist yet in the namespace. */
-export function makeLooseEnds({ management, looseEnds = [] }: TopologyNode, netnsFd: number): void {
-  if (management !== undefined) makeManagementInterface(management, netnsFd);
-  for (const end of looseEnds) makeLooseEnd(end, netnsFd);
+export function createUnconnectedInterfaces(
+  { management, looseEnds = [] }: TopologyNode,
+  netnsFd: number,
+): void {
+  if (management !== undefined) createManagementInterface(management, netnsFd);
+  for (const end of looseEnds) createUnconnectedInterface(end, netnsFd);
 }

@@ -10,7 +10,7 @@ import type { LabContext, StartedNode } from './lab.ts';
 export const COMMAND_SERVICE = 'cmd';
 
 /** A shell script continues after a missing program, but then no longer works as intended. */
-const shellWarnings: WarningPatterns = {
+const shellWarningPatterns: WarningPatterns = {
   stamp: /^(?=\S+: (?:line )?\d+: )/,
   messages: [
     [/: (?:not found|command not found|No such file or directory|Permission denied)$/, 'other-lab'],
@@ -24,23 +24,23 @@ const shellWarnings: WarningPatterns = {
  */
 export function applyNodeCommand(
   node: Pick<StartedNode, 'name' | 'topology' | 'initPid'>,
-  start: ImageStartPlan,
+  startPlan: ImageStartPlan,
   context: Pick<LabContext, 'onEvent'>,
 ): ImageStartPlan {
   const { command, user } = node.topology.settings ?? {};
   const [program] = command ?? [];
-  if (command === undefined || program === undefined) return start;
-  const withoutServices = { ...start, services: [], configure: [] };
+  if (command === undefined || program === undefined) return startPlan;
+  const withoutServices = { ...startPlan, services: [], configure: [] };
   if (isInteractiveShell(command)) return withoutServices;
   if (!hasProgram(node.initPid, program)) {
     context.onEvent({ type: 'notice', node: node.name, ...missingCommandNotice(node.topology) });
-    return start;
+    return startPlan;
   }
   const service = {
     name: COMMAND_SERVICE,
     argv: command,
     readyPath: null,
-    complaints: shellWarnings,
+    complaints: shellWarningPatterns,
   };
   return { ...withoutServices, services: [{ ...service, ...(user !== undefined && { user }) }] };
 }

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { BoundFiles } from '../service/service.ts';
+import type { BoundFileReader } from '../service/service.ts';
 import type { TopologyNode } from './topology.ts';
 
 /** A file or directory that is copied into a node, so that the node cannot change the lab's files. */
@@ -21,7 +21,7 @@ export interface NodeFile {
   /** Null for a directory or a symbolic link. */
   readonly data: Buffer | null;
   /** The target of a symbolic link. It is resolved in the node. */
-  readonly link?: string;
+  readonly symlinkTarget?: string;
   readonly mode: number;
 }
 
@@ -37,7 +37,7 @@ function readTree(source: string, target: string): NodeFile[] {
   const stats = lstatSync(source);
   const mode = stats.mode & 0o7777;
   if (stats.isSymbolicLink()) {
-    return [{ path: target, data: null, mode, link: readlinkSync(source) }];
+    return [{ path: target, data: null, mode, symlinkTarget: readlinkSync(source) }];
   }
   if (!stats.isDirectory()) return [{ path: target, data: readFileSync(source), mode }];
   const names = readdirSync(source).sort();
@@ -45,7 +45,7 @@ function readTree(source: string, target: string): NodeFile[] {
   return [{ path: target, data: null, mode }, ...children];
 }
 
-export function toBoundFiles(files: readonly NodeFile[]): BoundFiles {
+export function toBoundFiles(files: readonly NodeFile[]): BoundFileReader {
   const byPath = new Map(files.map((file) => [file.path, file]));
   return (path) => byPath.get(path)?.data?.toString('utf8');
 }
@@ -53,10 +53,10 @@ export function toBoundFiles(files: readonly NodeFile[]): BoundFiles {
 /** Writes files synchronously. Call it inside the node. */
 export function writeNodeFiles(files: readonly NodeFile[]): void {
   for (const file of files) {
-    if (file.link !== undefined) {
+    if (file.symlinkTarget !== undefined) {
       mkdirSync(dirname(file.path), { recursive: true });
       rmSync(file.path, { recursive: true, force: true });
-      symlinkSync(file.link, file.path);
+      symlinkSync(file.symlinkTarget, file.path);
       continue;
     }
     if (file.data === null) {

@@ -11,7 +11,7 @@ import {
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../errors/chaos-error.ts';
-import { crashSignal, stopSignal } from '../errors/exit-status.ts';
+import { findCrashSignal, findStopSignal } from '../errors/exit-status.ts';
 import {
   isListening,
   processesInNetns,
@@ -21,7 +21,7 @@ import {
 import { findLogWarnings, type WarningPatterns } from '../service/log-warnings.ts';
 import type { ImageStartPlan, ServiceSpec } from '../service/service.ts';
 import { formatCommandFailure, runExecLinesWithServices } from './exec-lines.ts';
-import { createFaketimeMemory } from './faketime-memory.ts';
+import { createFaketimeSharedMemory } from './faketime-memory.ts';
 import type { LabContext, NodeService, ServiceWarning, StartedNode } from './lab.ts';
 import { COMMAND_SERVICE, hasProgram } from './node-command.ts';
 import { diagnoseStartFailure } from './diagnose-start-failure.ts';
@@ -45,7 +45,7 @@ export interface ServiceNode extends Pick<
   startDaemon(
     argv: readonly string[],
     options: DaemonOptions,
-    onEnd: (end: DaemonEnd) => void,
+    onExit: (exit: DaemonExit) => void,
   ): Promise<DaemonProcess> | DaemonProcess;
 }
 
@@ -62,7 +62,7 @@ export interface DaemonProcess {
   readonly pid: number | null;
 }
 
-export type DaemonEnd =
+export type DaemonExit =
   | { readonly code: number | null; readonly signal: string | null }
   /** The daemon could not be started. */
   | { readonly error: string };
@@ -73,18 +73,18 @@ export type DaemonEnd =
  */
 export async function startServices(
   node: ServiceNode,
-  image: ImageStartPlan,
+  startPlan: ImageStartPlan,
   context: LabContext,
 ): Promise<void> {
-  const services = image.services
+  const services = startPlan.services
     .filter((spec) => canStart(node, spec, context))
     .map((spec) => new RunningService(node, spec, context));
   node.services = services;
-  for (const argv of image.setUp) await execOrThrow(node, argv, 'set-up');
+  for (const argv of startPlan.setUp) await execOrThrow(node, argv, 'set-up');
   for (const service of services.filter(({ spec }) => spec.afterExec !== true))
     await service.launch(context.signal);
-  for (const argv of image.configure)
-    await runConfigureCommand(node, argv, context, image.configureSays);
+  for (const argv of startPlan.configure)
+    await runConfigureCommand(node, argv, context, startPlan.configureSays);
   await runExecLinesWithServices(node, services, context);
 }
 
@@ -110,7 +110,7 @@ class RunningService implements NodeService {
   readonly #node: ServiceNode;
   readonly #context: LabContext;
   #daemon: DaemonProcess | null = null;
-  #end: DaemonEnd | undefined;
+  #lastExit: DaemonExit | undefined;
 
   constructor(node: ServiceNode, spec: ServiceSpec, context: LabContext) {
     this.#node = node;
@@ -129,7 +129,8 @@ class RunningService implements NodeService {
   async start(): Promise<void> {
     if (this.#daemon !== null) return;
     // A file left by a killed daemon would make the new one look ready at once.
-    if (this.spec.readyPath !== null) rmSync(this.#hostPath(this.spec.readyPath), { force: true });
+    if (this.spec.readyPath !== null)
+      rmSync(this.#toHostPath(this.spec.readyPath), { force: true });
     // Undoing a fault must restart the daemon even after the run has ended.
     await this.launch(new AbortController().signal);
     const { reconfigure } = this.spec;
@@ -137,7 +138,7 @@ class RunningService implements NodeService {
       await runConfigureCommand(this.#node, reconfigure, this.#context);
   }
 
-  warnings(): readonly ServiceWarning[] {
+  getWarnings(): readonly ServiceWarning[] {
     const { name, complaints: patterns } = this.spec;
     const log = readLogStart(this.logPath);
     return [...findLogWarnings(log, patterns), ...this.#unexpectedExitWarnings(log)].map(
@@ -150,20 +151,20 @@ class RunningService implements NodeService {
   /** Reports a daemon that failed after it was ready, or a node's `cmd` that has exited. */
   #unexpectedExitWarnings(log: string): readonly ServiceWarning[] {
     const { name } = this.spec;
-    const end = this.#end;
-    if (this.#daemon !== null || end === undefined || 'error' in end) return [];
-    const { code, signal } = end;
+    const exit = this.#lastExit;
+    if (this.#daemon !== null || exit === undefined || 'error' in exit) return [];
+    const { code, signal } = exit;
     const hasFailed =
       signal === null
-        ? code !== 0 && stopSignal(end) === undefined
-        : crashSignal(end) !== undefined;
+        ? code !== 0 && findStopSignal(exit) === undefined
+        : findCrashSignal(exit) !== undefined;
     if (!hasFailed && (name !== COMMAND_SERVICE || code !== 0)) return [];
     // The lab's commands may have started a replacement.
     if (processesInNetns(this.#node.netnsFd).some(({ command }) => command === name)) return [];
     const tail = log.split(/\n+/).filter(Boolean).slice(-3).join('; ');
     const reason = signal ?? `exit code ${String(code)}`;
     const message = `exited (${reason})${tail === '' ? ' without any output' : `: ${tail}`}`;
-    return [{ message, changesLab: hasFailed }];
+    return [{ message, makesRunInconclusive: hasFailed }];
   }
 
   get logPath(): string {
@@ -174,10 +175,10 @@ class RunningService implements NodeService {
     const { name, argv, user, cwd } = this.spec;
     const context = this.#context;
     const env = { ...this.spec.env, ...context.extraEnvironment?.(this.#node.name, name) };
-    createFaketimeMemory(this.#node.initPid, env);
+    createFaketimeSharedMemory(this.#node.initPid, env);
     const logPath = this.logPath;
     mkdirSync(dirname(logPath), { recursive: true });
-    this.#end = undefined;
+    this.#lastExit = undefined;
     this.process = undefined;
     let exitReason: string | undefined;
     let code = null as number | null;
@@ -189,18 +190,18 @@ class RunningService implements NodeService {
         ...(user !== undefined && { user }),
         ...(cwd !== undefined && { cwd }),
       },
-      (end) => {
+      (exit) => {
         this.#daemon = null;
-        this.#end = end;
-        if ('code' in end) code = end.code;
+        this.#lastExit = exit;
+        if ('code' in exit) code = exit.code;
         const diagnose = (): string | undefined =>
           diagnoseStartFailure(this.#node.initPid, argv[0] ?? '');
         exitReason =
-          'error' in end
-            ? (diagnose() ?? end.error)
-            : (end.signal ?? `exit code ${String(end.code)}`);
-        if ('error' in end || context.signal.aborted) return;
-        context.onEvent({ type: 'service-exited', node: this.#node.name, service: name, ...end });
+          'error' in exit
+            ? (diagnose() ?? exit.error)
+            : (exit.signal ?? `exit code ${String(exit.code)}`);
+        if ('error' in exit || context.signal.aborted) return;
+        context.onEvent({ type: 'service-exited', node: this.#node.name, service: name, ...exit });
       },
     );
     if (exitReason !== undefined) this.#daemon = null;
@@ -208,9 +209,9 @@ class RunningService implements NodeService {
     if (this.spec.readyPath === null && this.spec.readyPort === undefined) {
       await sleep(MIN_UPTIME_MS);
       // A node's `cmd` may exit right away, but a built-in daemon may not.
-      const mayEnd =
+      const mayExit =
         name === COMMAND_SERVICE && code !== null && !START_FAILURE_CODES.includes(code);
-      if (mayEnd) exitReason = undefined;
+      if (mayExit) exitReason = undefined;
     }
     await this.#waitUntilReady(() => exitReason, logPath, signal);
     context.onEvent({ type: 'service-started', node: this.#node.name, service: name });
@@ -224,8 +225,9 @@ class RunningService implements NodeService {
     const { readyPath, readyPort, readyWithinS = READY_TIMEOUT_S } = this.spec;
     const attempts = (readyWithinS * 1000) / READY_POLL_MS;
     for (let attempt = 0; attempt < attempts; attempt++) {
-      const end = exitReason();
-      if (end !== undefined) throw notReadyError(this.#node, this.spec, `exited (${end})`, logPath);
+      const exit = exitReason();
+      if (exit !== undefined)
+        throw notReadyError(this.#node, this.spec, `exited (${exit})`, logPath);
       signal.throwIfAborted();
       if (this.#isReady()) return;
       await sleep(READY_POLL_MS);
@@ -234,8 +236,8 @@ class RunningService implements NodeService {
       readyPort === undefined
         ? `has not created ${readyPath}`
         : `is not listening on port ${readyPort}`;
-    const isUnready = readyPath !== null && existsSync(this.#hostPath(readyPath));
-    const description = `${isUnready ? 'is not ready' : missing} after ${readyWithinS} s`;
+    const hasReadyFile = readyPath !== null && existsSync(this.#toHostPath(readyPath));
+    const description = `${hasReadyFile ? 'is not ready' : missing} after ${readyWithinS} s`;
     throw notReadyError(this.#node, this.spec, description, logPath);
   }
 
@@ -243,7 +245,7 @@ class RunningService implements NodeService {
     const { readyPath, readyText, readyPort } = this.spec;
     if (readyPort !== undefined) return isListening(this.#node.initPid, readyPort);
     if (readyPath === null) return true;
-    const path = this.#hostPath(readyPath);
+    const path = this.#toHostPath(readyPath);
     if (readyText === undefined) return existsSync(path);
     // The file may disappear between polls.
     const text = tryReadFile(path);
@@ -251,7 +253,7 @@ class RunningService implements NodeService {
   }
 
   /** `path` must be a real path, because absolute symbolic links (/var/run -> /run) lead out of /proc/<pid>/root. */
-  #hostPath(path: string): string {
+  #toHostPath(path: string): string {
     return `/proc/${this.#node.initPid}/root${path}`;
   }
 }
@@ -311,7 +313,7 @@ async function runConfigureCommand(
       stdout: dedupeLines(result.stdout),
       stderr: dedupeLines(result.stderr),
     }),
-    ...(warnings.some(({ changesLab }) => changesLab) && { otherLab: true }),
+    ...(warnings.some(({ makesRunInconclusive }) => makesRunInconclusive) && { otherLab: true }),
   });
 }
 

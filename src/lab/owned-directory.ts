@@ -1,8 +1,8 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
-import type { PrivateDirectory } from '../service/service.ts';
+import type { TmpfsDirectory } from '../service/service.ts';
 
 /** Creates the service directories that the image lacks, as Debian does at boot. Call it inside the node. */
-export function makeOwnedDirectories(directories: readonly PrivateDirectory[]): void {
+export function makeOwnedDirectories(directories: readonly TmpfsDirectory[]): void {
   for (const directory of directories) {
     if (existsSync(directory.path)) continue;
     mkdirSync(directory.path, { recursive: true });
@@ -11,7 +11,7 @@ export function makeOwnedDirectories(directories: readonly PrivateDirectory[]): 
   }
 }
 
-export function setDirectoryOwner({ path, user, group }: PrivateDirectory): void {
+export function setDirectoryOwner({ path, user, group }: TmpfsDirectory): void {
   const uid = user === undefined ? 0 : Number(lookUpId('/etc/passwd', user));
   const gid = group === undefined ? 0 : Number(lookUpId('/etc/group', group));
   chownSync(path, uid, gid);

@@ -1,9 +1,9 @@
 import { flushConnections } from '../linux/netlink/conntrack.ts';
 import {
   deleteAutojoinAddresses,
-  moveLinkAs,
+  moveLinkAsRequest,
   readLinkSettings,
-  resetLink,
+  resetLinkRequests,
   type LinkSettings,
 } from '../linux/rtnetlink/link-settings.ts';
 import { NetlinkError, withNetlink } from '../linux/netlink/socket.ts';
@@ -11,22 +11,24 @@ import { Nftables } from '../linux/nftables/nftables.ts';
 import { decodeLink, deleteLink, dumpLinks, moveLink, setLinkUp } from '../linux/rtnetlink/link.ts';
 
 /** Reads the wired interfaces and the loopback of the current network namespace, before the node can change them. */
-export function readInitialLinks(wired: readonly string[]): readonly LinkSettings[] {
-  return withNetlink(readLinkSettings).filter(({ name }) => name === 'lo' || wired.includes(name));
+export function readInitialLinks(interfaceNames: readonly string[]): readonly LinkSettings[] {
+  return withNetlink(readLinkSettings).filter(
+    ({ name }) => name === 'lo' || interfaceNames.includes(name),
+  );
 }
 
 /** Returns the original names of the recorded links that are no longer in the current network namespace. */
-export function missingLinks(recorded: readonly LinkSettings[]): readonly string[] {
+export function findMissingLinks(initialSettings: readonly LinkSettings[]): readonly string[] {
   const present = new Set(withNetlink(readLinkSettings).map(({ index }) => index));
-  return recorded.filter(({ index }) => !present.has(index)).map(({ name }) => name);
+  return initialSettings.filter(({ index }) => !present.has(index)).map(({ name }) => name);
 }
 
 /** Restores the recorded settings of the links in the current network namespace, matching them by name. */
-export function resetLinks(recorded: readonly LinkSettings[]): void {
+export function resetLinks(initialSettings: readonly LinkSettings[]): void {
   withNetlink((socket) => {
     const requests = readLinkSettings(socket).flatMap((link) => {
-      const original = recorded.find(({ name }) => name === link.name);
-      return original === undefined ? [] : resetLink(link, original);
+      const original = initialSettings.find(({ name }) => name === link.name);
+      return original === undefined ? [] : resetLinkRequests(link, original);
     });
     socket.request(requests);
   });
@@ -37,13 +39,20 @@ export function resetLinks(recorded: readonly LinkSettings[]): void {
  * original names, which removes their addresses and routes. Other interfaces, nftables rules and tracked connections
  * are deleted.
  */
-export function emptyNamespace(parking: number, recorded: readonly LinkSettings[]): void {
-  const missing = missingLinks(recorded);
-  const wires = recorded.filter(({ name }) => name !== 'lo' && !missing.includes(name));
+export function clearNetworkNamespace(
+  parkingNetnsFd: number,
+  initialSettings: readonly LinkSettings[],
+): void {
+  const missing = findMissingLinks(initialSettings);
+  const linkInterfaces = initialSettings.filter(
+    ({ name }) => name !== 'lo' && !missing.includes(name),
+  );
   withNetlink((socket) => {
     deleteAutojoinAddresses(socket);
     // Move them by index, because the node may have renamed them.
-    socket.request(wires.map(({ index, name }) => moveLinkAs(index, name, parking)));
+    socket.request(
+      linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)),
+    );
     const others = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => name !== 'lo');
     for (const { index, name } of others) {
       try {
@@ -68,16 +77,20 @@ export function emptyNamespace(parking: number, recorded: readonly LinkSettings[
 /**
  * Moves wired interfaces out of the current network namespace. They stay paired with their peers in the link namespace.
  */
-export function moveWires(toNetnsFd: number, wired: readonly string[]): void {
+export function moveInterfaces(toNetnsFd: number, interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => wired.includes(name));
+    const links = socket
+      .dump(dumpLinks(), decodeLink)
+      .filter(({ name }) => interfaceNames.includes(name));
     socket.request(links.map(({ index, name }) => moveLink(index, toNetnsFd, name)));
   });
 }
 
-export function setWiresUp(wired: readonly string[]): void {
+export function setInterfacesUp(interfaceNames: readonly string[]): void {
   withNetlink((socket) => {
-    const links = socket.dump(dumpLinks(), decodeLink).filter(({ name }) => wired.includes(name));
+    const links = socket
+      .dump(dumpLinks(), decodeLink)
+      .filter(({ name }) => interfaceNames.includes(name));
     socket.request(links.map(({ index, name }) => setLinkUp(index, true, name)));
   });
 }

@@ -58,7 +58,7 @@ export function openPowerSwitches(
   };
   const servers = lab.topology.nodes
     .filter(({ mappedImage }) => images[mappedImage]?.fences === true)
-    .map(({ name }) => serve(lab.node(name), (line) => handleRequest(line, name)));
+    .map(({ name }) => servePowerSocket(lab.node(name), (line) => handleRequest(line, name)));
   return {
     close() {
       for (const server of servers) server.close();
@@ -66,7 +66,7 @@ export function openPowerSwitches(
   };
 }
 
-function serve(
+function servePowerSocket(
   node: StartedNode,
   handleLine: (line: string) => Promise<string>,
 ): { close(): void } {

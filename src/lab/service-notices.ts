@@ -4,9 +4,9 @@ import type { LabEvent, StartedLab } from './lab.ts';
 export function collectServiceNotices(lab: StartedLab): readonly LabEvent[] {
   return lab.topology.nodes.flatMap(({ name: node }) =>
     lab.node(node).services.flatMap((service) =>
-      (service.warnings?.() ?? []).map(({ message, changesLab }) => ({
+      (service.getWarnings?.() ?? []).map(({ message, makesRunInconclusive }) => ({
         ...({ type: 'notice', node, key: 'configuration', message } as const),
-        ...(changesLab && { otherLab: true as const }),
+        ...(makesRunInconclusive && { otherLab: true as const }),
       })),
     ),
   );

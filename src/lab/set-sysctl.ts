@@ -63,7 +63,7 @@ export function setSysctl(
 }
 
 /** For each list of sysctls, the keys that already have the right value in a new network namespace. */
-const defaultKeysByList = new Map<string, ReadonlySet<string>>();
+const unchangedKeysCache = new Map<string, ReadonlySet<string>>();
 
 /**
  * Sets all sysctls of a node in its new network namespace, in order. It skips the values that were already correct in
@@ -75,15 +75,15 @@ export function setInitialSysctls(
   context: LabContext,
 ): void {
   const list = JSON.stringify(Object.entries(sysctls));
-  const knownDefaults = defaultKeysByList.get(list);
+  const knownDefaults = unchangedKeysCache.get(list);
   const defaults = new Set<string>();
   for (const [key, value] of Object.entries(sysctls)) {
     if (knownDefaults?.has(key) === true) continue;
-    if (knownDefaults === undefined && isNetworkSysctl(key) && hasSysctl(key, value))
+    if (knownDefaults === undefined && isNetworkSysctl(key) && hasSysctlValue(key, value))
       defaults.add(key);
     else setSysctl(key, value, node, context);
   }
-  if (knownDefaults === undefined) defaultKeysByList.set(list, defaults);
+  if (knownDefaults === undefined) unchangedKeysCache.set(list, defaults);
 }
 
 /** Only `net.*` sysctls belong to a network namespace. All others are host-wide. A path with `..` is rejected. */
@@ -93,7 +93,7 @@ export function isNetworkSysctl(key: string): boolean {
 }
 
 /** A value with several numbers is written with spaces, but read back with tabs. */
-export function hasSysctl(key: string, value: string): boolean {
+export function hasSysctlValue(key: string, value: string): boolean {
   try {
     return readFileSync(sysctlPath(key), 'utf8').trim().replaceAll(/\s+/g, ' ') === value;
   } catch {

@@ -8,20 +8,20 @@ import { startServices, type ServiceNode } from './node-services.ts';
 import type { DnsSettings, HealthCheck, WaitFor } from './topology.ts';
 
 /** Tracks the stage that each node has reached, for nodes that wait for others (`stages`). */
-export class LabStages {
-  readonly #markReached = new Set<string>();
-  #waiting: readonly { readonly key: string; readonly resolve: () => void }[] = [];
+export class StartupStageTracker {
+  readonly #reached = new Set<string>();
+  #waiters: readonly { readonly key: string; readonly resolve: () => void }[] = [];
 
   markReached(node: string, state: WaitFor['until']): void {
     const key = stageKey({ node, until: state });
-    this.#markReached.add(key);
-    for (const waiting of this.#waiting) if (waiting.key === key) waiting.resolve();
-    this.#waiting = this.#waiting.filter((waiting) => waiting.key !== key);
+    this.#reached.add(key);
+    for (const waiting of this.#waiters) if (waiting.key === key) waiting.resolve();
+    this.#waiters = this.#waiters.filter((waiting) => waiting.key !== key);
   }
 
   async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
     const key = stageKey(wait);
-    if (this.#markReached.has(key)) return;
+    if (this.#reached.has(key)) return;
     let stopListening = (): void => undefined;
     await new Promise<void>((resolve, reject) => {
       const abort = (): void => {
@@ -31,7 +31,7 @@ export class LabStages {
         signal.removeEventListener('abort', abort);
       };
       signal.addEventListener('abort', abort);
-      this.#waiting = [...this.#waiting, { key, resolve }];
+      this.#waiters = [...this.#waiters, { key, resolve }];
     });
     stopListening();
   }
@@ -47,9 +47,9 @@ function stageKey({ node, until }: Pick<WaitFor, 'node' | 'until'>): string {
  */
 export async function startNodeInStages(
   node: ServiceNode,
-  start: ImageStartPlan,
+  startPlan: ImageStartPlan,
   context: LabContext,
-  stages: LabStages,
+  stages: StartupStageTracker,
 ): Promise<void> {
   const { waitFor = [], startupDelayS = 0 } = node.topology.settings ?? {};
   const { signal } = context;
@@ -64,7 +64,7 @@ export async function startNodeInStages(
   await waitBefore(undefined);
   await startNodeServices(
     node,
-    start,
+    startPlan,
     {
       ...context,
       onEvent: (event) => {
@@ -84,11 +84,11 @@ export async function startNodeInStages(
 /** Starts a node's daemons and `exec` lines without waiting for other nodes, as after a reboot. */
 export async function startNodeServices(
   node: ServiceNode,
-  start: ImageStartPlan,
+  startPlan: ImageStartPlan,
   context: LabContext,
   onConfigured: () => void = () => undefined,
 ): Promise<void> {
-  await startServices(node, applyNodeCommand(node, start, context), context);
+  await startServices(node, applyNodeCommand(node, startPlan, context), context);
   onConfigured();
   const { healthcheck } = node.topology.settings ?? {};
   if (healthcheck !== undefined) await waitUntilHealthy(node, healthcheck, context.signal);

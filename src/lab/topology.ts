@@ -32,7 +32,7 @@ export interface AttachedLab {
   readonly socket: string;
   readonly nodes: readonly AttachedNode[];
   /** The link ends on which faults cannot act, or can only drop and duplicate packets. */
-  readonly limits: readonly EndLimit[];
+  readonly limits: readonly EndpointFaultRestriction[];
 }
 
 export interface AttachedNode {
@@ -43,7 +43,7 @@ export interface AttachedNode {
   readonly programs: readonly string[];
 }
 
-export interface EndLimit {
+export interface EndpointFaultRestriction {
   readonly end: string;
   /**
    * The faults that cannot act on outgoing traffic: `all` of them, or those that need a `queue` (delay, rate and so
@@ -88,7 +88,7 @@ export interface TopologyNode {
   /** Absent for a switch, and if the lab file disables it. */
   readonly management?: ManagementInterface;
   /** The interfaces that have no peer. */
-  readonly looseEnds?: readonly LooseEnd[];
+  readonly looseEnds?: readonly UnconnectedInterface[];
   readonly position: SourcePosition;
 }
 
@@ -99,7 +99,7 @@ export interface ManagementInterface {
   readonly mac: string;
 }
 
-export interface LooseEnd {
+export interface UnconnectedInterface {
   readonly interface: string;
   readonly mac: string;
   /** In bytes. */
@@ -196,7 +196,10 @@ export interface TopologyEndpoint {
   readonly mac: string;
 }
 
-export function settingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {
+export function getSettingsIgnoredBy(
+  topology: Topology,
+  driver: string,
+): readonly IgnoredSetting[] {
   return topology.notHonoured.filter((each) => each.driver === undefined || each.driver === driver);
 }
 
@@ -205,15 +208,15 @@ export function mergeEqualNotices(notices: readonly IgnoredSetting[]): readonly 
   const groups = groupBy(notices, ({ key, message, driver }) =>
     JSON.stringify([key, message, driver]),
   );
-  return [...groups.values()].flatMap((same) => {
-    const names = [...new Set(same.flatMap(({ node }) => node ?? []))];
-    const [first] = same;
+  return [...groups.values()].flatMap((equalNotices) => {
+    const names = [...new Set(equalNotices.flatMap(({ node }) => node ?? []))];
+    const [first] = equalNotices;
     if (first === undefined || names.length < 2) return first ?? [];
     const { node: _, ...labNotice } = first;
     const more = names.length - MAX_LISTED_NODES;
-    const shown = more > 1 ? names.slice(0, MAX_LISTED_NODES) : names;
+    const listedNames = more > 1 ? names.slice(0, MAX_LISTED_NODES) : names;
     const rest = more > 1 ? ` and ${String(more)} more` : '';
-    return [{ ...labNotice, message: `${first.message} (${shown.join(', ')}${rest})` }];
+    return [{ ...labNotice, message: `${first.message} (${listedNames.join(', ')}${rest})` }];
   });
 }
 
@@ -249,13 +252,15 @@ export function findLinksByName(text: string, { links }: Topology): readonly Top
   return exact === undefined
     ? links.filter(
         (link) =>
-          linkNames(link).includes(text) || isEndpoint(text, link.a) || isEndpoint(text, link.b),
+          listLinkNames(link).includes(text) ||
+          isEndpoint(text, link.a) ||
+          isEndpoint(text, link.b),
       )
     : [exact];
 }
 
 /** Returns all names of a link, starting with its ID. */
-export function linkNames({ id, a, b }: TopologyLink): readonly string[] {
+export function listLinkNames({ id, a, b }: TopologyLink): readonly string[] {
   const [left, right] = [endpointName(a), endpointName(b)];
   const nodes = [`${a.node}~${b.node}`, `${b.node}~${a.node}`];
   return [id, left, right, ...nodes, `${left}~${right}`, `${right}~${left}`];

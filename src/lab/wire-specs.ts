@@ -8,7 +8,7 @@ export interface WireSpecsOptions {
   /** The links already connect two nodes, and do not pass through the link namespace. */
   readonly isDirect?: true;
   /** Returns the outer end of a veth pair that the driver has already created. */
-  readonly hostEnd?: (link: number, side: 'a' | 'b') => HostEnd;
+  readonly getHostEndpoint?: (link: number, side: 'a' | 'b') => HostEnd;
 }
 
 /** Describes a lab's links for the link namespace to create. */
@@ -18,8 +18,8 @@ export function toWireSpecs(topology: Topology, options: WireSpecsOptions): read
     rateBitPerSec: link.rateBitPerSec,
     queueLimitPackets: link.queueLimitPackets,
     ...(options.isDirect === true && { isDirect: true }),
-    a: toWireEnd(link, link.a, options, options.hostEnd?.(index, 'a')),
-    b: toWireEnd(link, link.b, options, options.hostEnd?.(index, 'b')),
+    a: toWireEnd(link, link.a, options, options.getHostEndpoint?.(index, 'a')),
+    b: toWireEnd(link, link.b, options, options.getHostEndpoint?.(index, 'b')),
   }));
 }
 

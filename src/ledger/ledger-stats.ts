@@ -102,7 +102,7 @@ export function computeLedgerStats(
     ledger: log.ledger,
     outcomes,
     told: countResponses(outcomes),
-    classes: tally(
+    classes: countByKey(
       RECORD_CLASSES,
       outcomes.map((outcome) => outcome.class),
     ),
@@ -138,13 +138,13 @@ export function computeLedgerStats(
 function countResponses(
   outcomes: readonly RecordOutcome[],
 ): Readonly<Record<DatabaseRequestOutcome, number>> {
-  return tally(
+  return countByKey(
     ['acked', 'failed', 'unknown'],
     outcomes.map(({ told }) => told),
   );
 }
 
-function tally<K extends string>(
+function countByKey<K extends string>(
   keys: readonly K[],
   values: readonly K[],
 ): Readonly<Record<K, number>> {
@@ -156,7 +156,7 @@ function tally<K extends string>(
 function summarizeLostRecords(
   outcomes: readonly RecordOutcome[],
   contents: LedgerLog['contents'],
-  membersRead: number,
+  readMemberCount: number,
 ): LostRecords | null {
   const lost = outcomes
     .filter((outcome) => outcome.class === 'lost')
@@ -171,7 +171,7 @@ function summarizeLostRecords(
     count: lost.length,
     fromNs: first.completedNs,
     toNs: last.completedNs,
-    onOtherMembers: lost.filter(({ missingOn }) => missingOn.length < membersRead).length,
+    onOtherMembers: lost.filter(({ missingOn }) => missingOn.length < readMemberCount).length,
     acknowledgedBy: areMembersKnown ? groupByServingPeriod(lost, outcomes) : [],
     splitBrain: areMembersKnown ? findSplitBrain(outcomes, last) : null,
   };
@@ -183,7 +183,7 @@ function summarizeLostRecords(
  */
 function findSplitBrain(
   outcomes: readonly RecordOutcome[],
-  last: RecordOutcome,
+  lastLost: RecordOutcome,
 ): SplitBrain | null {
   const firstAckNs = new Map<string, number>();
   for (const { told, member, completedNs } of outcomes) {
@@ -191,16 +191,21 @@ function findSplitBrain(
     firstAckNs.set(member, Math.min(completedNs, firstAckNs.get(member) ?? Infinity));
   }
   const servingPeriod = findServingPeriods(outcomes).findLast(
-    ({ member, fromNs }) => member === last.member && fromNs <= last.completedNs,
+    ({ member, fromNs }) => member === lastLost.member && fromNs <= lastLost.completedNs,
   );
   const servingSinceNs = servingPeriod?.fromNs ?? Infinity;
-  const later = [...firstAckNs]
-    .filter(([member, atNs]) => member !== last.member && atNs < last.completedNs)
+  const secondWriter = [...firstAckNs]
+    .filter(([member, atNs]) => member !== lastLost.member && atNs < lastLost.completedNs)
     // In a cluster where all members accept writes, they start together.
     .filter(([, atNs]) => atNs - servingSinceNs >= SIMULTANEOUS_START_NS)
     .sort((a, b) => a[1] - b[1])[0];
-  if (later === undefined) return null;
-  return { member: last.member, other: later[0], fromNs: later[1], toNs: last.completedNs };
+  if (secondWriter === undefined) return null;
+  return {
+    member: lastLost.member,
+    other: secondWriter[0],
+    fromNs: secondWriter[1],
+    toNs: lastLost.completedNs,
+  };
 }
 
 /**

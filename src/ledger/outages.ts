@@ -8,7 +8,7 @@ export interface ClientOutage {
   readonly fromNs: number;
   readonly toNs: number;
   /** True if the outage had not ended when the clients stopped. */
-  readonly isOpen: boolean;
+  readonly isOngoing: boolean;
 }
 
 /** A writing client always starts with a record, so a client with only reads is read-only. */
@@ -24,22 +24,22 @@ export function findLongestOutage(
   requests: readonly LedgerRequestEvent[],
   { fromNs, toNs }: { readonly fromNs: number; readonly toNs: number },
 ): ClientOutage {
-  const counted = hasOnlyReads(requests)
+  const relevantRequests = hasOnlyReads(requests)
     ? requests
     : requests.filter(({ does }) => does !== 'read');
-  const acked = counted
+  const ackTimesNs = relevantRequests
     .filter(({ told, t }) => told === 'acked' && t > fromNs && t <= toNs)
     .map(({ t }) => t)
     .sort((a, b) => a - b);
-  let longest: ClientOutage = { fromNs, toNs: fromNs, isOpen: false };
+  let longest: ClientOutage = { fromNs, toNs: fromNs, isOngoing: false };
   let lastNs = fromNs;
   const endGapAt = (untilNs: number, isOpen: boolean): void => {
     if (untilNs - lastNs > longest.toNs - longest.fromNs) {
-      longest = { fromNs: lastNs, toNs: untilNs, isOpen };
+      longest = { fromNs: lastNs, toNs: untilNs, isOngoing: isOpen };
     }
     lastNs = untilNs;
   };
-  for (const t of acked) endGapAt(t, false);
+  for (const t of ackTimesNs) endGapAt(t, false);
   endGapAt(toNs, true);
   return longest;
 }

@@ -75,13 +75,13 @@ export function classifyRecords(
   log: LedgerLog,
   readContents: readonly MemberContent[] = parseMemberContents(log),
 ): readonly RecordOutcome[] {
-  const isAllRead = log.contents.length > 0 && readContents.length === log.contents.length;
+  const areAllMembersRead = log.contents.length > 0 && readContents.length === log.contents.length;
   const attempts = groupBy(
     log.requests.filter((request) => request.does === 'append'),
     ({ record, client }) => `${String(record)} ${client}`,
   );
   return [...attempts.values()]
-    .map((recordAttempts) => toRecordOutcome(recordAttempts, readContents, isAllRead))
+    .map((recordAttempts) => toRecordOutcome(recordAttempts, readContents, areAllMembersRead))
     .sort((a, b) => a.invokedNs - b.invokedNs);
 }
 
@@ -90,7 +90,7 @@ const RESPONSES_BEST_FIRST: readonly DatabaseRequestOutcome[] = ['acked', 'unkno
 function toRecordOutcome(
   attempts: readonly Extract<LedgerRequestEvent, { does: 'append' }>[],
   readContents: readonly MemberContent[],
-  isAllRead: boolean,
+  areAllMembersRead: boolean,
 ): RecordOutcome {
   const best = attempts.toSorted(
     (a, b) => RESPONSES_BEST_FIRST.indexOf(a.told) - RESPONSES_BEST_FIRST.indexOf(b.told),
@@ -104,7 +104,7 @@ function toRecordOutcome(
     member,
     completedNs,
     invokedNs: Math.min(...attempts.map(({ since }) => since)),
-    class: classifyRecord(told, counts, isAllRead),
+    class: classifyRecord(told, counts, areAllMembersRead),
     missingOn: readContents.filter((_, i) => counts[i] === 0).map((content) => content.member),
   };
 }
@@ -112,11 +112,11 @@ function toRecordOutcome(
 function classifyRecord(
   told: DatabaseRequestOutcome,
   counts: readonly number[],
-  isAllRead: boolean,
+  areAllMembersRead: boolean,
 ): RecordClass {
   if (told === 'acked' && counts.includes(0)) return 'lost';
   if (counts.some((count) => count > 1)) return 'duplicated';
   if (told !== 'acked' && counts.includes(1)) return 'recovered';
-  if (!isAllRead) return 'unknown';
+  if (!areAllMembersRead) return 'unknown';
   return told === 'acked' ? 'acked' : 'failed';
 }

@@ -20,19 +20,19 @@ export function findSmallestProof(
 }
 
 /** All operations on one value. */
-interface ValueCluster {
+interface ValueGroup {
   readonly value: RegisterValue;
   readonly write: RegisterOperation | undefined;
   readonly reads: readonly RegisterOperation[];
 }
 
 /** The earliest completion and the latest start among operations on one value. */
-interface ClusterBounds {
+interface ValueGroupBounds {
   readonly firstEndNs: number;
   readonly lastStartNs: number;
 }
 
-interface ClusterEvidence extends ClusterBounds {
+interface ProofCandidate extends ValueGroupBounds {
   /** Operations on one value, including its write. */
   readonly operations: readonly RegisterOperation[];
 }
@@ -41,24 +41,24 @@ function findRegisterProof(
   operations: readonly RegisterOperation[],
   sizeLimit: number,
 ): readonly RegisterOperation[] | undefined {
-  const clusters = groupByValue(operations);
-  for (const { value, write, reads } of clusters) {
+  const groups = groupByValue(operations);
+  for (const { value, write, reads } of groups) {
     const [first] = reads;
     if (value !== null && write === undefined && first !== undefined) return [first];
   }
   let smallest: readonly RegisterOperation[] | undefined;
   const isSmaller = (size: number): boolean => size < (smallest?.length ?? sizeLimit);
-  for (const { write, reads } of clusters) {
-    const early = write && reads.find((read) => read.completedNs < write.invokedNs);
-    if (early !== undefined && isSmaller(2)) smallest = [early, write!];
+  for (const { write, reads } of groups) {
+    const readBeforeWrite = write && reads.find((read) => read.completedNs < write.invokedNs);
+    if (readBeforeWrite !== undefined && isSmaller(2)) smallest = [readBeforeWrite, write!];
   }
-  const spans = clusters
-    .map((cluster) => ({ cluster, ...computeBounds(cluster, cluster.reads) }))
+  const spans = groups
+    .map((group) => ({ cluster: group, ...computeBounds(group, group.reads) }))
     .sort((a, b) => (a.firstEndNs === b.firstEndNs ? 0 : a.firstEndNs < b.firstEndNs ? -1 : 1));
-  const evidenceCache = new Map<ValueCluster, readonly ClusterEvidence[]>();
-  const getCachedEvidence = (cluster: ValueCluster): readonly ClusterEvidence[] => {
-    const found = evidenceCache.get(cluster) ?? listEvidence(cluster);
-    evidenceCache.set(cluster, found);
+  const candidateCache = new Map<ValueGroup, readonly ProofCandidate[]>();
+  const getCachedCandidates = (group: ValueGroup): readonly ProofCandidate[] => {
+    const found = candidateCache.get(group) ?? listProofCandidates(group);
+    candidateCache.set(group, found);
     return found;
   };
   for (const [i, a] of spans.entries()) {
@@ -66,15 +66,16 @@ function findRegisterProof(
     for (let j = i + 1; j < spans.length && spans[j]!.firstEndNs < a.lastStartNs; j += 1) {
       const b = spans[j]!;
       // Writes alone never contradict each other, so a proof needs at least one read.
-      const minSize = [a, b].filter(({ cluster }) => cluster.write !== undefined).length + 1;
+      const minSize = [a, b].filter(({ cluster: group }) => group.write !== undefined).length + 1;
       if (!isSmaller(minSize) || !contradicts(a, b)) continue;
-      const evidenceB = getCachedEvidence(b.cluster);
-      for (const itemA of getCachedEvidence(a.cluster)) {
+      const candidatesB = getCachedCandidates(b.cluster);
+      for (const candidateA of getCachedCandidates(a.cluster)) {
         // The evidence is sorted by size, smallest first.
-        if (!isSmaller(itemA.operations.length + evidenceB[0]!.operations.length)) break;
-        for (const itemB of evidenceB) {
-          if (!isSmaller(itemA.operations.length + itemB.operations.length)) break;
-          if (contradicts(itemA, itemB)) smallest = [...itemA.operations, ...itemB.operations];
+        if (!isSmaller(candidateA.operations.length + candidatesB[0]!.operations.length)) break;
+        for (const candidateB of candidatesB) {
+          if (!isSmaller(candidateA.operations.length + candidateB.operations.length)) break;
+          if (contradicts(candidateA, candidateB))
+            smallest = [...candidateA.operations, ...candidateB.operations];
         }
       }
     }
@@ -82,31 +83,31 @@ function findRegisterProof(
   return smallest;
 }
 
-function contradicts(a: ClusterBounds, b: ClusterBounds): boolean {
+function contradicts(a: ValueGroupBounds, b: ValueGroupBounds): boolean {
   return a.firstEndNs < b.lastStartNs && b.firstEndNs < a.lastStartNs;
 }
 
-function groupByValue(operations: readonly RegisterOperation[]): readonly ValueCluster[] {
-  const clusters = new Map<
+function groupByValue(operations: readonly RegisterOperation[]): readonly ValueGroup[] {
+  const groups = new Map<
     RegisterValue,
     { write?: RegisterOperation; reads: RegisterOperation[] }
   >();
   for (const operation of operations) {
     const { type, value } = operation.action;
-    let cluster = clusters.get(value);
-    if (cluster === undefined) clusters.set(value, (cluster = { reads: [] }));
-    if (type === 'read') cluster.reads.push(operation);
-    else cluster.write = operation;
+    let group = groups.get(value);
+    if (group === undefined) groups.set(value, (group = { reads: [] }));
+    if (type === 'read') group.reads.push(operation);
+    else group.write = operation;
   }
-  return [...clusters].map(([value, { write, reads }]) => ({ value, write, reads }));
+  return [...groups].map(([value, { write, reads }]) => ({ value, write, reads }));
 }
 
 /**
  * Returns the candidate evidence of a cluster: its write alone, with one read, or with the first read to complete and
  * the last read to begin.
  */
-function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
-  const { write, reads } = cluster;
+function listProofCandidates(group: ValueGroup): readonly ProofCandidate[] {
+  const { write, reads } = group;
   const writes = write === undefined ? [] : [write];
   const first = reads.reduce<RegisterOperation | undefined>(
     (earliest, read) =>
@@ -117,9 +118,9 @@ function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
     (latest, read) => (latest !== undefined && latest.invokedNs >= read.invokedNs ? latest : read),
     undefined,
   );
-  const withReads = (...more: readonly RegisterOperation[]): ClusterEvidence => ({
+  const withReads = (...more: readonly RegisterOperation[]): ProofCandidate => ({
     operations: [...writes, ...more],
-    ...computeBounds(cluster, more),
+    ...computeBounds(group, more),
   });
   const simple = [withReads(), ...reads.map((read) => withReads(read))];
   if (first === undefined || last === undefined || first === last) return simple;
@@ -128,9 +129,9 @@ function listEvidence(cluster: ValueCluster): readonly ClusterEvidence[] {
 
 /** Returns the bounds of the cluster's write and the given reads. */
 function computeBounds(
-  { value, write }: ValueCluster,
+  { value, write }: ValueGroup,
   reads: readonly RegisterOperation[],
-): ClusterBounds {
+): ValueGroupBounds {
   // The initial null value precedes all operations.
   let firstEndNs = value === null ? -Infinity : (write?.completedNs ?? Infinity);
   let lastStartNs = write?.invokedNs ?? -Infinity;

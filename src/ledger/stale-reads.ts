@@ -32,7 +32,7 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
   return reads.flatMap((read) => {
     // The loop ends at the read itself at the latest.
     while (precedes(completed[next]!, read)) past.add(completed[next++]!);
-    const newer = past.newerByRevision(read) ?? past.newerByTime(read);
+    const newer = past.findNewerByRevision(read) ?? past.findNewerByTime(read);
     return newer === undefined ? [] : [{ read, newer }];
   });
 }
@@ -41,11 +41,12 @@ function findStaleReadsInRegister(operations: readonly RegisterOperation[]): rea
 class CompletedOperations {
   readonly #writes: ReadonlyMap<RegisterValue, RegisterOperation>;
   /** When each value was first known to be stored: its write was acknowledged, or a read returned it. */
-  readonly #storedNs = new Map<RegisterValue, number>([[null, -Infinity]]);
+  readonly #storedNsByValue = new Map<RegisterValue, number>([[null, -Infinity]]);
   /** The stored value whose write began last, and the operation that showed it. */
-  #latest: { readonly writeBeganNs: number; readonly shownBy: RegisterOperation } | undefined;
+  #newestValue: { readonly writeBeganNs: number; readonly shownBy: RegisterOperation } | undefined;
   /** The operations with a higher revision than all later ones, so revisions descend. */
-  readonly #highest: { readonly revision: number; readonly operation: RegisterOperation }[] = [];
+  readonly #revisionStack: { readonly revision: number; readonly operation: RegisterOperation }[] =
+    [];
 
   constructor(writes: readonly RegisterOperation[]) {
     this.#writes = new Map(writes.map((write) => [write.action.value, write]));
@@ -53,27 +54,29 @@ class CompletedOperations {
 
   add(operation: RegisterOperation): void {
     const { action, completedNs, revision } = operation;
-    if (!this.#storedNs.has(action.value)) this.#storedNs.set(action.value, completedNs);
+    if (!this.#storedNsByValue.has(action.value))
+      this.#storedNsByValue.set(action.value, completedNs);
     const writeBeganNs = this.#writeBeganNs(action.value);
-    if (writeBeganNs > (this.#latest?.writeBeganNs ?? -Infinity)) {
-      this.#latest = { writeBeganNs, shownBy: operation };
+    if (writeBeganNs > (this.#newestValue?.writeBeganNs ?? -Infinity)) {
+      this.#newestValue = { writeBeganNs, shownBy: operation };
     }
     if (revision === undefined) return;
-    while ((this.#highest.at(-1)?.revision ?? Infinity) <= revision) this.#highest.pop();
-    this.#highest.push({ revision, operation });
+    while ((this.#revisionStack.at(-1)?.revision ?? Infinity) <= revision)
+      this.#revisionStack.pop();
+    this.#revisionStack.push({ revision, operation });
   }
 
-  newerByTime({ action }: RegisterOperation): RegisterOperation | undefined {
-    const latest = this.#latest;
+  findNewerByTime({ action }: RegisterOperation): RegisterOperation | undefined {
+    const latest = this.#newestValue;
     if (latest === undefined || latest.shownBy.action.value === action.value) return undefined;
-    const storedNs = this.#storedNs.get(action.value) ?? Infinity;
+    const storedNs = this.#storedNsByValue.get(action.value) ?? Infinity;
     return storedNs < latest.writeBeganNs ? latest.shownBy : undefined;
   }
 
-  newerByRevision({ action, revision }: RegisterOperation): RegisterOperation | undefined {
+  findNewerByRevision({ action, revision }: RegisterOperation): RegisterOperation | undefined {
     if (revision === undefined) return undefined;
-    const higher = partitionPoint(this.#highest, (entry) => entry.revision <= revision);
-    const newer = this.#highest[higher - 1]?.operation;
+    const higher = partitionPoint(this.#revisionStack, (entry) => entry.revision <= revision);
+    const newer = this.#revisionStack[higher - 1]?.operation;
     // Revisions restart when a database is restored from a backup. A write that began later is newer, regardless of its
     // revision.
     return newer !== undefined && newer.completedNs >= this.#writeBeganNs(action.value)

@@ -6,22 +6,22 @@ import type { SetSignal } from './observations.ts';
  * already have changed the signal, so values can be retracted.
  */
 export class AggregateSignal {
-  readonly #path: string;
+  readonly #signalPath: string;
   readonly #set: SetSignal;
-  readonly #steps: { readonly value: SignalValue; readonly fromNs: number }[] = [];
+  readonly #changes: { readonly value: SignalValue; readonly fromNs: number }[] = [];
 
   constructor(path: string, set: SetSignal) {
-    this.#path = path;
+    this.#signalPath = path;
     this.#set = set;
   }
 
   /** Sets the value. A change is never dated earlier than the previous one. */
   set(value: SignalValue, atNs: number, sinceNs: number): void {
-    const last = this.#steps.at(-1);
+    const last = this.#changes.at(-1);
     if (last?.value === value) return;
     const fromNs = Math.max(sinceNs, last?.fromNs ?? -Infinity);
-    this.#steps.push({ value, fromNs });
-    this.#set(this.#path, value, Math.max(atNs, fromNs), fromNs);
+    this.#changes.push({ value, fromNs });
+    this.#set(this.#signalPath, value, Math.max(atNs, fromNs), fromNs);
   }
 
   /**
@@ -30,13 +30,13 @@ export class AggregateSignal {
   retract(atNs: number, sinceNs: number): void {
     const activeIndex = Math.max(
       0,
-      this.#steps.findLastIndex(({ fromNs }) => fromNs <= sinceNs),
+      this.#changes.findLastIndex(({ fromNs }) => fromNs <= sinceNs),
     );
-    const firstUncertain = this.#steps
+    const firstUncertain = this.#changes
       .slice(activeIndex)
       .findIndex(({ value }) => value !== null && value !== false);
     if (firstUncertain < 0) return;
-    const later = this.#steps.splice(activeIndex + firstUncertain + 1);
+    const later = this.#changes.splice(activeIndex + firstUncertain + 1);
     this.set(null, atNs, sinceNs);
     for (const { value, fromNs } of later) this.set(value === false ? false : null, atNs, fromNs);
   }

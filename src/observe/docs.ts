@@ -7,7 +7,7 @@ import type { SignalSpec, WatchKind } from './observer.ts';
 import { observerKinds } from './registry.ts';
 
 /** Generates the Markdown for docs/reference/observers.md, which lists every kind with its parameters and signals. */
-export function observerDocs(topology: Topology): string {
+export function generateObserverDocs(topology: Topology): string {
   return [
     '# Observers',
     '',
@@ -23,21 +23,21 @@ export function observerDocs(topology: Topology): string {
     'The signals of an observer start with its name, as in `gw.masters`. Use signals in `ready`, `when`, `measure` and `expect`.',
     'A signal is unknown until the observer has data, and an unknown value never counts as a pass.',
     '',
-    ...watchSections(observerKinds, topology),
+    ...formatKindSections(observerKinds, topology),
   ].join('\n');
 }
 
 /** Generates a section for each kind, with its example, its parameters, and the signals of the example in this lab. */
-export function watchSections(
+export function formatKindSections(
   kinds: Readonly<Record<string, WatchKind<unknown>>>,
   topology: Topology,
 ): readonly string[] {
-  const all = Object.values(kinds);
+  const kindList = Object.values(kinds);
   const overview = formatMarkdownRows(
     ['kind', 'description'],
-    all.map(({ name, about }) => [`[\`${name}\`](#${name})`, toSentence(about)]),
+    kindList.map(({ name, about }) => [`[\`${name}\`](#${name})`, toSentence(about)]),
   );
-  const sections = all.flatMap((kind) => [
+  const sections = kindList.flatMap((kind) => [
     `## \`${kind.name}\``,
     '',
     toSentence(kind.about),
@@ -62,10 +62,10 @@ export function watchSections(
     ),
     '',
   ]);
-  return [...overview, '', ...SIGNAL_TABLES, '', ...sections];
+  return [...overview, '', ...SIGNAL_TABLE_GUIDE, '', ...sections];
 }
 
-const SIGNAL_TABLES = [
+const SIGNAL_TABLE_GUIDE = [
   '## How to read the signal tables',
   '',
   '- Each table lists the signals of the example above it. If a signal exists for several nodes, links or ports, the table shows only',
@@ -104,13 +104,13 @@ function getExampleSignals(kind: WatchKind<unknown>, topology: Topology): readon
     ...topology.nodes.map((node) => node.name),
     ...ends.map((end) => end.interface),
   ].sort((a, b) => b.length - a.length);
-  const found = new Map<string, SignalSpec>();
+  const signalsByPattern = new Map<string, SignalSpec>();
   for (const signal of kind.signals(id, kind.schema.parse(params), topology)) {
     const suffix = signal.path.slice(id.length);
     const pattern = names.reduce((text, name) => text.replaceAll(name, '*'), suffix);
-    if (!found.has(pattern)) found.set(pattern, signal);
+    if (!signalsByPattern.has(pattern)) signalsByPattern.set(pattern, signal);
   }
-  return [...found.values()];
+  return [...signalsByPattern.values()];
 }
 
 function formatValueType({ valueType, unit, states, format }: SignalSpec): string {

@@ -17,7 +17,7 @@ export interface UnderlyingPort {
 
 interface InterfaceStackEntry {
   readonly ifindex: number | undefined;
-  readonly lower: number;
+  readonly lowerIfindex: number;
   readonly vlan: number | null;
   readonly master: string | null;
 }
@@ -50,7 +50,7 @@ export class LanLocator {
       return;
     }
     const { ifindex, lower = 0, vlan = null, bridge: master = null } = link;
-    interfaces.set(link.interface, { ifindex, lower, vlan, master });
+    interfaces.set(link.interface, { ifindex, lowerIfindex: lower, vlan, master });
   }
 
   locateFrame({ link, vlans }: ControlFrame): LanLocation {
@@ -90,12 +90,14 @@ export class LanLocator {
     const lan = this.#lanByEndpoint.get(`${node}:${name}`);
     if (lan !== undefined) return [{ interface: name, location: formatLocation(lan, vlans) }];
     const interfaces = this.#interfaces.get(node);
-    const found = interfaces?.get(name);
-    if (interfaces === undefined || found === undefined || depth === 0) return [];
+    const stackEntry = interfaces?.get(name);
+    if (interfaces === undefined || stackEntry === undefined || depth === 0) return [];
     const lowerInterfaces = [...interfaces].filter(([, each]) =>
-      found.lower === 0 ? each.master === name : each.ifindex === found.lower,
+      stackEntry.lowerIfindex === 0
+        ? each.master === name
+        : each.ifindex === stackEntry.lowerIfindex,
     );
-    const tags = found.vlan === null ? vlans : [found.vlan, ...vlans];
+    const tags = stackEntry.vlan === null ? vlans : [stackEntry.vlan, ...vlans];
     return lowerInterfaces.flatMap(([each]) => this.#findPortsBelow(node, each, tags, depth - 1));
   }
 }

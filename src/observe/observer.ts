@@ -19,7 +19,7 @@ export interface SignalSpec extends SignalValues {
   readonly resolutionNs: number;
 }
 
-export function countSignal(
+export function createCountSignal(
   path: string,
   unit: string,
   about: string,

@@ -11,10 +11,10 @@ import type { AddressObservation, LinkObservation } from './observations.ts';
  */
 export function getSessionPairs(
   nodes: readonly string[],
-  areListed: boolean,
+  hasExplicitNodeList: boolean,
   topology: Topology,
 ): readonly (readonly [string, string])[] {
-  if (!areListed) return findConnectedPairs(nodes, topology);
+  if (!hasExplicitNodeList) return findConnectedPairs(nodes, topology);
   return nodes.flatMap((from) =>
     nodes.filter((to) => to !== from).map((to) => [from, to] as const),
   );
@@ -42,7 +42,7 @@ export class PeerResolver {
   /** The nodes that share a segment with each node. */
   readonly #adjacentNodes = new Map<string, Set<string>>();
   /** The interfaces that have or had an address, by address and node. A session can outlive its address. */
-  readonly #owners = new Map<string, Map<string, Set<string>>>();
+  readonly #addressOwners = new Map<string, Map<string, Set<string>>>();
 
   constructor(topology: Topology) {
     this.#locator = new LanLocator(topology);
@@ -69,8 +69,8 @@ export class PeerResolver {
   onAddress({ node, interface: name, address, present }: Omit<AddressObservation, 'tNs'>): void {
     if (!present) return;
     const host = toHostAddress(address);
-    const owners = this.#owners.get(host) ?? new Map<string, Set<string>>();
-    this.#owners.set(host, owners.set(node, (owners.get(node) ?? new Set()).add(name)));
+    const owners = this.#addressOwners.get(host) ?? new Map<string, Set<string>>();
+    this.#addressOwners.set(host, owners.set(node, (owners.get(node) ?? new Set()).add(name)));
   }
 
   /**
@@ -82,21 +82,21 @@ export class PeerResolver {
     const matchesHostname = (node: string): boolean => node === hostname;
     if (address === undefined) {
       const local = this.#locator.locateInterface(from, name);
-      return narrow(this.#findNodesBehind(from, name), [
+      return narrowCandidates(this.#findNodesBehind(from, name), [
         (node) => this.#routers.has(node),
         matchesHostname,
         (node) => this.#locator.locateNode(node).some((location) => local.includes(location)),
       ]);
     }
-    const owners = this.#owners.get(address) ?? new Map<string, Set<string>>();
+    const owners = this.#addressOwners.get(address) ?? new Map<string, Set<string>>();
     const others = [...owners.keys()].filter((node) => node !== from);
     if (others.length < 2) return others;
-    const interfaces = this.#interfacesTo(from, neighbor);
+    const interfaces = this.#getInterfacesToNeighbor(from, neighbor);
     const localLocations = this.#getLocations(from, interfaces);
     const getRemoteLocations = (node: string): readonly LanLocation[] =>
       this.#getLocations(node, owners.get(node) ?? []);
     const reachable = interfaces.flatMap((each) => this.#findNodesBehind(from, each));
-    return narrow(others, [
+    return narrowCandidates(others, [
       matchesHostname,
       (node) => getRemoteLocations(node).some((location) => localLocations.includes(location)),
       (node) =>
@@ -108,7 +108,10 @@ export class PeerResolver {
     ]);
   }
 
-  #interfacesTo(from: string, { interface: name = '', vrf }: NeighborRef): readonly string[] {
+  #getInterfacesToNeighbor(
+    from: string,
+    { interface: name = '', vrf }: NeighborRef,
+  ): readonly string[] {
     if (name !== '') return [name];
     return vrf === undefined
       ? []
@@ -137,7 +140,7 @@ export class PeerResolver {
 }
 
 /** Applies each test in turn, and skips a test that no candidate passes. */
-function narrow(
+function narrowCandidates(
   candidates: readonly string[],
   tests: readonly ((node: string) => boolean)[],
 ): readonly string[] {

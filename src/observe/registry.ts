@@ -6,6 +6,6 @@ export const observerKinds: Readonly<Record<string, ObserverKind<unknown>>> = Ob
   Object.values(kinds).map((kind) => [kind.name, kind]),
 );
 
-export function observerKind(name: string): ObserverKind<unknown> | undefined {
+export function findObserverKind(name: string): ObserverKind<unknown> | undefined {
   return Object.hasOwn(observerKinds, name) ? observerKinds[name] : undefined;
 }

@@ -21,7 +21,7 @@ export interface RoutingSession {
   readonly isDynamic?: boolean;
   readonly state: string;
   /** The daemon's count of how often the session went down. It includes drops that chaos did not see. */
-  readonly drops?: number | undefined;
+  readonly dropCount?: number | undefined;
   readonly uptimeNs?: number | undefined;
 }
 
@@ -38,12 +38,12 @@ export interface SessionProtocol<Row extends RoutingSession> {
   /** The states in order, from 'none' to the up state. */
   readonly states: readonly Row['state'][];
   /** The names of the two lab-wide signals. */
-  readonly signals: { readonly count: string; readonly all: string };
+  readonly totalSignalNames: { readonly count: string; readonly all: string };
   /**
    * True if the tables list configured sessions. False if they list discovered neighbors, in which case a session that
    * was up and has disappeared counts as missing.
    */
-  readonly isConfigured: boolean;
+  readonly listsConfiguredSessions: boolean;
   /**
    * Returns the nodes that may be at the other end: none for a neighbor outside the lab, and several if it is
    * ambiguous.
@@ -52,7 +52,7 @@ export interface SessionProtocol<Row extends RoutingSession> {
   /** Returns an ID that is the same at both ends, and differs for other sessions between the two routers. */
   getSharedId(node: string, row: Row, peer: string | undefined): string;
   /** Additional signals for each pair, by name. `last` is null if the last drop is unknown. */
-  readonly details?: Readonly<
+  readonly extraPairSignals?: Readonly<
     Record<string, (up: readonly Row[], last: SessionDrop<Row> | null | undefined) => SignalValue>
   >;
 }
@@ -62,13 +62,13 @@ interface RouterSessionState<Row> {
   hasGap: boolean;
   /** The last known rows, plus rows for the missing sessions. */
   rows: readonly Row[];
-  byPeer: ReadonlyMap<string | undefined, readonly Row[]>;
+  rowsByPeer: ReadonlyMap<string | undefined, readonly Row[]>;
   /** Nodes that may or may not be the peer of a session. */
-  ambiguous: ReadonlySet<string>;
+  ambiguousPeers: ReadonlySet<string>;
   /** The last unambiguous peer of each session, by its name. */
   readonly lastPeers: Map<string, string>;
   /** Sessions that were up and that the daemon may delete, as they were last listed. */
-  readonly everUp: Map<string, Row>;
+  readonly everUpSessions: Map<string, Row>;
   /** The flaps, by peer. Null means unknown. */
   readonly flaps: Map<
     string | undefined,
@@ -79,7 +79,7 @@ interface RouterSessionState<Row> {
 const getTarget = ({ target, name }: RoutingSession): string => target ?? name;
 
 /** Compares two sessions that have the same target. */
-function replaces(
+function canReplace(
   { interface: a = '' }: RoutingSession,
   { interface: b = '' }: RoutingSession,
 ): boolean {
@@ -100,7 +100,7 @@ function addDrops<Row>(
 export class SessionReducer<Row extends RoutingSession> {
   readonly #id: string;
   readonly #protocol: SessionProtocol<Row>;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
   readonly #routers = new Map<string, RouterSessionState<Row>>();
   readonly #tally: SessionTally;
@@ -115,12 +115,12 @@ export class SessionReducer<Row extends RoutingSession> {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
     this.#protocol = protocol;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#pairsByNode = groupBy(protocol.pairs, ([from]) => from);
-    const { count, all } = protocol.signals;
+    const { count, all } = protocol.totalSignalNames;
     this.#tally = new SessionTally(
       protocol.nodes,
-      { count: `${id}.${count}`, all: `${id}.${all}` },
+      { countSignal: `${id}.${count}`, allUpSignal: `${id}.${all}` },
       set,
     );
     for (const node of protocol.nodes) {
@@ -128,10 +128,10 @@ export class SessionReducer<Row extends RoutingSession> {
         isKnown: false,
         hasGap: false,
         rows: [],
-        byPeer: new Map(),
-        ambiguous: new Set(),
+        rowsByPeer: new Map(),
+        ambiguousPeers: new Set(),
         lastPeers: new Map(),
-        everUp: new Map(),
+        everUpSessions: new Map(),
         flaps: new Map(),
       });
     }
@@ -146,18 +146,18 @@ export class SessionReducer<Row extends RoutingSession> {
   ): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
-    const { byPeer: before, isKnown: wasKnown, ambiguous: wereAmbiguous } = router;
+    const { rowsByPeer: before, isKnown: wasKnown, ambiguousPeers: wereAmbiguous } = router;
     router.isKnown = response !== null;
     if (response !== null) this.#applyTable(node, router, response);
     this.#updateTally(node);
-    for (const peer of new Set([...before.keys(), ...router.byPeer.keys()])) {
-      const [oldIds, newIds] = [before, router.byPeer].map((rows) =>
-        this.#upIds(node, peer, rows.get(peer)).join(),
+    for (const peer of new Set([...before.keys(), ...router.rowsByPeer.keys()])) {
+      const [oldIds, newIds] = [before, router.rowsByPeer].map((rows) =>
+        this.#getUpSessionIds(node, peer, rows.get(peer)).join(),
       );
       if (peer !== undefined && (oldIds !== newIds || wasKnown !== router.isKnown))
         this.#updateTally(peer);
     }
-    for (const peer of [...wereAmbiguous, ...router.ambiguous]) this.#updateTally(peer);
+    for (const peer of [...wereAmbiguous, ...router.ambiguousPeers]) this.#updateTally(peer);
     this.#publishPairs(node, router, tNs, sinceNs);
     if (response === null) this.#tally.retract(tNs, sinceNs);
     this.#tally.publish(tNs, sinceNs);
@@ -188,9 +188,9 @@ export class SessionReducer<Row extends RoutingSession> {
 
   /** Returns readable reasons why not all sessions are up. */
   describeMissing(): readonly string[] {
-    return [...this.#routers].flatMap(([node, { isKnown, byPeer }]) => {
+    return [...this.#routers].flatMap(([node, { isKnown, rowsByPeer }]) => {
       if (!isKnown) return [`${node} does not respond`];
-      return [...byPeer].flatMap(([peer, rows]) =>
+      return [...rowsByPeer].flatMap(([peer, rows]) =>
         rows
           .filter((row) => !this.#isUp(row))
           .map(({ name, state }) => `${node}: neighbor ${peer ?? name} is in state ${state}`),
@@ -207,25 +207,29 @@ export class SessionReducer<Row extends RoutingSession> {
     const reported = new Map((isDaemonDown ? [] : response).map((row) => [row.name, row]));
     if (router.hasGap) this.#closeGap(node, router, reported);
     this.#countDrops(router, reported, isDaemonDown);
-    const missed = this.#findMissing(router, reported).map((row) => ({ ...row, state: 'none' }));
-    router.rows = [...reported.values(), ...missed];
+    const missingRows = this.#findMissing(router, reported).map((row) => ({
+      ...row,
+      state: 'none',
+    }));
+    router.rows = [...reported.values(), ...missingRows];
     this.#assignPeers(node, router);
   }
 
   /** Returns the sessions that the router should have but does not list. */
   #findMissing(
-    { rows, everUp }: RouterSessionState<Row>,
+    { rows, everUpSessions }: RouterSessionState<Row>,
     reported: ReadonlyMap<string, Row>,
   ): readonly Row[] {
     const isTransient = (row: Row): boolean =>
-      !this.#protocol.isConfigured || row.isDynamic === true;
+      !this.#protocol.listsConfiguredSessions || row.isDynamic === true;
     for (const row of reported.values()) {
       const key = `${getTarget(row)} ${row.interface ?? ''}`;
-      if (isTransient(row) && (this.#isUp(row) || everUp.has(key))) everUp.set(key, row);
+      if (isTransient(row) && (this.#isUp(row) || everUpSessions.has(key)))
+        everUpSessions.set(key, row);
     }
     const byTarget = groupBy([...reported.values()], getTarget);
-    const deleted = [...everUp.values()].filter(
-      (before) => byTarget.get(getTarget(before))?.some((row) => replaces(row, before)) !== true,
+    const deleted = [...everUpSessions.values()].filter(
+      (before) => byTarget.get(getTarget(before))?.some((row) => canReplace(row, before)) !== true,
     );
     // A daemon that is dead or still starting lists nothing, but its sessions are still configured.
     const configured = reported.size === 0 ? rows.filter((row) => !isTransient(row)) : [];
@@ -235,7 +239,7 @@ export class SessionReducer<Row extends RoutingSession> {
   #assignPeers(node: string, router: RouterSessionState<Row>): void {
     const ambiguous = new Set<string>();
     let reason: string | undefined;
-    router.byPeer = groupBy(router.rows, (row) => {
+    router.rowsByPeer = groupBy(router.rows, (row) => {
       const candidates = this.#protocol.findPeers(node, row);
       const [first] = candidates;
       if (first === undefined) return undefined;
@@ -250,7 +254,7 @@ export class SessionReducer<Row extends RoutingSession> {
       reason ??= `neighbor '${row.name}' of ${node} could be ${candidates.join(' or ')}`;
       return undefined;
     });
-    router.ambiguous = ambiguous;
+    router.ambiguousPeers = ambiguous;
     this.#reportUnknown(`peers of ${node}`, reason);
   }
 
@@ -261,16 +265,16 @@ export class SessionReducer<Row extends RoutingSession> {
     reported: ReadonlyMap<string, Row>,
   ): void {
     router.hasGap = false;
-    const isCounted = ({ name, drops = Infinity }: Row): boolean =>
-      (reported.get(name)?.drops ?? -1) >= drops;
+    const isCounted = ({ name, dropCount = Infinity }: Row): boolean =>
+      (reported.get(name)?.dropCount ?? -1) >= dropCount;
     const dynamicPeers = [...reported.values()]
       .filter(({ isDynamic }) => isDynamic)
       .flatMap((row) => this.#protocol.findPeers(node, row));
     for (const [, peer] of this.#pairsByNode.get(node) ?? []) {
-      const isExact =
+      const isFlapCountExact =
         !dynamicPeers.includes(peer) &&
-        (router.byPeer.get(peer)?.every(isCounted) ?? this.#protocol.isConfigured);
-      if (!isExact) router.flaps.set(peer, { count: null, last: null });
+        (router.rowsByPeer.get(peer)?.every(isCounted) ?? this.#protocol.listsConfiguredSessions);
+      if (!isFlapCountExact) router.flaps.set(peer, { count: null, last: null });
     }
   }
 
@@ -279,11 +283,14 @@ export class SessionReducer<Row extends RoutingSession> {
     reported: ReadonlyMap<string, Row>,
     isDaemonDown: boolean,
   ): void {
-    for (const [peer, rows] of router.byPeer) {
+    for (const [peer, rows] of router.rowsByPeer) {
       for (const before of rows) {
         const row = reported.get(before.name);
         const observedDrops = this.#isUp(before) && !this.#isUp(row) ? 1 : 0;
-        const drops = Math.max(observedDrops, (row?.drops ?? 0) - (before.drops ?? Infinity));
+        const drops = Math.max(
+          observedDrops,
+          (row?.dropCount ?? 0) - (before.dropCount ?? Infinity),
+        );
         if (drops > 0) addDrops(router, peer, drops, { row, isDaemonDown });
       }
     }
@@ -292,26 +299,31 @@ export class SessionReducer<Row extends RoutingSession> {
   #updateTally(node: string): void {
     const router = this.#routers.get(node);
     if (router === undefined) return;
-    const up = [...router.byPeer].flatMap(([peer, rows]) => {
+    const up = [...router.rowsByPeer].flatMap(([peer, rows]) => {
       const other = peer === undefined ? undefined : this.#routers.get(peer);
       // One end keeps a session that the other end has lost, until its timer expires.
       const peerIds =
-        other?.isKnown === true && !other.ambiguous.has(node)
-          ? this.#upIds(peer!, node, other.byPeer.get(node))
+        other?.isKnown === true && !other.ambiguousPeers.has(node)
+          ? this.#getUpSessionIds(peer!, node, other.rowsByPeer.get(node))
           : undefined;
-      return this.#upIds(node, peer, rows)
+      return this.#getUpSessionIds(node, peer, rows)
         .filter((id) => peerIds?.includes(id) ?? true)
         .map((id) => [...[node, peer].sort(), id].join(' '));
     });
     const isComplete = up.length === router.rows.length;
     // There is no way to know whether the other end also has an ambiguous session.
     const isCountable =
-      router.ambiguous.size === 0 || !router.byPeer.get(undefined)?.some((row) => this.#isUp(row));
-    this.#tally.set(node, router.isKnown && isCountable ? { up, isComplete } : null);
+      router.ambiguousPeers.size === 0 ||
+      !router.rowsByPeer.get(undefined)?.some((row) => this.#isUp(row));
+    this.#tally.set(node, router.isKnown && isCountable ? { upSessions: up, isComplete } : null);
   }
 
   /** Returns the IDs of the sessions that are up. Indistinguishable sessions are numbered. */
-  #upIds(node: string, peer: string | undefined, rows: readonly Row[] = []): readonly string[] {
+  #getUpSessionIds(
+    node: string,
+    peer: string | undefined,
+    rows: readonly Row[] = [],
+  ): readonly string[] {
     const rowsById = groupBy(
       rows.filter((row) => this.#isUp(row)),
       (row) => this.#protocol.getSharedId(node, row, peer),
@@ -323,7 +335,12 @@ export class SessionReducer<Row extends RoutingSession> {
     for (const [, to] of this.#pairsByNode.get(node) ?? []) {
       for (const [name, value] of this.#getPairSignals(router, to)) {
         const path = instancePath(`${this.#id}.${name}`, node, to);
-        this.#set(path, router.isKnown && !router.ambiguous.has(to) ? value : null, tNs, sinceNs);
+        this.#setSignal(
+          path,
+          router.isKnown && !router.ambiguousPeers.has(to) ? value : null,
+          tNs,
+          sinceNs,
+        );
       }
     }
   }
@@ -332,14 +349,14 @@ export class SessionReducer<Row extends RoutingSession> {
     router: RouterSessionState<Row>,
     peer: string,
   ): readonly (readonly [string, SignalValue])[] {
-    const { states, details = {} } = this.#protocol;
-    const rows = router.byPeer.get(peer) ?? [];
+    const { states, extraPairSignals = {} } = this.#protocol;
+    const rows = router.rowsByPeer.get(peer) ?? [];
     const up = rows.filter((row) => this.#isUp(row));
     const flaps = router.flaps.get(peer);
     return [
       ['state', states.findLast((state) => rows.some((row) => row.state === state)) ?? 'none'],
       ['flaps', flaps === undefined ? 0 : flaps.count],
-      ...Object.entries(details).map(
+      ...Object.entries(extraPairSignals).map(
         ([name, getValue]) => [name, getValue(up, flaps?.last)] as const,
       ),
     ];

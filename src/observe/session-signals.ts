@@ -9,7 +9,7 @@ export const ROUTING_LOG_SIGNAL: Pick<SignalSpec, 'resolutionNs' | 'unit'> = {
 };
 
 /** Returns the signals that a `SessionReducer` sets for every pair of routers. */
-export function sessionPairSignals(
+export function buildSessionPairSignals(
   id: string,
   [from, to]: readonly [string, string],
   noun: 'session' | 'adjacency',

@@ -4,7 +4,7 @@ import type { SetSignal } from './observations.ts';
 /** One router's contribution to the lab-wide signals. */
 export interface RouterContribution {
   /** The sessions that are up, each under a name that both ends share. */
-  readonly up: readonly string[];
+  readonly upSessions: readonly string[];
   /** Whether the router is missing no sessions, regardless of the routers that are unknown. */
   readonly isComplete: boolean;
 }
@@ -13,50 +13,50 @@ export interface RouterContribution {
 export class SessionTally {
   readonly #contributions = new Map<string, RouterContribution | null>();
   /** The number of ends that report each session. */
-  readonly #ends = new Map<string, number>();
-  readonly #unknown: Set<string>;
-  readonly #incomplete = new Set<string>();
-  readonly #count: AggregateSignal;
-  readonly #all: AggregateSignal;
+  readonly #reportCountBySession = new Map<string, number>();
+  readonly #unknownRouters: Set<string>;
+  readonly #incompleteRouters = new Set<string>();
+  readonly #countSignal: AggregateSignal;
+  readonly #allUpSignal: AggregateSignal;
 
   constructor(
     nodes: readonly string[],
-    paths: { readonly count: string; readonly all: string },
+    paths: { readonly countSignal: string; readonly allUpSignal: string },
     set: SetSignal,
   ) {
-    this.#count = new AggregateSignal(paths.count, set);
-    this.#all = new AggregateSignal(paths.all, set);
-    this.#unknown = new Set(nodes);
+    this.#countSignal = new AggregateSignal(paths.countSignal, set);
+    this.#allUpSignal = new AggregateSignal(paths.allUpSignal, set);
+    this.#unknownRouters = new Set(nodes);
   }
 
   /** Sets a router's contribution. Null means that the router is unknown. */
   set(node: string, contribution: RouterContribution | null): void {
-    for (const session of this.#contributions.get(node)?.up ?? []) this.#add(session, -1);
-    for (const session of contribution?.up ?? []) this.#add(session, 1);
+    for (const session of this.#contributions.get(node)?.upSessions ?? []) this.#add(session, -1);
+    for (const session of contribution?.upSessions ?? []) this.#add(session, 1);
     this.#contributions.set(node, contribution);
-    if (contribution === null) this.#unknown.add(node);
-    else this.#unknown.delete(node);
-    if (contribution?.isComplete === false) this.#incomplete.add(node);
-    else this.#incomplete.delete(node);
+    if (contribution === null) this.#unknownRouters.add(node);
+    else this.#unknownRouters.delete(node);
+    if (contribution?.isComplete === false) this.#incompleteRouters.add(node);
+    else this.#incompleteRouters.delete(node);
   }
 
   /** Records that a router has been unknown since `sinceNs`. */
   retract(tNs: number, sinceNs: number): void {
-    this.#count.retract(tNs, sinceNs);
-    this.#all.retract(tNs, sinceNs);
+    this.#countSignal.retract(tNs, sinceNs);
+    this.#allUpSignal.retract(tNs, sinceNs);
   }
 
   /** Sets both signals. A lab without any session is not complete. */
   publish(tNs: number, sinceNs: number): void {
-    const count = this.#unknown.size > 0 ? null : this.#ends.size;
+    const count = this.#unknownRouters.size > 0 ? null : this.#reportCountBySession.size;
     const hasAny = count === null ? null : count > 0;
-    this.#count.set(count, tNs, sinceNs);
-    this.#all.set(this.#incomplete.size === 0 && hasAny, tNs, sinceNs);
+    this.#countSignal.set(count, tNs, sinceNs);
+    this.#allUpSignal.set(this.#incompleteRouters.size === 0 && hasAny, tNs, sinceNs);
   }
 
   #add(session: string, change: number): void {
-    const ends = (this.#ends.get(session) ?? 0) + change;
-    if (ends === 0) this.#ends.delete(session);
-    else this.#ends.set(session, ends);
+    const ends = (this.#reportCountBySession.get(session) ?? 0) + change;
+    if (ends === 0) this.#reportCountBySession.delete(session);
+    else this.#reportCountBySession.set(session, ends);
   }
 }

@@ -1,7 +1,7 @@
 import type { Topology } from '../lab/topology.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { SignalSpec } from './observer.ts';
-import { observerKind } from './registry.ts';
+import { findObserverKind } from './registry.ts';
 
 /** The parts of a plan that determine its signals. A `Plan` has this shape. */
 export interface SignalProducers {
@@ -28,17 +28,17 @@ export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
   const { topology, observers, probes, steps = [] } = producers;
   return [
     ...observers.flatMap(
-      ({ id, kind, params }) => observerKind(kind)?.signals(id, params, topology) ?? [],
+      ({ id, kind, params }) => findObserverKind(kind)?.signals(id, params, topology) ?? [],
     ),
     ...probes.flatMap(
       ({ id, kind, params }) => findProbeKind(kind)?.signals(id, params, topology) ?? [],
     ),
-    ...guardSignals(steps),
+    ...buildGuardSignals(steps),
   ];
 }
 
 /** Returns one `guard.<name>` signal per guard, even if its step is repeated. */
-export function guardSignals(steps: readonly GuardedStep[]): readonly SignalSpec[] {
+export function buildGuardSignals(steps: readonly GuardedStep[]): readonly SignalSpec[] {
   const names = new Map(
     steps.flatMap(({ id, guard }) => (guard ? [[guard.name, id] as const] : [])),
   );

@@ -1,7 +1,7 @@
 import {
   endpointName,
   isBridge,
-  linkNames,
+  listLinkNames,
   findLinksByName,
   type Topology,
   type TopologyEndpoint,
@@ -69,7 +69,8 @@ export function validateLinkNames(
     const found = findLinksByName(name, topology);
     if (found.length === 1) return undefined;
     const ids = links.map(({ id }) => id);
-    if (found.length === 0) return rejectUnknownName('link', name, links.flatMap(linkNames), ids);
+    if (found.length === 0)
+      return rejectUnknownName('link', name, links.flatMap(listLinkNames), ids);
     const message = `'${name}' is ambiguous: it matches ${String(found.length)} links`;
     return { message, expected: `one of ${found.map(formatLinkWithEnds).join(', ')}` };
   });

@@ -29,7 +29,7 @@ export type ReportUnknown = (key: string, reason: string | undefined) => void;
  */
 export class UnknownReasons {
   readonly #context: WatchContext;
-  readonly #current = new Map<string, string>();
+  readonly #reasonsByKey = new Map<string, string>();
   readonly #announced = new Set<string>();
   #isReady = false;
 
@@ -42,15 +42,15 @@ export class UnknownReasons {
   }
 
   get all(): readonly string[] {
-    return [...new Set(this.#current.values())];
+    return [...new Set(this.#reasonsByKey.values())];
   }
 
   readonly report: ReportUnknown = (key, reason) => {
     if (reason === undefined) {
-      this.#current.delete(key);
+      this.#reasonsByKey.delete(key);
       return;
     }
-    this.#current.set(key, reason);
+    this.#reasonsByKey.set(key, reason);
     if (this.#isReady) this.#announce(reason);
   };
 

@@ -23,9 +23,9 @@ export interface WatchContext {
    * Calls `body` every `periodNs` at absolute lab times, until the run ends. The first call is at `firstNs`, or after
    * one period by default.
    */
-  every(periodNs: number, body: () => void | Promise<void>, firstNs?: number): void;
+  every(periodNs: number, callback: () => void | Promise<void>, firstNs?: number): void;
   /** Calls `body` when the lab is ready. The timeline starts after it has resolved. */
-  beforeTimeline(body: () => void | Promise<void>): void;
+  beforeTimeline(callback: () => void | Promise<void>): void;
   /** Subscribes to the start and stop events of nodes and their daemons. */
   onLabEvent(listener: (event: LabEvent) => void): void;
   /**

@@ -43,9 +43,9 @@ function parseTemplate(
     if (index % 2 === 0) return text === '' ? [] : [text];
     const measure = toMeasurePath(text.trim());
     if (names.includes(measure)) return [{ measure }];
-    const near = suggestName(measure, names);
+    const suggestion = suggestName(measure, names);
     problems.add(path, `unknown measure '${text}'`, {
-      ...(near !== undefined && { near }),
+      ...(suggestion !== undefined && { near: suggestion }),
       expected:
         names.length === 0 ? "a measure defined under 'measure'" : `one of ${names.join(', ')}`,
     });

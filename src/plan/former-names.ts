@@ -25,32 +25,34 @@ export function withFormerNames(
 ): readonly PlannedCheck[] {
   const entries = scenario.data.expect ?? [];
   // Entries that `only:` leaves out count too, so that the file is valid for every variant or for none.
-  const current = new Map<string, number>([
+  const entryByCurrentName = new Map<string, number>([
     ...entries.flatMap(({ name }, entry) => (name === undefined ? [] : [[name, entry] as const])),
     ...checks.map(({ check, entry }) => [check.name, entry] as const),
   ]);
-  const claimed = new Set<string>();
+  const usedFormerNames = new Set<string>();
   for (const [entry, { formerly = [] }] of entries.entries()) {
     const steps = checks.filter((item) => item.entry === entry).map(({ step }) => step);
     for (const [index, former] of formerly.entries()) {
       const names = new Set([former, ...steps.flatMap((step) => getStoredNames(former, step))]);
       const conflict = [...names]
-        .map((name) => findNameConflict(name, entry, current, claimed))
+        .map((name) => findNameConflict(name, entry, entryByCurrentName, usedFormerNames))
         .find((message) => message !== undefined);
       if (conflict !== undefined) {
         const key: YamlPath = ['expect', entry, 'formerly'];
-        const owner = [...names]
-          .map((name) => current.get(name))
+        const ownerEntry = [...names]
+          .map((name) => entryByCurrentName.get(name))
           .find((item) => item !== undefined);
         const isUnnamed =
-          owner !== undefined && owner !== entry && entries[owner]?.name === undefined;
+          ownerEntry !== undefined &&
+          ownerEntry !== entry &&
+          entries[ownerEntry]?.name === undefined;
         problems.add(scenario.document.has([...key, index]) ? [...key, index] : key, conflict, {
           hint: isUnnamed
             ? `the other check has no 'name', so it now gets this default name; name it too, and give it its old name under 'formerly', such as '${former} (2)'`
             : "each name under 'formerly' must belong to this check only, and must no longer be in use",
         });
       }
-      for (const name of names) claimed.add(name);
+      for (const name of names) usedFormerNames.add(name);
     }
   }
   return checks.map(({ check, entry, step }) => {
@@ -62,16 +64,16 @@ export function withFormerNames(
 function findNameConflict(
   name: string,
   entry: number,
-  current: ReadonlyMap<string, number>,
-  claimed: ReadonlySet<string>,
+  entryByCurrentName: ReadonlyMap<string, number>,
+  usedFormerNames: ReadonlySet<string>,
 ): string | undefined {
   const subject = `the former name '${name}'`;
   if (BUILT_IN_NAMES.includes(name)) return `${subject} is the name of a built-in check`;
-  const owner = current.get(name);
-  if (owner !== undefined) {
-    return `${subject} is the current name of ${owner === entry ? 'this' : 'another'} check`;
+  const ownerEntry = entryByCurrentName.get(name);
+  if (ownerEntry !== undefined) {
+    return `${subject} is the current name of ${ownerEntry === entry ? 'this' : 'another'} check`;
   }
-  return claimed.has(name) ? `${subject} is listed twice` : undefined;
+  return usedFormerNames.has(name) ? `${subject} is listed twice` : undefined;
 }
 
 /** The number that distinguishes checks of the same name comes after the step: `always ping.ok[cut] (2)`. */

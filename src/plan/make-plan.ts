@@ -3,7 +3,7 @@ import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { rejectUnsupportedFeatures } from '../scenario/unsupported-features.ts';
 import { resolveParams, type ParamOverrides } from '../scenario/params.ts';
-import { guardSignals } from '../observe/signals.ts';
+import { buildGuardSignals } from '../observe/signals.ts';
 import { ProblemCollector } from '../scenario/problem-collector.ts';
 import type { Scenario } from '../scenario/read-scenario.ts';
 import { needsNetem } from '../desired-state/compose.ts';
@@ -59,7 +59,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     params,
     problems,
     groups,
-    files,
+    readFile: files,
   };
   const { observers, probes, signals: sourceSignals } = planSignalSources(baseContext);
   const context: SignalPlanContext = {
@@ -93,7 +93,7 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     params: Object.fromEntries(params),
     topology,
     ...(data.date !== undefined && { date: data.date }),
-    groups: groups.all(),
+    groups: groups.toRecord(),
     observers,
     probes,
     ready,
@@ -113,9 +113,9 @@ export function makePlan(scenario: Scenario, topology: Topology, options: PlanOp
     wallLimitNs: wallLimitNs ?? null,
     longestNs: Math.max(
       getLastStepEndNs(steps) + (recovery.type === 'time' ? recovery.forNs : recovery.atMostNs),
-      getObservationEndNs({ measures, checks }, (edge) => windows.latestNs(edge)),
+      getObservationEndNs({ measures, checks }, (edge) => windows.getLatestTimeNs(edge)),
     ),
-    watchUntilNs: getObservationEndNs({ measures, checks }, (edge) => windows.knownNs(edge)),
+    watchUntilNs: getObservationEndNs({ measures, checks }, (edge) => windows.getKnownTimeNs(edge)),
   };
 }
 
@@ -134,6 +134,6 @@ function withGuardSignals(
   }));
   return new Map<string, KnownSignal>([
     ...sourceSignals,
-    ...guardSignals(guarded).map((spec) => [spec.path, spec] as const),
+    ...buildGuardSignals(guarded).map((spec) => [spec.path, spec] as const),
   ]);
 }

@@ -1,5 +1,5 @@
 import { getSignalName, type SignalPreference } from '../observe/signal-preference.ts';
-import { observerKind } from '../observe/registry.ts';
+import { findObserverKind } from '../observe/registry.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { BinaryExpression, Expression } from '../scenario/expression/ast.ts';
 import type { BetterDirection } from '../scenario/schema-check.ts';
@@ -60,7 +60,7 @@ export function getSignalDirection(
   // A guard's signal is true once the guard has tripped.
   if (id === 'guard' && (observer ?? probe) === undefined) return 'lower';
   const kind =
-    observer === undefined ? findProbeKind(probe?.kind ?? '') : observerKind(observer.kind);
+    observer === undefined ? findProbeKind(probe?.kind ?? '') : findObserverKind(observer.kind);
   return kind?.better[getSignalName(path)] ?? 'depends';
 }
 
@@ -68,7 +68,7 @@ function binarySign(expression: BinaryExpression, sources: SignalSources): Bette
   const { operator, left, right } = expression;
   const [a, b] = [getSign(left, sources), getSign(right, sources)];
   /** Returns the sign of a result that rises with the left side, and rises (1) or falls (-1) with the right side. */
-  const monotonic = (slope: BetterSign): BetterSign => {
+  const monotonicSign = (slope: BetterSign): BetterSign => {
     if (right.type === 'quantity') return a;
     if (left.type === 'quantity') return slope * b;
     return a === slope * b ? a : 0;
@@ -77,9 +77,9 @@ function binarySign(expression: BinaryExpression, sources: SignalSources): Bette
     case 'and':
     case 'or':
     case '+':
-      return monotonic(1);
+      return monotonicSign(1);
     case '-':
-      return monotonic(-1);
+      return monotonicSign(-1);
     case '*':
     case '/': {
       if (right.type === 'quantity') return a * Math.sign(right.value);
@@ -87,10 +87,10 @@ function binarySign(expression: BinaryExpression, sources: SignalSources): Bette
     }
     case '>':
     case '>=':
-      return monotonic(-1) || exactlyOneSign(expression, sources);
+      return monotonicSign(-1) || exactlyOneSign(expression, sources);
     case '<':
     case '<=':
-      return -monotonic(-1) || exactlyOneSign(expression, sources);
+      return -monotonicSign(-1) || exactlyOneSign(expression, sources);
     case '==':
     case 'in':
       return equalitySign(left, right, sources) || equalitySign(right, left, sources);
@@ -113,8 +113,8 @@ function exactlyOneSign(
       : undefined;
   });
   if (a === undefined || b === undefined || left.type === right.type) return 0;
-  const holds = a === b ? operator.endsWith('=') : a < b === operator.startsWith('<');
-  return holds ? 1 : -1;
+  const isSatisfied = a === b ? operator.endsWith('=') : a < b === operator.startsWith('<');
+  return isSatisfied ? 1 : -1;
 }
 
 /** Returns whether it is good that `subject` equals a literal, or one of a list of literals. */

@@ -7,8 +7,8 @@ import type { YamlPath } from '../scenario/yaml.ts';
 /** The node groups that a scenario declares, and the selectors that it uses. */
 export class NodeGroups {
   readonly #topology: Topology;
-  readonly #declared = new Map<string, readonly string[]>();
-  readonly #used = new Map<string, readonly string[]>();
+  readonly #declaredGroups = new Map<string, readonly string[]>();
+  readonly #usedSelectors = new Map<string, readonly string[]>();
 
   constructor(
     topology: Topology,
@@ -19,12 +19,12 @@ export class NodeGroups {
     for (const [name, members] of Object.entries(declared)) {
       const path = ['groups', name];
       if (topology.nodes.some((node) => node.name === name)) {
-        problems.addKey(path, `group '${name}' has the same name as a node in the lab`);
+        problems.addAtKey(path, `group '${name}' has the same name as a node in the lab`);
       }
       const nodes = members.flatMap(
         (text, index) => this.find(text, problems, [...path, index]) ?? [],
       );
-      this.#declared.set(name, this.#inLabOrder(nodes));
+      this.#declaredGroups.set(name, this.#inLabOrder(nodes));
     }
   }
 
@@ -32,11 +32,14 @@ export class NodeGroups {
    * Resolves a node name, group name or selector to nodes. Reports a problem and returns undefined if nothing matches.
    */
   find(text: string, problems: ProblemCollector, path: YamlPath): readonly string[] | undefined {
-    const declared = this.#declared.get(text);
+    const declared = this.#declaredGroups.get(text);
     if (declared !== undefined) return declared;
     if (this.#topology.nodes.some((node) => node.name === text)) return [text];
     if (text.includes('=')) return this.#select(text, problems, path);
-    const known = [...this.#declared.keys(), ...this.#topology.nodes.map((node) => node.name)];
+    const known = [
+      ...this.#declaredGroups.keys(),
+      ...this.#topology.nodes.map((node) => node.name),
+    ];
     problems.addRejection(path, rejectUnknownName('node or group', text, known));
     return undefined;
   }
@@ -53,8 +56,8 @@ export class NodeGroups {
   }
 
   /** Returns the nodes of each group and selector, for the plan. */
-  all(): Readonly<Record<string, readonly string[]>> {
-    return Object.fromEntries([...this.#declared, ...this.#used]);
+  toRecord(): Readonly<Record<string, readonly string[]>> {
+    return Object.fromEntries([...this.#declaredGroups, ...this.#usedSelectors]);
   }
 
   /** Resolves a node label selector such as `site=b` or `role=leaf|role=spine`. */
@@ -76,7 +79,7 @@ export class NodeGroups {
       found.push(...nodes.map((node) => node.name));
     }
     const nodes = this.#inLabOrder(found);
-    this.#used.set(text, nodes);
+    this.#usedSelectors.set(text, nodes);
     return nodes;
   }
 

@@ -24,17 +24,17 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     conditions.length > 0 && conditions.every(({ expression }) => isTrueAtReady(expression));
   const faultSteps = new Set(steps.filter(({ act }) => act === undefined).map(({ id }) => id));
   // After an earlier step, a time before the start of a fault tests the recovery from that earlier step.
-  const isStart = ({ of, edge, offsetNs }: WindowBoundary): boolean =>
+  const isFaultStart = ({ of, edge, offsetNs }: WindowBoundary): boolean =>
     faultSteps.has(of) &&
     edge === 'start' &&
     (offsetNs === 0 || (offsetNs < 0 && !followsStep(steps, of, offsetNs)));
-  const reason = (id: string, offsetNs: number): string =>
+  const formatReason = (id: string, offsetNs: number): string =>
     followsStep(steps, id, offsetNs)
       ? 'before this fault has any effect, so it is probably true already'
       : "but 'ready' already makes it true at that time";
   /** If the arming boundary has a fixed time, the plan stores it as an offset from ready. */
-  const findArmingStep = ({ armed }: PlannedTrigger): string | undefined => {
-    if (isStart(armed)) return armed.of;
+  const findStepThatArmsTrigger = ({ armed }: PlannedTrigger): string | undefined => {
+    if (isFaultStart(armed)) return armed.of;
     if (armed.of !== 'ready') return undefined;
     return steps.find((step) => {
       return faultSteps.has(step.id) && !step.starts && step.startNs === armed.offsetNs;
@@ -46,27 +46,27 @@ export function findPitfalls({ ready, steps, checks }: Plan): readonly ScenarioP
     const { position, text, expression } = check;
     const from =
       check.form === 'eventually' ? check.of : check.form === 'that' ? check.at : undefined;
-    if (from === undefined || !isStart(from) || !isTrueAtReady(expression)) continue;
+    if (from === undefined || !isFaultStart(from) || !isTrueAtReady(expression)) continue;
     pitfalls.push({
       position,
-      message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatDuration)}, ${reason(from.of, from.offsetNs)}`,
+      message: `'${check.form}' tests ${text} at ${formatWindowBoundary(from, formatDuration)}, ${formatReason(from.of, from.offsetNs)}`,
       hint: `to test recovery from the fault, use back: ${text}, of: ${from.of}.start, within: …`,
     });
   }
   for (const [index, { id, position, starts, ends }] of steps.entries()) {
-    const isFirst = !steps.slice(0, index).some((step) => faultSteps.has(step.id));
-    if (isFirst && ends?.type === 'condition' && areTrueAtReady(ends.conditions)) {
+    const isFirstFault = !steps.slice(0, index).some((step) => faultSteps.has(step.id));
+    if (isFirstFault && ends?.type === 'condition' && areTrueAtReady(ends.conditions)) {
       pitfalls.push({
         position,
         message: `step '${id}' lasts until ${formatConditions(ends.conditions)}, but 'ready' already makes this true when the step starts`,
         hint: 'give the step a duration, such as for: 10s',
       });
     }
-    const armed = starts?.type === 'when' ? findArmingStep(starts) : undefined;
+    const armed = starts?.type === 'when' ? findStepThatArmsTrigger(starts) : undefined;
     if (starts?.type === 'when' && armed !== undefined && areTrueAtReady(starts.conditions)) {
       pitfalls.push({
         position,
-        message: `step '${id}' waits for ${formatConditions(starts.conditions)} from ${armed}.start, ${reason(armed, 0)}`,
+        message: `step '${id}' waits for ${formatConditions(starts.conditions)} from ${armed}.start, ${formatReason(armed, 0)}`,
         hint: `use after: ${armed}.end, or a condition that only becomes true because of the fault`,
       });
     }

@@ -1,4 +1,4 @@
-import { checkExpression, foldParams } from '../scenario/expression/type-check.ts';
+import { checkExpression, evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import type { Expression } from '../scenario/expression/ast.ts';
 import { getShortTypeName } from '../scenario/expression/dimensions.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
@@ -13,7 +13,7 @@ import { parseConditionAt } from './conditions.ts';
 import { withFormerNames, type CheckWithOrigin } from './former-names.ts';
 import type { MeasureForm, PlannedBudget, PlannedCheck, PlannedMeasure } from './plan.ts';
 import { isIncluded, parseDurationAt, type SignalPlanContext } from './plan-context.ts';
-import type { NamedWindow, WindowResolver } from './window-resolver.ts';
+import type { ExpandedWindow, WindowResolver } from './window-resolver.ts';
 import { suggestName } from '../scenario/suggest-name.ts';
 
 /** Matches the signals that show convergence: the path of a flow, or the black holes of the routing tables. */
@@ -29,8 +29,8 @@ function planConvergenceMeasure(
   const { problems, signals } = context;
   const signalByOwner = new Map(
     [...signals.keys()].flatMap((signal) => {
-      const owner = CONVERGENCE_SIGNAL.exec(signal)?.[1];
-      return owner === undefined ? [] : [[owner, signal] as const];
+      const sourceId = CONVERGENCE_SIGNAL.exec(signal)?.[1];
+      return sourceId === undefined ? [] : [[sourceId, signal] as const];
     }),
   );
   const signal = signalByOwner.get(id);
@@ -64,10 +64,13 @@ export function planMeasures(
       if (form === undefined || !isIncluded(context, [...path, 'only'], measure.only)) return [];
       const text = measure[form] ?? '';
       const position = context.scenario.document.positionOf(path, 'key');
-      const rest = { ...(measure.better !== undefined && { better: measure.better }), position };
+      const commonFields = {
+        ...(measure.better !== undefined && { better: measure.better }),
+        position,
+      };
       if (form === 'convergence') {
         const planned = planConvergenceMeasure(context, windows, path, measure);
-        return planned === undefined ? [] : [{ name, form, text, ...planned, ...rest }];
+        return planned === undefined ? [] : [{ name, form, text, ...planned, ...commonFields }];
       }
       const expression = parseMeasureExpression(context, [...path, form], form, text);
       const found = resolveMeasureWindows(path, measure, windows);
@@ -78,7 +81,7 @@ export function planMeasures(
         text,
         expression,
         window,
-        ...rest,
+        ...commonFields,
       }));
     },
   );
@@ -88,7 +91,7 @@ function resolveMeasureWindows(
   path: YamlPath,
   measure: MeasureData,
   windows: WindowResolver,
-): readonly NamedWindow[] {
+): readonly ExpandedWindow[] {
   if (measure.at === undefined)
     return windows.parseDuring([...path, 'during'], measure.during ?? 'run');
   const boundary = windows.parseTimePoint([...path, 'at'], measure.at);
@@ -158,7 +161,7 @@ function planCheck(
 ): readonly Omit<CheckWithOrigin, 'entry'>[] {
   const condition = parseConditionAt(context, [...path, form], expect[form] ?? '');
   const position = context.scenario.document.positionOf(path);
-  const base = (
+  const commonCheckFields = (
     step: string | null,
   ): Omit<PlannedCheck, 'form' | 'during' | 'budget' | 'of' | 'at' | 'withinNs' | 'holdNs'> => ({
     name: withStepSuffix(expect.name ?? `${form} ${condition?.text ?? ''}`, step),
@@ -173,14 +176,14 @@ function planCheck(
       const during = windows.parseDuring([...path, 'during'], expect.during ?? 'run');
       return during.map(({ window, step }) => ({
         step,
-        check: { ...base(step), form, during: window, budget },
+        check: { ...commonCheckFields(step), form, during: window, budget },
       }));
     }
     case 'never': {
       const during = windows.parseDuring([...path, 'during'], expect.during ?? 'run');
       return during.map(({ window, step }) => ({
         step,
-        check: { ...base(step), form, during: window },
+        check: { ...commonCheckFields(step), form, during: window },
       }));
     }
     case 'back':
@@ -193,11 +196,13 @@ function planCheck(
         fallbackNs: form === 'back' ? BACK_HOLD_NS : 0,
       });
       if (of === undefined || withinNs === undefined || holdNs === undefined) return [];
-      return [{ step: null, check: { ...base(null), form, of, withinNs, holdNs } }];
+      return [{ step: null, check: { ...commonCheckFields(null), form, of, withinNs, holdNs } }];
     }
     case 'that': {
       const at = windows.parseTimePoint([...path, 'at'], expect.at ?? '');
-      return at === undefined ? [] : [{ step: null, check: { ...base(null), form, at } }];
+      return at === undefined
+        ? []
+        : [{ step: null, check: { ...commonCheckFields(null), form, at } }];
     }
     default:
       return form satisfies never;
@@ -218,7 +223,7 @@ function planBudget(
     episodes === undefined
       ? undefined
       : problems.attempt([...path, 'episodes'], () =>
-          foldParams(parseExpression(episodes), params),
+          evaluateParamExpression(parseExpression(episodes), params),
         );
   const isCount =
     typeof count === 'object' && count.dimension === 'count' && Number.isInteger(count.value);

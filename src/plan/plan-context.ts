@@ -1,7 +1,7 @@
 import type { Topology } from '../lab/topology.ts';
 import type { KnownSignal } from '../scenario/expression/scope.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
-import { foldParams } from '../scenario/expression/type-check.ts';
+import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import type { Params } from '../scenario/params.ts';
 import type { ProblemCollector } from '../scenario/problem-collector.ts';
@@ -25,7 +25,7 @@ export interface PlanContext {
   readonly params: Params;
   readonly problems: ProblemCollector;
   readonly groups: NodeGroups;
-  readonly files: ScenarioFileReader;
+  readonly readFile: ScenarioFileReader;
 }
 
 /** The plan context after the signals of observers and probes have been resolved. */
@@ -61,7 +61,9 @@ export function isIncluded(
   only: string | undefined,
 ): boolean {
   if (only === undefined) return true;
-  const value = problems.attempt(path, () => foldParams(parseExpression(only), params));
+  const value = problems.attempt(path, () =>
+    evaluateParamExpression(parseExpression(only), params),
+  );
   if (typeof value === 'boolean') return value;
   if (value !== undefined)
     problems.add(path, `'${only}' is not a condition`, { expected: '$loss > 10%' });

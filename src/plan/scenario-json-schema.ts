@@ -17,8 +17,8 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   const target = Object.fromEntries(
     Object.keys(targets).map((key) => [key, { $ref: `#/$defs/${key}` }]),
   );
-  const fault = kindProperties(kinds.faults, (kindSchema, { saysWhere }) =>
-    saysWhere === true ? kindSchema : withProperties(kindSchema, target),
+  const fault = kindProperties(kinds.faults, (kindSchema, { saysWhere: definesOwnTarget }) =>
+    definesOwnTarget === true ? kindSchema : withProperties(kindSchema, target),
   );
   const probe = kindProperties(kinds.probes, (kindSchema) =>
     withProperties(kindSchema, { ok: toJsonSchema(okSchema) }),
@@ -27,14 +27,14 @@ export function scenarioJsonSchema(kinds: PluginKinds = allKinds): JsonSchemaObj
   const stepProperties = asJson(step['properties']);
   stepProperties['faults'] = {
     ...asJson(stepProperties['faults']),
-    items: oneOf(fault),
+    items: exactlyOneProperty(fault),
   };
   Object.assign(stepProperties, fault);
   step['additionalProperties'] = false;
-  asJson(properties['observe'])['additionalProperties'] = oneOf(
+  asJson(properties['observe'])['additionalProperties'] = exactlyOneProperty(
     kindProperties(kinds.observers, (kindSchema) => kindSchema),
   );
-  asJson(properties['probes'])['additionalProperties'] = oneOf(probe);
+  asJson(properties['probes'])['additionalProperties'] = exactlyOneProperty(probe);
   return {
     $schema: 'https://json-schema.org/draft/2020-12/schema',
     title: 'chaos scenario',
@@ -51,13 +51,13 @@ interface DocumentedKind {
 
 function kindProperties<K extends DocumentedKind>(
   kinds: Readonly<Record<string, K>>,
-  finish: (kindSchema: JsonSchemaObject, kind: K) => JsonSchemaObject,
+  extendSchema: (kindSchema: JsonSchemaObject, kind: K) => JsonSchemaObject,
 ): JsonSchemaObject {
   return Object.fromEntries(
     Object.entries(kinds).map(([name, kind]) => [
       name,
       {
-        ...finish(toJsonSchema(kind.schema), kind),
+        ...extendSchema(toJsonSchema(kind.schema), kind),
         description: kind.about,
         examples: [kind.example],
       },
@@ -65,7 +65,7 @@ function kindProperties<K extends DocumentedKind>(
   );
 }
 
-function oneOf(properties: JsonSchemaObject): JsonSchemaObject {
+function exactlyOneProperty(properties: JsonSchemaObject): JsonSchemaObject {
   return {
     type: 'object',
     properties,

@@ -1,18 +1,18 @@
 import { z } from 'zod';
 import type { SignalSpec } from '../observe/observer.ts';
 import { evaluateDuration } from '../scenario/expression/time.ts';
-import { foldParams } from '../scenario/expression/type-check.ts';
+import { evaluateParamExpression } from '../scenario/expression/type-check.ts';
 import { parseExpression } from '../scenario/expression/parse.ts';
 import { getDefaultRange, type KnownSignal } from '../scenario/expression/scope.ts';
 import { isMap } from '../scenario/is-map.ts';
 import { substituteParams } from '../scenario/params.ts';
 import type { ParamRejectionInput } from '../scenario/rejection.ts';
-import { addIssues, addUnknownKey } from '../scenario/schema-problems.ts';
+import { addSchemaIssues, addUnknownKey } from '../scenario/schema-problems.ts';
 import { durationField } from '../scenario/schema-fields.ts';
 import type { YamlPath } from '../scenario/yaml.ts';
 import type { PlannedObserver, PlannedProbe, PlannedProbeOk } from './plan.ts';
 import type { PlanContext } from './plan-context.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 export interface PlannedSignalSources {
   readonly observers: readonly PlannedObserver[];
@@ -78,9 +78,9 @@ function planSource(
   }
   const kindPath = [...path, name];
   const substituted = substituteParams(problems, kindPath, entry[name] ?? {}, context.params);
-  const result = kind.schema.safeParse(substituted, PLAIN_MESSAGES);
+  const result = kind.schema.safeParse(substituted, USER_ERROR_MESSAGES);
   if (!result.success) {
-    addIssues(problems, kindPath, result.error, kind.schema, extraKeys);
+    addSchemaIssues(problems, kindPath, result.error, kind.schema, extraKeys);
     return undefined;
   }
   const problem = kind.refuse?.(result.data, topology);
@@ -110,9 +110,9 @@ function planProbeOk(
 ): PlannedProbeOk | undefined {
   const { problems, params } = context;
   if (okData === undefined) return { lossBelow: 1, windowNs: 0 };
-  const result = okSchema.safeParse(okData, PLAIN_MESSAGES);
+  const result = okSchema.safeParse(okData, USER_ERROR_MESSAGES);
   if (!result.success) {
-    addIssues(problems, path, result.error, okSchema);
+    addSchemaIssues(problems, path, result.error, okSchema);
     return undefined;
   }
   const { loss, over } = result.data;
@@ -122,7 +122,9 @@ function planProbeOk(
     problems.add(lossPath, `'${loss}' is not an upper limit`, { expected: '"< 5%"' });
     return undefined;
   }
-  const ratio = problems.attempt(lossPath, () => foldParams(parseExpression(limit), params));
+  const ratio = problems.attempt(lossPath, () =>
+    evaluateParamExpression(parseExpression(limit), params),
+  );
   if (ratio === undefined) return undefined;
   if (
     typeof ratio !== 'object' ||

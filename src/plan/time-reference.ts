@@ -18,12 +18,12 @@ export function parseTimeReference(
   text: string,
   steps: readonly string[],
 ): TimeReference | undefined {
-  const whole = parseBoundary(text, steps);
-  if (whole !== undefined) return { ...whole, offsetNs: 0 };
-  const plus = text.lastIndexOf('+');
-  const origin = text.slice(0, Math.max(plus, 0)).trim();
-  const from = origin === '' ? READY : parseBoundary(origin, steps);
-  const offsetNs = parseDuration(text.slice(plus + 1).trim());
+  const bareBoundary = parseBoundary(text, steps);
+  if (bareBoundary !== undefined) return { ...bareBoundary, offsetNs: 0 };
+  const plusIndex = text.lastIndexOf('+');
+  const origin = text.slice(0, Math.max(plusIndex, 0)).trim();
+  const from = origin === '' ? READY_ORIGIN : parseBoundary(origin, steps);
+  const offsetNs = parseDuration(text.slice(plusIndex + 1).trim());
   return from === undefined || offsetNs === undefined ? undefined : { ...from, offsetNs };
 }
 
@@ -33,7 +33,7 @@ export function getTimeReferenceHint(text: string, steps: readonly string[]): st
   return didYouMean(text, steps);
 }
 
-const READY = { step: undefined, edge: 'start' } as const;
+const READY_ORIGIN = { step: undefined, edge: 'start' } as const;
 
 function parseBoundary(
   text: string,

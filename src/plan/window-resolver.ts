@@ -8,7 +8,7 @@ import type { PlanContext } from './plan-context.ts';
 import { findStepSpan } from './steps/timed-step.ts';
 
 /** A window, with its step if it was expanded from `each step`. */
-export interface NamedWindow {
+export interface ExpandedWindow {
   readonly window: PlannedWindow;
   readonly step: string | null;
 }
@@ -32,7 +32,7 @@ export class WindowResolver {
   }
 
   /** Parses `run`, `bursts + 10s`, `a .. b` or `each step`. Returns an empty list after reporting a problem. */
-  parseDuring(path: YamlPath, text: string): readonly NamedWindow[] {
+  parseDuring(path: YamlPath, text: string): readonly ExpandedWindow[] {
     const { problems } = this.#context;
     const found = problems.attempt(path, () => this.#parse(text)) ?? [];
     return found.filter(({ window }) => {
@@ -69,7 +69,7 @@ export class WindowResolver {
     return undefined;
   }
 
-  #parse(text: string): readonly NamedWindow[] {
+  #parse(text: string): readonly ExpandedWindow[] {
     const parsed = parseWindow(text);
     if (parsed.type === 'each-step') {
       if (this.#faultSteps.length === 0)
@@ -115,8 +115,8 @@ export class WindowResolver {
     if (of === 'ready' || of === 'run' || of === 'recovery') return { of, edge, offsetNs };
     if (of === 'baseline') {
       if (edge === 'start') return { of: 'ready', edge: 'start', offsetNs };
-      const isLive = this.#faultSteps.some(({ starts }) => starts !== undefined);
-      if (isLive) return { of: 'baseline', edge: 'end', offsetNs };
+      const isRuntimeTimed = this.#faultSteps.some(({ starts }) => starts !== undefined);
+      if (isRuntimeTimed) return { of: 'baseline', edge: 'end', offsetNs };
       return { of: this.#getFirstFaultStep().id, edge: 'start', offsetNs };
     }
     const name = of === 'fault' ? this.#getFirstFaultStep().id : of;
@@ -134,10 +134,10 @@ export class WindowResolver {
 
   /** Returns the length if it is known in advance. Otherwise the window is assumed to be non-empty. */
   #getLengthNs({ from, to }: PlannedWindow): number {
-    const [fromNs, toNs] = [this.knownNs(from), this.knownNs(to)];
+    const [fromNs, toNs] = [this.getKnownTimeNs(from), this.getKnownTimeNs(to)];
     if (fromNs !== undefined && toNs !== undefined) return toNs - fromNs;
-    const same = from.of === to.of && from.edge === to.edge;
-    if (same) return to.offsetNs - from.offsetNs;
+    const isSameBoundary = from.of === to.of && from.edge === to.edge;
+    if (isSameBoundary) return to.offsetNs - from.offsetNs;
     const step = this.#steps.find(({ id, ends }) => id === from.of && id === to.of && !ends);
     if (step === undefined) return Infinity;
     const sign = from.edge === 'start' ? 1 : -1;
@@ -148,18 +148,20 @@ export class WindowResolver {
    * Returns the time of a boundary in ns since ready. Returns undefined if it depends on the run, such as on a trigger
    * or the end of recovery.
    */
-  knownNs(edge: WindowBoundary): number | undefined {
+  getKnownTimeNs(edge: WindowBoundary): number | undefined {
     if (edge.of === 'recovery' && edge.edge === 'start') {
-      return this.#steps.some(isLive) ? undefined : getLastStepEndNs(this.#steps) + edge.offsetNs;
+      return this.#steps.some(isRuntimeTimed)
+        ? undefined
+        : getLastStepEndNs(this.#steps) + edge.offsetNs;
     }
     const span = findStepSpan(edge.of, this.#steps);
     if (span?.starts !== undefined) return undefined;
     if (span?.ends !== undefined && edge.edge === 'end') return undefined;
-    return this.latestNs(edge);
+    return this.getLatestTimeNs(edge);
   }
 
   /** Returns the latest possible time of a boundary, or undefined if the steps do not determine it. */
-  latestNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
+  getLatestTimeNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
     if (of === 'ready' || (of === 'run' && edge === 'start')) return offsetNs;
     if (of === 'recovery' && edge === 'start') return getLastStepEndNs(this.#steps) + offsetNs;
     const span = findStepSpan(of, this.#steps);
@@ -167,7 +169,7 @@ export class WindowResolver {
   }
 }
 
-function isLive({ latest }: PlannedStep): boolean {
+function isRuntimeTimed({ latest }: PlannedStep): boolean {
   return latest !== undefined;
 }
 

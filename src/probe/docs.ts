@@ -1,9 +1,9 @@
 import type { Topology } from '../lab/topology.ts';
-import { watchSections } from '../observe/docs.ts';
+import { formatKindSections } from '../observe/docs.ts';
 import { probeKinds } from './registry.ts';
 
 /** Returns the Markdown of docs/reference/probes.md, which lists every probe kind with its parameters and signals. */
-export function probeDocs(topology: Topology): string {
+export function formatProbeDocs(topology: Topology): string {
   return [
     '# Probes',
     '',
@@ -29,6 +29,6 @@ export function probeDocs(topology: Topology): string {
     '- [Path, matrix and DNS probes](path-matrix-dns.md) explains how these three probes work, and their limits.',
     '- [The ledger](ledger.md) explains read-only clients and how stale reads are found.',
     '',
-    ...watchSections(probeKinds, topology),
+    ...formatKindSections(probeKinds, topology),
   ].join('\n');
 }

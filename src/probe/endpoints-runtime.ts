@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { decodeAddress, dumpAddresses } from '../linux/rtnetlink/address.ts';
+import { decodeAddress, dumpAddressesRequest } from '../linux/rtnetlink/address.ts';
 import { decodeLink, dumpLinks } from '../linux/rtnetlink/link.ts';
 import {
   toSocketAddress,
@@ -85,12 +85,14 @@ function hasFamily(addresses: readonly CidrAddress[], family: IpFamily): boolean
 function listNodeAddresses(lab: StartedLab, name: string): readonly CidrAddress[] {
   const { links, addresses } = withNodeNetlink(lab.node(name), (socket) => ({
     links: socket.dump(dumpLinks(), decodeLink),
-    addresses: socket.dump(dumpAddresses(), decodeAddress),
+    addresses: socket.dump(dumpAddressesRequest(), decodeAddress),
   }));
   const linkInterfaces = getNodeEndpoints(lab.topology, name).map((end) => end.interface);
-  const rank = new Map(links.map((link) => [link.index, linkInterfaces.indexOf(link.name)]));
+  const linkOrderByInterface = new Map(
+    links.map((link) => [link.index, linkInterfaces.indexOf(link.name)]),
+  );
   const position = (index: number): number => {
-    const linkIndex = rank.get(index) ?? -1;
+    const linkIndex = linkOrderByInterface.get(index) ?? -1;
     return linkIndex < 0 ? Infinity : linkIndex;
   };
   // The management interface of containerlab bypasses every fault, and the one that chaos creates is not connected.

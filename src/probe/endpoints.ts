@@ -18,7 +18,7 @@ export interface ProbeEndpoints {
   readonly source?: string | undefined;
 }
 
-const ZONE = /%[^%\s]{1,15}$/;
+const IPV6_ZONE_SUFFIX = /%[^%\s]{1,15}$/;
 
 /**
  * Accepts IPv4 and IPv6 addresses. An IPv6 address may have a zone, as in 'fe80::1%eth1', where eth1 is an interface of
@@ -27,7 +27,7 @@ const ZONE = /%[^%\s]{1,15}$/;
 export function isAddress(text: string): boolean {
   return (
     z.ipv4().safeParse(text).success ||
-    (text.includes(':') && z.ipv6().safeParse(text.replace(ZONE, '')).success)
+    (text.includes(':') && z.ipv6().safeParse(text.replace(IPV6_ZONE_SUFFIX, '')).success)
   );
 }
 
@@ -56,10 +56,10 @@ export function validateEndpoints(
   topology: Topology,
 ): ParamRejection | undefined {
   const { from, to, address: explicitAddress, family, source } = endpoints;
-  const unknown =
+  const unknownNodeError =
     validateNodeNames(from, topology, ['from']) ??
     (isAddress(to) ? undefined : validateNodeNames(to, topology, ['to']));
-  if (unknown !== undefined) return unknown;
+  if (unknownNodeError !== undefined) return unknownNodeError;
   if (from === to) return { message: `'from' and 'to' are both '${from}'`, path: ['to'] };
   if (isAddress(to) && explicitAddress !== undefined) {
     return { message: `'to' is already an address; remove 'address'`, path: ['address'] };

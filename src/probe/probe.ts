@@ -5,14 +5,14 @@ import type { Watch, WatchContext } from '../observe/watch.ts';
  * Defines `<id>.ok`: it is true while the loss in the trailing window is below the limit. If `windowNs` is 0, each
  * packet is evaluated individually.
  */
-export interface ProbeOk {
+export interface ProbeOkThreshold {
   readonly lossBelow: number;
   readonly windowNs: number;
 }
 
 /** Declared as a method type, for the same reason as `StartWatch`. */
 export type StartProbe<P> = {
-  start(params: P, ok: ProbeOk, context: WatchContext): Watch | Promise<Watch>;
+  start(params: P, ok: ProbeOkThreshold, context: WatchContext): Watch | Promise<Watch>;
 }['start'];
 
 /** A boolean signal that is true while one node reaches another. */

@@ -21,7 +21,7 @@ interface RemoteCall<Request, Response, FollowUp = never> {
 
 /** All calls from the client to a lab host. Both sides run the same build, so the protocol has no version. */
 export interface RemoteCalls {
-  readonly facts: RemoteCall<null, LabHostFacts>;
+  readonly facts: RemoteCall<null, LabHostInfo>;
   readonly runningLab: RemoteCall<
     { readonly name: string; readonly environment: Readonly<Record<string, string>> },
     LoadedLab
@@ -64,12 +64,12 @@ export interface RemoteCalls {
   readonly command: RemoteCall<unknown, RemoteCommandUpdate, ControlCommand>;
 }
 
-export interface LabHostFacts {
+export interface LabHostInfo {
   readonly machine: MachineCapacity;
   /** The images that this user can use, for each kernel. */
   readonly trees: Readonly<Record<KernelName, readonly ImageManifest[]>>;
   /** The digests of the installed kernels. */
-  readonly kernels: readonly string[];
+  readonly kernelDigests: readonly string[];
 }
 
 /** The directory in which the lab host keeps runs. With null, runs are removed when their connection or job ends. */

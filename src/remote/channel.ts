@@ -18,32 +18,32 @@ type ChannelFrame =
  * it.
  */
 export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposable {
-  readonly #write: (frame: ChannelFrame) => number;
-  readonly #changes = new EventEmitter();
+  readonly #writeFrame: (frame: ChannelFrame) => number;
+  readonly #stateChanges = new EventEmitter();
   #inbox: { readonly message: Received; readonly size: number }[] = [];
   #readIndex = 0;
   #inFlightSize = 0;
   #consumedSize = 0;
-  #end: { readonly error: Error | undefined } | undefined;
+  #closeState: { readonly error: Error | undefined } | undefined;
 
   /** @param write writes a frame and returns its size */
   constructor(write: (frame: ChannelFrame) => number) {
-    this.#write = write;
+    this.#writeFrame = write;
   }
 
   get isOpen(): boolean {
-    return this.#end === undefined;
+    return this.#closeState === undefined;
   }
 
   /** Does nothing if the channel is closed. The reader learns the reason. */
   send(message: Sent): void {
-    if (this.isOpen) this.#inFlightSize += this.#write({ type: 'message', message });
+    if (this.isOpen) this.#inFlightSize += this.#writeFrame({ type: 'message', message });
   }
 
   /** Waits until the other side has caught up, for backpressure. Returns whether the channel is still open. */
   async drained(): Promise<boolean> {
     while (this.isOpen && this.#inFlightSize > FLOW_CONTROL_WINDOW)
-      await once(this.#changes, 'change');
+      await once(this.#stateChanges, 'change');
     return this.isOpen;
   }
 
@@ -53,9 +53,9 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
       if (next !== undefined) {
         this.#consume(next.size);
         yield next.message;
-      } else if (this.#end === undefined) await once(this.#changes, 'change');
-      else if (this.#end.error === undefined) return;
-      else throw this.#end.error;
+      } else if (this.#closeState === undefined) await once(this.#stateChanges, 'change');
+      else if (this.#closeState.error === undefined) return;
+      else throw this.#closeState.error;
     }
   }
 
@@ -67,7 +67,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
 
   close(error?: unknown): void {
     if (!this.isOpen) return;
-    this.#write({ type: 'close', error: error === undefined ? null : serializeError(error) });
+    this.#writeFrame({ type: 'close', error: error === undefined ? null : serializeError(error) });
     this.handleEnd(undefined);
   }
 
@@ -79,13 +79,13 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
   handleFrame(frame: Extract<ChannelFrame, { type: 'message' | 'consumed' }>, size: number): void {
     if (frame.type === 'consumed') this.#inFlightSize -= frame.size;
     else this.#inbox.push({ message: frame.message as Received, size });
-    this.#changes.emit('change');
+    this.#stateChanges.emit('change');
   }
 
   /** Called by `ChannelMultiplexer`. Messages that have already arrived can still be read. */
   handleEnd(error: Error | undefined): void {
-    this.#end ??= { error };
-    this.#changes.emit('change');
+    this.#closeState ??= { error };
+    this.#stateChanges.emit('change');
   }
 
   #consume(size: number): void {
@@ -96,7 +96,7 @@ export class Channel<Sent, Received> implements AsyncIterable<Received>, Disposa
     }
     this.#consumedSize += size;
     if (this.#consumedSize < FLOW_CONTROL_WINDOW / 8 || !this.isOpen) return;
-    this.#write({ type: 'consumed', size: this.#consumedSize });
+    this.#writeFrame({ type: 'consumed', size: this.#consumedSize });
     this.#consumedSize = 0;
   }
 }

@@ -1,8 +1,8 @@
 import type { Readable, Writable } from 'node:stream';
 
 /** JSON never contains this byte, so it can be inserted anywhere, even inside a message. */
-const BEAT = '\0';
-const BEATS_PER_TIMEOUT = 10;
+const HEARTBEAT_BYTE = '\0';
+const HEARTBEATS_PER_TIMEOUT = 10;
 
 export interface StreamPair {
   readonly input: Readable;
@@ -22,22 +22,23 @@ export function relayWithHeartbeat(
 ): Promise<'closed' | 'silent'> {
   return new Promise((resolve) => {
     // Count beats instead of reading a clock, so that no beats are missed while this machine is suspended.
-    let missed = 0;
+    let missedHeartbeats = 0;
     const timer = setInterval(() => {
-      if (connection.output.writable) connection.output.write(BEAT);
-      if (++missed > BEATS_PER_TIMEOUT) resolve('silent');
-    }, timeoutMs / BEATS_PER_TIMEOUT);
+      if (connection.output.writable) connection.output.write(HEARTBEAT_BYTE);
+      if (++missedHeartbeats > HEARTBEATS_PER_TIMEOUT) resolve('silent');
+    }, timeoutMs / HEARTBEATS_PER_TIMEOUT);
     timer.unref();
     // Neither direction is ever paused, because that would delay heartbeats. The channels limit the data in flight.
     connection.input.on('data', (chunk: Buffer) => {
-      missed = 0;
-      const messages = chunk.toString('latin1').replaceAll(BEAT, '');
+      missedHeartbeats = 0;
+      const messages = chunk.toString('latin1').replaceAll(HEARTBEAT_BYTE, '');
       if (worker.output.writable) worker.output.write(messages, 'latin1');
     });
     worker.input.on('data', (chunk: Buffer) => {
       if (connection.output.writable) connection.output.write(chunk);
     });
-    for (const end of ['end', 'close', 'error']) connection.input.on(end, () => resolve('closed'));
+    for (const eventName of ['end', 'close', 'error'])
+      connection.input.on(eventName, () => resolve('closed'));
     for (const stream of [connection.output, worker.input, worker.output]) {
       // A process that has gone is detected by the end of its output.
       stream.on('error', () => undefined);

@@ -32,7 +32,7 @@ export function listScratchDirectories(purpose: ScratchPurpose = 'remote'): read
 /** A temporary directory that is created on first use. If its process is killed, the next process removes it. */
 export class ScratchDirectory implements Disposable {
   readonly #purpose: ScratchPurpose;
-  #held: { readonly directory: string; readonly lock: number } | undefined;
+  #acquired: { readonly directory: string; readonly getLockFd: number } | undefined;
 
   constructor(purpose: ScratchPurpose = 'remote') {
     this.#purpose = purpose;
@@ -43,34 +43,34 @@ export class ScratchDirectory implements Disposable {
   }
 
   /** Returns the lock's file descriptor. The directory is kept while any process has it open. */
-  lock(): number {
-    return this.#acquire().lock;
+  getLockFd(): number {
+    return this.#acquire().getLockFd;
   }
 
   contains(path: string): boolean {
-    return this.#held !== undefined && path.startsWith(`${this.#held.directory}/`);
+    return this.#acquired !== undefined && path.startsWith(`${this.#acquired.directory}/`);
   }
 
   [Symbol.dispose](): void {
-    if (this.#held !== undefined) closeSync(this.#held.lock);
-    this.#held = undefined;
-    sweepScratch(this.#purpose);
+    if (this.#acquired !== undefined) closeSync(this.#acquired.getLockFd);
+    this.#acquired = undefined;
+    removeUnusedScratchDirectories(this.#purpose);
   }
 
-  #acquire(): { readonly directory: string; readonly lock: number } {
-    while (this.#held === undefined) {
+  #acquire(): { readonly directory: string; readonly getLockFd: number } {
+    while (this.#acquired === undefined) {
       makeDirectory(scratchRoot(this.#purpose), OWNER_ONLY_MODE.directory);
       const directory = join(scratchRoot(this.#purpose), randomBytes(6).toString('hex'));
       const lock = acquireLockFile(scratchLockPath(directory));
-      if (lock !== undefined) this.#held = { directory, lock };
+      if (lock !== undefined) this.#acquired = { directory, getLockFd: lock };
     }
-    makeDirectory(this.#held.directory, OWNER_ONLY_MODE.directory);
-    return this.#held;
+    makeDirectory(this.#acquired.directory, OWNER_ONLY_MODE.directory);
+    return this.#acquired;
   }
 }
 
 /** Removes the scratch directories that no process has locked. */
-export function sweepScratch(purpose: ScratchPurpose = 'remote'): void {
+export function removeUnusedScratchDirectories(purpose: ScratchPurpose = 'remote'): void {
   for (const directory of listScratchDirectories(purpose)) {
     const lock = acquireLockFile(scratchLockPath(directory));
     if (lock === undefined) continue;

@@ -7,8 +7,10 @@ export type SerializedError = Pick<ChaosError, 'code' | 'message' | 'hint' | 'pr
 };
 
 export function serializeError(error: unknown): SerializedError {
-  const known = error instanceof ChaosError ? error : toFileError(error, { operation: 'write' });
-  const { code, message, hint, problems } = known ?? new ChaosError('bug', errorMessage(error));
+  const chaosError =
+    error instanceof ChaosError ? error : toFileError(error, { operation: 'write' });
+  const { code, message, hint, problems } =
+    chaosError ?? new ChaosError('bug', errorMessage(error));
   return { code, message, hint, problems, stack: error instanceof Error ? error.stack : undefined };
 }
 

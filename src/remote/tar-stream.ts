@@ -23,7 +23,7 @@ export interface ArchiveMember {
   readonly path: string;
   /** The path inside the archive. */
   readonly name: string;
-  readonly status: Stats;
+  readonly stats: Stats;
 }
 
 /** A base64 chunk of an archive. Null marks the end. */
@@ -33,22 +33,22 @@ export type ArchiveChunk = string | null;
 const GZIP_OPTIONS = { level: 1, chunkSize: 128 * 1024 } as const;
 
 /** Lists a path and everything below it, without following links. */
-export function* listMembers(
+export function* listArchiveMembers(
   path: string,
   name: string,
-  isWanted: (name: string) => boolean = () => true,
+  shouldInclude: (name: string) => boolean = () => true,
 ): Generator<ArchiveMember, void> {
   const status = lstatSync(path, { throwIfNoEntry: false });
   if (status === undefined || status.isSocket() || status.isFIFO()) return;
-  yield { path, name, status };
+  yield { path, name, stats: status };
   if (!status.isDirectory()) return;
-  for (const child of readdirSync(path).filter(isWanted).sort()) {
-    yield* listMembers(join(path, child), join(name, child), isWanted);
+  for (const child of readdirSync(path).filter(shouldInclude).sort()) {
+    yield* listArchiveMembers(join(path, child), join(name, child), shouldInclude);
   }
 }
 
 /** Streams the members as a compressed tar archive. */
-export function packMembers(members: Iterable<ArchiveMember>): AsyncIterable<Buffer> {
+export function packArchiveMembers(members: Iterable<ArchiveMember>): AsyncIterable<Buffer> {
   const archive = pack();
   const compressed = createGzip(GZIP_OPTIONS);
   // The reader of the stream receives the error.
@@ -58,15 +58,15 @@ export function packMembers(members: Iterable<ArchiveMember>): AsyncIterable<Buf
 }
 
 async function addAll(archive: Pack, members: Iterable<ArchiveMember>): Promise<void> {
-  for (const { path, name, status } of members) {
-    const header = { name, mode: status.mode & 0o7777, mtime: status.mtime };
-    if (status.isDirectory()) archive.entry({ ...header, type: 'directory' });
-    else if (status.isSymbolicLink()) {
+  for (const { path, name, stats } of members) {
+    const header = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
+    if (stats.isDirectory()) archive.entry({ ...header, type: 'directory' });
+    else if (stats.isSymbolicLink()) {
       archive.entry({ ...header, type: 'symlink', linkname: readlinkSync(path) });
-    } else if (status.size === 0) archive.entry(header, '');
+    } else if (stats.size === 0) archive.entry(header, '');
     else {
       await new Promise<void>((resolve, reject) => {
-        const { size } = status;
+        const { size } = stats;
         // If a log grows in the meantime, read only up to its earlier size.
         const file = createReadStream(path, { end: size - 1 });
         const entry = archive.entry({ ...header, size }, () => {
@@ -88,7 +88,7 @@ export async function sendArchive(
   channel: Channel<ArchiveChunk, unknown>,
   members: Iterable<ArchiveMember>,
 ): Promise<void> {
-  for await (const bytes of packMembers(members)) {
+  for await (const bytes of packArchiveMembers(members)) {
     channel.send(bytes.toString('base64'));
     if (!(await channel.drained())) return;
   }

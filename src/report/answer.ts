@@ -39,9 +39,9 @@ function evaluateAnswerCondition(
   measures: MeasuresByPath,
 ): boolean | null {
   if (when === null) return true;
-  const atMin = evaluate(when, (path) => toExpressionValue(measures.get(path), 'lower'));
-  const atMax = evaluate(when, (path) => toExpressionValue(measures.get(path), 'upper'));
-  return typeof atMin === 'boolean' && atMin === atMax ? atMin : null;
+  const atLowerBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'lower'));
+  const atUpperBound = evaluate(when, (path) => toExpressionValue(measures.get(path), 'upper'));
+  return typeof atLowerBound === 'boolean' && atLowerBound === atUpperBound ? atLowerBound : null;
 }
 
 function renderAnswer({ parts }: PlannedAnswer, measures: MeasuresByPath): string | undefined {
@@ -59,12 +59,12 @@ function formatAnswerValue(measure: AnswerMeasure): string {
   const { value, unit } = measure;
   const prefix = isLowerBound(measure) ? 'at least ' : '';
   if (unit === 'ms' && typeof value === 'number') return prefix + formatNs(value * 1e6);
-  if (typeof value === 'number' && !isDimension(unit))
+  if (typeof value === 'number' && !isPhysicalUnit(unit))
     return prefix + formatDecimal(value, Math.abs(value) >= 100 ? 0 : 2);
   return prefix + formatMeasure(measure);
 }
 
-function isDimension(unit: string): boolean {
+function isPhysicalUnit(unit: string): boolean {
   return (
     unit === 's' ||
     unit.includes('/') ||
@@ -87,6 +87,6 @@ function toExpressionValue(
   const addUnknown = bound === 'upper' && isLowerBound(measure);
   if (unit === 's') return value * 1e9 + (addUnknown ? unknownNs : 0);
   if (addUnknown && form === 'count') return Infinity;
-  const shown = Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit);
-  return value / (shown?.factor ?? 1);
+  const displayUnit = Object.values(DISPLAY_UNITS).find((each) => each?.unit === unit);
+  return value / (displayUnit?.factor ?? 1);
 }

@@ -1,6 +1,6 @@
 import { formatCount, formatList } from '../check/format.ts';
 import {
-  codeBlock,
+  renderCodeBlock,
   joinBlocks,
   renderMarkdownTable,
   escapeParagraph,
@@ -23,7 +23,7 @@ export interface BatchSummaryEntry {
 type BatchEntryOutcome = 'fail' | 'not-clean' | 'inconclusive' | 'not run' | 'pass';
 
 /** The outcomes in order of priority, with their labels in the headline. */
-const OUTCOMES: readonly (readonly [BatchEntryOutcome, string])[] = [
+const OUTCOMES_BY_PRIORITY: readonly (readonly [BatchEntryOutcome, string])[] = [
   ['fail', 'failed'],
   ['not-clean', 'with failed cleanup'],
   ['not run', 'could not run'],
@@ -40,24 +40,26 @@ export function renderBatchMarkdown(
   entries: readonly BatchSummaryEntry[],
   maxBytes: number = MAX_SUMMARY_BYTES,
 ): string {
-  const withOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
+  const entriesWithOutcome = (kind: BatchEntryOutcome): readonly BatchSummaryEntry[] =>
     entries.filter((entry) => getOutcome(entry) === kind);
-  const counts = OUTCOMES.map(
-    ([kind, label]) => [kind, label, withOutcome(kind).length] as const,
+  const counts = OUTCOMES_BY_PRIORITY.map(
+    ([kind, label]) => [kind, label, entriesWithOutcome(kind).length] as const,
   ).filter(([, , count]) => count > 0);
   const worst = counts[0]?.[0] ?? 'not run';
   const countLabels = counts.map(([, label, count]) => `${String(count)} ${label}`);
-  const failed = OUTCOMES.flatMap(([kind]) => (kind === 'pass' ? [] : withOutcome(kind)));
+  const notPassed = OUTCOMES_BY_PRIORITY.flatMap(([kind]) =>
+    kind === 'pass' ? [] : entriesWithOutcome(kind),
+  );
   const blocks: readonly MarkdownBlock[] = [
     {
       text: `## ${getIcon(worst)} ${formatCount(entries.length, 'run')}: ${formatList(countLabels)}`,
     },
-    { text: renderRunTable(failed), head: 2 },
-    ...withOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
-      const text = [escapeParagraph(label), '', codeBlock(message.split('\n'))].join('\n');
+    { text: renderRunTable(notPassed), head: 2 },
+    ...entriesWithOutcome('not run').map(({ label, message = '' }): MarkdownBlock => {
+      const text = [escapeParagraph(label), '', renderCodeBlock(message.split('\n'))].join('\n');
       return { text: message.includes('\n') ? text : '', head: 3, end: 1 };
     }),
-    { text: renderRunTable(withOutcome('pass')), head: 2 },
+    { text: renderRunTable(entriesWithOutcome('pass')), head: 2 },
   ];
   return joinBlocks(blocks, { maxBytes, rest: 'see the reports and the job log' });
 }
@@ -75,14 +77,14 @@ function renderRunTable(entries: readonly BatchSummaryEntry[]): string {
     ['', 'run', 'result', 'checks', 'report'],
     entries.map((entry) => {
       const { label, report, path = '', message = '' } = entry;
-      const failed = report?.checks.filter(({ outcome }) => outcome === 'fail') ?? [];
+      const failedChecks = report?.checks.filter(({ outcome }) => outcome === 'fail') ?? [];
       const { answer, judgement = '', reason = '' } = report?.verdict ?? {};
       return [
         getIcon(getOutcome(entry)),
         label,
         answer ?? (report === undefined ? (message.split('\n')[0] ?? '') : reason),
-        failed.length > 0
-          ? `Failed: ${formatList(failed.map(({ name }) => `"${name}"`))}`
+        failedChecks.length > 0
+          ? `Failed: ${formatList(failedChecks.map(({ name }) => `"${name}"`))}`
           : answer && judgement,
         path,
       ].map((cell) => cell ?? '');

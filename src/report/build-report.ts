@@ -1,9 +1,9 @@
 import type { CheckContext } from '../check/check-context.ts';
 import { formatVerificationValue } from '../check/format-verification.ts';
 import { findManualChanges } from '../check/manual-changes.ts';
-import type { BudgetUse, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
+import type { BudgetUsage, CheckResult, FaultResult, Margin, RunResult } from '../check/result.ts';
 import type { SignalHistories } from '../check/signal-history.ts';
-import type { Span } from '../check/value-intervals.ts';
+import type { TimeSpan } from '../check/value-intervals.ts';
 import { capitalizeMessage, formatCount, toSentence } from '../check/format.ts';
 import { describeAttachedLab } from '../plan/describe/describe-attached.ts';
 import type { LedgerStats } from '../ledger/ledger-stats.ts';
@@ -31,7 +31,7 @@ import { describeSignals } from './signal-summary.ts';
 export interface ReportSource {
   readonly run: RunFile;
   readonly events: readonly RunEvent[];
-  readonly host: readonly HostEvent[];
+  readonly hostEvents: readonly HostEvent[];
   readonly result: RunResult;
   /** The SHA-256 of events.ndjson. */
   readonly digest: string;
@@ -53,7 +53,7 @@ export function buildReport(source: ReportSource): Report {
   const convergence = buildConvergenceReport(run.plan, events, context);
   return {
     schema: REPORT_SCHEMA,
-    run: toReportRun(run, source.host, result),
+    run: toReportRun(run, source.hostEvents, result),
     verdict: {
       outcome: result.outcome,
       reason: prependAnswer(answer, result.reason),
@@ -83,8 +83,8 @@ export function buildReport(source: ReportSource): Report {
     ...(source.ledgers.length > 0 && { ledgers: source.ledgers.map(toReportLedger) }),
     ...(convergence !== undefined && { convergence }),
     notes: [
-      ...manualChangeNotes(source),
-      ...unknownNotes(result),
+      ...getManualChangeNotes(source),
+      ...getUnknownDataNotes(result),
       ...collectNotes(run, events, context.times.skipped),
     ],
     digest,
@@ -113,7 +113,7 @@ function toReportRun(run: RunFile, host: readonly HostEvent[], result: RunResult
     startedAt: run.startedAt,
     ...(run.invokedAt !== undefined && { invokedAt: run.invokedAt }),
     durationMs: toMs(result.endNs),
-    wallMs: wallMs(host),
+    wallMs: getWallDurationMs(host),
     endReason: result.endReason,
     noFaults: run.noFaults,
     command: [...run.command],
@@ -145,15 +145,15 @@ export function getOptionValues(command: readonly string[], option: string): str
   });
 }
 
-function wallMs(host: readonly HostEvent[]): number | null {
-  const ended = host.findLast((event) => event.type === 'ended');
-  if (ended?.type === 'ended') return ended.wallMs;
+function getWallDurationMs(host: readonly HostEvent[]): number | null {
+  const endedEvent = host.findLast((event) => event.type === 'ended');
+  if (endedEvent?.type === 'ended') return endedEvent.wallMs;
   const [first, last] = [host[0], host.at(-1)];
   return first === undefined || last === undefined ? null : last.wall - first.wall;
 }
 
 function toReportChecks(source: ReportSource, histories: SignalHistories): ReportCheck[] {
-  const first = source.result.checks.find((check) => check.outcome === 'fail');
+  const firstFailedCheck = source.result.checks.find((check) => check.outcome === 'fail');
   return source.result.checks.map((check) => ({
     name: check.name,
     ...(check.formerly !== undefined && { formerly: [...check.formerly] }),
@@ -169,7 +169,7 @@ function toReportChecks(source: ReportSource, histories: SignalHistories): Repor
     unknownMs: toMs(check.unknownNs),
     budget: check.budget.map(toReportBudget),
     signals: [...check.signals],
-    excerpt: check === first ? buildCheckExcerpt(check, source, histories) : [],
+    excerpt: check === firstFailedCheck ? buildCheckExcerpt(check, source, histories) : [],
     ...toChainField(check, source),
   }));
 }
@@ -184,9 +184,9 @@ function buildCheckExcerpt(
   source: ReportSource,
   histories: SignalHistories,
 ): string[] {
-  const first = check.violations[0];
-  if (first === undefined) return [];
-  const violation = findRelevantSpan(first, check, source);
+  const firstViolation = check.violations[0];
+  if (firstViolation === undefined) return [];
+  const violation = findRelevantSpan(firstViolation, check, source);
   const {
     run,
     events,
@@ -197,8 +197,8 @@ function buildCheckExcerpt(
   return buildExcerpt({ violation, signals, events, frames, histories, plan: run.plan, times });
 }
 
-function toReportBudget(use: BudgetUse): ReportCheck['budget'][number] {
-  const { of, unit, observed, allowed, resolution } = use;
+function toReportBudget(budgetUse: BudgetUsage): ReportCheck['budget'][number] {
+  const { of, unit, observed, allowed, resolution } = budgetUse;
   const scale = getUnitScale(unit);
   return {
     of,
@@ -215,7 +215,7 @@ function toReportMargin(margin: Margin | null): ReportCheck['margin'] {
   return { of: margin.of, unit: scale.unit, value: margin.value * scale.factor };
 }
 
-function getUnitScale(unit: BudgetUse['unit']): { factor: number; unit: 'ms' | 'episodes' } {
+function getUnitScale(unit: BudgetUsage['unit']): { factor: number; unit: 'ms' | 'episodes' } {
   return unit === 'ns' ? { factor: 1e-6, unit: 'ms' } : { factor: 1, unit };
 }
 
@@ -244,15 +244,16 @@ function toReportFault(fault: FaultResult, run: RunFile): ReportFault {
 const EARLY_PAUSE_NOTE =
   'the run was paused before its first step, so the daemons ran longer than usual before the faults';
 
-function manualChangeNotes({ run, host, result }: ReportSource): string[] {
-  const wasPaused = host.some(({ type }) => type === 'paused');
-  const text = findManualChanges(run, host).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
+function getManualChangeNotes({ run, hostEvents, result }: ReportSource): string[] {
+  const wasPaused = hostEvents.some(({ type }) => type === 'paused');
+  const text =
+    findManualChanges(run, hostEvents).reason ?? (wasPaused ? EARLY_PAUSE_NOTE : undefined);
   if (text === undefined || result.reason.includes(text)) return [];
   return [toSentence(text)];
 }
 
 /** Returns a note about unknown data, unless the result already mentions it. */
-function unknownNotes({ unknown, reason }: RunResult): string[] {
+function getUnknownDataNotes({ unknown, reason }: RunResult): string[] {
   if (unknown === '' || reason.includes(unknown)) return [];
   return [toSentence(unknown)];
 }
@@ -268,33 +269,33 @@ function collectNotes(
       'Warp clock: delays and latencies exclude CPU and disk time. Protocol timers are exact.',
     );
   }
-  const about = describeAttachedLab(run.plan.topology);
-  notes.push(...about.map(toSentence));
+  const attachedLabNotes = describeAttachedLab(run.plan.topology);
+  notes.push(...attachedLabNotes.map(toSentence));
   for (const [step, reason] of skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
   if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
   for (const event of events) {
     if (event.type === 'notice') {
-      const where = [event.node, event.key].filter((part) => part !== undefined).join(' ');
+      const location = [event.node, event.key].filter((part) => part !== undefined).join(' ');
       // A note must be a single line.
       const message = event.message.trim().split(/\r?\n/u).join('; ');
-      notes.push(where === '' ? message : `${where}: ${message}`);
+      notes.push(location === '' ? message : `${location}: ${message}`);
     }
   }
-  const lost = events.filter((event) => event.type === 'gap');
-  for (const gap of lost) {
-    const when = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
+  const gaps = events.filter((event) => event.type === 'gap');
+  for (const gap of gaps) {
+    const period = `${String(toMs(gap.since))} to ${String(toMs(gap.t))} ms`;
     notes.push(
-      `Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${when}.`,
+      `Lost ${formatCount(gap.lost, 'record')} from ${gap.source} in the period from ${period}.`,
     );
   }
   return [...new Set(notes)];
 }
 
-function toOptionalSpan(span: Span | null): ReportSpan | null {
+function toOptionalSpan(span: TimeSpan | null): ReportSpan | null {
   return span === null ? null : toReportSpan(span);
 }
 
-function toReportSpan({ fromNs, toNs }: Span): ReportSpan {
+function toReportSpan({ fromNs, toNs }: TimeSpan): ReportSpan {
   return { fromMs: toMs(fromNs), toMs: toMs(toNs) };
 }
 

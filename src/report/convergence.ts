@@ -1,9 +1,9 @@
 import type { CheckContext } from '../check/check-context.ts';
 import type { ConvergenceEvent } from '../check/convergence/convergence-events.ts';
 import { computeFlowConvergence } from '../check/convergence/flow-convergence.ts';
-import type { Milestone } from '../check/convergence/routing-log.ts';
+import type { ConvergenceMilestone } from '../check/convergence/routing-log.ts';
 import { computeTableConvergence } from '../check/convergence/table-convergence.ts';
-import { longestNs, totalNs, type Span } from '../check/value-intervals.ts';
+import { longestNs, totalNs, type TimeSpan } from '../check/value-intervals.ts';
 import { groupBy } from '../collections/group-by.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -23,31 +23,34 @@ export function buildConvergenceReport(
   context: CheckContext,
 ): ReportConvergence | undefined {
   const { histories, routing } = context;
-  const flows = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
-  const observers = plan.observers
+  const flowProbeIds = plan.probes
+    .map(({ id }) => id)
+    .filter((id) => histories.has(`${id}.answered`));
+  const routeObserverIds = plan.observers
     .map(({ id }) => id)
     .filter((id) => histories.has(`${id}.black-holes`));
-  if (observers.length === 0 && !flows.some((id) => histories.has(`${id}.way`))) return undefined;
-  const all = routing().events;
-  if (all.length === 0) return undefined;
-  const longest = all
+  if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`)))
+    return undefined;
+  const allEvents = routing().events;
+  if (allEvents.length === 0) return undefined;
+  const longestEvents = allEvents
     .toSorted((a, b) => b.toNs - b.fromNs - (a.toNs - a.fromNs))
     .slice(0, MAX_EVENTS)
     .sort((a, b) => a.fromNs - b.fromNs);
   return {
-    events: longest.map((event) => ({
+    events: longestEvents.map((event) => ({
       causes: [...event.causes],
       span: { fromMs: toMs(event.fromNs), toMs: toMs(event.toNs) },
-      isLast: event === all.at(-1),
-      flows: flows.map((id) => toReportFlow(id, event, context)),
-      tables: observers.map((id) => toReportTables(id, event, context)),
+      isLast: event === allEvents.at(-1),
+      flows: flowProbeIds.map((id) => toReportFlow(id, event, context)),
+      tables: routeObserverIds.map((id) => toReportTables(id, event, context)),
     })),
-    leftOut: all.length - longest.length,
+    leftOut: allEvents.length - longestEvents.length,
     timers: collectTimers(events),
   };
 }
 
-function toReportFlow(name: string, event: Span, context: CheckContext): ReportFlow {
+function toReportFlow(name: string, event: TimeSpan, context: CheckContext): ReportFlow {
   const flow = computeFlowConvergence(name, event, context);
   const { outcome, losses, ways } = flow;
   return {
@@ -57,8 +60,8 @@ function toReportFlow(name: string, event: Span, context: CheckContext): ReportF
       totalMs: toMs(totalNs(losses)),
       longestMs: toMs(longestNs(losses)),
     },
-    firstMs: msOrNull(flow.firstNs),
-    fullMs: msOrNull(flow.fullNs),
+    firstMs: toMsOrNull(flow.firstNs),
+    fullMs: toMsOrNull(flow.fullNs),
     phases: flow.milestones.map(toReportPhase),
   };
 }
@@ -71,12 +74,12 @@ function toReportTables(
   const tables = computeTableConvergence(name, event, context);
   return {
     ...{ name, outcome: tables.outcome, resolutionMs: toMs(tables.resolutionNs) },
-    firstMs: msOrNull(tables.firstNs),
-    fullMs: msOrNull(tables.fullNs),
-    unreachableMs: msOrNull(tables.unreachableNs),
-    loopsMs: msOrNull(tables.loopsNs),
+    firstMs: toMsOrNull(tables.firstNs),
+    fullMs: toMsOrNull(tables.fullNs),
+    unreachableMs: toMsOrNull(tables.unreachableNs),
+    loopsMs: toMsOrNull(tables.loopsNs),
     nodes: tables.nodes.map(({ node, changes, firstNs, lastNs, milestones }) => ({
-      ...{ node, changes, firstMs: msOrNull(firstNs), lastMs: toMs(lastNs) },
+      ...{ node, changes, firstMs: toMsOrNull(firstNs), lastMs: toMs(lastNs) },
       phases: milestones.map(toReportPhase),
     })),
   };
@@ -85,10 +88,15 @@ function toReportTables(
 /** Returns each distinct timer value that applied at ready or later, with the nodes that used it. */
 function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers'] {
   const timerEvents = events.filter((event) => event.type === 'routing-timers');
-  const active = [...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values()]
+  const activeTimers = [
+    ...groupBy(timerEvents, ({ node, protocol }) => `${node} ${protocol}`).values(),
+  ]
     .flatMap((nodeEvents) => nodeEvents.filter((_, i) => (nodeEvents[i + 1]?.t ?? Infinity) > 0))
     .flatMap(({ node, protocol, timers }) => timers.map((timer) => ({ node, protocol, ...timer })));
-  const groups = groupBy(active, ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`);
+  const groups = groupBy(
+    activeTimers,
+    ({ protocol, name, valueNs }) => `${protocol} ${name} ${valueNs}`,
+  );
   return [...groups.values()].map((group) => {
     const { protocol, name, valueNs } = group[0]!;
     const nodes = [...new Set(group.map(({ node }) => node))];
@@ -96,10 +104,10 @@ function collectTimers(events: readonly RunEvent[]): ReportConvergence['timers']
   });
 }
 
-function toReportPhase({ afterNs, ...rest }: Milestone): ReportPhase {
+function toReportPhase({ afterNs, ...rest }: ConvergenceMilestone): ReportPhase {
   return { ...rest, afterMs: toMs(afterNs) };
 }
 
-function msOrNull(ns: number | null): number | null {
+function toMsOrNull(ns: number | null): number | null {
   return ns === null ? null : toMs(ns);
 }

@@ -3,10 +3,10 @@ import type { PageLine } from './html/page-data.ts';
 import type { Report } from './report.ts';
 
 /** The limit for all logs together. Chunks near a fault or a violation have priority. */
-const MAX_BYTES = 4 * 2 ** 20;
+const MAX_TOTAL_LOG_BYTES = 4 * 2 ** 20;
 const MAX_LINE_LENGTH = 400;
 /** The limit per check, for checks that are violated again and again. */
-const MAX_VIOLATIONS = 300;
+const MAX_VIOLATIONS_PER_CHECK = 300;
 
 /** The bytes that were appended to a log at one time. */
 export interface DaemonLogChunk {
@@ -27,7 +27,7 @@ export function toLogChunks(
   startedNs: number,
 ): readonly DaemonLogChunk[] {
   const chunks: DaemonLogChunk[] = [];
-  const bytes = new Map<string, number>();
+  const sizeByLog = new Map<string, number>();
   let originNs = 0;
   for (const time of times) {
     if ('startedNs' in time) {
@@ -35,8 +35,8 @@ export function toLogChunks(
       continue;
     }
     const { log, atNs } = time;
-    const fromByte = bytes.get(log) ?? 0;
-    bytes.set(log, time.bytes);
+    const fromByte = sizeByLog.get(log) ?? 0;
+    sizeByLog.set(log, time.bytes);
     // A truncated log is written from the start again.
     const from = time.bytes < fromByte ? 0 : fromByte;
     const tMs = Math.round((atNs - originNs) / 1e3) / 1e3;
@@ -52,12 +52,12 @@ export function toLogChunks(
 export function selectLogChunks(
   chunks: readonly DaemonLogChunk[],
   { faults, checks }: Pick<Report, 'faults' | 'checks'>,
-  maxBytes: number = MAX_BYTES,
+  maxBytes: number = MAX_TOTAL_LOG_BYTES,
 ): readonly DaemonLogChunk[] {
   const totalBytes = chunks.reduce((sum, { fromByte, toByte }) => sum + toByte - fromByte, 0);
   if (totalBytes <= maxBytes) return chunks;
   const violations = checks.flatMap((check) =>
-    check.outcome === 'pass' ? [] : check.violations.slice(0, MAX_VIOLATIONS),
+    check.outcome === 'pass' ? [] : check.violations.slice(0, MAX_VIOLATIONS_PER_CHECK),
   );
   const keyTimesMs = [
     ...faults.flatMap(({ startMs, endMs }) => [startMs, endMs]),
@@ -94,8 +94,8 @@ const TIMESTAMP_PREFIX =
  */
 export function toDaemonPageLines(
   chunks: readonly DaemonLogChunk[],
-  read: (chunk: DaemonLogChunk) => string,
-  mask: (line: string) => string,
+  readChunk: (chunk: DaemonLogChunk) => string,
+  maskSecrets: (line: string) => string,
 ): readonly PageLine[] {
   /** For each log, the read offset and the text that has no line feed yet. */
   const partialLines = new Map<
@@ -103,26 +103,27 @@ export function toDaemonPageLines(
     { readonly at: number; readonly tMs: number; readonly text: string }
   >();
   const lines: PageLine[] = [];
-  const add = ({ log, tMs }: Pick<DaemonLogChunk, 'log' | 'tMs'>, line: string): void => {
+  const addLine = ({ log, tMs }: Pick<DaemonLogChunk, 'log' | 'tMs'>, line: string): void => {
     const text = Buffer.from(line, 'latin1').toString('utf8');
-    const message = mask(text.replace(TIMESTAMP_PREFIX, '').trimEnd());
+    const message = maskSecrets(text.replace(TIMESTAMP_PREFIX, '').trimEnd());
     if (message === '') return;
     const [node = '', ...file] = log.split('/');
     const service = file.join('/').replace(/\.log$/u, '');
-    const short =
+    const truncated =
       message.length <= MAX_LINE_LENGTH ? message : `${message.slice(0, MAX_LINE_LENGTH)} ...`;
-    lines.push({ t: tMs, kind: 'daemon', node, text: `${node} ${service}: ${short}` });
+    lines.push({ t: tMs, kind: 'daemon', node, text: `${node} ${service}: ${truncated}` });
   };
   for (const chunk of chunks) {
     const { log, tMs, fromByte, toByte } = chunk;
-    const before = partialLines.get(log);
-    const isNext = before?.at === fromByte;
-    if (before !== undefined && !isNext) add({ log, tMs: before.tMs }, before.text);
-    const completeLines = `${isNext ? before.text : ''}${read(chunk)}`.split('\n');
+    const partialLine = partialLines.get(log);
+    const isContiguous = partialLine?.at === fromByte;
+    if (partialLine !== undefined && !isContiguous)
+      addLine({ log, tMs: partialLine.tMs }, partialLine.text);
+    const completeLines = `${isContiguous ? partialLine.text : ''}${readChunk(chunk)}`.split('\n');
     const text = completeLines.pop() ?? '';
-    for (const line of completeLines) add(chunk, line);
+    for (const line of completeLines) addLine(chunk, line);
     partialLines.set(log, { at: toByte, tMs, text });
   }
-  for (const [log, { tMs, text }] of partialLines) add({ log, tMs }, text);
+  for (const [log, { tMs, text }] of partialLines) addLine({ log, tMs }, text);
   return lines;
 }

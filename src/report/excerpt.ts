@@ -1,6 +1,6 @@
 import type { SignalHistories } from '../check/signal-history.ts';
 import type { RunTimes } from '../check/run-times.ts';
-import type { Span } from '../check/value-intervals.ts';
+import type { TimeSpan } from '../check/value-intervals.ts';
 import { formatCount, formatNs } from '../check/format.ts';
 import type { Plan, PlannedStep } from '../plan/plan.ts';
 import type { RunEvent } from '../events/events.ts';
@@ -32,7 +32,7 @@ const MAX_LINES = 40;
 /** The number of faults that are listed above the excerpt. */
 const MAX_FAULTS = 5;
 /** A signal that changes more often in the excerpt, for example with every packet, is only noise. */
-const MAX_CHANGES = 6;
+const MAX_CHANGES_PER_SIGNAL = 6;
 
 /** Identical frames within this time are merged into one line. */
 const REPEAT_WINDOW_NS = 50e6;
@@ -40,14 +40,14 @@ const REPEAT_WINDOW_NS = 50e6;
 interface ExcerptLine {
   readonly t: number;
   /** Lines with a higher rank are dropped first when the excerpt is too long. */
-  readonly rank: 0 | 1 | 2 | 3;
+  readonly dropPriority: 0 | 1 | 2 | 3;
   /** The signal that changed. */
   readonly signal?: string;
   readonly text: string;
 }
 
 export interface ExcerptSource {
-  readonly violation: Span;
+  readonly violation: TimeSpan;
   /** The signals that the check reads. They are always shown. */
   readonly signals: readonly string[];
   readonly events: readonly RunEvent[];
@@ -69,22 +69,22 @@ export function buildExcerpt(source: ExcerptSource): string[] {
   const fromNs = violation.fromNs - CONTEXT_NS;
   const toNs = Math.min(violation.toNs, violation.fromNs + CONTEXT_NS) + CONTEXT_NS;
   const isInRange = ({ t }: { readonly t: number }): boolean => t >= fromNs && t <= toNs;
-  const changes = eventLines(source).filter(isInRange);
+  const changes = buildEventLines(source).filter(isInRange);
   const lines = [
     ...changes.filter((line) => isRelevant(line, changes, source)),
-    ...frameLines(source, isInRange),
+    ...buildFrameLines(source, isInRange),
   ].sort((a, b) => a.t - b.t);
-  const kept = limitLines(lines, violation.fromNs);
-  const out = kept.map(({ t, text }) => `${formatTime(t)}  ${text}`);
-  const mark = kept.findIndex(({ t }) => t >= violation.fromNs);
-  out.splice(
-    mark === -1 ? out.length : mark,
+  const keptLines = limitLines(lines, violation.fromNs);
+  const textLines = keptLines.map(({ t, text }) => `${formatTime(t)}  ${text}`);
+  const markerIndex = keptLines.findIndex(({ t }) => t >= violation.fromNs);
+  textLines.splice(
+    markerIndex === -1 ? textLines.length : markerIndex,
     0,
     `${formatTime(violation.fromNs)}  ------ the violation begins`,
   );
-  const omitted = lines.length - kept.length;
-  if (omitted > 0) out.push(`${' '.repeat(13)}(${String(omitted)} more in events.ndjson)`);
-  return [...describePrecedingFaults(source), ...out];
+  const omitted = lines.length - keptLines.length;
+  if (omitted > 0) textLines.push(`${' '.repeat(13)}(${String(omitted)} more in events.ndjson)`);
+  return [...describePrecedingFaults(source), ...textLines];
 }
 
 /**
@@ -96,25 +96,25 @@ function describePrecedingFaults({
   plan,
   times,
 }: ExcerptSource): readonly string[] {
-  const before = plan.steps.flatMap((step) => {
+  const startedFaults = plan.steps.flatMap((step) => {
     const span = times.steps.get(step.id)?.active.findLast(({ fromNs }) => fromNs <= at);
     return span === undefined ? [] : [{ step, ...span }];
   });
-  const active = before.filter(({ toNs }) => toNs > at);
-  const lastEnd = Math.max(...before.map(({ toNs }) => toNs));
-  const last = active.length > 0 ? [] : before.filter(({ toNs }) => toNs === lastEnd);
+  const active = startedFaults.filter(({ toNs }) => toNs > at);
+  const lastEnd = Math.max(...startedFaults.map(({ toNs }) => toNs));
+  const lastCleared = active.length > 0 ? [] : startedFaults.filter(({ toNs }) => toNs === lastEnd);
   const lines = [
     ...active.map(({ step, fromNs }) => {
       return `${formatStepSummary(step)}, active since ${formatNs(fromNs)} (${formatNs(at - fromNs)} earlier)`;
     }),
-    ...last.map(({ step, fromNs, toNs }) => {
+    ...lastCleared.map(({ step, fromNs, toNs }) => {
       return `${formatStepSummary(step)}, active from ${formatNs(fromNs)} to ${formatNs(toNs)} (cleared ${formatNs(at - toNs)} earlier)`;
     }),
   ];
-  const more = lines.length - MAX_FAULTS;
-  return more <= 0
+  const omittedCount = lines.length - MAX_FAULTS;
+  return omittedCount <= 0
     ? lines
-    : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(more, 'more fault')}`];
+    : [...lines.slice(0, MAX_FAULTS), `and ${formatCount(omittedCount, 'more fault')}`];
 }
 
 /** Returns a short description of a step's faults, without their parameters: 'cut: black-hole to-r2'. */
@@ -124,14 +124,14 @@ export function formatStepSummary({
   describeEach = [describe],
   faults,
 }: PlannedStep): string {
-  const short = describeEach.map((text, i) => {
+  const summaries = describeEach.map((text, i) => {
     // The ends of a link are kept only for a one-way fault, where they give its direction.
     const name = (text.split(': ')[0] ?? '').replaceAll(/ \([^)→]*\)/gu, '');
     const service = getServiceParam(faults[i]?.params);
     // Without the service, "kill r2" would read as if the whole node was killed.
     return service === undefined ? name : name.replace(' ', () => ` ${service} on `);
   });
-  return `${id}: ${short.join(', ')}`;
+  return `${id}: ${summaries.join(', ')}`;
 }
 
 function getServiceParam(params: unknown): string | undefined {
@@ -143,31 +143,33 @@ function formatTime(t: number): string {
   return `${(t / 1e9).toFixed(3).padStart(9)} s`;
 }
 
-function eventLines(source: ExcerptSource): readonly ExcerptLine[] {
-  const last = new Map<string, string>();
+function buildEventLines(source: ExcerptSource): readonly ExcerptLine[] {
+  const lastValueBySignal = new Map<string, string>();
   const actions = new Set(
     source.plan.steps.filter(({ act }) => act !== undefined).map(({ id }) => id),
   );
   return source.events.flatMap((event): ExcerptLine[] => {
-    if (event.type === 'signal') return signalLines(event, last, source);
+    if (event.type === 'signal') return buildSignalLines(event, lastValueBySignal, source);
     const text = describeEvent(event, actions);
-    return text === undefined ? [] : [{ t: event.t, rank: 0, text }];
+    return text === undefined ? [] : [{ t: event.t, dropPriority: 0, text }];
   });
 }
 
-function signalLines(
+function buildSignalLines(
   event: RunEvent & { readonly type: 'signal' },
-  last: Map<string, string>,
+  lastValueBySignal: Map<string, string>,
   { histories, signals }: ExcerptSource,
 ): ExcerptLine[] {
   const { signal } = event;
   const value = formatHistoryValue(event.value, histories.get(signal));
-  const before = last.get(signal);
+  const previousValue = lastValueBySignal.get(signal);
   // A change that is too small to show would read "0 ms -> 0 ms".
-  if (value === before) return [];
-  last.set(signal, value);
-  const text = `signal ${signal}: ${before === undefined ? '' : `${before} -> `}${value}`;
-  return [{ t: event.since ?? event.t, rank: signals.includes(signal) ? 0 : 2, signal, text }];
+  if (value === previousValue) return [];
+  lastValueBySignal.set(signal, value);
+  const text = `signal ${signal}: ${previousValue === undefined ? '' : `${previousValue} -> `}${value}`;
+  return [
+    { t: event.since ?? event.t, dropPriority: signals.includes(signal) ? 0 : 2, signal, text },
+  ];
 }
 
 function describeEvent(event: RunEvent, actions: ReadonlySet<string>): string | undefined {
@@ -185,27 +187,32 @@ function describeEvent(event: RunEvent, actions: ReadonlySet<string>): string | 
   }
 }
 
-function frameLines(
+function buildFrameLines(
   { frames, plan }: ExcerptSource,
   isInRange: (at: { readonly t: number }) => boolean,
 ): readonly ExcerptLine[] {
-  const faulted = findFaultedLinks(plan);
+  const faultedLinks = findFaultedLinks(plan);
   const lines: (ExcerptLine & { times: number })[] = [];
-  const last = new Map<string, ExcerptLine & { times: number }>();
+  const lastLineByKey = new Map<string, ExcerptLine & { times: number }>();
   for (const frame of frames.filter(isInRange)) {
     const outcome = formatFrameOutcome(frame);
     const text = `packet ${formatFrame(frame, plan.topology)}`;
     const key = `${text} ${outcome.split(' ')[0] ?? ''}`;
-    const before = last.get(key);
-    if (before !== undefined && frame.t - before.t < REPEAT_WINDOW_NS) {
-      before.times += 1;
+    const previousLine = lastLineByKey.get(key);
+    if (previousLine !== undefined && frame.t - previousLine.t < REPEAT_WINDOW_NS) {
+      previousLine.times += 1;
       continue;
     }
-    const rank = faulted.has(frame.link) ? 1 : 3;
+    const rank = faultedLinks.has(frame.link) ? 1 : 3;
     const end = `  ${outcome.replace('lost', 'LOST')}`;
-    const line: ExcerptLine & { times: number } = { t: frame.t, rank, times: 1, text: text + end };
+    const line: ExcerptLine & { times: number } = {
+      t: frame.t,
+      dropPriority: rank,
+      times: 1,
+      text: text + end,
+    };
     lines.push(line);
-    last.set(key, line);
+    lastLineByKey.set(key, line);
   }
   return lines.map(({ times, text, ...line }) => ({
     ...line,
@@ -223,13 +230,15 @@ function isRelevant(
   if (signal === undefined || source.signals.includes(signal)) return true;
   const type = source.histories.get(signal)?.declared?.valueType;
   if (type !== 'boolean' && type !== 'state' && type !== 'count') return false;
-  return all.filter((other) => other.signal === signal).length <= MAX_CHANGES;
+  return all.filter((other) => other.signal === signal).length <= MAX_CHANGES_PER_SIGNAL;
 }
 
 function limitLines(lines: readonly ExcerptLine[], startNs: number): readonly ExcerptLine[] {
   if (lines.length <= MAX_LINES) return lines;
   const distance = (line: ExcerptLine): number => Math.abs(line.t - startNs);
-  const ranked = [...lines].sort((a, b) => a.rank - b.rank || distance(a) - distance(b));
+  const ranked = [...lines].sort(
+    (a, b) => a.dropPriority - b.dropPriority || distance(a) - distance(b),
+  );
   const kept = new Set(ranked.slice(0, MAX_LINES));
   return lines.filter((line) => kept.has(line));
 }

@@ -6,12 +6,12 @@ import type { ReportDose, ReportFault } from './report.ts';
  * Returns the measurements to show for a fault. An uncounted measurement is omitted if the same direction has a counted
  * one.
  */
-export function relevantMeasurements({ doses }: ReportFault): readonly ReportDose[] {
+export function getRelevantMeasurements({ doses }: ReportFault): readonly ReportDose[] {
   return doses.filter(
-    (dose) =>
-      dose.judged !== 'not-counted' ||
-      isTimedQuantity(dose.quantity) ||
-      !doses.some((other) => other.way === dose.way && other.judged !== 'not-counted'),
+    (measurement) =>
+      measurement.judged !== 'not-counted' ||
+      isTimedQuantity(measurement.quantity) ||
+      !doses.some((other) => other.way === measurement.way && other.judged !== 'not-counted'),
   );
 }
 
@@ -27,6 +27,6 @@ export function formatMeasuredEffect({ quantity, measured, interval }: ReportDos
 }
 
 /** Returns the number of frames on which the measurement is based. */
-export function sampleFrameCount({ quantity, seen, hit }: ReportDose): number {
+export function getSampleFrameCount({ quantity, seen, hit }: ReportDose): number {
   return isTimedQuantity(quantity) && hit > 0 ? hit : seen;
 }

@@ -62,21 +62,21 @@ export function formatFullConvergence(
 }
 
 /** Returns the milestones up to the end of convergence, each with the time since the previous milestone. */
-export function phaseDurations(
+export function getPhaseDurations(
   phases: readonly ReportPhase[],
   endMs: number,
 ): readonly { readonly stage: keyof typeof STAGE_LABELS; readonly lengthMs: number }[] {
   const lengths = phases.map(({ stage, afterMs }, i) => {
     return { stage, lengthMs: afterMs - (phases[i - 1]?.afterMs ?? 0) };
   });
-  const restMs = endMs - (phases.at(-1)?.afterMs ?? 0);
-  return restMs > 0 ? [...lengths, { stage: 'packet', lengthMs: restMs }] : lengths;
+  const remainingMs = endMs - (phases.at(-1)?.afterMs ?? 0);
+  return remainingMs > 0 ? [...lengths, { stage: 'packet', lengthMs: remainingMs }] : lengths;
 }
 
 /** Formats phases, for example 'detected 3.5 s, flooded +1 ms, ...'. */
 export function formatPhases(phases: readonly ReportPhase[], endMs: number | null): string {
   if (phases.length === 0) return '';
-  return phaseDurations(phases, endMs ?? 0)
+  return getPhaseDurations(phases, endMs ?? 0)
     .map(
       ({ stage, lengthMs }, i) => `${STAGE_LABELS[stage]} ${i > 0 ? '+' : ''}${formatMs(lengthMs)}`,
     )
@@ -85,26 +85,26 @@ export function formatPhases(phases: readonly ReportPhase[], endMs: number | nul
 
 /** Returns advice on how to get the times that are missing because an observation was too short. */
 function suggestRemedies(events: readonly ReportConvergenceEvent[]): readonly string[] {
-  const cutShort = events.filter(({ flows, tables }) =>
+  const tooShortEvents = events.filter(({ flows, tables }) =>
     [...flows, ...tables].some(({ outcome }) => outcome === 'too-early'),
   );
-  const need = 'A convergence time needs 5 s without loss or route changes.';
+  const requirement = 'A convergence time needs 5 s without loss or route changes.';
   return [
-    ...(cutShort.some(({ isLast }) => isLast !== true)
+    ...(tooShortEvents.some(({ isLast }) => isLast !== true)
       ? [
-          `The next event came too early. ${need} Make the step longer, or start the next step later.`,
+          `The next event came too early. ${requirement} Make the step longer, or start the next step later.`,
         ]
       : []),
-    ...(cutShort.some(({ isLast }) => isLast === true)
+    ...(tooShortEvents.some(({ isLast }) => isLast === true)
       ? [
-          `The run ended too early. ${need} Extend "recovery" in the scenario, for example to a fixed 30s.`,
+          `The run ended too early. ${requirement} Extend "recovery" in the scenario, for example to a fixed 30s.`,
         ]
       : []),
   ];
 }
 
 /** Returns the notes under the table: remedies, the timers of each protocol, and the number of omitted events. */
-export function convergenceNotes({
+export function getConvergenceNotes({
   events,
   timers,
   leftOut,
@@ -119,8 +119,8 @@ export function convergenceNotes({
       return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
     },
   );
-  const rest = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
-  return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [rest])];
+  const omittedNote = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
+  return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [omittedNote])];
 }
 
 const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
@@ -137,7 +137,7 @@ export const CONVERGENCE_HEADER: readonly string[] = [
 ];
 
 /** Returns one row for each combination of an event and a flow or route observer. */
-export function convergenceRows({ convergence }: Report): readonly (readonly string[])[] {
+export function getConvergenceRows({ convergence }: Report): readonly (readonly string[])[] {
   return (convergence?.events ?? []).flatMap((event) => {
     const row = (
       source: ReportFlow | ReportTables,

@@ -8,38 +8,40 @@ import type { Report } from './report.ts';
 const MIN_OUTAGE_NS = 1e9;
 
 /** Returns the summary sentences of all ledgers in a run. */
-export function allLedgerSentences({ ledgers = [] }: Report): string[] {
+export function getLedgerSentences({ ledgers = [] }: Report): string[] {
   return ledgers.flatMap(({ sentences }) => sentences);
 }
 
 /** Describes the data loss, outages and stale reads of a database in sentences for non-experts. */
-export function describeLedger(tally: LedgerStats): string[] {
-  return [...describeLoss(tally), ...describeOutages(tally), ...describeRegisters(tally)];
+export function describeLedger(stats: LedgerStats): string[] {
+  return [...describeLoss(stats), ...describeOutages(stats), ...describeRegisters(stats)];
 }
 
-function describeLoss(tally: LedgerStats): string[] {
-  const { told: responses, classes, members, lost } = tally;
-  const records = recordNoun(tally);
+function describeLoss(stats: LedgerStats): string[] {
+  const { told: responses, classes, members, lost } = stats;
+  const records = getRecordNoun(stats);
   if (responses.acked === 0) return [`None of the ${records} was ever acknowledged.`];
   const total = formatThousands(responses.acked);
-  const unread = members.filter(({ isRead }) => !isRead);
+  const unreadMembers = members.filter(({ isRead }) => !isRead);
   if (lost === null) {
     if (classes.unknown === 0) return [`None of the ${total} acknowledged ${records} was lost.`];
     const reason =
-      unread.length === 0
+      unreadMembers.length === 0
         ? 'no member was read at the end'
-        : `${formatList(unread.map(({ member }) => member))} could not be read at the end`;
+        : `${formatList(unreadMembers.map(({ member }) => member))} could not be read at the end`;
     return [`It is unknown whether acknowledged ${records} were lost: ${reason}.`];
   }
-  const prefix = unread.length === 0 ? '' : 'At least ';
+  const prefix = unreadMembers.length === 0 ? '' : 'At least ';
   const verb = lost.count === 1 ? 'was' : 'were';
   const sentences = [
     `${prefix}${formatThousands(lost.count)} of ${total} acknowledged ${records} ${verb} lost${formatAcceptingMembers(lost)}.`,
   ];
   if (lost.onOtherMembers > 0) {
-    const holders = members.filter((member) => member.isRead && member.missing < lost.count);
+    const membersWithRecords = members.filter(
+      (member) => member.isRead && member.missing < lost.count,
+    );
     sentences.push(
-      `${formatThousands(lost.onOtherMembers)} of them ${lost.onOtherMembers === 1 ? 'is' : 'are'} still on ${formatList(holders.map(({ member }) => member))}.`,
+      `${formatThousands(lost.onOtherMembers)} of them ${lost.onOtherMembers === 1 ? 'is' : 'are'} still on ${formatList(membersWithRecords.map(({ member }) => member))}.`,
     );
   }
   return sentences;
@@ -55,39 +57,39 @@ function formatAcceptingMembers({ acknowledgedBy, splitBrain }: LostRecords): st
   const [first, ...others] = shown;
   if (first === undefined) return '';
   const counts = shown.map(({ count }) => formatThousands(count));
-  const clauses = shown.map((taken, i) => {
+  const clauses = shown.map((period, i) => {
     const amount = i > 0 ? counts[i] : others.length === 0 ? 'them' : `${counts[i]} of them`;
-    return `${taken.member} accepted ${amount} (${formatPeriods(taken)})`;
+    return `${period.member} accepted ${amount} (${formatPeriods(period)})`;
   });
-  const rival =
+  const splitBrainClause =
     splitBrain === null
       ? ''
       : `, while ${splitBrain.other} accepted other writes starting at ${formatSeconds(splitBrain.fromNs)}`;
-  return `: ${clauses.join(', ')}${rival}`;
+  return `: ${clauses.join(', ')}${splitBrainClause}`;
 }
 
 interface AcceptedWritesSummary extends AcknowledgedRecords {
-  readonly times?: number;
+  readonly periodCount?: number;
 }
 
 function sumByMember(
   acknowledgedBy: readonly AcknowledgedRecords[],
 ): readonly AcceptedWritesSummary[] {
   return [...new Set(acknowledgedBy.map(({ member }) => member))].map((member) => {
-    const periods = acknowledgedBy.filter((taken) => taken.member === member);
+    const periods = acknowledgedBy.filter((period) => period.member === member);
     return {
       member,
       count: periods.reduce((sum, { count }) => sum + count, 0),
       fromNs: Math.min(...periods.map(({ fromNs }) => fromNs)),
       toNs: Math.max(...periods.map(({ toNs }) => toNs)),
-      times: periods.length,
+      periodCount: periods.length,
     };
   });
 }
 
-function formatPeriods({ fromNs, toNs, times = 1 }: AcceptedWritesSummary): string {
+function formatPeriods({ fromNs, toNs, periodCount = 1 }: AcceptedWritesSummary): string {
   const [from, to] = [formatSeconds(fromNs), formatSeconds(toNs)];
-  if (times > 1) return `in ${String(times)} periods between ${from} and ${to}`;
+  if (periodCount > 1) return `in ${String(periodCount)} periods between ${from} and ${to}`;
   return from === to ? `at ${from}` : `${from} to ${to}`;
 }
 
@@ -96,7 +98,7 @@ function formatSeconds(ns: number): string {
 }
 
 /** Returns the probe's name if it is a plural such as 'orders', and otherwise a phrase such as 'db records'. */
-function recordNoun({ ledger }: LedgerStats): string {
+function getRecordNoun({ ledger }: LedgerStats): string {
   return /^[a-z]+s$/.test(ledger) ? ledger : `${ledger} records`;
 }
 
@@ -108,7 +110,7 @@ function describeOutages({ clients, readers }: LedgerStats): string[] {
     .filter(({ outage }) => outage.toNs - outage.fromNs >= MIN_OUTAGE_NS)
     .map(({ client, outage, verb }) => {
       const span = formatSeconds(outage.toNs - outage.fromNs);
-      return `${client} could not ${verb} for ${outage.isOpen ? 'the last ' : ''}${span}.`;
+      return `${client} could not ${verb} for ${outage.isOngoing ? 'the last ' : ''}${span}.`;
     });
 }
 

@@ -31,23 +31,25 @@ export function formatMargin(margin: ReportCheck['margin']): string {
 
 /** Formats a span, for example '61.2 s to 69.3 s'. */
 export function formatSpanMs({ fromMs, toMs }: ReportSpan): string {
-  const at = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
-  return at(fromMs) === at(toMs) ? at(fromMs) : `${at(fromMs)} to ${at(toMs)}`;
+  const formatTime = (ms: number): string => `${formatDecimal(ms / 1e3, 2)} s`;
+  return formatTime(fromMs) === formatTime(toMs)
+    ? formatTime(fromMs)
+    : `${formatTime(fromMs)} to ${formatTime(toMs)}`;
 }
 
 /** Lists the first few violations and counts the rest. */
 export function formatViolationTimes(violations: readonly ReportSpan[], maxShown = 3): string {
   const shown = violations.slice(0, maxShown).map(formatSpanMs);
-  const more = violations.length - shown.length;
-  return shown.join(', ') + (more > 0 ? `, and ${String(more)} more` : '');
+  const omittedCount = violations.length - shown.length;
+  return shown.join(', ') + (omittedCount > 0 ? `, and ${String(omittedCount)} more` : '');
 }
 
 /** Formats a budget, for example 'longest 4.1 s (limit 4 s), total 31 s (limit 20 s), 6 episodes (limit 5)'. */
 export function formatBudget(budget: ReportCheck['budget']): string {
   return budget
     .map(
-      (use) =>
-        `${use.of === 'longest' || use.of === 'total' ? `${use.of} ` : ''}${formatValueWithLimit(use)}`,
+      (budgetUse) =>
+        `${budgetUse.of === 'longest' || budgetUse.of === 'total' ? `${budgetUse.of} ` : ''}${formatValueWithLimit(budgetUse)}`,
     )
     .join(', ');
 }
@@ -58,11 +60,11 @@ export function formatBudget(budget: ReportCheck['budget']): string {
  */
 export function formatValueWithLimit(
   { unit, observed, allowed }: ReportCheck['budget'][number],
-  missing = 'not reached',
+  missingLabel = 'not reached',
 ): string {
   if (unit === 'episodes')
     return `${formatCount(observed ?? 0, 'episode')} (limit ${String(allowed)})`;
-  return `${observed === null ? missing : formatMs(observed)} (limit ${formatMs(allowed)})`;
+  return `${observed === null ? missingLabel : formatMs(observed)} (limit ${formatMs(allowed)})`;
 }
 
 /** Formats a measure, for example '31.25 s', '6', 'true' or '-'. */
@@ -89,11 +91,11 @@ export function formatKernelAndClock({ kernel, clock }: ReportRun): string {
 
 /** Returns, for example, '10 min of lab time in 9.1 s (66x)'. */
 export function formatRunSpeed({ durationMs, wallMs }: ReportRun): string {
-  const lab = `${formatMs(durationMs)} of lab time`;
-  if (wallMs === null || wallMs <= 0) return lab;
+  const labTime = `${formatMs(durationMs)} of lab time`;
+  if (wallMs === null || wallMs <= 0) return labTime;
   const ratio = durationMs / wallMs;
-  const pace = ratio >= 2 ? ` (${formatDecimal(ratio, ratio >= 10 ? 0 : 1)}x)` : '';
-  return `${lab} in ${formatMs(wallMs)}${pace}`;
+  const speedup = ratio >= 2 ? ` (${formatDecimal(ratio, ratio >= 10 ? 0 : 1)}x)` : '';
+  return `${labTime} in ${formatMs(wallMs)}${speedup}`;
 }
 
 /** Joins the arguments of a command, quoted for a shell. */

@@ -11,7 +11,7 @@ export interface FrameTransit {
   readonly link: string;
   readonly direction: FrameEvent['direction'];
   readonly summary: string;
-  readonly leftNs: number | 'never' | 'not-known';
+  readonly deliveredNs: number | 'never' | 'not-known';
 }
 
 /**
@@ -32,48 +32,48 @@ export const NON_DELAYING_QUANTITIES: readonly string[] = ['cut', 'carrier', 'lo
 export function matchFrameTransits(events: readonly RunEvent[]): readonly FrameTransit[] {
   const transits: PendingFrameTransit[] = [];
   const inTransit = new Map<string, PendingFrameTransit[]>();
-  const blindSpots: BlindSpot[] = [];
+  const captureGaps: CaptureGapSpan[] = [];
   const faults = new LinkFaultHistory();
   let endNs = -Infinity;
   for (const event of events) {
     endNs = Math.max(endNs, event.t);
     faults.add(event);
     if (event.type === 'gap' && event.source === 'capture') {
-      blindSpots.push({ fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
+      captureGaps.push({ fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
     if (event.type === 'frames-left-out') {
       const at = `${event.link} ${event.direction}`;
-      blindSpots.push({ at, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
+      captureGaps.push({ directionKey: at, fromNs: event.since - MAX_TRANSIT_NS, toNs: event.t });
     }
     if (event.type !== 'frame') continue;
     const { t, protocol, link, direction, summary } = event;
     const key = `${link} ${direction} ${summary}`;
-    const waiting = inTransit.get(key) ?? [];
-    inTransit.set(key, waiting);
-    const entered = event.stage === 'out' ? waiting.pop() : undefined;
-    if (entered !== undefined && t - entered.t <= MAX_TRANSIT_NS) {
-      entered.leftNs = t;
+    const pendingTransits = inTransit.get(key) ?? [];
+    inTransit.set(key, pendingTransits);
+    const matchingTransit = event.stage === 'out' ? pendingTransits.pop() : undefined;
+    if (matchingTransit !== undefined && t - matchingTransit.t <= MAX_TRANSIT_NS) {
+      matchingTransit.deliveredNs = t;
       continue;
     }
     const leftNs = event.stage === 'out' ? t : null;
-    const transit = { t, protocol, link, direction, summary, leftNs };
+    const transit = { t, protocol, link, direction, summary, deliveredNs: leftNs };
     transits.push(transit);
-    if (event.stage === 'in') waiting.push(transit);
+    if (event.stage === 'in') pendingTransits.push(transit);
   }
-  const mayHaveLeft = ({ t, link, direction }: PendingFrameTransit): boolean => {
+  const mayHaveBeenDelivered = ({ t, link, direction }: PendingFrameTransit): boolean => {
     const directionKey = `${link} ${direction}`;
     if (faults.isCut(directionKey, t)) return false;
     return (
-      t > endNs - faults.maxTransitNs(directionKey) ||
-      blindSpots.some(
-        ({ at, fromNs, toNs }) =>
+      t > endNs - faults.getMaxTransitNs(directionKey) ||
+      captureGaps.some(
+        ({ directionKey: at, fromNs, toNs }) =>
           t > fromNs && t <= toNs && (at === undefined || at === directionKey),
       )
     );
   };
   return transits.map((transit) => ({
     ...transit,
-    leftNs: transit.leftNs ?? (mayHaveLeft(transit) ? 'not-known' : 'never'),
+    deliveredNs: transit.deliveredNs ?? (mayHaveBeenDelivered(transit) ? 'not-known' : 'never'),
   }));
 }
 
@@ -82,8 +82,8 @@ class LinkFaultHistory {
   /** The periods in which faults were active, by step. */
   readonly #activeSpans = new Map<string, [fromNs: number, toNs: number][]>();
   /** The steps that cut a link, by link direction. */
-  readonly #cuts = new Map<string, string[]>();
-  readonly #delayed = new Set<string>();
+  readonly #cutStepsByDirection = new Map<string, string[]>();
+  readonly #delayedDirections = new Set<string>();
   /** A run that ended early has no verification of the faults that were still active. */
   #isRunComplete = false;
 
@@ -98,29 +98,33 @@ class LinkFaultHistory {
     }
     if (event.type !== 'dose') return;
     const directionKey = `${event.link} ${event.direction}`;
-    if (!NON_DELAYING_QUANTITIES.includes(event.quantity)) this.#delayed.add(directionKey);
+    if (!NON_DELAYING_QUANTITIES.includes(event.quantity))
+      this.#delayedDirections.add(directionKey);
     if (event.quantity === 'cut' && event.hit === event.seen) {
-      this.#cuts.set(directionKey, [...(this.#cuts.get(directionKey) ?? []), event.step]);
+      this.#cutStepsByDirection.set(directionKey, [
+        ...(this.#cutStepsByDirection.get(directionKey) ?? []),
+        event.step,
+      ]);
     }
   }
 
   isCut(directionKey: string, t: number): boolean {
-    const steps = this.#cuts.get(directionKey) ?? [];
+    const steps = this.#cutStepsByDirection.get(directionKey) ?? [];
     return steps.some((step) =>
       this.#activeSpans.get(step)?.some(([fromNs, toNs]) => t > fromNs && t < toNs),
     );
   }
 
-  maxTransitNs(directionKey: string): number {
-    return this.#isRunComplete && !this.#delayed.has(directionKey)
+  getMaxTransitNs(directionKey: string): number {
+    return this.#isRunComplete && !this.#delayedDirections.has(directionKey)
       ? MAX_UNDELAYED_TRANSIT_NS
       : MAX_TRANSIT_NS;
   }
 }
 
 /** A period in which deliveries are unknown, on all links or in the link direction `at`. */
-interface BlindSpot {
-  readonly at?: string;
+interface CaptureGapSpan {
+  readonly directionKey?: string;
   readonly fromNs: number;
   readonly toNs: number;
 }
@@ -131,15 +135,15 @@ interface PendingFrameTransit {
   readonly link: string;
   readonly direction: FrameEvent['direction'];
   readonly summary: string;
-  leftNs: number | null;
+  deliveredNs: number | null;
 }
 
 /** Returns 'lost', 'delivery unknown' or 'delivered'. Includes the delay if it is at least 1 ms. */
-export function formatFrameOutcome({ t, leftNs }: FrameTransit): string {
-  if (leftNs === 'never') return 'lost';
-  if (leftNs === 'not-known') return 'delivery unknown';
-  const tookNs = leftNs - t;
-  return tookNs < 1e6 ? 'delivered' : `delivered after ${formatNs(tookNs)}`;
+export function formatFrameOutcome({ t, deliveredNs }: FrameTransit): string {
+  if (deliveredNs === 'never') return 'lost';
+  if (deliveredNs === 'not-known') return 'delivery unknown';
+  const transitNs = deliveredNs - t;
+  return transitNs < 1e6 ? 'delivered' : `delivered after ${formatNs(transitNs)}`;
 }
 
 /** Formats a frame, for example 'sw-a:eth3 -> sw-b:eth3 VRRPv2 vrid 51 prio 150 from 10.0.0.2'. */

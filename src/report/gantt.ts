@@ -33,8 +33,10 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
       }),
   ];
   if (steps.size === 0) return '';
-  const shown = rows.slice(0, LIMITS.rows);
-  const characters = Math.max(...shown.map(({ name }) => Math.min(name.length, LIMITS.characters)));
+  const shownRows = rows.slice(0, LIMITS.rows);
+  const characters = Math.max(
+    ...shownRows.map(({ name }) => Math.min(name.length, LIMITS.characters)),
+  );
   return [
     '```mermaid',
     '---',
@@ -46,23 +48,23 @@ export function renderGanttChart({ run, faults, checks }: Report): string {
     'gantt',
     '  dateFormat YYYY-MM-DD HH:mm:ss.SSS',
     `  axisFormat ${run.durationMs < 3600e3 ? '%M:%S' : '%H:%M:%S'}`,
-    ...shown.flatMap((row) => rowLines(row, run.durationMs)),
+    ...shownRows.flatMap((row) => renderRowLines(row, run.durationMs)),
     '```',
   ].join('\n');
 }
 
 /** Merges overlapping spans. A step may have several faults on several links. */
 function mergeSpans(spans: readonly ReportSpan[]): readonly ReportSpan[] {
-  const out: ReportSpan[] = [];
+  const merged: ReportSpan[] = [];
   for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
-    const last = out.at(-1);
-    if (last === undefined || span.fromMs > last.toMs) out.push({ ...span });
+    const last = merged.at(-1);
+    if (last === undefined || span.fromMs > last.toMs) merged.push({ ...span });
     else last.toMs = Math.max(last.toMs, span.toMs);
   }
-  return out;
+  return merged;
 }
 
-function rowLines({ name, spans, style }: GanttRow, durationMs: number): readonly string[] {
+function renderRowLines({ name, spans, style }: GanttRow, durationMs: number): readonly string[] {
   const widened = spans.map(({ fromMs, toMs }) => {
     return { fromMs, toMs: Math.max(toMs, fromMs + durationMs * MIN_BAR_FRACTION, fromMs + 1) };
   });
@@ -81,7 +83,7 @@ function rowLines({ name, spans, style }: GanttRow, durationMs: number): readonl
  * Mermaid has no quoting here. Characters that would end a name, or start an entity, a comment or markup, are replaced
  * with similar ones.
  */
-const LOOKALIKES: Readonly<Record<string, string>> = {
+const LOOKALIKE_CHARACTERS: Readonly<Record<string, string>> = {
   ...{ ':': '∶', ';': ',', '#': '♯', '<': '‹', '>': '›', '"': '”', '`': '‘', '{': '(', '}': ')' },
   ...{ '\\': '∖', '%%': '%' },
 };
@@ -89,7 +91,7 @@ const LOOKALIKES: Readonly<Record<string, string>> = {
 function escapeLabel(name: string): string {
   const text = name
     .replaceAll(/\s+/gu, ' ')
-    .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKES[found.slice(0, 2)] ?? '');
+    .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKE_CHARACTERS[found.slice(0, 2)] ?? '');
   const characters = Array.from(text);
   return characters.length <= LIMITS.characters
     ? text
@@ -98,6 +100,6 @@ function escapeLabel(name: string): string {
 
 /** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */
 function formatTimestamp(ms: number): string {
-  const since = new Date(Date.UTC(2001, 0, 1) + ms).toISOString();
-  return since.slice(0, 23).replace('T', ' ');
+  const isoTime = new Date(Date.UTC(2001, 0, 1) + ms).toISOString();
+  return isoTime.slice(0, 23).replace('T', ' ');
 }

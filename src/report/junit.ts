@@ -57,11 +57,11 @@ interface JunitCase {
 /** The text that every case of a run repeats, because CI systems show one case at a time. */
 interface JunitCaseContext {
   /** The answer to the scenario's question. It is the first line. */
-  readonly answer: readonly string[];
+  readonly answerLines: readonly string[];
   /** The paths of the run and its report. */
-  readonly where: readonly string[];
+  readonly locationLines: readonly string[];
   /** An attachment, which GitLab shows as a link next to a case that did not pass. */
-  readonly link: string;
+  readonly attachment: string;
 }
 
 /**
@@ -82,13 +82,13 @@ export function renderJunit(entries: readonly JunitEntry[]): string {
   const suites = sanitizeStrings(entries).map((entry) =>
     'report' in entry ? toSuite(entry) : toSuiteWithoutReport(entry),
   );
-  const all = suites.flatMap(({ cases }) => cases);
+  const allCases = suites.flatMap(({ cases }) => cases);
   const seconds = suites.reduce((sum, suite) => sum + suite.seconds, 0);
-  const unique = new UniqueCaseNames();
+  const uniqueNames = new UniqueCaseNames();
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="chaos" ${formatCounts(all)} time="${seconds.toFixed(3)}">`,
-    ...suites.flatMap((suite) => suiteLines(suite, unique)),
+    `<testsuites name="chaos" ${formatCounts(allCases)} time="${seconds.toFixed(3)}">`,
+    ...suites.flatMap((suite) => renderSuiteLines(suite, uniqueNames)),
     '</testsuites>',
     '',
   ].join('\n');
@@ -99,25 +99,25 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
   const { run } = report;
   const { answer } = report.verdict;
   const context: JunitCaseContext = {
-    answer: answer === undefined ? [] : [answer],
-    where: [
+    answerLines: answer === undefined ? [] : [answer],
+    locationLines: [
       ...(kept === undefined ? [] : [kept]),
       `run: ${location.directory}`,
       `report: ${location.report}`,
     ],
-    link:
+    attachment:
       location.artifact === undefined
         ? ''
-        : `\n${systemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
+        : `\n${renderSystemOut([`[[ATTACHMENT|${location.artifact}]]`])}`,
   };
-  const suffix = namesSeed ? seedSuffix(run.seed) : '';
+  const suffix = namesSeed ? formatSeedSuffix(run.seed) : '';
   const seconds = (run.wallMs ?? 0) / 1e3;
   const cases = [
     toRunCase(report, seconds, context),
     ...report.checks.map((check) => toCheckCase(check, context)),
   ];
   return {
-    name: className(run.scenario, run.variant),
+    name: formatClassName(run.scenario, run.variant),
     seconds,
     attributes: { timestamp: run.startedAt },
     file: run.file,
@@ -140,23 +140,30 @@ function toSuite(entry: Extract<JunitEntry, { report: Report }>): JunitSuite {
 
 function toSuiteWithoutReport(entry: Exclude<JunitEntry, { report: Report }>): JunitSuite {
   const { seed, type, reason, details } = entry;
-  const name = `run${entry.namesSeed === true && seed !== null ? seedSuffix(seed) : ''}`;
+  const name = `run${entry.namesSeed === true && seed !== null ? formatSeedSuffix(seed) : ''}`;
   return {
-    name: className(entry.scenario, entry.variant),
+    name: formatClassName(entry.scenario, entry.variant),
     seconds: 0,
     attributes: {},
     file: entry.file,
     properties: seed === null ? {} : { seed: String(seed) },
-    cases: [{ name, seconds: 0, result: 'error', body: element('error', type, reason, details) }],
+    cases: [
+      {
+        name,
+        seconds: 0,
+        result: 'error',
+        body: renderResultElement('error', type, reason, details),
+      },
+    ],
   };
 }
 
-function seedSuffix(seed: number): string {
+function formatSeedSuffix(seed: number): string {
   return `, seed ${String(seed)}`;
 }
 
 /** Returns `scenario` or `scenario[loss=30%]`. */
-function className(scenario: string, variant: readonly string[]): string {
+function formatClassName(scenario: string, variant: readonly string[]): string {
   return variant.length === 0 ? scenario : `${scenario}[${variant.join(',')}]`;
 }
 
@@ -165,14 +172,14 @@ function className(scenario: string, variant: readonly string[]): string {
  * letters and digits with '-'. It would treat `loss < 5%` and `loss > 5%` as the same case and show only one.
  */
 class UniqueCaseNames {
-  readonly #taken = new Set<string>();
+  readonly #usedKeys = new Set<string>();
 
   reserve(classname: string, name: string): string {
     for (let count = 1; ; count++) {
       const candidate = count === 1 ? name : `${name} (${String(count)})`;
       const key = `${classname}_${candidate}`.replaceAll(/[^0-9A-Za-z]/g, '-').toLowerCase();
-      if (this.#taken.has(key)) continue;
-      this.#taken.add(key);
+      if (this.#usedKeys.has(key)) continue;
+      this.#usedKeys.add(key);
       return candidate;
     }
   }
@@ -184,24 +191,26 @@ function formatCounts(cases: readonly JunitCase[]): string {
   return `tests="${String(cases.length)}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"`;
 }
 
-function suiteLines(suite: JunitSuite, unique: UniqueCaseNames): readonly string[] {
+function renderSuiteLines(suite: JunitSuite, uniqueNames: UniqueCaseNames): readonly string[] {
   const { name, attributes, properties, file, cases } = suite;
   const classname = escapeAttribute(name);
-  const inFile = isProjectPath(file)
+  const fileAttribute = isProjectPath(file)
     ? ` file="${escapeAttribute(file.replace(/^(?:\.\/)+/u, ''))}"`
     : '';
   const extraAttributes = Object.entries(attributes).map(
     ([key, value]) => ` ${key}="${escapeAttribute(value)}"`,
   );
-  const listed = Object.entries(properties).map(
+  const propertyLines = Object.entries(properties).map(
     ([key, value]) => `      <property name="${key}" value="${escapeAttribute(value)}"/>`,
   );
   return [
     `  <testsuite name="${classname}" ${formatCounts(cases)} time="${suite.seconds.toFixed(3)}"${extraAttributes.join('')}>`,
-    ...(listed.length === 0 ? [] : ['    <properties>', ...listed, '    </properties>']),
+    ...(propertyLines.length === 0
+      ? []
+      : ['    <properties>', ...propertyLines, '    </properties>']),
     ...cases.map(({ name: caseName, seconds, body }) => {
-      const shown = escapeAttribute(unique.reserve(name, caseName));
-      const head = `    <testcase classname="${classname}" name="${shown}"${inFile} time="${seconds.toFixed(3)}"`;
+      const uniqueName = escapeAttribute(uniqueNames.reserve(name, caseName));
+      const head = `    <testcase classname="${classname}" name="${uniqueName}"${fileAttribute} time="${seconds.toFixed(3)}"`;
       return body === '' ? `${head}/>` : `${head}>\n${body}\n    </testcase>`;
     }),
     '  </testsuite>',
@@ -226,43 +235,61 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
     report.dose.outcome !== 'not-delivered';
   const isError = outcome === 'not-clean' || (outcome === 'inconclusive' && !isExplainedByCheck);
   if (!isError) {
-    const output = systemOut([report.verdict.reason, ...context.where]);
+    const output = renderSystemOut([report.verdict.reason, ...context.locationLines]);
     return { name: 'run', seconds, result: 'passed', body: output };
   }
-  const facts = [
+  const detailLines = [
     ...details,
     ...report.host.problems,
     ...report.dose.problems,
     ...report.clean.left,
-    ...context.where,
+    ...context.locationLines,
   ];
-  const body = element('error', outcome, reason, facts.join('\n')) + context.link;
+  const body =
+    renderResultElement('error', outcome, reason, detailLines.join('\n')) + context.attachment;
   return { name: 'run', seconds, result: 'error', body };
 }
 
-function toCheckCase(check: ReportCheck, { answer, where, link }: JunitCaseContext): JunitCase {
+function toCheckCase(
+  check: ReportCheck,
+  { answerLines, locationLines, attachment }: JunitCaseContext,
+): JunitCase {
   const base = { name: check.name, seconds: 0 };
-  const details = [...describeCheck(check), ...where].join('\n');
+  const details = [...describeCheck(check), ...locationLines].join('\n');
   switch (check.outcome) {
     case 'pass':
-      return { ...base, result: 'passed', body: systemOut([...answer, ...check.notes, ...where]) };
+      return {
+        ...base,
+        result: 'passed',
+        body: renderSystemOut([...answerLines, ...check.notes, ...locationLines]),
+      };
     case 'fail': {
       const body =
-        element('failure', 'fail', toSentence(formatFailureSentence(check)), details, answer) +
-        link;
+        renderResultElement(
+          'failure',
+          'fail',
+          toSentence(formatFailureSentence(check)),
+          details,
+          answerLines,
+        ) + attachment;
       return { ...base, result: 'failure', body };
     }
     case 'inconclusive': {
       const message = toSentence(
         `could not evaluate "${check.name}": ${check.notes[0] ?? check.observed}`,
       );
-      const body = element('error', 'inconclusive', message, details, answer) + link;
+      const body =
+        renderResultElement('error', 'inconclusive', message, details, answerLines) + attachment;
       return { ...base, result: 'error', body };
     }
     case 'known': {
       const message = `expected failure: ${check.known ?? ''}`;
       const skipped = `      <skipped message="${escapeAttribute(message)}">${escapeText(message)}</skipped>`;
-      return { ...base, result: 'skipped', body: `${skipped}\n${systemOut([...answer, details])}` };
+      return {
+        ...base,
+        result: 'skipped',
+        body: `${skipped}\n${renderSystemOut([...answerLines, details])}`,
+      };
     }
     default:
       return check.outcome satisfies never;
@@ -281,7 +308,7 @@ function describeCheck(check: ReportCheck): readonly string[] {
   return lines;
 }
 
-function element(
+function renderResultElement(
   tag: string,
   type: string,
   message: string,
@@ -295,7 +322,7 @@ function element(
   return `      <${tag} type="${type}" message="${escapeAttribute(message)}">${escapeText(text)}</${tag}>`;
 }
 
-function systemOut(lines: readonly string[]): string {
+function renderSystemOut(lines: readonly string[]): string {
   return `      <system-out>${escapeText(lines.join('\n'))}</system-out>`;
 }
 

@@ -7,7 +7,7 @@ import { describeLedger } from './format-ledger.ts';
 import type { ReportLedger } from './report.ts';
 
 /** Tallies each ledger of a run. Outages are counted from ready. */
-export function tallyLedgers(
+export function computeRunLedgerStats(
   events: readonly RunEvent[],
   { endNs }: RunTimes,
 ): readonly LedgerStats[] {
@@ -16,11 +16,11 @@ export function tallyLedgers(
   );
 }
 
-export function toReportLedger(tally: LedgerStats): ReportLedger {
-  const { ledger, clients, members, lost, classes, registers, reordered } = tally;
+export function toReportLedger(stats: LedgerStats): ReportLedger {
+  const { ledger, clients, members, lost, classes, registers, reordered } = stats;
   return {
     name: ledger,
-    sentences: describeLedger(tally),
+    sentences: describeLedger(stats),
     clients: clients.map(({ client, told: responses, lost: lostByClient, outage }) => ({
       name: client,
       ...responses,
@@ -28,7 +28,7 @@ export function toReportLedger(tally: LedgerStats): ReportLedger {
       outage: {
         fromMs: outage.fromNs / 1e6,
         toMs: outage.toNs / 1e6,
-        open: outage.isOpen,
+        open: outage.isOngoing,
       },
     })),
     members: members.map(({ member, isRead, missing, problem }) => ({

@@ -49,17 +49,20 @@ function truncateBlock(
 ): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   const lines = text.split('\n');
-  const last = lines.length - end;
-  const ends = [...lines.slice(0, head), ...lines.slice(last)];
-  let size = Buffer.byteLength(ends.join('\n'));
-  let at = head;
-  while (at < last) {
-    size += Buffer.byteLength(lines[at] ?? '') + 1;
+  const tailStart = lines.length - end;
+  const fixedLines = [...lines.slice(0, head), ...lines.slice(tailStart)];
+  let size = Buffer.byteLength(fixedLines.join('\n'));
+  let cutIndex = head;
+  while (cutIndex < tailStart) {
+    size += Buffer.byteLength(lines[cutIndex] ?? '') + 1;
     if (size > maxBytes) break;
-    at += 1;
+    cutIndex += 1;
   }
-  const kept = at === head && size > maxBytes ? [] : [...lines.slice(0, at), ...lines.slice(last)];
-  const note = `_${formatCount(last - at, 'more line')}: ${rest}_`;
+  const kept =
+    cutIndex === head && size > maxBytes
+      ? []
+      : [...lines.slice(0, cutIndex), ...lines.slice(tailStart)];
+  const note = `_${formatCount(tailStart - cutIndex, 'more line')}: ${rest}_`;
   return [...kept, ...(kept.length === 0 ? [] : ['']), note].join('\n');
 }
 
@@ -69,9 +72,9 @@ export function renderMarkdownTable(
   rows: readonly (readonly string[])[],
 ): string {
   if (rows.length === 0) return '';
-  const used = head.map((_, i) => rows.some((row) => (row[i] ?? '') !== ''));
+  const isColumnUsed = head.map((_, i) => rows.some((row) => (row[i] ?? '') !== ''));
   const line = (cells: readonly string[]): string =>
-    `| ${cells.filter((_, i) => used[i] === true).join(' | ')} |`;
+    `| ${cells.filter((_, i) => isColumnUsed[i] === true).join(' | ')} |`;
   return [
     line(head),
     line(head.map(() => '---')),
@@ -79,12 +82,12 @@ export function renderMarkdownTable(
   ].join('\n');
 }
 
-export function bulletList(lines: readonly string[]): string {
+export function renderBulletList(lines: readonly string[]): string {
   return lines.map((line) => `- ${escapeParagraph(line)}`).join('\n');
 }
 
 /** Wraps lines in a code fence that is longer than any run of backticks in them. */
-export function codeBlock(lines: readonly string[], language = 'text'): string {
+export function renderCodeBlock(lines: readonly string[], language = 'text'): string {
   const longest = Math.max(
     3,
     ...lines.flatMap((line) => line.match(/`+/gu) ?? []).map(({ length }) => length),
@@ -105,8 +108,8 @@ export function escapeParagraph(text: string): string {
  * because GitHub links them even after a backslash.
  */
 export function escapeMarkdown(text: string): string {
-  const short = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
-  return escapeMarkup(short)
+  const truncated = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}...` : text;
+  return escapeMarkup(truncated)
     .replace(/[\\`*_[\]|~]/g, '\\$&')
     .replace(/\s+/g, ' ')
     .replace(/(?<!\w)[@#](?=\w)/g, '$&<!-- -->');

@@ -4,9 +4,9 @@ import { escapeRegExp } from './escape-text.ts';
 const MASK = '***';
 
 /** Matches the names of variables whose value is always masked, even if it is short and ordinary. */
-const SECRET_NAME = /pass|pwd|secret|token|key|auth|cred|pin|salt|private/iu;
+const SECRET_NAME_PATTERN = /pass|pwd|secret|token|key|auth|cred|pin|salt|private/iu;
 /** Matches values such as `1`, `30s`, `10.0.0.1/24`, `true` and `eth1`. Masking them would make the logs unreadable. */
-const PLAIN_VALUE = /^(?:[\d.:/,-]+\s*[a-z%]{0,3}|[a-z]{1,5}\d{0,2})$/iu;
+const HARMLESS_VALUE_PATTERN = /^(?:[\d.:/,-]+\s*[a-z%]{0,3}|[a-z]{1,5}\d{0,2})$/iu;
 
 /**
  * Matches `password x`, `auth_pass = "x"`, `requirepass x` and `"token": "x"`. Skips words such as `md5` that only give
@@ -33,7 +33,8 @@ export function collectRunSecrets({ plan, labText, scenarioText }: RunFile): rea
   const values = nodes
     .flatMap(({ env }) => Object.entries(env))
     .filter(
-      ([name, value]) => SECRET_NAME.test(name) || !(PLAIN_VALUE.test(value) || names.has(value)),
+      ([name, value]) =>
+        SECRET_NAME_PATTERN.test(name) || !(HARMLESS_VALUE_PATTERN.test(value) || names.has(value)),
     )
     .map(([, value]) => value);
   return [...values, ...findPasswords(labText), ...findPasswords(scenarioText)];

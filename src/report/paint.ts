@@ -21,8 +21,8 @@ export const OUTCOME_MARKS = { pass: '✓', fail: '✗', inconclusive: '?', know
 
 export const unpainted: Paint = (_style, text) => text;
 
-export function createPaint(color: boolean): Paint {
-  if (!color) return unpainted;
+export function createPaint(useColor: boolean): Paint {
+  if (!useColor) return unpainted;
   return (style, text) => (text === '' ? '' : `\u001b[${ANSI_CODES[style]}m${text}\u001b[0m`);
 }
 
@@ -48,6 +48,6 @@ export function formatLabeledLine(label: string, value: string): string {
 }
 
 export function joinLineBlocks(blocks: readonly (readonly string[])[]): string {
-  const shown = blocks.filter((block) => block.length > 0);
-  return `${shown.map((block) => block.join('\n')).join('\n\n')}\n`;
+  const nonEmptyBlocks = blocks.filter((block) => block.length > 0);
+  return `${nonEmptyBlocks.map((block) => block.join('\n')).join('\n\n')}\n`;
 }

@@ -4,7 +4,7 @@ import type { Report } from './report.ts';
 /** Lists the problems with faults, the host and the cleanup, except those that the result already mentions. */
 export function formatProblemLines({ verdict, dose, host, clean }: Report, paint: Paint): string[] {
   const isConclusive = verdict.outcome === 'pass' || verdict.outcome === 'fail';
-  const reported = isConclusive ? '' : verdict.judgement;
+  const resultText = isConclusive ? '' : verdict.judgement;
   return (
     [
       ['fault', dose.problems],
@@ -13,7 +13,7 @@ export function formatProblemLines({ verdict, dose, host, clean }: Report, paint
     ] as const
   ).flatMap(([category, problems]) =>
     problems
-      .filter((problem) => !reported.includes(problem))
+      .filter((problem) => !resultText.includes(problem))
       .map((problem) => paint('unsure', `${category}: ${toPrintableLine(problem)}`)),
   );
 }

@@ -11,7 +11,7 @@ import { matchFrameTransits } from './frame-transits.ts';
 import { buildPageData } from './html/build-page-data.ts';
 import type { PageAssets } from './html/html-page.ts';
 import { renderReportHtml } from './html/report-html.ts';
-import { tallyLedgers } from './ledgers.ts';
+import { computeRunLedgerStats } from './ledgers.ts';
 import { renderRunJunit } from './junit.ts';
 import { buildReport, type ReportSource } from './build-report.ts';
 import type { Report } from './report.ts';
@@ -38,7 +38,7 @@ export interface RenderedReports {
 
 /** A run with its result, before any document is rendered. */
 export interface EvaluatedRun {
-  readonly source: ReportSource;
+  readonly reportSource: ReportSource;
   readonly report: Report;
   readonly result: RunResult;
 }
@@ -51,7 +51,7 @@ export interface RunLogs extends Pick<RunText, 'run'> {
   /** The content of host.ndjson, or undefined if it does not exist. */
   readonly host: string | undefined;
   /** The reason why a compressed events.ndjson could not be read to its end. */
-  readonly damage?: string | undefined;
+  readonly readError?: string | undefined;
   /** True if the run is still writing the logs. */
   readonly isInProgress?: boolean;
   readonly daemonLines?: ReportSource['daemonLines'];
@@ -65,7 +65,7 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
     digest: computeLogChecksum(events),
     host: host === '' ? undefined : host,
   });
-  const files = Object.entries(reportRenderers(evaluated, page)).map(([name, render]) => [
+  const files = Object.entries(createReportRenderers(evaluated, page)).map(([name, render]) => [
     name,
     render(),
   ]);
@@ -77,27 +77,27 @@ export function renderReports({ run, events, host, page }: RunText): RenderedRep
 }
 
 export function evaluateLogs(logs: RunLogs): EvaluatedRun {
-  const { events, digest, damage, isInProgress = false } = logs;
+  const { events, digest, readError, isInProgress = false } = logs;
   const run = withResolvedTargets(logs.run, events);
   const hostLog = readHostEvents(logs.host ?? '');
   const host = hostLog.records;
   const hostFile = getHostFileState(run, logs.host, hostLog);
-  const state = { digest, hostFile, damage, isGoingOn: isInProgress };
+  const state = { digest, hostFile, damage: readError, isGoingOn: isInProgress };
   const context = createCheckContext(run, events, explainUnloggedEnd(host, state));
   const result = evaluateRun(run, events, host, context, state);
   const frames = matchFrameTransits(events);
-  const ledgers = tallyLedgers(events, context.times);
+  const ledgers = computeRunLedgerStats(events, context.times);
   const { daemonLines } = logs;
   const source = {
-    ...{ run, events, host, result, digest, context, frames, ledgers },
+    ...{ run, events, hostEvents: host, result, digest, context, frames, ledgers },
     ...(daemonLines && { daemonLines }),
   };
-  return { source, report: buildReport(source), result };
+  return { reportSource: source, report: buildReport(source), result };
 }
 
 /** Returns a render function for each file name, so that a caller that only needs the result renders nothing. */
-export function reportRenderers(
-  { source, report }: EvaluatedRun,
+export function createReportRenderers(
+  { reportSource, report }: EvaluatedRun,
   page: PageAssets | undefined,
 ): Readonly<Record<string, () => string>> {
   const sanitized = sanitizeStrings(report);
@@ -106,7 +106,8 @@ export function reportRenderers(
     'junit.xml': () => renderRunJunit(report),
     'summary.md': () => renderSummaryMarkdown(sanitized),
     ...(page !== undefined && {
-      'report.html': () => renderReportHtml(sanitizeStrings(buildPageData(source, report)), page),
+      'report.html': () =>
+        renderReportHtml(sanitizeStrings(buildPageData(reportSource, report)), page),
     }),
   };
 }

@@ -154,7 +154,7 @@ const measure: z.ZodType<ReportMeasure> = z.strictObject({
   notes: z.array(z.string()),
 });
 
-const dose: z.ZodType<ReportDose> = z.strictObject({
+const faultMeasurement: z.ZodType<ReportDose> = z.strictObject({
   link: z.string(),
   direction: z.enum(['a>b', 'b>a']),
   way: z.string(),
@@ -179,7 +179,7 @@ const fault: z.ZodType<ReportFault> = z.strictObject({
   endMs: z.number().nullable(),
   asked: z.string(),
   measured: z.string(),
-  doses: z.array(dose),
+  doses: z.array(faultMeasurement),
 });
 
 const signal: z.ZodType<ReportSignal> = z.strictObject({
@@ -198,9 +198,9 @@ const signal: z.ZodType<ReportSignal> = z.strictObject({
   }),
 });
 
-const records = z.int().min(0);
+const recordCount = z.int().min(0);
 
-const sinceEvent = z.number().nullable().describe('Time since the event, in ms.');
+const msSinceEvent = z.number().nullable().describe('Time since the event, in ms.');
 const phases = z.array(
   z.strictObject({
     stage: z.enum(['detected', 'flooded', 'computed', 'in-zebra', 'in-fib']),
@@ -220,8 +220,8 @@ const convergenceFields = {
     'unsettled',
     'unknown',
   ]),
-  firstMs: sinceEvent,
-  fullMs: sinceEvent,
+  firstMs: msSinceEvent,
+  fullMs: msSinceEvent,
   resolutionMs: z.number(),
 };
 const flow = z.strictObject({
@@ -230,7 +230,7 @@ const flow = z.strictObject({
   ways: z.strictObject({ before: z.string(), after: z.string() }).nullable(),
   phases,
 });
-const tables = z.strictObject({
+const forwardingTables = z.strictObject({
   ...convergenceFields,
   unreachableMs: z.number().nullable(),
   loopsMs: z.number().nullable(),
@@ -238,7 +238,7 @@ const tables = z.strictObject({
     z.strictObject({
       node: z.string(),
       changes: z.int(),
-      firstMs: sinceEvent,
+      firstMs: msSinceEvent,
       lastMs: z.number(),
       phases,
     }),
@@ -253,7 +253,7 @@ const convergence: z.ZodType<ReportConvergence> = z.strictObject({
       span,
       isLast: z.boolean().optional(),
       flows: z.array(flow),
-      tables: z.array(tables),
+      tables: z.array(forwardingTables),
     }),
   ),
   leftOut: z.int(),
@@ -275,10 +275,10 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
   clients: z.array(
     z.strictObject({
       name: z.string(),
-      acked: records.describe('Writes that the store acknowledged.'),
-      failed: records.describe('Writes that the store rejected and certainly did not apply.'),
-      unknown: records.describe('Writes with no answer or an ambiguous answer.'),
-      lost: records.describe('Acknowledged writes that are missing on a member at the end.'),
+      acked: recordCount.describe('Writes that the store acknowledged.'),
+      failed: recordCount.describe('Writes that the store rejected and certainly did not apply.'),
+      unknown: recordCount.describe('Writes with no answer or an ambiguous answer.'),
+      lost: recordCount.describe('Acknowledged writes that are missing on a member at the end.'),
       outage: z
         .strictObject({ fromMs: z.number(), toMs: z.number(), open: z.boolean() })
         .describe(
@@ -289,7 +289,7 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
   members: z.array(
     z.strictObject({
       name: z.string(),
-      missing: records
+      missing: recordCount
         .nullable()
         .describe(
           'Acknowledged records that this member lacks. null if the member could not be read.',
@@ -299,20 +299,20 @@ const ledger: z.ZodType<ReportLedger> = z.strictObject({
   ),
   records: z
     .strictObject({
-      acked: records,
-      failed: records,
-      unknown: records,
-      lost: records,
-      recovered: records,
-      duplicated: records,
-      reordered: records,
+      acked: recordCount,
+      failed: recordCount,
+      unknown: recordCount,
+      lost: recordCount,
+      recovered: recordCount,
+      duplicated: recordCount,
+      reordered: recordCount,
     })
     .describe('The number of records in each final state.'),
   lost: span.nullable().describe('The period from the first to the last lost acknowledged record.'),
   registers: z
     .strictObject({
-      reads: records,
-      stale: records.describe('Reads that returned an overwritten value.'),
+      reads: recordCount,
+      stale: recordCount.describe('Reads that returned an overwritten value.'),
       linearizable: z.enum(['yes', 'no', 'not-decided']),
       proof: z
         .array(z.string())

@@ -63,7 +63,7 @@ export function buildRunTable(reports: readonly Report[], links: readonly string
   const rows = reports.map((report, i) => toRow(report, links[i] ?? null, measures));
   const spread = measures.flatMap(({ name, unit }, i) => {
     const numbers = rows.map((row) => row.values[i]).filter((value) => typeof value === 'number');
-    return numbers.length === 0 ? [] : [computeSpread(name, unit, numbers)];
+    return numbers.length === 0 ? [] : [computeStatistics(name, unit, numbers)];
   });
   return { schema: 'chaos.table/1', scenario: first?.run.scenario ?? '', measures, rows, spread };
 }
@@ -101,11 +101,15 @@ export function ranAsConfigured({
   );
 }
 
-function computeSpread(measure: string, unit: string, numbers: readonly number[]): RunTableSpread {
+function computeStatistics(
+  measure: string,
+  unit: string,
+  numbers: readonly number[],
+): RunTableSpread {
   const sorted = [...numbers].sort((a, b) => a - b);
   const n = sorted.length;
   const mean = sorted.reduce((sum, value) => sum + value, 0) / n;
-  const squares = sorted.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  const sumOfSquares = sorted.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   const [low, high] = [
     sorted[Math.floor((n - 1) / 2)] ?? NaN,
     sorted[Math.ceil((n - 1) / 2)] ?? NaN,
@@ -118,11 +122,11 @@ function computeSpread(measure: string, unit: string, numbers: readonly number[]
     median: (low + high) / 2,
     max: sorted.at(-1) ?? NaN,
     mean,
-    deviation: n < 2 ? null : Math.sqrt(squares / (n - 1)),
+    deviation: n < 2 ? null : Math.sqrt(sumOfSquares / (n - 1)),
   };
 }
 
-const WORST_FIRST: readonly RunTableRow['outcome'][] = [
+const OUTCOMES_WORST_FIRST: readonly RunTableRow['outcome'][] = [
   'not-clean',
   'fail',
   'inconclusive',
@@ -130,10 +134,10 @@ const WORST_FIRST: readonly RunTableRow['outcome'][] = [
 ];
 
 function sortWorstFirst(rows: readonly RunTableRow[]): readonly RunTableRow[] {
-  return WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
+  return OUTCOMES_WORST_FIRST.flatMap((outcome) => rows.filter((row) => row.outcome === outcome));
 }
 
-const COUNTED_OUTCOMES: Readonly<Record<RunTableRow['outcome'], string>> = {
+const OUTCOME_COUNT_LABELS: Readonly<Record<RunTableRow['outcome'], string>> = {
   'not-clean': 'with failed cleanup',
   fail: 'failed',
   inconclusive: 'inconclusive',
@@ -147,9 +151,9 @@ function formatHeadline({ scenario, rows }: RunTable): string {
 }
 
 function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
-  const counts = WORST_FIRST.map((outcome) => {
+  const counts = OUTCOMES_WORST_FIRST.map((outcome) => {
     const count = rows.filter((row) => row.outcome === outcome).length;
-    return count === 0 ? '' : `${String(count)} ${COUNTED_OUTCOMES[outcome]}`;
+    return count === 0 ? '' : `${String(count)} ${OUTCOME_COUNT_LABELS[outcome]}`;
   });
   return counts.filter((text) => text !== '').join(', ');
 }
@@ -158,7 +162,7 @@ function formatOutcomeCounts(rows: readonly RunTableRow[]): string {
  * Compares the variants of a sweep, with one column each. The rows are the outcomes, the program versions that differ,
  * and the median of each measure. Returns no rows if only the seed was varied.
  */
-function variantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
+function buildVariantRows({ rows, measures }: RunTable): readonly (readonly string[])[] {
   const groups = groupBy(rows, ({ variant }) => variant.join(', '));
   if (groups.size < 2) return [];
   const mapVariants = (cell: (runs: readonly RunTableRow[]) => string): readonly string[] =>
@@ -172,7 +176,8 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
     ...mapVariants((runs) => {
       const values = runs.map((run) => run.values[i]).filter((value) => value !== null);
       const numbers = values.filter((value) => typeof value === 'number');
-      if (numbers.length > 0) return formatCell(computeSpread(name, unit, numbers).median, unit);
+      if (numbers.length > 0)
+        return formatCell(computeStatistics(name, unit, numbers).median, unit);
       return values.length === 0 ? '-' : [...new Set(values)].map(String).join(', ');
     }),
   ]);
@@ -184,10 +189,10 @@ function variantRows({ rows, measures }: RunTable): readonly (readonly string[])
   ];
 }
 
-const SPREAD_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
+const STATISTICS_HEADER = ['measure', 'min', 'median', 'max', 'mean', 'std dev', 'n'] as const;
 
 /** Returns the statistics of a measure over all runs. For a non-numeric measure, counts each value. */
-function spreadCells(table: RunTable, index: number): readonly string[] {
+function buildStatisticsCells(table: RunTable, index: number): readonly string[] {
   const { name = '', unit = '' } = table.measures[index] ?? {};
   const spread = table.spread.find(({ measure }) => measure === name);
   if (spread !== undefined) {
@@ -226,29 +231,30 @@ const OPTIONAL_COLUMNS = ['std dev', 'mean', 'n'];
  */
 export function renderRunTableText(rawTable: RunTable, width = 80): string {
   const table = sanitizeStrings(rawTable);
-  const same = table.measures.filter((_, i) => isIdenticalInAllRuns(table, i));
-  const isCollapsed = same.length > 1;
-  const all = table.measures.flatMap((measure, i) =>
-    isCollapsed && same.includes(measure) ? [] : [spreadCells(table, i)],
+  const identicalMeasures = table.measures.filter((_, i) => isIdenticalInAllRuns(table, i));
+  const isCollapsed = identicalMeasures.length > 1;
+  const measureRows = table.measures.flatMap((measure, i) =>
+    isCollapsed && identicalMeasures.includes(measure) ? [] : [buildStatisticsCells(table, i)],
   );
-  let visibleColumns: readonly string[] = SPREAD_HEADER;
+  let visibleColumns: readonly string[] = STATISTICS_HEADER;
   for (const dropped of ['', ...OPTIONAL_COLUMNS]) {
     visibleColumns = visibleColumns.filter((name) => name !== dropped);
-    const lines = measureLines(all, visibleColumns);
+    const lines = formatMeasureLines(measureRows, visibleColumns);
     if (lines.every((line) => line.length <= width)) break;
   }
-  const compared = alignColumns(variantRows(table), ['left', 'right']);
-  const fits = compared.length > 0 && compared.every((line) => line.length <= width);
-  const formatted = same.map(({ name, unit }) => {
+  const variantComparison = alignColumns(buildVariantRows(table), ['left', 'right']);
+  const fitsWidth =
+    variantComparison.length > 0 && variantComparison.every((line) => line.length <= width);
+  const formatted = identicalMeasures.map(({ name, unit }) => {
     const index = table.measures.findIndex((measure) => measure.name === name);
     return `${name} ${formatCell(table.rows[0]?.values[index] ?? null, unit)}`;
   });
-  const spread = measureLines(all, visibleColumns);
-  const isMixed = compared.length > 0 && spread.length > 0;
+  const spread = formatMeasureLines(measureRows, visibleColumns);
+  const combinesVariants = variantComparison.length > 0 && spread.length > 0;
   const blocks = [
-    isMixed ? ['all parameter values together:', ...spread] : spread,
+    combinesVariants ? ['all parameter values together:', ...spread] : spread,
     isCollapsed ? wrapWords(`identical in all runs: ${formatted.join(', ')}`, width) : [],
-    fits ? compared : [],
+    fitsWidth ? variantComparison : [],
   ].filter(({ length }) => length > 0);
   return `${[formatHeadline(table), ...blocks.flatMap((lines) => ['', ...lines])].join('\n')}\n`;
 }
@@ -272,9 +278,14 @@ function wrapWords(text: string, width: number): readonly string[] {
   return lines;
 }
 
-function measureLines(rows: readonly (readonly string[])[], shown: readonly string[]): string[] {
+function formatMeasureLines(
+  rows: readonly (readonly string[])[],
+  visibleColumnNames: readonly string[],
+): string[] {
   const selectColumns = (cells: readonly string[]): string[] =>
-    SPREAD_HEADER.flatMap((name, i) => (shown.includes(name) ? [cells[i] ?? ''] : []));
+    STATISTICS_HEADER.flatMap((name, i) =>
+      visibleColumnNames.includes(name) ? [cells[i] ?? ''] : [],
+    );
   const isNumber = (cells: readonly string[]): boolean => cells[2] !== '';
   const numbers = rows.filter(isNumber).map(selectColumns);
   const others = rows
@@ -283,7 +294,7 @@ function measureLines(rows: readonly (readonly string[])[], shown: readonly stri
   return [
     ...(numbers.length === 0
       ? []
-      : alignColumns([selectColumns(SPREAD_HEADER), ...numbers], ['left', 'right'])),
+      : alignColumns([selectColumns(STATISTICS_HEADER), ...numbers], ['left', 'right'])),
     ...alignColumns(others, ['left']),
   ];
 }
@@ -298,11 +309,11 @@ export function renderRunTableMarkdown(rawTable: RunTable): string {
     return `- ${OUTCOME_LABELS[outcome].toLowerCase()}: ${name}: ${escapeMarkdown(reason)}`;
   });
   const measures = renderMarkdownTable(
-    SPREAD_HEADER,
-    table.measures.map((_, i) => spreadCells(table, i)),
+    STATISTICS_HEADER,
+    table.measures.map((_, i) => buildStatisticsCells(table, i)),
   );
-  const [head = [], ...compared] = variantRows(table);
-  const variants = renderMarkdownTable(head, compared);
+  const [head = [], ...variantComparison] = buildVariantRows(table);
+  const variants = renderMarkdownTable(head, variantComparison);
   const blocks = [
     `## ${escapeMarkdown(formatHeadline(table))}`,
     runs.join('\n'),
@@ -325,16 +336,16 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
     return `<tr><th scope="row">${link(row)}</th><td>${pill}</td><td>${escapeMarkupAndQuotes(row.reason)}</td></tr>`;
   });
   const measures = table.measures.map(({ name, unit }, i) => {
-    const [, ...spread] = spreadCells(table, i);
+    const [, ...spread] = buildStatisticsCells(table, i);
     const values = rows.map((row) => formatCell(row.values[i] ?? null, unit));
     const cells = [...spread, ...values].map(
       (cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`,
     );
     return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${cells.join('')}</tr>`;
   });
-  const [, ...spreadHead] = SPREAD_HEADER;
-  const [variants, ...compared] = variantRows(table);
-  const comparison = compared.map(([name = '', ...cells]) => {
+  const [, ...spreadHead] = STATISTICS_HEADER;
+  const [variants, ...variantComparison] = buildVariantRows(table);
+  const comparison = variantComparison.map(([name = '', ...cells]) => {
     const values = cells.map((cell) => `<td class="num">${escapeMarkupAndQuotes(cell)}</td>`);
     return `<tr><th scope="row">${escapeMarkupAndQuotes(name)}</th>${values.join('')}</tr>`;
   });
@@ -344,38 +355,38 @@ export function renderRunTableHtml(rawTable: RunTable, style: string): string {
 ${
   variants === undefined
     ? ''
-    : sectionHtml(
+    : renderSection(
         'Comparison',
         ['medians', ...variants.slice(1)].map((name, i) =>
-          (i === 0 ? headCell : numberCell)(escapeMarkupAndQuotes(name)),
+          (i === 0 ? renderHeaderCell : renderNumericHeaderCell)(escapeMarkupAndQuotes(name)),
         ),
         comparison,
       )
 }
-${sectionHtml('Runs', ['run', 'result', 'reason'].map(headCell), runs)}
-${sectionHtml(
+${renderSection('Runs', ['run', 'result', 'reason'].map(renderHeaderCell), runs)}
+${renderSection(
   'Measures',
   [
-    headCell('measure'),
-    ...spreadHead.map(numberCell),
+    renderHeaderCell('measure'),
+    ...spreadHead.map(renderNumericHeaderCell),
     ...rows.map((row) => `<th scope="col" class="num">${link(row)}</th>`),
   ],
   measures,
 )}
 </main>`;
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
-  return renderHtmlDocument({ title, policy, style, body });
+  return renderHtmlDocument({ title, contentSecurityPolicy: policy, style, body });
 }
 
-function headCell(text: string): string {
+function renderHeaderCell(text: string): string {
   return `<th scope="col">${text}</th>`;
 }
 
-function numberCell(text: string): string {
+function renderNumericHeaderCell(text: string): string {
   return `<th scope="col" class="num">${text}</th>`;
 }
 
-function sectionHtml(name: string, head: readonly string[], rows: readonly string[]): string {
+function renderSection(name: string, head: readonly string[], rows: readonly string[]): string {
   return `<section aria-label="${name}">
 <h2>${name}</h2>
 <div class="scroll" tabindex="0" role="region" aria-label="Table of ${name.toLowerCase()}">

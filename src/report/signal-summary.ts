@@ -26,8 +26,8 @@ export function getSignalDisplayUnit({ declared }: SignalHistory): {
   factor: number;
   unit: string;
 } {
-  const shown = getDimensionUnit(declared?.valueType ?? '');
-  return shown ?? { factor: 1, unit: declared?.unit ?? '' };
+  const displayUnit = getDimensionUnit(declared?.valueType ?? '');
+  return displayUnit ?? { factor: 1, unit: declared?.unit ?? '' };
 }
 
 function summarize(history: SignalHistory, factor: number, endNs: number): ReportSignal['summary'] {
@@ -44,31 +44,32 @@ function summarize(history: SignalHistory, factor: number, endNs: number): Repor
     if (value === null) unknownNs += Math.max(0, toNs - Math.max(0, fromNs));
     else if (typeof value === 'number') [min, max] = [Math.min(min, value), Math.max(max, value)];
   });
-  const last = scale(history.values.at(-1) ?? null);
+  const lastValue = scale(history.values.at(-1) ?? null);
   const range = min <= max ? { min, max } : { min: null, max: null };
   return {
-    text: formatSummary(last, range, changes),
+    text: formatSummary(lastValue, range, changes),
     changes,
-    last,
+    last: lastValue,
     ...range,
     unknownMs: unknownNs / 1e6,
   };
 }
 
 function formatSummary(
-  last: SignalValue,
+  lastValue: SignalValue,
   { min, max }: { readonly min: number | null; readonly max: number | null },
   changes: number,
 ): string {
-  if (last === null && changes === 0) return 'no data';
-  const end = last === null ? 'unknown at the end' : `${formatScaledValue(last)} at the end`;
-  const span =
+  if (lastValue === null && changes === 0) return 'no data';
+  const endText =
+    lastValue === null ? 'unknown at the end' : `${formatScaledValue(lastValue)} at the end`;
+  const rangeText =
     min === null || max === null || min === max
       ? ''
       : `range ${formatScaledValue(min)} to ${formatScaledValue(max)}, `;
   return changes === 0
-    ? `always ${formatScaledValue(last)}`
-    : `${span}${formatCount(changes, 'change')}, ${end}`;
+    ? `always ${formatScaledValue(lastValue)}`
+    : `${rangeText}${formatCount(changes, 'change')}, ${endText}`;
 }
 
 /** Formats a value that is already in its display unit. */

@@ -11,17 +11,21 @@ import {
   formatResolution,
   formatViolationTimes,
 } from './format-values.ts';
-import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './format-convergence.ts';
 import {
-  relevantMeasurements,
-  sampleFrameCount,
+  CONVERGENCE_HEADER,
+  getConvergenceNotes,
+  getConvergenceRows,
+} from './format-convergence.ts';
+import {
+  getRelevantMeasurements,
+  getSampleFrameCount,
   formatMeasuredEffect,
 } from './fault-measurements.ts';
-import { allLedgerSentences } from './format-ledger.ts';
+import { getLedgerSentences } from './format-ledger.ts';
 import { renderGanttChart } from './gantt.ts';
 import {
-  bulletList,
-  codeBlock,
+  renderBulletList,
+  renderCodeBlock,
   joinBlocks,
   renderMarkdownTable,
   escapeParagraph,
@@ -49,17 +53,17 @@ export const MAX_SUMMARY_BYTES = 900 * 1024;
 
 /** Renders summary.md, for the page of a CI job. */
 export function renderSummaryMarkdown(report: Report): string {
-  return joinBlocks(summaryBlocks(report), {
+  return joinBlocks(buildSummaryBlocks(report), {
     maxBytes: MAX_SUMMARY_BYTES,
     rest: 'see report.html',
   });
 }
 
-function summaryBlocks(report: Report): readonly MarkdownBlock[] {
+function buildSummaryBlocks(report: Report): readonly MarkdownBlock[] {
   const { run, verdict } = report;
   const { answer, judgement, reason } = verdict;
-  const table = { head: 2 };
-  const fence = { head: 1, end: 1 };
+  const tableLayout = { head: 2 };
+  const codeFenceLayout = { head: 1, end: 1 };
   return [
     {
       text: `## ${OUTCOME_ICONS[verdict.outcome]} ${OUTCOME_LABELS[verdict.outcome]}: ${escapeMarkdown(run.scenario)}`,
@@ -70,51 +74,60 @@ function summaryBlocks(report: Report): readonly MarkdownBlock[] {
           { text: `**${escapeMarkdown(toSentence(answer))}**` },
           { text: escapeParagraph(toSentence(judgement)) },
         ]),
-    { text: allLedgerSentences(report).map(escapeMarkdown).join(' ') },
-    { text: verdict.details.length > 0 ? codeBlock(verdict.details) : '', ...fence },
+    { text: getLedgerSentences(report).map(escapeMarkdown).join(' ') },
+    {
+      text: verdict.details.length > 0 ? renderCodeBlock(verdict.details) : '',
+      ...codeFenceLayout,
+    },
     {
       text: `${escapeMarkdown(formatRunSpeed(run))} · ${formatKernelAndClock(run)} · seed ${String(run.seed)}`,
     },
-    { text: renderGanttChart(report), ...fence },
+    { text: renderGanttChart(report), ...codeFenceLayout },
     {
       text: renderMarkdownTable(
         ['', 'check', 'expected', 'observed', 'limits', 'margin', 'when'],
         [...report.checks]
-          .sort((a, b) => severityRank(a) - severityRank(b))
+          .sort((a, b) => getSeverityRank(a) - getSeverityRank(b))
           .map((check) => [
             OUTCOME_ICONS[check.outcome],
             check.name,
             check.expected,
             [check.observed, ...check.notes].join('; '),
-            formatBudget(check.budget.filter((use) => use.allowed > 0)),
+            formatBudget(check.budget.filter((budgetUse) => budgetUse.allowed > 0)),
             formatMargin(check.margin),
             formatViolationTimes(check.violations),
           ]),
       ),
-      ...table,
+      ...tableLayout,
     },
     ...report.checks.map((check) => ({ text: renderChain(check), head: 3, end: 1 })),
     { text: renderExcerpt(report), head: 3, end: 3 },
-    ...renderMeasureTables(report).map((text) => ({ text, ...table })),
-    { text: renderMarkdownTable(CONVERGENCE_HEADER, convergenceRows(report)), ...table },
-    { text: bulletList(report.convergence ? convergenceNotes(report.convergence) : []) },
-    { text: renderVerificationTable(report), ...table },
-    { text: bulletList([...report.dose.problems, ...report.host.problems, ...report.clean.left]) },
-    { text: bulletList(report.notes) },
-    { text: codeBlock([formatShellCommand(run.command)], 'sh'), ...fence },
+    ...renderMeasureTables(report).map((text) => ({ text, ...tableLayout })),
+    { text: renderMarkdownTable(CONVERGENCE_HEADER, getConvergenceRows(report)), ...tableLayout },
+    { text: renderBulletList(report.convergence ? getConvergenceNotes(report.convergence) : []) },
+    { text: renderVerificationTable(report), ...tableLayout },
+    {
+      text: renderBulletList([
+        ...report.dose.problems,
+        ...report.host.problems,
+        ...report.clean.left,
+      ]),
+    },
+    { text: renderBulletList(report.notes) },
+    { text: renderCodeBlock([formatShellCommand(run.command)], 'sh'), ...codeFenceLayout },
     { text: `Run checksum (SHA-256 of events.ndjson): \`${report.digest}\`` },
   ];
 }
 
 /** Checks that need attention come first, so that they survive truncation. */
-function severityRank({ outcome }: ReportCheck): number {
+function getSeverityRank({ outcome }: ReportCheck): number {
   return ['fail', 'inconclusive', 'known', 'pass'].indexOf(outcome);
 }
 
 function renderChain({ name, outcome, chain }: ReportCheck): string {
   if (chain === undefined) return '';
   const result = outcome === 'known' ? 'Expected failure' : 'Failed';
-  return `${OUTCOME_ICONS[outcome]} ${result}: "${escapeMarkdown(name)}". Chain of events:\n\n${codeBlock(formatChainLines(chain))}`;
+  return `${OUTCOME_ICONS[outcome]} ${result}: "${escapeMarkdown(name)}". Chain of events:\n\n${renderCodeBlock(formatChainLines(chain))}`;
 }
 
 function renderExcerpt(report: Report): string {
@@ -123,14 +136,14 @@ function renderExcerpt(report: Report): string {
   return [
     `<details><summary>Events around the first violation of "${escapeMarkup(check.name)}" (± 2 s)</summary>`,
     '',
-    codeBlock(check.excerpt),
+    renderCodeBlock(check.excerpt),
     '',
     '</details>',
   ].join('\n');
 }
 
 function renderMeasureTables({ measures }: Report): string[] {
-  const { steps, rows, others } = buildMeasureGrid(measures);
+  const { steps, rows, ungroupedMeasures } = buildMeasureGrid(measures);
   const formatCell = (measure: ReportMeasure | undefined): string =>
     measure === undefined
       ? ''
@@ -142,7 +155,7 @@ function renderMeasureTables({ measures }: Report): string[] {
     ),
     renderMarkdownTable(
       ['measure', 'value', 'during', 'notes'],
-      others.map((measure) => [
+      ungroupedMeasures.map((measure) => [
         measure.name,
         formatCell(measure),
         measure.window,
@@ -154,19 +167,19 @@ function renderMeasureTables({ measures }: Report): string[] {
 
 function renderVerificationTable(report: Report): string {
   const rows = report.faults.flatMap((fault) => {
-    const counted = relevantMeasurements(fault);
-    if (counted.length === 0) {
+    const measurements = getRelevantMeasurements(fault);
+    if (measurements.length === 0) {
       return [[fault.id, fault.kind, fault.target, '', fault.asked, fault.measured, '', '']];
     }
-    return counted.map((dose) => [
+    return measurements.map((measurement) => [
       fault.id,
       fault.kind,
-      dose.way,
-      formatEffectName(dose),
-      formatVerificationValue(dose.quantity, dose.asked),
-      formatMeasuredEffect(dose),
-      String(sampleFrameCount(dose)),
-      formatVerificationResult(dose),
+      measurement.way,
+      formatEffectName(measurement),
+      formatVerificationValue(measurement.quantity, measurement.asked),
+      formatMeasuredEffect(measurement),
+      String(getSampleFrameCount(measurement)),
+      formatVerificationResult(measurement),
     ]);
   });
   return renderMarkdownTable(

@@ -25,14 +25,18 @@ import {
 import { formatProblemLines } from './problem-lines.ts';
 import type { Report, ReportCheck, ReportMeasure } from './report.ts';
 import { alignColumns } from './columns.ts';
-import { CONVERGENCE_HEADER, convergenceNotes, convergenceRows } from './format-convergence.ts';
 import {
-  relevantMeasurements,
-  sampleFrameCount,
+  CONVERGENCE_HEADER,
+  getConvergenceNotes,
+  getConvergenceRows,
+} from './format-convergence.ts';
+import {
+  getRelevantMeasurements,
+  getSampleFrameCount,
   formatMeasuredEffect,
 } from './fault-measurements.ts';
 import { buildMeasureGrid } from './measure-grid.ts';
-import { allLedgerSentences } from './format-ledger.ts';
+import { getLedgerSentences } from './format-ledger.ts';
 import type { TerminalOptions } from './terminal-summary.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
@@ -46,15 +50,15 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
   const paint = createPaint(options.color);
   const { run } = report;
   const blocks = [
-    headLines(report, paint),
-    allCheckLines(report.checks, paint),
-    excerptLines(report, paint),
-    section('Measures', measureLines(report), paint),
-    section('Convergence', convergenceLines(report), paint),
-    section('Fault verification', verificationLines(report), paint),
+    formatHeaderLines(report, paint),
+    formatAllChecks(report.checks, paint),
+    formatExcerptLines(report, paint),
+    formatSection('Measures', formatMeasureLines(report), paint),
+    formatSection('Convergence', formatConvergenceLines(report), paint),
+    formatSection('Fault verification', formatVerificationLines(report), paint),
     [
       ...formatProblemLines(report, paint),
-      ...lateLines(report),
+      ...formatLatePacketLines(report),
       ...report.notes.map((note) => paint('dim', `note: ${toPrintableLine(note)}`)),
     ],
     [
@@ -76,12 +80,14 @@ export function renderTerminalDetails(rawReport: Report, options: TerminalOption
  */
 export function renderFailureSummary(rawReport: Report, reportPath: string): string {
   const report = sanitizeStrings(rawReport);
-  const others = report.checks.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'known');
+  const problemChecks = report.checks.filter(
+    ({ outcome }) => outcome !== 'pass' && outcome !== 'known',
+  );
   const { file, command } = report.run;
   const blocks = [
-    headLines(report, unpainted),
-    allCheckLines(others, unpainted),
-    section('Measures', measureLines(report), unpainted),
+    formatHeaderLines(report, unpainted),
+    formatAllChecks(problemChecks, unpainted),
+    formatSection('Measures', formatMeasureLines(report), unpainted),
     formatProblemLines(report, unpainted),
     [
       // A scenario that was passed as text has no file to put in a command.
@@ -92,69 +98,69 @@ export function renderFailureSummary(rawReport: Report, reportPath: string): str
   return joinLineBlocks(blocks);
 }
 
-function headLines(report: Report, paint: Paint): string[] {
+function formatHeaderLines(report: Report, paint: Paint): string[] {
   const { run, verdict } = report;
   const headline = `${OUTCOME_LABELS[verdict.outcome].toUpperCase()}  ${run.scenario}: ${toSentence(verdict.reason)}`;
   return [
     paint(OUTCOME_STYLES[verdict.outcome], toPrintableLine(headline)),
     ...verdict.details.map((line) => `  ${toPrintableLine(line)}`),
-    ...allLedgerSentences(report).map(toPrintableLine),
+    ...getLedgerSentences(report).map(toPrintableLine),
   ];
 }
 
 /** Formats all checks. If none could be evaluated, all for the same reason, prints that reason once. */
-function allCheckLines(checks: readonly ReportCheck[], paint: Paint): string[] {
+function formatAllChecks(checks: readonly ReportCheck[], paint: Paint): string[] {
   const reasons = new Set(checks.map((check) => check.notes[0] ?? ''));
   const [reason = ''] = reasons;
   const isNoneEvaluated = checks.every(
     (check) => check.outcome === 'inconclusive' && check.window === null,
   );
   if (!isNoneEvaluated || reasons.size > 1 || checks.length < 2) {
-    return checks.flatMap((check) => checkLines(check, paint));
+    return checks.flatMap((check) => formatCheckLines(check, paint));
   }
   const count = formatCount(checks.length, 'check');
   return [paint('unsure', `? none of the ${count} could be evaluated: ${toPrintableLine(reason)}`)];
 }
 
-function checkLines(check: ReportCheck, paint: Paint): string[] {
+function formatCheckLines(check: ReportCheck, paint: Paint): string[] {
   const head = `${OUTCOME_MARKS[check.outcome]} ${toPrintableLine(check.name)}`;
   const lines = [paint(OUTCOME_STYLES[check.outcome], head)];
-  const row = (label: string, text: string): void => {
+  const addRow = (label: string, text: string): void => {
     if (text !== '') lines.push(`    ${paint('dim', label.padEnd(9))} ${toPrintableLine(text)}`);
   };
-  row('expected', check.expected);
-  row('observed', check.observed);
-  const limits = check.budget.filter((use) => use.allowed > 0);
+  addRow('expected', check.expected);
+  addRow('observed', check.observed);
+  const limits = check.budget.filter((budgetUse) => budgetUse.allowed > 0);
   if (check.outcome !== 'inconclusive' || check.margin !== null) {
-    row('measured', formatBudget(limits));
-    row('margin', formatMargin(check.margin));
+    addRow('measured', formatBudget(limits));
+    addRow('margin', formatMargin(check.margin));
   }
-  row('when', formatViolationTimes(check.violations));
-  for (const note of check.notes) row('note', note);
+  addRow('when', formatViolationTimes(check.violations));
+  for (const note of check.notes) addRow('note', note);
   for (const [i, line] of formatChainLines(check.chain).entries())
-    row(i === 0 ? 'events' : '', line);
+    addRow(i === 0 ? 'events' : '', line);
   return lines;
 }
 
-function excerptLines(report: Report, paint: Paint): string[] {
+function formatExcerptLines(report: Report, paint: Paint): string[] {
   const check = report.checks.find(({ excerpt }) => excerpt.length > 0);
   if (check === undefined) return [];
   const title = `Events around the first violation of "${toPrintableLine(check.name)}" (± 2 s)`;
   return [paint('bold', title), ...check.excerpt.map((line) => `  ${toPrintableLine(line)}`)];
 }
 
-function measureLines(report: Report): string[] {
-  const { steps, rows, others } = buildMeasureGrid(report.measures);
+function formatMeasureLines(report: Report): string[] {
+  const { steps, rows, ungroupedMeasures } = buildMeasureGrid(report.measures);
   const grid = alignColumns(
     [['', ...steps], ...rows.map((row) => [row.name, ...row.cells.map(formatMeasureCell)])],
     ['left'],
   );
-  const rest = alignColumns(
-    others.map((measure) => [measure.name, formatMeasureCell(measure), measure.window]),
+  const otherLines = alignColumns(
+    ungroupedMeasures.map((measure) => [measure.name, formatMeasureCell(measure), measure.window]),
     ['left'],
   );
   const notes = new Set(report.measures.flatMap((measure) => measure.notes));
-  const lines = [...(rows.length > 0 ? grid : []), ...rest, ...notes];
+  const lines = [...(rows.length > 0 ? grid : []), ...otherLines, ...notes];
   return lines.map((line) => `  ${toPrintableLine(line)}`);
 }
 
@@ -166,9 +172,9 @@ function formatMeasureCell(measure: ReportMeasure | undefined): string {
 }
 
 /** Formats the convergence table. Phases are too long for a column, so they go below their row. */
-function convergenceLines(report: Report): string[] {
+function formatConvergenceLines(report: Report): string[] {
   if (report.convergence === undefined) return [];
-  const rows = convergenceRows(report);
+  const rows = getConvergenceRows(report);
   const table = alignColumns(
     [CONVERGENCE_HEADER, ...rows].map((row) => row.slice(0, -1)),
     ['left'],
@@ -177,37 +183,37 @@ function convergenceLines(report: Report): string[] {
     const phases = rows[i - 1]?.at(-1) ?? '';
     return phases === '' ? [line] : [line, `    ${phases}`];
   });
-  return [...lines, ...convergenceNotes(report.convergence)].map(
+  return [...lines, ...getConvergenceNotes(report.convergence)].map(
     (line) => `  ${toPrintableLine(line)}`,
   );
 }
 
-function verificationLines(report: Report): string[] {
+function formatVerificationLines(report: Report): string[] {
   const rows = report.faults.flatMap((fault) => {
-    const doses = relevantMeasurements(fault);
-    if (doses.length === 0) return [[fault.id, fault.asked, fault.measured]];
-    return doses.map((dose) => [
+    const measurements = getRelevantMeasurements(fault);
+    if (measurements.length === 0) return [[fault.id, fault.asked, fault.measured]];
+    return measurements.map((measurement) => [
       fault.id,
-      dose.way,
-      ...(dose.quantity === 'carrier'
-        ? [formatEffectName(dose), '', '']
+      measurement.way,
+      ...(measurement.quantity === 'carrier'
+        ? [formatEffectName(measurement), '', '']
         : [
-            `${formatEffectName(dose)}: configured ${formatVerificationValue(dose.quantity, dose.asked)}`,
-            `measured ${formatMeasuredEffect(dose)}`,
-            `n = ${String(sampleFrameCount(dose))}`,
+            `${formatEffectName(measurement)}: configured ${formatVerificationValue(measurement.quantity, measurement.asked)}`,
+            `measured ${formatMeasuredEffect(measurement)}`,
+            `n = ${String(getSampleFrameCount(measurement))}`,
           ]),
-      dose.judged === 'as-asked' ? '' : formatVerificationResult(dose),
+      measurement.judged === 'as-asked' ? '' : formatVerificationResult(measurement),
     ]);
   });
   return alignColumns(rows, ['left']).map((line) => `  ${toPrintableLine(line)}`);
 }
 
-function lateLines({ host }: Report): string[] {
+function formatLatePacketLines({ host }: Report): string[] {
   if (host.outcome !== 'valid' || host.lateCount === 0) return [];
   const count = formatCount(host.lateCount, 'packet was', 'packets were');
   return [`host: ${count} sent late, by up to ${String(host.lateMaxMs)} ms`];
 }
 
-function section(title: string, lines: readonly string[], paint: Paint): string[] {
+function formatSection(title: string, lines: readonly string[], paint: Paint): string[] {
   return lines.length === 0 ? [] : [paint('bold', title), ...lines];
 }

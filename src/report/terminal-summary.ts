@@ -9,7 +9,7 @@ import {
   OUTCOME_LABELS,
   formatViolationTimes,
 } from './format-values.ts';
-import { allLedgerSentences } from './format-ledger.ts';
+import { getLedgerSentences } from './format-ledger.ts';
 import {
   formatLabeledLine,
   OUTCOME_MARKS,
@@ -38,22 +38,22 @@ export interface TerminalOptions {
 export function renderTerminalSummary(rawReport: Report, options: TerminalOptions): string {
   const report = sanitizeStrings(rawReport);
   const paint = createPaint(options.color);
-  const labHost = ['--on', '--ssh-config'].flatMap((option) =>
+  const remoteHostOptions = ['--on', '--ssh-config'].flatMap((option) =>
     getOptionValues(report.run.command, option).flatMap((value) => [option, value]),
   );
   const directory = options.reportPath.replace(/\/[^/]*$/u, '');
   // Real time and pauses do not repeat, so only the original command can be offered for them.
   const canReplay = report.run.clock === 'warp' && !wasPaused(report.run);
   const reproduceCommand = canReplay
-    ? ['chaos', 'replay', directory, ...labHost]
+    ? ['chaos', 'replay', directory, ...remoteHostOptions]
     : report.run.command;
   return joinLineBlocks([
-    headLines(report, paint),
-    ...problemCheckBlocks(report.checks, paint),
-    [...passedCheckLines(report), ...expectedFailureLines(report.checks, paint)],
+    formatHeaderLines(report, paint),
+    ...formatProblemChecks(report.checks, paint),
+    [...formatPassedCheckLines(report), ...formatExpectedFailureLines(report.checks, paint)],
     [
       ...formatProblemLines(report, paint),
-      ...importantNotes(report).map((note) => `note: ${note}`),
+      ...getImportantNotes(report).map((note) => `note: ${note}`),
     ],
     [
       formatLabeledLine('report', paint('bold', toPrintableLine(options.reportPath))),
@@ -90,14 +90,15 @@ export function renderTerminalHeader(report: Report): string {
   ].join('\n')}\n`;
 }
 
-function headLines(report: Report, paint: Paint): string[] {
+function formatHeaderLines(report: Report, paint: Paint): string[] {
   const { outcome, details } = report.verdict;
   // The ledger results are facts even if the run is inconclusive.
-  const facts = outcome === 'pass' || outcome === 'fail' ? [] : allLedgerSentences(report);
+  const ledgerSentences =
+    outcome === 'pass' || outcome === 'fail' ? [] : getLedgerSentences(report);
   const label = paint(OUTCOME_STYLES[outcome], OUTCOME_LABELS[outcome].toUpperCase());
   return [
     `${label}  ${toPrintableLine(toSentence(formatRunHeadline(report)))}`,
-    ...[...details, ...facts].map((line) => `  ${toPrintableLine(line)}`),
+    ...[...details, ...ledgerSentences].map((line) => `  ${toPrintableLine(line)}`),
   ];
 }
 
@@ -106,7 +107,7 @@ export function formatRunHeadline(report: Report): string {
   const { outcome, answer, judgement } = report.verdict;
   if (outcome !== 'pass' && outcome !== 'fail') return judgement;
   if (answer !== undefined) return answer;
-  const ledgerSummary = allLedgerSentences(report).join(' ');
+  const ledgerSummary = getLedgerSentences(report).join(' ');
   if (ledgerSummary !== '') return ledgerSummary;
   if (outcome === 'pass') return formatPassReason(report);
   const failed = report.checks.filter((check) => check.outcome === 'fail').length;
@@ -125,7 +126,7 @@ function formatPassReason({ verdict, checks }: Report): string {
  * Counts the passed checks in one line. Returns nothing if the headline already does, or if a pass proves nothing in
  * this run.
  */
-function passedCheckLines(report: Report): string[] {
+function formatPassedCheckLines(report: Report): string[] {
   const { verdict, checks } = report;
   const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
   if (verdict.outcome === 'pass') {
@@ -136,7 +137,7 @@ function passedCheckLines(report: Report): string[] {
   return [`${formatCount(passed, 'other check')} passed.`];
 }
 
-function expectedFailureLines(checks: readonly ReportCheck[], paint: Paint): string[] {
+function formatExpectedFailureLines(checks: readonly ReportCheck[], paint: Paint): string[] {
   return checks.flatMap(({ name, outcome, known, budget, notes, chain }) => {
     if (known === null) return [];
     if (outcome === 'pass') {
@@ -154,7 +155,7 @@ function expectedFailureLines(checks: readonly ReportCheck[], paint: Paint): str
     const limitText = exceeded.length === 0 ? '' : `, ${formatExceededLimit(exceeded)}`;
     return [
       `${OUTCOME_MARKS.known}  ${toPrintableLine(`expected failure: "${name}"${limitText}. Reason: ${known}`)}`,
-      ...indentedChainLines(chain),
+      ...formatIndentedChain(chain),
     ];
   });
 }
@@ -178,16 +179,16 @@ function formatExceededLimit([exceeded]: ReportCheck['budget']): string {
  * Returns a block for each failed check, and for a single inconclusive check. Several inconclusive checks are grouped
  * by reason.
  */
-function problemCheckBlocks(checks: readonly ReportCheck[], paint: Paint): string[][] {
+function formatProblemChecks(checks: readonly ReportCheck[], paint: Paint): string[][] {
   const inconclusive = checks.filter(({ outcome }) => outcome === 'inconclusive');
   const failed = checks.filter(({ outcome }) => outcome === 'fail');
   if (inconclusive.length < 2)
-    return [...failed, ...inconclusive].map((check) => problemCheckBlock(check, paint));
+    return [...failed, ...inconclusive].map((check) => formatProblemCheck(check, paint));
   const byReason = groupBy(inconclusive, (check) => check.notes[0] ?? check.observed);
-  const isNone = byReason.size === 1 && inconclusive.length === checks.length;
+  const isNoneEvaluated = byReason.size === 1 && inconclusive.length === checks.length;
   const lines = [...byReason].map(([reason, group]) => {
     const names = group.map(({ name }) => `"${name}"`).join(', ');
-    const subject = isNone
+    const subject = isNoneEvaluated
       ? `none of the ${formatCount(inconclusive.length, 'check')} could be evaluated`
       : `could not evaluate ${names}`;
     return paint(
@@ -195,10 +196,10 @@ function problemCheckBlocks(checks: readonly ReportCheck[], paint: Paint): strin
       `${OUTCOME_MARKS.inconclusive}  ${toPrintableLine(`${subject}: ${reason}`)}`,
     );
   });
-  return [...failed.map((check) => problemCheckBlock(check, paint)), lines];
+  return [...failed.map((check) => formatProblemCheck(check, paint)), lines];
 }
 
-function problemCheckBlock(check: ReportCheck, paint: Paint): string[] {
+function formatProblemCheck(check: ReportCheck, paint: Paint): string[] {
   const { name, outcome, expected, observed, violations, notes, chain } = check;
   const rows = [
     ['expected', expected],
@@ -211,15 +212,15 @@ function problemCheckBlock(check: ReportCheck, paint: Paint): string[] {
     ...rows.map(
       ([label = '', text = '']) => `   ${paint('dim', label.padEnd(8))}  ${toPrintableLine(text)}`,
     ),
-    ...indentedChainLines(chain),
+    ...formatIndentedChain(chain),
   ];
 }
 
-function indentedChainLines(chain: ReportCheck['chain']): readonly string[] {
+function formatIndentedChain(chain: ReportCheck['chain']): readonly string[] {
   return formatChainLines(chain).map((line) => `   ${toPrintableLine(line)}`);
 }
 
 /** Omits the warp clock note. It applies to every such run, and the report explains it. */
-function importantNotes({ notes }: Report): string[] {
+function getImportantNotes({ notes }: Report): string[] {
   return notes.filter((note) => !note.startsWith('Warp clock:')).map(toPrintableLine);
 }

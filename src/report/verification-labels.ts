@@ -1,7 +1,7 @@
 import type { ReportDose } from './report.ts';
 
 /** The labels for the results of fault verification. */
-const VERIFICATION_RESULTS = {
+const VERIFICATION_RESULT_LABELS = {
   'as-asked': 'matches',
   off: 'does not match',
   'nothing-met-it': 'no traffic',
@@ -29,5 +29,5 @@ export function formatVerificationResult({
   quantity,
   judged,
 }: Pick<ReportDose, 'quantity' | 'judged'>): string {
-  return quantity === 'carrier' ? 'no packets to measure' : VERIFICATION_RESULTS[judged];
+  return quantity === 'carrier' ? 'no packets to measure' : VERIFICATION_RESULT_LABELS[judged];
 }

@@ -34,7 +34,7 @@ export type ProgressFactory = (run: RunFile, nowMs?: () => number) => Promise<Ru
 
 /** Receives the progress of a run. */
 export interface RunProgress extends Disposable {
-  message(message: EngineMessage): void;
+  handleMessage(message: EngineMessage): void;
   /** Prints a message from the runner. */
   print(text: string): void;
   /** The lab is held until `resume` is called. Returns a function that withdraws the offer. */
@@ -42,7 +42,7 @@ export interface RunProgress extends Disposable {
 }
 
 export const silentProgress: RunProgress = {
-  message: () => undefined,
+  handleMessage: () => undefined,
   print: () => undefined,
   offerResume(resume) {
     // There is no user to wait for.

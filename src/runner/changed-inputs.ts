@@ -34,10 +34,13 @@ export function findChangedInputs(
     ...collectRunSecrets(beforeRun),
     ...collectRunSecrets(afterRun),
   ]);
-  const [from, to] = [readInputFiles(beforeRun, before), readInputFiles(afterRun, after)];
+  const [beforeFiles, afterFiles] = [
+    readInputFiles(beforeRun, before),
+    readInputFiles(afterRun, after),
+  ];
   const files = new Map<string, ChangedFile>();
-  for (const key of new Set([...to.keys(), ...from.keys()])) {
-    const [previous, current] = [from.get(key), to.get(key)];
+  for (const key of new Set([...afterFiles.keys(), ...beforeFiles.keys()])) {
+    const [previous, current] = [beforeFiles.get(key), afterFiles.get(key)];
     if (previous?.digest === current?.digest) continue;
     const name = current?.name ?? previous?.name ?? key;
     const change = previous === undefined ? 'added' : current === undefined ? 'removed' : 'changed';
@@ -92,11 +95,11 @@ function toInputFile(name: string, text: string): InputFile {
   return { name, text, digest: createHash('sha256').update(text).digest('hex') };
 }
 
-function readContent({ path, type, status }: BoundEntry): Omit<InputFile, 'name'> {
+function readContent({ path, type, stats }: BoundEntry): Omit<InputFile, 'name'> {
   if (type === 'link') return toInputFile('', `symbolic link to ${readlinkSync(path)}\n`);
   const hash = createHash('sha256');
   addFileToHash(hash, path);
-  const text = status.size > MAX_DIFF_BYTES ? undefined : readFileSync(path, 'utf8');
+  const text = stats.size > MAX_DIFF_BYTES ? undefined : readFileSync(path, 'utf8');
   return { digest: hash.digest('hex'), text: text?.includes('\0') === true ? undefined : text };
 }
 

@@ -37,9 +37,9 @@ export function checkFaultServices(plan: Plan): void {
       const services = listNodeServices(name, plan.topology);
       const missing = (kind.services?.(params) ?? [])
         .map((item) => [item].flat())
-        .filter((choices) => !choices.some((item) => services.includes(item)));
-      return missing.map((choices): Problem => {
-        const service = choices.join("' or '");
+        .filter((alternatives) => !alternatives.some((item) => services.includes(item)));
+      return missing.map((alternatives): Problem => {
+        const service = alternatives.join("' or '");
         const suggestion = suggestName(service, services);
         return {
           position: step.position,
@@ -61,8 +61,8 @@ export function checkFaultServices(plan: Plan): void {
  * programs.
  */
 export function listNodeServices(name: string, topology: Topology): readonly string[] {
-  const running = topology.attached?.nodes.find((item) => item.name === name);
-  if (running !== undefined) return running.programs;
+  const attachedNode = topology.attached?.nodes.find((item) => item.name === name);
+  if (attachedNode !== undefined) return attachedNode.programs;
   const node = topology.nodes.find((item) => item.name === name);
   // The command comes from the lab file or from a third-party image.
   const hasCommand = node !== undefined && runsCommand(node);
@@ -88,7 +88,7 @@ export function findUnsupportedFaults(plan: Plan, runTarget: FaultRunTarget): re
  * Checks that the host has the files that the faults need, and that the kernel and clock support the faults.
  * @throws ChaosError 'cannot-run-here' with all reasons
  */
-export function checkFaultNeeds(plan: Plan, runTarget?: FaultRunTarget): void {
+export function checkFaultRequirements(plan: Plan, runTarget?: FaultRunTarget): void {
   const faults = listNodeFaults(plan);
   const missing = faults.flatMap(({ step, kind }) =>
     (kind.needs?.() ?? [])

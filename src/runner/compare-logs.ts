@@ -39,18 +39,18 @@ export async function findFirstDifference(
 async function* readEventLines(directory: string): AsyncGenerator<string, undefined> {
   const path = findEventsFile(directory);
   if (path === undefined) return undefined;
-  let rest = '';
+  let partialLine = '';
   try {
     for await (const chunk of streamText(path)) {
-      const lines = `${rest}${chunk}`.split('\n');
-      rest = lines.pop() ?? '';
+      const lines = `${partialLine}${chunk}`.split('\n');
+      partialLine = lines.pop() ?? '';
       yield* lines;
     }
   } catch (cause) {
     if (!isCompressed(path)) throw cause;
     throw new ChaosError('invalid', `${path} is damaged: ${errorMessage(cause)}`, { cause });
   }
-  if (rest !== '') yield rest;
+  if (partialLine !== '') yield partialLine;
   return undefined;
 }
 
@@ -73,7 +73,7 @@ export async function describeReplayDifferences(
   if (difference === undefined) return [];
   const stored = readRunFile(original);
   const change = await findStoredRunChange(original, stored);
-  const parts = [
+  const explanations = [
     ...(change === undefined ? [] : [`the stored run was modified: ${change}`]),
     ...describeBuildDifferences(stored, readRunFile(replayed)),
   ];
@@ -81,8 +81,8 @@ export async function describeReplayDifferences(
     `not identical: line ${String(difference.line)} of events.ndjson differs`,
     `  stored  ${difference.stored ?? '(end of log)'}`,
     `  replay  ${difference.replayed ?? '(end of log)'}`,
-    ...parts.map((part) => `  ${part}`),
-    ...(parts.length === 0
+    ...explanations.map((part) => `  ${part}`),
+    ...(explanations.length === 0
       ? ['  the inputs and the build are the same, so this is a bug in chaos']
       : []),
   ];
@@ -95,7 +95,7 @@ export function describeBuildDifferences(
   stored: BuildInfo,
   replayed: BuildInfo,
 ): readonly string[] {
-  const parts = [
+  const components = [
     ['kernel', stored.build.kernel, replayed.build.kernel],
     ['engine', stored.build.engine, replayed.build.engine],
     ['images', stored.build.root, replayed.build.root],
@@ -104,7 +104,7 @@ export function describeBuildDifferences(
   const packages = Object.keys({ ...stored.versions, ...replayed.versions })
     .filter((name) => !['node', 'kernel'].includes(name))
     .map((name) => [name, stored.versions[name], replayed.versions[name]] as const);
-  return [...parts, ...packages]
+  return [...components, ...packages]
     .filter(([, previous, current]) => previous !== current)
     .map(
       ([name, previous, current]) => `${name}: was ${previous ?? 'none'}, now ${current ?? 'none'}`,

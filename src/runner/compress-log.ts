@@ -12,21 +12,21 @@ const MIN_BYTES_TO_COMPRESS = 256 * 1024;
  * both forms. One complete log exists at every moment, and a reader that has the old file open can finish reading it.
  */
 export async function compressEvents(runDirectory: string): Promise<void> {
-  const plain = join(runDirectory, 'events.ndjson');
-  const size = statSync(plain, { throwIfNoEntry: false })?.size ?? 0;
+  const plainPath = join(runDirectory, 'events.ndjson');
+  const size = statSync(plainPath, { throwIfNoEntry: false })?.size ?? 0;
   if (size < MIN_BYTES_TO_COMPRESS || isRunDirectoryLocked(runDirectory)) return;
-  const temporary = `${plain}.gz.new`;
+  const temporaryPath = `${plainPath}.gz.new`;
   try {
     await pipeline(
-      createReadStream(plain),
+      createReadStream(plainPath),
       createGzip(),
       // Flush to disk before the only other copy is removed.
-      createWriteStream(temporary, { mode: OWNER_ONLY_MODE.file, flush: true }),
+      createWriteStream(temporaryPath, { mode: OWNER_ONLY_MODE.file, flush: true }),
     );
-    renameSync(temporary, `${plain}.gz`);
-    rmSync(plain);
+    renameSync(temporaryPath, `${plainPath}.gz`);
+    rmSync(plainPath);
   } catch {
     // The disk may be full or read-only. The uncompressed log works just as well.
-    rmSync(temporary, { force: true });
+    rmSync(temporaryPath, { force: true });
   }
 }

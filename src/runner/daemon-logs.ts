@@ -29,16 +29,16 @@ export function readDaemonLines(
   events: readonly RunEvent[],
   report: Report,
 ): readonly PageLine[] {
-  const times = join(directory, LOG_TIMES_FILE);
-  const started = events.find(({ type }) => type === 'run-started');
-  if (started === undefined || !exists(times)) return [];
-  const chunks = selectLogChunks(toLogChunks(readTimes(times), started.t), report);
+  const timesPath = join(directory, LOG_TIMES_FILE);
+  const startEvent = events.find(({ type }) => type === 'run-started');
+  if (startEvent === undefined || !exists(timesPath)) return [];
+  const chunks = selectLogChunks(toLogChunks(readLogTimes(timesPath), startEvent.t), report);
   const mask = createSecretMasker([...collectRunSecrets(run), ...findBoundPasswords(directory)]);
   using logs = new DaemonLogReader(join(directory, 'logs'));
   return toDaemonPageLines(chunks, (chunk) => logs.read(chunk), mask);
 }
 
-function* readTimes(path: string): Generator<LogTime> {
+function* readLogTimes(path: string): Generator<LogTime> {
   for (const line of readTextFile(path, { maxBytes: MAX_TIMES_FILE_BYTES }).split('\n')) {
     // The last line of a killed run may be incomplete.
     if (!line.endsWith('}')) continue;
@@ -48,8 +48,8 @@ function* readTimes(path: string): Generator<LogTime> {
 
 /** Returns the time of the `run-started` event on the engine's clock, or undefined if the run did not record it. */
 export function readStartedNs(directory: string): number | undefined {
-  const times = join(directory, LOG_TIMES_FILE);
-  const [first] = exists(times) ? readTimes(times) : [];
+  const timesPath = join(directory, LOG_TIMES_FILE);
+  const [first] = exists(timesPath) ? readLogTimes(timesPath) : [];
   return first !== undefined && 'startedNs' in first ? first.startedNs : undefined;
 }
 
@@ -66,11 +66,11 @@ function findBoundPasswords(directory: string): readonly string[] {
 }
 
 class DaemonLogReader implements Disposable {
-  readonly #root: string;
-  readonly #files = new Map<string, number | undefined>();
+  readonly #logsDirectory: string;
+  readonly #descriptorsByLog = new Map<string, number | undefined>();
 
   constructor(root: string) {
-    this.#root = root;
+    this.#logsDirectory = root;
   }
 
   /** Returns '' if the log file no longer exists. */
@@ -82,14 +82,14 @@ class DaemonLogReader implements Disposable {
   }
 
   #open(log: string): number | undefined {
-    if (!this.#files.has(log)) {
-      const path = join(this.#root, log);
-      this.#files.set(log, exists(path) ? openSync(path, 'r') : undefined);
+    if (!this.#descriptorsByLog.has(log)) {
+      const path = join(this.#logsDirectory, log);
+      this.#descriptorsByLog.set(log, exists(path) ? openSync(path, 'r') : undefined);
     }
-    return this.#files.get(log);
+    return this.#descriptorsByLog.get(log);
   }
 
   [Symbol.dispose](): void {
-    for (const file of this.#files.values()) if (file !== undefined) closeSync(file);
+    for (const file of this.#descriptorsByLog.values()) if (file !== undefined) closeSync(file);
   }
 }

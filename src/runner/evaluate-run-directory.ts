@@ -5,7 +5,11 @@ import { computeLogChecksum } from '../check/log-state.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { exists } from '../linux/fs/read-or-default.ts';
 import type { PageAssets } from '../report/html/html-page.ts';
-import { reportRenderers, evaluateLogs, type EvaluatedRun } from '../report/render-reports.ts';
+import {
+  createReportRenderers,
+  evaluateLogs,
+  type EvaluatedRun,
+} from '../report/render-reports.ts';
 import { readDaemonLines } from './daemon-logs.ts';
 import { withDashboardLink } from './link-dashboard.ts';
 import { isRunDirectoryLocked, readRunFile } from './run-directory.ts';
@@ -24,18 +28,19 @@ export function evaluateRunDirectory(
   options: EvaluateDirectoryOptions = {},
 ): EvaluatedRun {
   const run = readRunFile(runDirectory);
-  const events = findEventsFile(runDirectory);
-  const host = join(runDirectory, 'host.ndjson');
-  if (events === undefined && !exists(host)) {
+  const eventsPath = findEventsFile(runDirectory);
+  const hostLogPath = join(runDirectory, 'host.ndjson');
+  if (eventsPath === undefined && !exists(hostLogPath)) {
     throw new ChaosError('not-found', `the run in ${runDirectory} never started`);
   }
-  const { records, ...log }: EventsFile = events === undefined ? NO_EVENTS : readEventsFile(events);
+  const { records, ...log }: EventsFile =
+    eventsPath === undefined ? NO_EVENTS : readEventsFile(eventsPath);
   return evaluateLogs({
     run,
     events: records,
     digest: log.digest,
-    damage: log.damage,
-    host: options.host ?? (exists(host) ? readText(host) : undefined),
+    readError: log.damage,
+    host: options.host ?? (exists(hostLogPath) ? readText(hostLogPath) : undefined),
     isInProgress: options.isFinished !== true && isRunDirectoryLocked(runDirectory),
     daemonLines: (report) => readDaemonLines(runDirectory, run, records, report),
   });
@@ -63,17 +68,19 @@ function readText(path: string): string {
  * @returns their paths
  */
 export function writeReports(directory: string, evaluated: EvaluatedRun): readonly string[] {
-  return Object.entries(reportRenderers(evaluated, readPageAssets())).map(([name, render]) => {
-    const path = join(directory, name);
-    const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
-    try {
-      writeFileSync(`${path}.new`, text);
-      renameSync(`${path}.new`, path);
-      return path;
-    } catch (error) {
-      rmSync(`${path}.new`, { force: true });
-      // An error from an open file descriptor does not include the path.
-      throw error instanceof Error ? Object.assign(error, { path }) : error;
-    }
-  });
+  return Object.entries(createReportRenderers(evaluated, readPageAssets())).map(
+    ([name, render]) => {
+      const path = join(directory, name);
+      const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
+      try {
+        writeFileSync(`${path}.new`, text);
+        renameSync(`${path}.new`, path);
+        return path;
+      } catch (error) {
+        rmSync(`${path}.new`, { force: true });
+        // An error from an open file descriptor does not include the path.
+        throw error instanceof Error ? Object.assign(error, { path }) : error;
+      }
+    },
+  );
 }

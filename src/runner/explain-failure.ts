@@ -27,7 +27,7 @@ export async function explainFailure(
   tries: number,
   onSample: (trial: string, sample: TrialSample) => void,
 ): Promise<FailureExplanation> {
-  const { check, pinned } = failure;
+  const { check, pinnedPlan } = failure;
   const recordSample = (trial: string, { result, directory }: FinishedRun): TrialSample => {
     const sample = toTrialSample(result, check, directory);
     onSample(trial, sample);
@@ -40,23 +40,28 @@ export async function explainFailure(
   };
   const finding: CauseFinding =
     repeat.outcome === 'fails'
-      ? await findCauses(pinned.steps, tries, async (without, draw) =>
-          recordSample(formatTrialName(without, pinned), await runs.runWithout(without, draw)),
+      ? await findCauses(pinnedPlan.steps, tries, async (omittedSteps, attempt) =>
+          recordSample(
+            formatTrialName(omittedSteps, pinnedPlan),
+            await runs.runWithout(omittedSteps, attempt),
+          ),
         )
       : { answer: repeat.outcome === 'holds' ? 'not-repeated' : 'unknown', causes: [], trials: [] };
   const caveats = repeat.sameBytes ? [] : [formatNotIdenticalCaveat(failure, rerun)];
-  const sentences = [...describeFinding(finding, pinned), ...caveats];
+  const sentences = [...describeFinding(finding, pinnedPlan), ...caveats];
   return { schema: 'chaos.why/1', check, sentences, repeat, ...finding };
 }
 
 function formatNotIdenticalCaveat(
-  { rerun: { repeats } }: StoredFailure,
+  { rerunRequest: { repeats } }: StoredFailure,
   { directory }: FinishedRun,
 ): string {
-  const build = describeBuildDifferences(repeats, readRunFile(directory));
+  const buildDifferences = describeBuildDifferences(repeats, readRunFile(directory));
   const reasons = [
     ...(repeats.clock === 'real' ? ['runs in real time are never identical'] : []),
-    ...(build.length > 0 ? [`the build has changed (${build.join('; ')})`] : []),
+    ...(buildDifferences.length > 0
+      ? [`the build has changed (${buildDifferences.join('; ')})`]
+      : []),
   ];
   return `This result applies to the new runs, not to the stored run: ${reasons.join(', and ') || 'its events were not reproduced'}.`;
 }

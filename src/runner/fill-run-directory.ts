@@ -37,7 +37,7 @@ export interface PreparedRun {
 export function fillRunDirectory(
   path: string,
   runFields: Omit<RunFile, 'schema'>,
-  links: ClientContext['links'] = [],
+  symlinks: ClientContext['links'] = [],
 ): PreparedRun {
   const directory = prepareRunDirectory(path);
   // These are private. A bound file may have been protected by its parent directory or its group, and daemons log their
@@ -51,14 +51,14 @@ export function fillRunDirectory(
     copyBoundFiles(from, join(directory, to), directory);
   }
   normalizeBoundFiles(topology, directory);
-  for (const { name, target } of links) addLink(join(directory, name), target);
+  for (const { name, target } of symlinks) addSymlink(join(directory, name), target);
   const plan = { ...runFields.plan, topology };
   const boundPaths = Object.fromEntries(
     copies
       .map(({ from, to }) => [to, relative(dirname(topology.file), from)] as const)
       .filter(([, path]) => !path.startsWith('..')),
   );
-  const planned: RunFile = {
+  const runFile: RunFile = {
     schema: 'chaos.run/1',
     records: PROMISED_RECORDS,
     ...runFields,
@@ -66,16 +66,16 @@ export function fillRunDirectory(
     boundPaths,
   };
   // The user may change the lab manually during a pause.
-  const hasKnownSources = runFields.pauseAt === null;
-  const run = hasKnownSources
-    ? { ...planned, sources: hashRunSources(planned, join(directory, 'lab')) }
-    : planned;
+  const hasReproducibleInputs = runFields.pauseAt === null;
+  const run = hasReproducibleInputs
+    ? { ...runFile, sources: hashRunSources(runFile, join(directory, 'lab')) }
+    : runFile;
   writeRunFile(directory, run);
   return { directory, run };
 }
 
 /** Creates a symbolic link, even in the copy of a read-only directory. */
-function addLink(path: string, target: string): void {
+function addSymlink(path: string, target: string): void {
   const { mode } = statSync(dirname(path));
   chmodSync(dirname(path), OWNER_ONLY_MODE.directory);
   symlinkSync(target, path);

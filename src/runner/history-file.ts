@@ -35,19 +35,19 @@ export interface HistoryLines {
   readonly runs: ReadonlyMap<string, HistoryRunLine>;
   readonly notRun: readonly NotRun[];
   /** The unparsed lines of other format versions. */
-  readonly others: readonly string[];
+  readonly otherVersionLines: readonly string[];
   /** The IDs of the shared records that run lines can refer to. */
-  readonly kinds: ReadonlySet<string>;
+  readonly sharedRecordIds: ReadonlySet<string>;
   /** The number of lines in the file, including superseded ones. */
-  readonly count: number;
+  readonly lineCount: number;
   /** The lines that are damaged or have another version. */
   readonly unreadable: readonly UnreadableLine[];
 }
 
 export interface UnreadableLine {
-  readonly line: number;
+  readonly lineNumber: number;
   /** The `invokedAt` of the next run that is not older than the runs before this line, if there is one. */
-  readonly next?: string;
+  readonly nextInvokedAt?: string;
 }
 
 /**
@@ -98,17 +98,18 @@ export function readHistoryLines(directory: string): HistoryLines {
   const text = stored.replace(/^\ufeff/u, '');
   const runs = new Map<string, HistoryRunLine>();
   const notRun: NotRun[] = [];
-  const others: string[] = [];
-  const kinds = new Map<string, SharedRunFields>();
+  const otherVersionLines: string[] = [];
+  const sharedRecords = new Map<string, SharedRunFields>();
   const unreadable: UnreadableLine[] = [];
-  let pending: number[] = [];
-  let newest = '';
-  const assignPendingLines = (next: string): void => {
+  let pendingLineNumbers: number[] = [];
+  let newestInvokedAt = '';
+  const assignPendingLines = (invokedAt: string): void => {
     // Lines of older runs are appended again when their directories are removed.
-    if (next < newest) return;
-    newest = next;
-    for (const line of pending) unreadable.push({ line, next });
-    pending = [];
+    if (invokedAt < newestInvokedAt) return;
+    newestInvokedAt = invokedAt;
+    for (const line of pendingLineNumbers)
+      unreadable.push({ lineNumber: line, nextInvokedAt: invokedAt });
+    pendingLineNumbers = [];
   };
   let count = 0;
   for (const [i, line] of text.split('\n').entries()) {
@@ -116,24 +117,31 @@ export function readHistoryLines(directory: string): HistoryLines {
     count += 1;
     const record = parseLine(line);
     if (record?.version !== FORMAT_VERSION) {
-      if (typeof record?.version === 'number') others.push(line);
-      pending.push(i + 1);
+      if (typeof record?.version === 'number') otherVersionLines.push(line);
+      pendingLineNumbers.push(i + 1);
     } else if (isNotRun(record.notRun)) {
       notRun.push(record.notRun);
       assignPendingLines(record.notRun.invokedAt);
-    } else if (typeof record.kind === 'object') kinds.set(record.id ?? '', record.kind);
+    } else if (typeof record.kind === 'object') sharedRecords.set(record.id ?? '', record.kind);
     else {
-      const run = toRunEntry(record.run, kinds.get(record.kind ?? ''));
+      const run = toRunEntry(record.run, sharedRecords.get(record.kind ?? ''));
       const { stamp = '', isKept = false } = record;
-      if (run === undefined) pending.push(i + 1);
+      if (run === undefined) pendingLineNumbers.push(i + 1);
       else {
         runs.set(historyKey(run), { run, stamp, ...(isKept && { isKept }) });
         assignPendingLines(run.invokedAt);
       }
     }
   }
-  for (const line of pending) unreadable.push({ line });
-  return { runs, notRun, others, kinds: new Set(kinds.keys()), count, unreadable };
+  for (const line of pendingLineNumbers) unreadable.push({ lineNumber: line });
+  return {
+    runs,
+    notRun,
+    otherVersionLines,
+    sharedRecordIds: new Set(sharedRecords.keys()),
+    lineCount: count,
+    unreadable,
+  };
 }
 
 function toRunEntry(
@@ -158,14 +166,14 @@ function toRunEntry(
     }),
     measures: kind.measures.map(([name, unit, better = null, definition], i): EntryMeasure => {
       const value = values[i] ?? null;
-      const implied = value === null && { status: 'unknown' as const };
+      const defaultStatus = value === null && { status: 'unknown' as const };
       return {
         name,
         unit,
         value,
         better,
         ...(typeof definition === 'string' && { definition }),
-        ...implied,
+        ...defaultStatus,
         ...details?.[i],
       };
     }),
@@ -209,7 +217,7 @@ function hasRequiredFields({
 /** @param knownKinds the IDs of the shared records that are already written. A new ID is added to this set. */
 export function serializeRun(
   { run, ...line }: HistoryRunLine,
-  knownKinds: Set<string>,
+  writtenRecordIds: Set<string>,
 ): readonly string[] {
   const { scenario, file, about, variant, clock, madeOf, checks, measures, ...perRun } = run;
   const kind: SharedRunFields = {
@@ -238,8 +246,8 @@ export function serializeRun(
     ...(details.some((item) => Object.keys(item).length > 0) && { details }),
   };
   const lines = [serializeLine({ ...line, kind: id, run: perRunFields })];
-  if (knownKinds.has(id)) return lines;
-  knownKinds.add(id);
+  if (writtenRecordIds.has(id)) return lines;
+  writtenRecordIds.add(id);
   return [serializeLine({ id, kind }), ...lines];
 }
 
@@ -294,9 +302,9 @@ const LOCK_TIMEOUT_MS = 10_000;
  */
 export function lockHistory(directory: string): Disposable {
   const fd = openSync(directory, 'r');
-  const pause = new Int32Array(new SharedArrayBuffer(4));
+  const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
   for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'busy'; waitedMs += 50) {
-    Atomics.wait(pause, 0, 0, 50);
+    Atomics.wait(sleepBuffer, 0, 0, 50);
   }
   return { [Symbol.dispose]: () => closeSync(fd) };
 }

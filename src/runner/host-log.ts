@@ -14,8 +14,8 @@ import { isDiskFull } from '../linux/fs/full-disk.ts';
 import type { HostEvent } from '../events/events.ts';
 import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
 
-type WithoutWall<E> = E extends unknown ? Omit<E, 'wall'> : never;
-export type NewHostEvent = WithoutWall<HostEvent>;
+type OmitWallTime<E> = E extends unknown ? Omit<E, 'wall'> : never;
+export type NewHostEvent = OmitWallTime<HostEvent>;
 
 /**
  * Enough space for the final records of a run on a full disk. The data is random, because some file systems do not
@@ -33,7 +33,7 @@ export class HostLog {
   readonly #now: () => number;
   readonly #startMs: number;
   /** The lines that could not be written yet. */
-  #pending = '';
+  #unwrittenText = '';
 
   /** @param now returns the milliseconds since the Unix epoch */
   constructor(runDirectory: string, now: () => number) {
@@ -50,38 +50,38 @@ export class HostLog {
 
   add(newEvent: NewHostEvent): void {
     const event: HostEvent = { wall: Math.round(this.#now()), ...newEvent };
-    this.#pending += `${JSON.stringify(event)}\n`;
-    if (this.#write()) return;
+    this.#unwrittenText += `${JSON.stringify(event)}\n`;
+    if (this.#flush()) return;
     rmSync(this.#reservePath, { force: true });
-    this.#write();
+    this.#flush();
   }
 
   /**
    * Writes the last record of a run. Its checksums show whether the logs are complete.
    * @param events the SHA-256 of events.ndjson
    */
-  end(events: string | null): void {
+  end(eventsChecksum: string | null): void {
     const wallMs = Math.round(performance.now() - this.#startMs);
-    const host = createHash('sha256').update(this.text()).digest('hex');
+    const hostLogChecksum = createHash('sha256').update(this.readText()).digest('hex');
     rmSync(this.#reservePath, { force: true });
-    this.add({ type: 'ended', wallMs, events, host });
+    this.add({ type: 'ended', wallMs, events: eventsChecksum, host: hostLogChecksum });
   }
 
   /**
    * Returns the file's content plus the lines that did not fit. The file is read because the process that cleans up
    * after a dead engine also writes to it.
    */
-  text(): string {
-    return (existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : '') + this.#pending;
+  readText(): string {
+    return (existsSync(this.#path) ? readFileSync(this.#path, 'utf8') : '') + this.#unwrittenText;
   }
 
   /** Writes whole lines or nothing. Returns false if there is no space. */
-  #write(): boolean {
+  #flush(): boolean {
     const file = openSync(this.#path, 'a', OWNER_ONLY_MODE.file);
     const { size } = fstatSync(file);
     try {
-      writeFileSync(file, this.#pending);
-      this.#pending = '';
+      writeFileSync(file, this.#unwrittenText);
+      this.#unwrittenText = '';
       return true;
     } catch (error) {
       if (!isDiskFull(error)) throw error;

@@ -13,7 +13,7 @@ import { estimateLabSize } from './lab-size.ts';
 const MAX_SCRIPT_BYTES = 1 << 18;
 
 /** Returns the kernel features that a run's faults and its lab's commands need. */
-export function findKernelNeeds(
+export function findKernelRequirements(
   plan: Plan,
   { driver, noFaults }: { readonly driver: string; readonly noFaults: boolean },
 ): KernelRequirements {
@@ -33,11 +33,13 @@ export function findKernelNeeds(
  * systems.
  */
 export function chooseKernelConfig(topology: Topology, docker?: RunFile['docker']): KernelConfig {
-  const needsMore = topology.nodes.some((node) => listNodeCommands(node).some(isBpfOrDisk));
-  return docker?.place === 'guest' || needsMore ? 'full' : 'lab';
+  const needsFullKernel = topology.nodes.some((node) =>
+    listNodeCommands(node).some(usesBpfOrDiskTools),
+  );
+  return docker?.place === 'guest' || needsFullKernel ? 'full' : 'lab';
 }
 
-function isBpfOrDisk(words: readonly string[]): boolean {
+function usesBpfOrDiskTools(words: readonly string[]): boolean {
   const line = words.join(' ');
   return (
     /\b(?:bpftool|losetup|mke2fs|mkfs(?:\.\w+)?|nbd-client)\b/.test(line) ||
@@ -70,16 +72,16 @@ function listNodeCommands(node: TopologyNode): readonly (readonly string[])[] {
 
 function readBoundScript(node: TopologyNode, word: string): string {
   const file = findBoundFile(node, word);
-  return file && file.status.size <= MAX_SCRIPT_BYTES ? readNormalizedText(file.path) : '';
+  return file && file.stats.size <= MAX_SCRIPT_BYTES ? readNormalizedText(file.path) : '';
 }
 
 function parseKernelFeatures(words: readonly string[]): readonly KernelFeature[] {
   const programIndex = words.findIndex((word) => /^(.*\/)?(ip|tc)$/.test(word));
-  const verb = words.findIndex(
+  const verbIndex = words.findIndex(
     (word, i) => i > programIndex + 1 && /^(a|ad|add|replace)$/.test(word),
   );
-  if (programIndex === -1 || verb === -1) return [];
-  const name = parseCreatedKind(words[verb - 1] ?? '', words.slice(verb + 1));
+  if (programIndex === -1 || verbIndex === -1) return [];
+  const name = parseCreatedKind(words[verbIndex - 1] ?? '', words.slice(verbIndex + 1));
   const type = words[programIndex]?.endsWith('tc') === true ? 'qdisc' : 'link';
   return name !== undefined && /^\w+$/.test(name) ? [{ type, name }] : [];
 }

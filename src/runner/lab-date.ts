@@ -4,7 +4,7 @@ import { DEFAULT_LAB_DATE } from '../kernel/guest-command.ts';
 import type { IgnoredSetting } from '../lab/topology.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunFile } from '../events/run-file.ts';
-import { formatIsoSeconds, NOW } from '../scenario/lab-date.ts';
+import { formatIsoSeconds, LAB_DATE_NOW } from '../scenario/lab-date.ts';
 import { readBoundCertificates, type BoundCertificate } from './bound/bound-certificates.ts';
 
 const NOTICE_KEY = 'date';
@@ -18,33 +18,33 @@ export function resolveLabDate(
   plan: Plan,
   { clock, why }: Pick<RunFile, 'clock' | 'why'>,
   nowMs: number,
-  repeats?: Pick<RunFile, 'labDate'>,
+  originalRun?: Pick<RunFile, 'labDate'>,
 ): Pick<RunFile, 'plan' | 'labDate'> {
   if (clock === 'warp') {
-    const labDate = repeats?.labDate ?? requestedDate(plan, nowMs);
-    const notices = certificateNotices(plan, labDate);
+    const labDate = originalRun?.labDate ?? getRequestedDate(plan, nowMs);
+    const notices = getCertificateNotices(plan, labDate);
     return { plan: withNotices(plan, notices), ...(labDate !== undefined && { labDate }) };
   }
-  if (plan.date !== undefined && plan.date !== NOW) {
+  if (plan.date !== undefined && plan.date !== LAB_DATE_NOW) {
     throw new ChaosError(
       'cannot-run-here',
       `cannot start the lab at ${plan.date}: this run uses real time (${why})`,
-      { hint: `use --clock warp, or write "date: ${NOW}" in the scenario` },
+      { hint: `use --clock warp, or write "date: ${LAB_DATE_NOW}" in the scenario` },
     );
   }
-  return { plan: withNotices(plan, certificateNotices(plan, formatIsoSeconds(nowMs))) };
+  return { plan: withNotices(plan, getCertificateNotices(plan, formatIsoSeconds(nowMs))) };
 }
 
 /**
  * Returns the certificate notices that a run on the warp clock would get. `chaos validate` shows them before a clock is
  * chosen.
  */
-export function warpCertificateNotices(plan: Plan, nowMs: number): readonly IgnoredSetting[] {
-  return certificateNotices(plan, requestedDate(plan, nowMs));
+export function getWarpCertificateNotices(plan: Plan, nowMs: number): readonly IgnoredSetting[] {
+  return getCertificateNotices(plan, getRequestedDate(plan, nowMs));
 }
 
-function requestedDate({ date }: Plan, nowMs: number): string | undefined {
-  return date === NOW ? formatIsoSeconds(nowMs) : date;
+function getRequestedDate({ date }: Plan, nowMs: number): string | undefined {
+  return date === LAB_DATE_NOW ? formatIsoSeconds(nowMs) : date;
 }
 
 function withNotices(plan: Plan, notices: readonly IgnoredSetting[]): Plan {
@@ -57,28 +57,32 @@ function withNotices(plan: Plan, notices: readonly IgnoredSetting[]): Plan {
  * invalid certificate may be the subject of the test, and only gets a notice.
  * @param labDate undefined for the default date of the warp clock
  */
-function certificateNotices({ topology }: Plan, labDate?: string): readonly IgnoredSetting[] {
+function getCertificateNotices({ topology }: Plan, labDate?: string): readonly IgnoredSetting[] {
   if (topology.attached !== undefined) return [];
   const date = labDate ?? DEFAULT_LAB_DATE;
   const dateMs = Date.parse(date);
-  const isTooNew = ({ validFromMs }: BoundCertificate): boolean => validFromMs > dateMs;
+  const isNotYetValid = ({ validFromMs }: BoundCertificate): boolean => validFromMs > dateMs;
   return topology.nodes.flatMap((node) => {
-    const invalid = readBoundCertificates(node).filter(
-      (certificate) => isTooNew(certificate) || certificate.validToMs < dateMs,
+    const invalidCertificates = readBoundCertificates(node).filter(
+      (certificate) => isNotYetValid(certificate) || certificate.validToMs < dateMs,
     );
-    return [...groupBy(invalid, ({ path }) => path).values()].flatMap((inFile) => {
-      const first = inFile.find(isTooNew) ?? inFile[0];
-      if (first === undefined) return [];
-      const problem = isTooNew(first)
-        ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
-        : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
-      const more =
-        inFile.length > 1 ? `; ${String(inFile.length)} certificates in the file are invalid` : '';
-      const message = `the certificate ${first.path} (${first.subject}) ${problem}${more}`;
-      const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
-      if (labDate !== undefined || !isTooNew(first)) return [notice];
-      const advice = `The warp clock starts at this date by default. Add "date: ${NOW}" or a fixed date to the scenario`;
-      return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];
-    });
+    return [...groupBy(invalidCertificates, ({ path }) => path).values()].flatMap(
+      (certificatesInFile) => {
+        const first = certificatesInFile.find(isNotYetValid) ?? certificatesInFile[0];
+        if (first === undefined) return [];
+        const problem = isNotYetValid(first)
+          ? `is not yet valid at the lab's date, ${date} (valid from ${formatIsoSeconds(first.validFromMs)})`
+          : `has expired at the lab's date, ${date} (valid until ${formatIsoSeconds(first.validToMs)})`;
+        const countSuffix =
+          certificatesInFile.length > 1
+            ? `; ${String(certificatesInFile.length)} certificates in the file are invalid`
+            : '';
+        const message = `the certificate ${first.path} (${first.subject}) ${problem}${countSuffix}`;
+        const notice = { node: node.name, key: NOTICE_KEY, message, position: node.position };
+        if (labDate !== undefined || !isNotYetValid(first)) return [notice];
+        const advice = `The warp clock starts at this date by default. Add "date: ${LAB_DATE_NOW}" or a fixed date to the scenario`;
+        return [{ ...notice, message: `${message}. ${advice}`, otherLab: true as const }];
+      },
+    );
   });
 }

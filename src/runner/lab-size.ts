@@ -10,18 +10,18 @@ const MEGABYTE = 2 ** 20;
  * Guest memory is a multiple of this. Its size is on the kernel command line, which seeds the guest's random numbers,
  * so all labs of a typical size should get the same value.
  */
-const GUEST_STEP_MB = 2048;
+const GUEST_MEMORY_STEP_MB = 2048;
 
 /** Covers the engine, its threads, its kernel, and the programs that inspect the machine. */
 const ENGINE_USAGE: NodeFootprint = { memoryMb: 200, processes: 24 };
-const ENGINE_FILES = 64;
+const ENGINE_OPEN_FILES = 64;
 
 /** A node that is only a network namespace. */
-const BARE_NODE: NodeFootprint = { memoryMb: 0.5, processes: 0 };
-const BARE_FILES = 1;
+const BARE_NODE_USAGE: NodeFootprint = { memoryMb: 0.5, processes: 0 };
+const BARE_NODE_OPEN_FILES = 1;
 /** The file descriptors for a node's namespaces and root directory. */
-const NODE_FILES = 6;
-const SMALL_DAEMON: NodeFootprint = { memoryMb: 8, processes: 3 };
+const NODE_OPEN_FILES = 6;
+const DEFAULT_NODE_USAGE: NodeFootprint = { memoryMb: 8, processes: 3 };
 
 /** Estimates the resources of a run. The result depends only on the plan, so the guest is the same on every machine. */
 export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'needs'>): LabSize {
@@ -33,9 +33,11 @@ export function estimateLabSize({ topology, needs }: Pick<Plan, 'topology' | 'ne
     ENGINE_USAGE.memoryMb + Math.max(requestedMb, Math.ceil(sum((node) => node.memoryMb)));
   return {
     memoryMb,
-    guestMemoryMb: GUEST_STEP_MB * Math.ceil(memoryMb / GUEST_STEP_MB),
+    guestMemoryMb: GUEST_MEMORY_STEP_MB * Math.ceil(memoryMb / GUEST_MEMORY_STEP_MB),
     processes: ENGINE_USAGE.processes + sum((node) => node.processes),
-    openFiles: ENGINE_FILES + sum((node) => (node === BARE_NODE ? BARE_FILES : NODE_FILES)),
+    openFiles:
+      ENGINE_OPEN_FILES +
+      sum((node) => (node === BARE_NODE_USAGE ? BARE_NODE_OPEN_FILES : NODE_OPEN_FILES)),
   };
 }
 
@@ -55,6 +57,6 @@ export function maxLabSize(sizes: readonly LabSize[]): LabSize {
 
 function estimateNodeUsage(node: TopologyNode): NodeFootprint {
   const image = getNodeImageDefinition(node);
-  if (image?.level === 'net' && node.settings?.command === undefined) return BARE_NODE;
-  return image?.takes ?? SMALL_DAEMON;
+  if (image?.level === 'net' && node.settings?.command === undefined) return BARE_NODE_USAGE;
+  return image?.takes ?? DEFAULT_NODE_USAGE;
 }

@@ -9,13 +9,13 @@ const MAX_DEPTH = 5;
 /** Returns the text of a report.html with a link to the nearest dashboard above `directory`, if there is one. */
 export function withDashboardLink(html: string, directory: string): string {
   let current = resolve(directory);
-  const path = [basename(current)];
-  while (path.length <= MAX_DEPTH && dirname(current) !== current) {
+  const pathSegments = [basename(current)];
+  while (pathSegments.length <= MAX_DEPTH && dirname(current) !== current) {
     current = dirname(current);
-    path.unshift(basename(current));
+    pathSegments.unshift(basename(current));
     // Without the history file, index.html is not a dashboard.
     if (existsSync(join(current, HISTORY_FILE)) && existsSync(join(current, 'index.html'))) {
-      return withDashboardPath(html, path);
+      return withDashboardPath(html, pathSegments);
     }
   }
   return html;
@@ -26,8 +26,8 @@ export function addDashboardLink(runDirectory: string): void {
   const file = join(runDirectory, 'report.html');
   try {
     const html = readFileSync(file, 'utf8');
-    const linked = withDashboardLink(html, runDirectory);
-    if (linked !== html) replaceFile(file, linked);
+    const linkedHtml = withDashboardLink(html, runDirectory);
+    if (linkedHtml !== html) replaceFile(file, linkedHtml);
   } catch {
     // The run may have been removed, or the disk may be full. A report is complete without the link.
   }

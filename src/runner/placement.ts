@@ -5,7 +5,7 @@ import type { Environment } from '../linux/process/environment.ts';
 import type { Plan } from '../plan/plan.ts';
 import { checkDockerAvailability } from './docker/docker-availability.ts';
 import { resolveDriver, type PlacementRequest } from './driver.ts';
-import { findKernelNeeds } from './kernel-needs.ts';
+import { findKernelRequirements } from './kernel-needs.ts';
 
 /** The kernel, clock, driver and Docker daemon of a run. It is stored in run.json. */
 export interface RunPlacement extends KernelChoice {
@@ -22,21 +22,24 @@ export async function choosePlacement(
   environment: Environment,
 ): Promise<RunPlacement> {
   const driver = resolveDriver(plan.topology, request);
-  const needs = findKernelNeeds(plan, { driver, noFaults });
+  const requirements = findKernelRequirements(plan, { driver, noFaults });
   if (driver === 'attach') {
     const hostKernel = await chooseKernel(
-      { netem: needs.netem },
+      { netem: requirements.netem },
       { kernel: 'host', clock: 'real' },
     );
     return { ...hostKernel, why: 'the existing lab runs on this kernel', driver, docker: null };
   }
   if (driver !== 'containerlab') {
-    return { ...(await chooseKernel(needs, request)), driver, docker: null };
+    return { ...(await chooseKernel(requirements, request)), driver, docker: null };
   }
   const images = listContainerImages(plan.topology);
-  const docker = chooseDocker(request, await checkDockerAvailability(needs, images, environment));
+  const docker = chooseDocker(
+    request,
+    await checkDockerAvailability(requirements, images, environment),
+  );
   // The location of the Docker daemon determines the kernel of its containers.
   const kernel = docker.place === 'guest' ? 'embedded' : 'host';
-  const chosen = await chooseKernel(needs, { kernel, clock: 'real' });
-  return { ...chosen, why: 'Docker runs on this kernel', driver, docker };
+  const kernelChoice = await chooseKernel(requirements, { kernel, clock: 'real' });
+  return { ...kernelChoice, why: 'Docker runs on this kernel', driver, docker };
 }

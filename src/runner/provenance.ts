@@ -6,7 +6,7 @@ import { listDirectory } from '../linux/fs/list-directory.ts';
 import type { LabImages } from '../image/manifest.ts';
 import { findKernel } from '../kernel/find-kernel.ts';
 import { distDirectory, packageRoot } from '../kernel/package-paths.ts';
-import { guestDigest, rootDigest } from '../kernel/root-digest.ts';
+import { computeGuestSetupDigest, computeRootFilesystemDigest } from '../kernel/root-digest.ts';
 import type { Topology } from '../lab/topology.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Environment } from '../linux/process/environment.ts';
@@ -30,29 +30,33 @@ interface ProvenanceInputs extends Pick<RunFile, 'kernel' | 'docker'> {
 }
 
 export async function readProvenance(
-  { kernel, docker, topology, images, client, repeats }: ProvenanceInputs,
+  { kernel, docker, topology, images, client, repeats: originalRun }: ProvenanceInputs,
   environment: Environment,
 ): Promise<Provenance> {
-  const preferred = repeats ? [repeats.build.kernel] : client?.kernels;
-  const [git, embedded] = await Promise.all([
+  const preferredKernels = originalRun ? [originalRun.build.kernel] : client?.kernels;
+  const [git, embeddedKernel] = await Promise.all([
     client ? client.git : readGitState(process.cwd()),
-    kernel === 'embedded' ? findKernel(chooseKernelConfig(topology, docker), preferred) : undefined,
+    kernel === 'embedded'
+      ? findKernel(chooseKernelConfig(topology, docker), preferredKernels)
+      : undefined,
   ]);
   // The host's Docker daemon may have images from another chaos version.
   const usesOwnImages = docker && docker.place !== 'host';
-  const containers = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
+  const containersDigest = (usesOwnImages && containerImagesDigest(environment, topology)) ?? '';
   return {
     build: {
       chaos: chaosVersion(),
-      kernel: embedded?.digest ?? `host ${release()}`,
+      kernel: embeddedKernel?.digest ?? `host ${release()}`,
       root:
-        images === undefined ? `${rootDigest()}${containers}` : imagesDigest(images, environment),
+        images === undefined
+          ? `${computeRootFilesystemDigest()}${containersDigest}`
+          : imagesDigest(images, environment),
       engine: engineDigest(),
     },
     buildId: buildId(),
     versions: {
       node: process.version,
-      kernel: embedded?.version ?? release(),
+      kernel: embeddedKernel?.version ?? release(),
       ...(images && packageVersions(images)),
       ...(usesOwnImages && containerPackageVersions(topology)),
     },
@@ -95,7 +99,7 @@ function imagesDigest(images: LabImages, environment: Environment): string {
  * Returns the function that computes `build.root` from a run's layers. The layer of the engine's Node.js comes last.
  */
 export function createLayersHasher(): (layers: readonly string[]) => string {
-  const guest = guestDigest();
+  const guest = computeGuestSetupDigest();
   return (layers) =>
     createHash('sha256').update(guest).update(layers.join(' ')).digest('hex').slice(0, 16);
 }

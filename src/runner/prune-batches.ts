@@ -35,14 +35,16 @@ export function pruneBatches(
   environment: Environment,
   getTableFiles: (scenario: string) => readonly string[],
 ): PruneResult {
-  const data = toLiveHistory(findHistory(root));
+  const history = toLiveHistory(findHistory(root));
   // Runs that were removed earlier exist only in the history, and a newer run may use their directory.
-  const runs = data.runs.filter(({ directory, isGone }) => {
+  const runs = history.runs.filter(({ directory, isGone }) => {
     return isGone !== true && directory !== '' && isRunDirectory(join(root, directory));
   });
-  const byCommand = groupBy(runs, ({ invokedAt }) => invokedAt);
-  const expired = groupIntoBatches(data.runs, data.notRun)
-    .map(({ commands }) => commands.flatMap((command) => byCommand.get(command) ?? []))
+  const runsByInvocation = groupBy(runs, ({ invokedAt }) => invokedAt);
+  const expiredRuns = groupIntoBatches(history.runs, history.notRun)
+    .map(({ commandStartTimes }) =>
+      commandStartTimes.flatMap((command) => runsByInvocation.get(command) ?? []),
+    )
     .filter((batch) => batch.length > 0)
     .reverse()
     .slice(keepCount)
@@ -50,18 +52,18 @@ export function pruneBatches(
   const lastFailures = new Map(
     runs.filter(({ outcome }) => outcome === 'fail').map((run) => [run.scenario, run]),
   );
-  const unresolved = new Set(
-    selectLatestResults(data).runs.filter(({ outcome }) => outcome !== 'pass'),
+  const latestNotPassed = new Set(
+    selectLatestResults(history).runs.filter(({ outcome }) => outcome !== 'pass'),
   );
-  const activeDirectories = new Set(listPendingUndoDirectories(environment));
+  const pendingUndoDirectories = new Set(listPendingUndoDirectories(environment));
   const retained: { directory: string; reason: string }[] = [];
-  const toRemove = expired.filter((run) => {
+  const toRemove = expiredRuns.filter((run) => {
     const { directory, scenario, seed } = run;
     const reason =
       lastFailures.get(scenario) === run
         ? `it is the last failure of ${scenario}`
-        : (findReasonToKeep(resolve(root, directory), activeDirectories) ??
-          (unresolved.has(run)
+        : (findReasonToKeep(resolve(root, directory), pendingUndoDirectories) ??
+          (latestNotPassed.has(run)
             ? `the latest run of ${scenario} with seed ${String(seed)} did not pass`
             : undefined));
     if (reason !== undefined) retained.push({ directory, reason });
@@ -87,10 +89,10 @@ export function pruneBatches(
 
 function findReasonToKeep(
   path: string,
-  activeDirectories: ReadonlySet<string>,
+  pendingUndoDirectories: ReadonlySet<string>,
 ): string | undefined {
   if (lstatSync(path).uid !== process.geteuid?.()) return 'it belongs to another user';
-  if (activeDirectories.has(path))
+  if (pendingUndoDirectories.has(path))
     return 'its changes have not been undone yet (run chaos cleanup)';
   return isRunDirectoryLocked(path) ? 'another process is writing to it' : undefined;
 }

@@ -31,11 +31,11 @@ export function readHistory(directory: string): readonly RunEntry[] {
 export interface FoundHistory {
   readonly data: HistoryData;
   /** The lines that the history file should contain, one per run. */
-  readonly lines: readonly HistoryRunLine[];
+  readonly expectedLines: readonly HistoryRunLine[];
   /** The current content of the history file. */
-  readonly written: HistoryLines;
+  readonly storedLines: HistoryLines;
   /** The relative paths of run directories that have neither a readable report nor a readable run.json. */
-  readonly unreadable: readonly string[];
+  readonly unreadableDirectories: readonly string[];
 }
 
 /**
@@ -45,23 +45,26 @@ export interface FoundHistory {
 export function findHistory(
   directory: string,
   cachedLines: readonly HistoryRunLine[] = [],
-  written: HistoryLines = readHistoryLines(directory),
+  storedLines: HistoryLines = readHistoryLines(directory),
 ): FoundHistory {
-  const known = new Map<string, HistoryRunLine>();
-  for (const line of [...written.runs.values(), ...cachedLines])
-    if (line.run.isGone !== true && line.isKept !== true) known.set(line.run.directory, line);
-  const { runs, tables } = scanDirectory(directory, known);
-  const found = runs.flatMap(
-    (relativePath) => readRun(directory, relativePath, known.get(relativePath)) ?? [],
+  const cachedByDirectory = new Map<string, HistoryRunLine>();
+  for (const line of [...storedLines.runs.values(), ...cachedLines])
+    if (line.run.isGone !== true && line.isKept !== true)
+      cachedByDirectory.set(line.run.directory, line);
+  const { runs, tables } = scanDirectory(directory, cachedByDirectory);
+  const foundLines = runs.flatMap(
+    (relativePath) => readRun(directory, relativePath, cachedByDirectory.get(relativePath)) ?? [],
   );
-  const lines = [...found, ...findRetainedLines(directory, written, found)].sort(byStart);
-  const data = { runs: lines.map(({ run }) => run), notRun: written.notRun, tables };
-  const readDirectories = new Set(found.map(({ run }) => run.directory));
+  const lines = [...foundLines, ...findRetainedLines(directory, storedLines, foundLines)].sort(
+    byStart,
+  );
+  const data = { runs: lines.map(({ run }) => run), notRun: storedLines.notRun, tables };
+  const readDirectories = new Set(foundLines.map(({ run }) => run.directory));
   return {
     data,
-    lines,
-    written,
-    unreadable: runs.filter((relativePath) => !readDirectories.has(relativePath)),
+    expectedLines: lines,
+    storedLines,
+    unreadableDirectories: runs.filter((relativePath) => !readDirectories.has(relativePath)),
   };
 }
 
@@ -74,7 +77,7 @@ function byStart({ run: a }: HistoryRunLine, { run: b }: HistoryRunLine): number
  * CI jobs that start on an empty machine may keep the history file but not the runs. In that case, a missing run
  * directory does not mean that the user deleted it.
  */
-function isCarriedOver(directory: string, { runs }: HistoryLines): boolean {
+function isHistoryWithoutRuns(directory: string, { runs }: HistoryLines): boolean {
   return [...runs.values()].every(({ run, isKept }) => {
     return isKept === true || !exists(join(directory, originalDirectory(run.directory)));
   });
@@ -86,26 +89,28 @@ function isCarriedOver(directory: string, { runs }: HistoryLines): boolean {
  */
 function findRetainedLines(
   directory: string,
-  written: HistoryLines,
-  found: readonly HistoryRunLine[],
+  storedLines: HistoryLines,
+  foundLines: readonly HistoryRunLine[],
 ): readonly HistoryRunLine[] {
-  const isCarried = isCarriedOver(directory, written);
+  const hasOnlyHistory = isHistoryWithoutRuns(directory, storedLines);
   // A run that was moved may have several lines.
-  const seenIds = new Set(found.map(({ run }) => runIdentity(run)));
-  return [...written.runs.values()]
+  const seenIds = new Set(foundLines.map(({ run }) => runIdentity(run)));
+  return [...storedLines.runs.values()]
     .reverse()
     .filter(({ run, isKept }) => {
       const id = runIdentity(run);
       if (seenIds.has(id)) return false;
       seenIds.add(id);
       return (
-        isKept === true || isCarried || exists(join(directory, originalDirectory(run.directory)))
+        isKept === true ||
+        hasOnlyHistory ||
+        exists(join(directory, originalDirectory(run.directory)))
       );
     })
     .map((line) => {
       return {
         ...line,
-        ...(isCarried && { isKept: true }),
+        ...(hasOnlyHistory && { isKept: true }),
         run: { ...line.run, report: null, isGone: true },
       };
     });
@@ -124,12 +129,12 @@ function originalDirectory(directory: string): string {
 function readRun(
   root: string,
   relativePath: string,
-  known: HistoryRunLine | undefined,
+  cachedLine: HistoryRunLine | undefined,
 ): HistoryRunLine | undefined {
   const directory = join(root, relativePath);
   const report = join(directory, 'report.json');
   const stamp = fileStamp(report) ?? fileStamp(join(directory, 'run.json')) ?? '';
-  if (known?.stamp === stamp && stamp !== '') return known;
+  if (cachedLine?.stamp === stamp && stamp !== '') return cachedLine;
   let failure = 'the run was killed, or its reports could not be written';
   if (exists(report)) {
     try {
@@ -169,11 +174,11 @@ function readReport(path: string, relativePath: string): RunEntry {
   }
   // There is no HTML page when chaos runs from source.
   const page = exists(join(dirname(path), 'report.html')) ? 'report.html' : 'report.json';
-  return toRunEntry(withDirections(report, dirname(path)), relativePath, page);
+  return toRunEntry(withMeasureDirections(report, dirname(path)), relativePath, page);
 }
 
 /** Reports of older versions have a direction only where the scenario states one. The others follow from the plan. */
-function withDirections(report: Report, directory: string): Report {
+function withMeasureDirections(report: Report, directory: string): Report {
   if (report.measures.every(({ status }) => status !== undefined)) return report;
   let plan: Plan;
   try {
@@ -205,13 +210,15 @@ function fileStamp(path: string): string | undefined {
 /** Finds the run directories and the batch tables below a directory. */
 function scanDirectory(
   root: string,
-  known: ReadonlyMap<string, HistoryRunLine>,
+  cachedByDirectory: ReadonlyMap<string, HistoryRunLine>,
 ): { readonly runs: string[]; readonly tables: string[] } {
   const runs: string[] = [];
   const tables: string[] = [];
   const visit = (relativePath: string, depth: number): void => {
     const path = join(root, relativePath);
-    const isRun = known.has(relativePath) ? exists(join(path, 'run.json')) : isRunDirectory(path);
+    const isRun = cachedByDirectory.has(relativePath)
+      ? exists(join(path, 'run.json'))
+      : isRunDirectory(path);
     if (isRun) runs.push(relativePath);
     else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {
@@ -242,7 +249,7 @@ function readEntries(root: string, relativePath: string): readonly Dirent[] {
 }
 
 /** Adds the runs in progress to a history. Their lines have no stamp. */
-export function toLiveHistory({ data, lines }: FoundHistory): LiveHistory {
-  const running = lines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
+export function toLiveHistory({ data, expectedLines }: FoundHistory): LiveHistory {
+  const running = expectedLines.filter(({ run, stamp }) => stamp === '' && run.isGone !== true);
   return { ...data, running: running.map(({ run }) => run.directory) };
 }

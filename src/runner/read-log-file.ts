@@ -67,7 +67,7 @@ function readCompressed(path: string): EventsFile {
     }
   } catch (error) {
     if (!(error instanceof CorruptGzipError)) throw error;
-    return { ...log.soFar(), damage: `${path} is damaged: ${error.message}` };
+    return { ...log.getPartialResult(), damage: `${path} is damaged: ${error.message}` };
   }
   if (parseError !== undefined) throw parseError;
   return log.end();
@@ -87,7 +87,7 @@ class HashingLogReader {
     this.#reader.add(this.#decoder.write(chunk));
   }
 
-  soFar(): EventsFile {
+  getPartialResult(): EventsFile {
     return { ...this.#reader.partialLog(), digest: this.#hash.digest('hex') };
   }
 

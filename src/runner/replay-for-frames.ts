@@ -5,7 +5,7 @@ import { FRAMES_FILE } from '../linux/packet/frame-file.ts';
 import type { RunFile } from '../events/run-file.ts';
 import type { Caller, RunProgress } from './caller.ts';
 import { describeReplayDifferences } from './compare-logs.ts';
-import { readReplay } from './read/rerun-request.ts';
+import { readReplayRequest } from './read/rerun-request.ts';
 import { FRAMES_REPLAY_DIRECTORY, lockRunDirectory, readRunFile } from './run-directory.ts';
 import { executeRun } from './run.ts';
 
@@ -18,7 +18,7 @@ import { executeRun } from './run.ts';
 export async function replayForFrames(
   directory: string,
   caller: Caller,
-  follow: (run: RunFile) => Promise<RunProgress>,
+  createProgress: (run: RunFile) => Promise<RunProgress>,
 ): Promise<readonly string[]> {
   if (readRunFile(directory).clock === 'real') {
     throw new ChaosError(
@@ -29,13 +29,13 @@ export async function replayForFrames(
       },
     );
   }
-  const request = { ...readReplay(directory), keepsFrames: true };
+  const request = { ...readReplayRequest(directory), keepsFrames: true };
   using _lock = lockRunDirectory(directory);
   const replayDirectory = join(directory, FRAMES_REPLAY_DIRECTORY);
   // A killed replay may have left this directory.
   rmSync(replayDirectory, { recursive: true, force: true });
   try {
-    const { result } = await executeRun(request, caller, replayDirectory, follow);
+    const { result } = await executeRun(request, caller, replayDirectory, createProgress);
     const differences = await describeReplayDifferences(directory, replayDirectory);
     if (differences.length === 0)
       renameSync(join(replayDirectory, FRAMES_FILE), join(directory, FRAMES_FILE));

@@ -29,7 +29,7 @@ import { ActiveRunRegistry } from '../undo/active-runs.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding, isFile } from './archive-signature.ts';
 
 /** A plan contains its resolved lab and traces, which are many times larger than their files. */
-const MAX_RUN_BYTES = 512 * 2 ** 20;
+const MAX_RUN_FILE_BYTES = 512 * 2 ** 20;
 
 /** Reserves disk space for the final records of a run. */
 export const RESERVE_FILE = '.spare';
@@ -320,7 +320,7 @@ function checkRunReadable(runDirectory: string, path: string): void {
 }
 
 function parseJson(path: string): unknown {
-  const text = readTextFile(path, { maxBytes: MAX_RUN_BYTES });
+  const text = readTextFile(path, { maxBytes: MAX_RUN_FILE_BYTES });
   try {
     return JSON.parse(text);
   } catch (cause) {
@@ -336,6 +336,6 @@ export function findReportPath(runDirectory: string): string {
 
 /** Returns the path relative to `cwd`, unless that goes up more than one level. */
 export function shortenPath(path: string, cwd: string): string {
-  const short = relative(cwd, path);
-  return short === '' ? '.' : short.startsWith('../..') ? path : short;
+  const relativePath = relative(cwd, path);
+  return relativePath === '' ? '.' : relativePath.startsWith('../..') ? path : relativePath;
 }

@@ -13,7 +13,7 @@ import { findScenarioFile } from './read/named-scenarios.ts';
 import { DEFAULT_SEED, readScenarioFile } from './read/read-plan.ts';
 import { toScenarioRun, type ScenarioRun } from './scenario-run.ts';
 import { Scheduler } from './scheduler.ts';
-import { PLAIN_MESSAGES } from '../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../scenario/issue-messages.ts';
 
 /** Options for {@link run}. The defaults are the same as for `chaos run`. */
 export interface RunOptions {
@@ -81,8 +81,8 @@ const scheduler = new Scheduler();
  */
 export async function run(scenario: string | URL, options: RunOptions = {}): Promise<ScenarioRun> {
   try {
-    const checked = parseOptions(options);
-    return await runOnce(loadScenario(scenario, checked.log), checked);
+    const parsedOptions = parseOptions(options);
+    return await runOnce(loadScenario(scenario, parsedOptions.log), parsedOptions);
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
     if (error.code !== 'interrupted') throw withFullMessage(error);
@@ -101,7 +101,7 @@ function loadScenario(input: string | URL, log: RunOptions['log']): Scenario {
 }
 
 function parseOptions(options: RunOptions): z.output<typeof optionsSchema> {
-  const { data, error } = optionsSchema.safeParse(options, PLAIN_MESSAGES);
+  const { data, error } = optionsSchema.safeParse(options, USER_ERROR_MESSAGES);
   if (data !== undefined) return data;
   const [issue] = error.issues;
   if (issue?.code !== 'unrecognized_keys') {
@@ -141,8 +141,8 @@ async function runOnce(
     // This module loads native code, which callers that only plan or evaluate do not need.
     const runner = await import('./run.ts');
     const request = createRunRequest(plannedRun, placement, { noFaults, pauseAt: null });
-    const finished = await runner.executeRun(request, caller, out, (prepared) => {
-      log(formatKernelChoice(prepared));
+    const finished = await runner.executeRun(request, caller, out, (runFile) => {
+      log(formatKernelChoice(runFile));
       return Promise.resolve({ ...silentProgress, print: log });
     });
     if (finished.writeError instanceof Error) throw finished.writeError;

@@ -17,12 +17,12 @@ import type { RunFile, RunSources } from '../events/run-file.ts';
  * Hashes the inputs of a run, so that a change in a value can be traced to a changed input.
  * @param lab the directory with the copies of the bound files
  */
-export function hashRunSources(run: RunFile, lab: string): RunSources {
+export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
   const files = createHash('sha256');
   const executables = createHash('sha256');
   // A copy keeps the mode of its source, so even its owner may be unable to read it.
   const isReadable = readOrDefault(false, () => {
-    addDirectory({ files, executables }, lab, '');
+    addDirectoryToHashes({ files, executables }, labDirectory, '');
     return true;
   });
   return {
@@ -42,18 +42,18 @@ function shortDigest(hash: Hash): string {
 }
 
 /** Like Git, this looks only at the owner's execute bit, because the other bits change with the umask of a copy. */
-function addDirectory(
+function addDirectoryToHashes(
   hashes: { readonly files: Hash; readonly executables: Hash },
-  lab: string,
+  labDirectory: string,
   directory: string,
 ): void {
   const { files, executables } = hashes;
-  const entries = readdirSync(join(lab, directory), { withFileTypes: true });
+  const entries = readdirSync(join(labDirectory, directory), { withFileTypes: true });
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const name = join(directory, entry.name);
-    const path = join(lab, name);
+    const path = join(labDirectory, name);
     files.update(`${entry.name}\0`);
-    if (entry.isDirectory()) addDirectory(hashes, lab, name);
+    if (entry.isDirectory()) addDirectoryToHashes(hashes, labDirectory, name);
     else if (entry.isSymbolicLink()) files.update(readlinkSync(path));
     else if (entry.isFile()) {
       addFileToHash(files, path);

@@ -3,7 +3,7 @@ import type { RunFile } from '../events/run-file.ts';
 import type { EvaluatedRun } from '../report/render-reports.ts';
 import type { Report } from '../report/report.ts';
 import type { Caller, ProgressFactory, ClientContext } from './caller.ts';
-import { checkFaultNeeds } from './check-faults.ts';
+import { checkFaultRequirements } from './check-faults.ts';
 import { prepareDocker } from './docker/docker-setup.ts';
 import type { PlacementRequest } from './driver.ts';
 import { runEngineInSandbox } from './engine/run-engine.ts';
@@ -63,23 +63,23 @@ export interface FinishedRun {
 
 /** Executes the runs of a command: on this machine, on a lab host, or in a detached job there. */
 export interface Runner {
-  machine(): MachineCapacity;
+  getMachineCapacity(): MachineCapacity;
   run(
     request: RunRequest,
     caller: Caller,
     out: string | undefined,
-    follow: ProgressFactory,
+    createProgress: ProgressFactory,
   ): Promise<FinishedRun>;
   /** If absent, results of earlier runs are never reused. */
   resolveSetup?(request: RunRequest, caller: Caller): Promise<RunSetup>;
   /** Aborts with the reason when the runner becomes unreachable. */
-  readonly lost?: AbortSignal;
+  readonly connectionLost?: AbortSignal;
   /** True if the runs continue after the connection is lost. */
   readonly isDetached?: boolean;
 }
 
 export const localRunner: Runner = {
-  machine: readMachineCapacity,
+  getMachineCapacity: readMachineCapacity,
   run: executeRun,
   resolveSetup: resolveRunSetup,
 };
@@ -93,13 +93,13 @@ export async function executeRun(
   request: RunRequest,
   caller: Caller,
   out: string | undefined,
-  follow: ProgressFactory,
+  createProgress: ProgressFactory,
 ): Promise<FinishedRun> {
   const setup = await resolveRunSetup(request, caller);
   const startedAt = new Date();
   const id = `${formatDirectoryTimestamp(startedAt)}-${request.name}`;
   using runDirectory = acquireRunDirectory(out, id, caller.environment);
-  const prepared = fillRunDirectory(
+  const preparedRun = fillRunDirectory(
     runDirectory.path,
     {
       ...setup,
@@ -109,22 +109,22 @@ export async function executeRun(
     },
     request.home?.links,
   );
-  if (request.keepsFrames === true) requestFrameCapture(prepared.directory);
-  using _keepLab = request.keepsLab === true ? requestKeepLab(prepared.directory) : undefined;
-  prepareDocker(prepared, caller.environment);
-  using progress = await follow(prepared.run);
+  if (request.keepsFrames === true) requestFrameCapture(preparedRun.directory);
+  using _keepLab = request.keepsLab === true ? requestKeepLab(preparedRun.directory) : undefined;
+  prepareDocker(preparedRun, caller.environment);
+  using progress = await createProgress(preparedRun.run);
   caller.interrupts.signal.throwIfAborted();
-  const hostLog = new HostLog(prepared.directory, Date.now);
-  hostLog.add({ type: 'started', argv: prepared.run.command, pid: process.pid });
-  const checkLeftovers = await startLeftoverCheck(prepared, hostLog);
-  const end = await runEngineInSandbox(prepared, caller, progress, hostLog);
-  await checkLeftovers(end.footprint);
-  hostLog.end(end.digest);
-  const evaluated = evaluateRunDirectory(prepared.directory, {
-    host: hostLog.text(),
+  const hostLog = new HostLog(preparedRun.directory, Date.now);
+  hostLog.add({ type: 'started', argv: preparedRun.run.command, pid: process.pid });
+  const checkLeftovers = await startLeftoverCheck(preparedRun, hostLog);
+  const engineResult = await runEngineInSandbox(preparedRun, caller, progress, hostLog);
+  await checkLeftovers(engineResult.footprint);
+  hostLog.end(engineResult.eventsChecksum);
+  const evaluated = evaluateRunDirectory(preparedRun.directory, {
+    host: hostLog.readText(),
     isFinished: true,
   });
-  return { ...finishWithReports(prepared.directory, evaluated), bug: end.bug };
+  return { ...finishWithReports(preparedRun.directory, evaluated), bug: engineResult.bug };
 }
 
 /** Chooses where a run executes, prepares its images, and records its build. `chaos lab up` also uses these steps. */
@@ -132,8 +132,8 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   const { plan, scenarioText, labText, noFaults, pauseAt } = request;
   const { environment } = caller;
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
-  checkFaultNeeds(plan, placement);
-  const dated = resolveLabDate(plan, placement, Date.now(), request.repeats);
+  checkFaultRequirements(plan, placement);
+  const planWithDate = resolveLabDate(plan, placement, Date.now(), request.repeats);
   const images = await prepareLabImages(plan.topology, placement, caller, request);
   const provenance = await readProvenance(
     {
@@ -147,18 +147,18 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
   );
   caller.interrupts.signal.throwIfAborted();
   return {
-    ...{ ...dated, scenarioText, labText, noFaults, pauseAt },
+    ...{ ...planWithDate, scenarioText, labText, noFaults, pauseAt },
     ...placement,
     ...(request.holdAtNs !== undefined && { holdAtNs: request.holdAtNs }),
     ...(request.repeats && { why: `replay of ${request.repeats.id}` }),
     ...(images && { images }),
     ...provenance,
-    command: request.repeats?.command ?? reproduceCommand(request, placement),
+    command: request.repeats?.command ?? buildReproduceCommand(request, placement),
   };
 }
 
 /** Returns the command that repeats the run, with all automatic choices made explicit. */
-function reproduceCommand(
+function buildReproduceCommand(
   { command, place, noFaults }: RunRequest,
   { kernel, clock, docker }: RunPlacement,
 ): readonly string[] {

@@ -5,12 +5,12 @@ import type { Interrupts } from './interrupts.ts';
 import { estimateLabSize } from './lab-size.ts';
 
 /** Extra memory per parallel run, because the files that its nodes write are also in memory. */
-export const HEADROOM_MB = 256;
+export const MEMORY_HEADROOM_MB = 256;
 
 interface SlotRequest {
   readonly neededMb: number;
   /** True for a run on an existing lab, which must run alone. */
-  readonly isShared: boolean;
+  readonly mustRunAlone: boolean;
 }
 
 export interface MachineCapacity {
@@ -23,12 +23,12 @@ export interface MachineCapacity {
  * in order.
  */
 export class Scheduler {
-  readonly #machine: () => MachineCapacity;
+  readonly #getCapacity: () => MachineCapacity;
   readonly #running = new Set<SlotRequest>();
   readonly #waiting: { readonly request: SlotRequest; readonly start: () => void }[] = [];
 
   constructor(machine: () => MachineCapacity = readMachineCapacity) {
-    this.#machine = machine;
+    this.#getCapacity = machine;
   }
 
   /**
@@ -40,8 +40,8 @@ export class Scheduler {
     { signal }: Pick<Interrupts, 'signal'>,
   ): Promise<Disposable> {
     signal.throwIfAborted();
-    const neededMb = estimateLabSize({ needs, topology }).memoryMb + HEADROOM_MB;
-    const request = { neededMb, isShared: topology.attached !== undefined };
+    const neededMb = estimateLabSize({ needs, topology }).memoryMb + MEMORY_HEADROOM_MB;
+    const request = { neededMb, mustRunAlone: topology.attached !== undefined };
     await new Promise<void>((start, reject) => {
       const waiter = { request, start };
       this.#waiting.push(waiter);
@@ -64,7 +64,7 @@ export class Scheduler {
   #startWaiting(): void {
     for (;;) {
       const [first] = this.#waiting;
-      if (first === undefined || !this.#fits(first.request)) return;
+      if (first === undefined || !this.#hasCapacityFor(first.request)) return;
       this.#waiting.shift();
       this.#running.add(first.request);
       first.start();
@@ -72,11 +72,11 @@ export class Scheduler {
   }
 
   /** Counts the full memory of the active runs, because they may not have used all of it yet. */
-  #fits(request: SlotRequest): boolean {
+  #hasCapacityFor(request: SlotRequest): boolean {
     const running = [...this.#running];
     if (running.length === 0) return true;
-    if ([...running, request].some(({ isShared }) => isShared)) return false;
-    const { cores, freeMb } = this.#machine();
+    if ([...running, request].some(({ mustRunAlone }) => mustRunAlone)) return false;
+    const { cores, freeMb } = this.#getCapacity();
     const neededMb = running.reduce((sum, other) => sum + other.neededMb, request.neededMb);
     return running.length < cores && neededMb <= freeMb;
   }

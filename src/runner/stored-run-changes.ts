@@ -35,12 +35,17 @@ export function readStoredHostEvents(directory: string): readonly HostEvent[] {
 
 /** Returns true if the event log differs from its recorded checksum, and false if the run recorded none. */
 export async function hasChangedLog(directory: string): Promise<boolean> {
-  const recorded = readStoredHostEvents(directory).find((event) => event.type === 'ended')?.events;
-  return typeof recorded === 'string' && (await eventsDigest(directory)) !== recorded;
+  const recordedChecksum = readStoredHostEvents(directory).find(
+    (event) => event.type === 'ended',
+  )?.events;
+  return (
+    typeof recordedChecksum === 'string' &&
+    (await computeEventsChecksum(directory)) !== recordedChecksum
+  );
 }
 
 /** Returns undefined for a missing log, and for a compressed log that is damaged. */
-async function eventsDigest(directory: string): Promise<string | undefined> {
+async function computeEventsChecksum(directory: string): Promise<string | undefined> {
   const path = findEventsFile(directory);
   if (path === undefined) return undefined;
   const hash = createHash('sha256');

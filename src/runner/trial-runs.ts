@@ -16,7 +16,7 @@ import {
 import type { FinishedRun, Runner } from './run.ts';
 
 /** A trial left something on the machine, which would affect later trials. */
-export class NotCleanError extends Error {}
+export class TrialCleanupError extends Error {}
 
 /**
  * The runs of `chaos why`. They are numbered and stored inside the original run directory, where no history or gate
@@ -28,7 +28,7 @@ export class TrialRuns implements Disposable {
   readonly #runner: Runner;
   readonly #caller: Caller;
   readonly #lock: Disposable;
-  #count = 0;
+  #trialCount = 0;
 
   /**
    * Removes the trials of an earlier `chaos why`.
@@ -67,24 +67,30 @@ export class TrialRuns implements Disposable {
   }
 
   runUnchanged(): Promise<FinishedRun> {
-    return this.#run(this.#failure.rerun.plan);
+    return this.#run(this.#failure.rerunRequest.plan);
   }
 
   /**
    * The faults of a pinned plan keep their own seed, so `draw` only changes the randomness of the kernel and the
    * daemons.
    */
-  runWithout(names: readonly string[], draw: number): Promise<FinishedRun> {
-    const { pinned } = this.#failure;
-    const seed = Number(BigInt.asUintN(53, BigInt(pinned.seed) + BigInt(draw)));
-    return this.#run({ ...removeFaults(pinned, names), seed });
+  runWithout(stepNames: readonly string[], seedOffset: number): Promise<FinishedRun> {
+    const { pinnedPlan } = this.#failure;
+    const seed = Number(BigInt.asUintN(53, BigInt(pinnedPlan.seed) + BigInt(seedOffset)));
+    return this.#run({ ...removeFaults(pinnedPlan, stepNames), seed });
   }
 
   async #run(plan: Plan): Promise<FinishedRun> {
-    const { rerun, directory, check } = this.#failure;
-    const repeats = { ...rerun.repeats, command: ['chaos', 'why', directory, check] };
-    const request = { ...rerun, plan, repeats, name: `why-${plan.name}`, isTrial: true };
-    const out = join(this.directory, String(++this.#count));
+    const { rerunRequest, directory, check } = this.#failure;
+    const originalRun = { ...rerunRequest.repeats, command: ['chaos', 'why', directory, check] };
+    const request = {
+      ...rerunRequest,
+      plan,
+      repeats: originalRun,
+      name: `why-${plan.name}`,
+      isTrial: true,
+    };
+    const out = join(this.directory, String(++this.#trialCount));
     const finished = await this.#runner.run(request, this.#caller, out, () =>
       Promise.resolve(silentProgress),
     );
@@ -93,7 +99,7 @@ export class TrialRuns implements Disposable {
     this.#caller.interrupts.signal.throwIfAborted();
     const { result, bug } = finished;
     if (bug !== null) throw new ChaosError('bug', `${result.reason}: see ${bug}`);
-    if (result.outcome === 'not-clean') throw new NotCleanError(`${out}: ${result.reason}`);
+    if (result.outcome === 'not-clean') throw new TrialCleanupError(`${out}: ${result.reason}`);
     return finished;
   }
 

@@ -31,7 +31,7 @@ export function writeDashboard(
   notRun: readonly NotRun[] = [],
 ): string | undefined {
   const path = join(directory, DASHBOARD_FILE);
-  checkNotForeignFile(path);
+  checkCreatedByChaos(path);
   using _lock = lockHistory(directory);
   const found = findHistory(directory);
   updateHistoryFile(directory, found, notRun);
@@ -49,55 +49,60 @@ export function writeDashboard(
  */
 export function retainInHistory(directory: string, runs: readonly string[]): void {
   using _lock = lockHistory(directory);
-  const { lines, written } = findHistory(directory);
-  const kinds = new Set(written.kinds);
-  const removed = lines.filter(({ run }) => run.isGone !== true && runs.includes(run.directory));
+  const { expectedLines, storedLines } = findHistory(directory);
+  const sharedRecordIds = new Set(storedLines.sharedRecordIds);
+  const removed = expectedLines.filter(
+    ({ run }) => run.isGone !== true && runs.includes(run.directory),
+  );
   appendHistoryLines(
     directory,
-    removed.flatMap((line) => serializeRun({ ...line, isKept: true }, kinds)),
+    removed.flatMap((line) => serializeRun({ ...line, isKept: true }, sharedRecordIds)),
   );
 }
 
 /** Appends the new runs. Rewrites the file if runs were deleted or most of its lines are outdated. */
 function updateHistoryFile(
   directory: string,
-  { lines, written }: FoundHistory,
+  { expectedLines, storedLines }: FoundHistory,
   notRun: readonly NotRun[],
 ): void {
-  const added = lines.filter((line) => !isWritten(line, written.runs.get(historyKey(line.run))));
+  const added = expectedLines.filter(
+    (line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))),
+  );
   const notRunLines = notRun.map(serializeNotRun);
-  const live = lines.length + written.notRun.length + written.others.length;
-  const isMostlyOld = written.count + added.length > 3 * live + 20;
-  const keys = new Set(lines.map(({ run }) => historyKey(run)));
-  const hasRemovedRuns = [...written.runs.keys()].some((key) => !keys.has(key));
-  if (!isMostlyOld && !hasRemovedRuns) {
-    const kinds = new Set(written.kinds);
+  const currentLineCount =
+    expectedLines.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
+  const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
+  const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
+  const hasRemovedRuns = [...storedLines.runs.keys()].some((key) => !keys.has(key));
+  if (!isMostlyOutdated && !hasRemovedRuns) {
+    const sharedRecordIds = new Set(storedLines.sharedRecordIds);
     appendHistoryLines(directory, [
-      ...added.flatMap((line) => serializeRun(line, kinds)),
+      ...added.flatMap((line) => serializeRun(line, sharedRecordIds)),
       ...notRunLines,
     ]);
     return;
   }
-  const kept = written.notRun.map(serializeNotRun);
-  const kinds = new Set<string>();
-  const others = written.others.map((line) => `${line}\n`);
+  const storedNotRunLines = storedLines.notRun.map(serializeNotRun);
+  const sharedRecordIds = new Set<string>();
+  const otherVersionLines = storedLines.otherVersionLines.map((line) => `${line}\n`);
   replaceHistoryLines(directory, [
-    ...others,
-    ...kept,
-    ...lines.flatMap((line) => serializeRun(line, kinds)),
+    ...otherVersionLines,
+    ...storedNotRunLines,
+    ...expectedLines.flatMap((line) => serializeRun(line, sharedRecordIds)),
     ...notRunLines,
   ]);
 }
 
-function isWritten(line: HistoryRunLine, before: HistoryRunLine | undefined): boolean {
-  if (before === undefined || before.stamp !== line.stamp) return false;
-  return before.isKept === line.isKept && before.run.isGone === line.run.isGone;
+function isAlreadyStored(line: HistoryRunLine, storedLine: HistoryRunLine | undefined): boolean {
+  if (storedLine === undefined || storedLine.stamp !== line.stamp) return false;
+  return storedLine.isKept === line.isKept && storedLine.run.isGone === line.run.isGone;
 }
 
 /** With `--out .`, index.html may belong to the user's website. */
-function checkNotForeignFile(path: string): void {
-  const start = readOrDefault(undefined, () => readFileStart(path, 2048).toString());
-  if (start === undefined || start === '' || start.includes('content="chaos"')) return;
+function checkCreatedByChaos(path: string): void {
+  const fileStart = readOrDefault(undefined, () => readFileStart(path, 2048).toString());
+  if (fileStart === undefined || fileStart === '' || fileStart.includes('content="chaos"')) return;
   throw new ChaosError('usage', `${path} was not created by chaos, so it was left unchanged`, {
     hint: 'to get a dashboard, choose another directory with --out',
   });

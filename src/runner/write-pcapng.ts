@@ -1,7 +1,12 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { FrameOutcomes } from '../capture/frame-outcomes.ts';
-import { frameBlock, interfaceBlock, namesBlock, sectionBlock } from '../capture/pcapng.ts';
+import {
+  encodeFrameBlock,
+  encodeInterfaceBlock,
+  encodeNameResolutionBlock,
+  encodeSectionBlock,
+} from '../capture/pcapng.ts';
 import { WireFaultTimeline } from '../capture/fault-timeline.ts';
 import { ChaosError } from '../errors/chaos-error.ts';
 import { toFileError } from '../linux/fs/file-error.ts';
@@ -22,9 +27,9 @@ export interface PcapRequest {
 }
 
 export interface PcapSummary {
-  readonly frames: number;
+  readonly frameCount: number;
   /** The number of frames that faults affected, by the start of their comment, such as 'dropped by bursts'. */
-  readonly affected: ReadonlyMap<string, number>;
+  readonly countsByEffect: ReadonlyMap<string, number>;
   /** The number of frames that did not fit in the capture. */
   readonly lost: number;
   /** True if the capture lasted until the end of the run. */
@@ -68,9 +73,9 @@ export function writePcapng(
       lost += record.frames;
       outcomes.addGap(tNs);
     } else {
-      const { wire, direction, leaves, bytes } = record;
-      const link = topology.links[wire - 1]?.id;
-      if (link !== undefined) outcomes.add({ tNs, link, direction, leaves, bytes });
+      const { wireNumber, direction, isLeaving, bytes } = record;
+      const link = topology.links[wireNumber - 1]?.id;
+      if (link !== undefined) outcomes.add({ tNs, link, direction, isLeaving, bytes });
       names.learn(record);
     }
   }
@@ -79,38 +84,41 @@ export function writePcapng(
   const file = new BufferedFileWriter(path);
   try {
     const comment = `${run.id}: timestamps are seconds since ready, as in the report`;
-    file.add(sectionBlock({ program: `chaos ${run.build.chaos}`, comment }));
+    file.add(encodeSectionBlock({ program: `chaos ${run.build.chaos}`, comment }));
     const selectedLinks = topology.links.filter(({ id }) => isLinkSelected(request, id));
     for (const { id, a, b } of selectedLinks) {
       for (const end of [a, b]) {
         const description = `${id}: ${a.node}:${a.interface} - ${b.node}:${b.interface}`;
-        file.add(interfaceBlock({ name: `${end.node}:${end.interface}`, description }));
+        file.add(encodeInterfaceBlock({ name: `${end.node}:${end.interface}`, description }));
       }
     }
-    if (names.found.size > 0) file.add(namesBlock(names.found));
+    if (names.nodesByAddress.size > 0) file.add(encodeNameResolutionBlock(names.nodesByAddress));
     const firstInterfaceByLink = new Map(selectedLinks.map(({ id }, index) => [id, 2 * index]));
     const affected = new Map<string, number>();
     let [index, frames] = [0, 0];
     for (const record of readFrameFile(source)) {
       if (record.type !== 'frame') continue;
-      const link = topology.links[record.wire - 1]?.id;
+      const link = topology.links[record.wireNumber - 1]?.id;
       if (link === undefined) continue;
       const comment = outcomes.getComment(index++);
       const tNs = record.tNs - originNs;
-      const first = firstInterfaceByLink.get(link);
-      if (first === undefined || tNs < fromNs || tNs > request.toNs) continue;
+      const firstInterface = firstInterfaceByLink.get(link);
+      if (firstInterface === undefined || tNs < fromNs || tNs > request.toNs) continue;
       frames++;
       const [effect] = (comment ?? '').split(':');
       if (effect !== undefined && effect !== '')
         affected.set(effect, (affected.get(effect) ?? 0) + 1);
       // A frame from a to b is sent by a and received by b.
-      const isAtB = (record.direction === 'a>b') === record.leaves;
-      const direction = record.leaves ? 'received' : 'sent';
+      const isAtB = (record.direction === 'a>b') === record.isLeaving;
+      const direction = record.isLeaving ? 'received' : 'sent';
       file.add(
-        frameBlock({ interface: first + (isAtB ? 1 : 0), tNs, direction, comment }, record.bytes),
+        encodeFrameBlock(
+          { interface: firstInterface + (isAtB ? 1 : 0), tNs, direction, comment },
+          record.bytes,
+        ),
       );
     }
-    return { frames, affected, lost, isComplete: endNs !== undefined };
+    return { frameCount: frames, countsByEffect: affected, lost, isComplete: endNs !== undefined };
   } catch (cause) {
     throw toFileError(cause, { operation: 'write', path }) ?? cause;
   } finally {
@@ -138,7 +146,7 @@ function findOriginNs(directory: string, events: readonly RunEvent[]): number {
 /** Learns the node of each IPv4 address from ARP senders. An address that moves between nodes gets no name. */
 class AddressNames {
   readonly #nodesByMac = new Map<string, string>();
-  readonly #shared = new Set<string>();
+  readonly #ambiguousAddresses = new Set<string>();
 
   constructor(topology: Topology) {
     for (const { a, b } of topology.links) {
@@ -146,51 +154,52 @@ class AddressNames {
     }
   }
 
-  readonly found = new Map<string, string>();
+  readonly nodesByAddress = new Map<string, string>();
 
-  learn({ leaves, bytes }: StoredFrame): void {
-    if (leaves || bytes.length < 42) return;
+  learn({ isLeaving, bytes }: StoredFrame): void {
+    if (isLeaving || bytes.length < 42) return;
     if (bytes[12] !== 0x08 || bytes[13] !== 0x06) return;
     const node = this.#nodesByMac.get(Buffer.from(bytes.subarray(22, 28)).toString('hex'));
     const address = bytes.subarray(28, 32).join('.');
-    if (node === undefined || address === '0.0.0.0' || this.#shared.has(address)) return;
-    const known = this.found.get(address);
-    if (known === undefined) this.found.set(address, node);
-    else if (known !== node) {
-      this.found.delete(address);
-      this.#shared.add(address);
+    if (node === undefined || address === '0.0.0.0' || this.#ambiguousAddresses.has(address))
+      return;
+    const knownNode = this.nodesByAddress.get(address);
+    if (knownNode === undefined) this.nodesByAddress.set(address, node);
+    else if (knownNode !== node) {
+      this.nodesByAddress.delete(address);
+      this.#ambiguousAddresses.add(address);
     }
   }
 }
 
 class BufferedFileWriter {
-  readonly #file: number;
+  readonly #fd: number;
   readonly #ownsFile: boolean;
   #blocks: Buffer[] = [];
-  #bytes = 0;
+  #bufferedBytes = 0;
 
   constructor(path: string) {
     this.#ownsFile = path !== '-';
-    this.#file = this.#ownsFile ? openSync(path, 'w', 0o600) : 1;
+    this.#fd = this.#ownsFile ? openSync(path, 'w', 0o600) : 1;
   }
 
   add(block: Buffer): void {
     this.#blocks.push(block);
-    this.#bytes += block.length;
-    if (this.#bytes >= CHUNK_BYTES) this.#flush();
+    this.#bufferedBytes += block.length;
+    if (this.#bufferedBytes >= CHUNK_BYTES) this.#flush();
   }
 
   #flush(): void {
     const chunk = Buffer.concat(this.#blocks);
     this.#blocks = [];
-    this.#bytes = 0;
+    this.#bufferedBytes = 0;
     for (let offset = 0; offset < chunk.length;) offset += this.#write(chunk, offset);
   }
 
   /** A pipe with a slow reader is sometimes full. If the reader has exited (`tshark -c 10`), the data is discarded. */
   #write(chunk: Buffer, offset: number): number {
     try {
-      return writeSync(this.#file, chunk, offset);
+      return writeSync(this.#fd, chunk, offset);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'EPIPE') return chunk.length - offset;
@@ -202,6 +211,6 @@ class BufferedFileWriter {
 
   close(): void {
     this.#flush();
-    if (this.#ownsFile) closeSync(this.#file);
+    if (this.#ownsFile) closeSync(this.#fd);
   }
 }

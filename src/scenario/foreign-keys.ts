@@ -55,7 +55,7 @@ const SYNONYMS: ReadonlyMap<string, readonly string[]> = new Map(
 );
 
 /** Other tools have these as separate faults. Here they are parameters of `impair`. The values are examples. */
-const IMPAIRMENTS: ReadonlyMap<string, string> = new Map(
+const IMPAIRMENT_EXAMPLES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     delay: '100ms',
     jitter: '10ms',
@@ -73,8 +73,8 @@ function toKebabCase(key: string): string {
 }
 
 /** Returns the key in `known` that corresponds to `key` of another tool. */
-export function findSynonym(key: string, known: readonly string[]): string | undefined {
-  return SYNONYMS.get(toKebabCase(key))?.find((name) => known.includes(name));
+export function findSynonym(key: string, validKeys: readonly string[]): string | undefined {
+  return SYNONYMS.get(toKebabCase(key))?.find((name) => validKeys.includes(name));
 }
 
 interface KeySuggestion {
@@ -85,15 +85,15 @@ interface KeySuggestion {
 /**
  * Suggests a replacement for an unknown key. Another tool's term is translated, and anything else is treated as a typo.
  */
-export function suggestKey(key: string, known: readonly string[]): KeySuggestion {
-  const synonym = findSynonym(key, known);
+export function suggestKey(key: string, validKeys: readonly string[]): KeySuggestion {
+  const synonym = findSynonym(key, validKeys);
   if (synonym !== undefined) return { near: synonym };
-  const parameter = findSynonym(key, [...IMPAIRMENTS.keys()]) ?? toKebabCase(key);
-  const example = IMPAIRMENTS.get(parameter);
-  if (example !== undefined && known.includes('impair')) {
+  const parameter = findSynonym(key, [...IMPAIRMENT_EXAMPLES.keys()]) ?? toKebabCase(key);
+  const example = IMPAIRMENT_EXAMPLES.get(parameter);
+  if (example !== undefined && validKeys.includes('impair')) {
     const impair = `impair: {link: NAME, ${parameter}: ${example}}`;
     return { near: impair, hint: `${parameter} is a parameter of the impair fault` };
   }
-  const near = suggestName(key, known);
+  const near = suggestName(key, validKeys);
   return near === undefined ? {} : { near };
 }

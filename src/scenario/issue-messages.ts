@@ -3,7 +3,7 @@ import type { z } from 'zod';
 type RawIssue = z.core.$ZodRawIssue;
 
 /** Pass this to `safeParse` for user input. It replaces zod's default messages. A schema's own messages take precedence. */
-export const PLAIN_MESSAGES: { readonly error: (issue: RawIssue) => string } = {
+export const USER_ERROR_MESSAGES: { readonly error: (issue: RawIssue) => string } = {
   error: formatIssue,
 };
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** The value of `date` for the moment at which the run starts. */
-export const NOW = 'now';
+export const LAB_DATE_NOW = 'now';
 
 const DATE_PATTERN = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d)(:\d\d)?(Z|[+-]\d\d:\d\d))?$/;
 const [FIRST_YEAR, LAST_YEAR] = [1971, 2199];
@@ -11,7 +11,7 @@ export const labDateSchema: z.ZodType<string> = z
   .string()
   .describe('the date at which the warp clock starts: now, 2030-01-31 or 2030-01-31T12:00:00Z')
   .transform((text, context) => {
-    const date = text === NOW ? NOW : parseDate(text);
+    const date = text === LAB_DATE_NOW ? LAB_DATE_NOW : parseDate(text);
     if (date !== undefined) return date;
     const years = `${String(FIRST_YEAR)} to ${String(LAST_YEAR)}`;
     const message = `'${text}' is not a valid date; expected now, 2030-01-31 or 2030-01-31T12:00:00Z, in the years ${years}`;

@@ -1,5 +1,5 @@
 import { ChaosError } from '../errors/chaos-error.ts';
-import { foldParams } from './expression/type-check.ts';
+import { evaluateParamExpression } from './expression/type-check.ts';
 import { ExpressionError } from './expression/expression-error.ts';
 import { parseExpression } from './expression/parse.ts';
 import type { ParamValue } from './expression/scope.ts';
@@ -85,9 +85,11 @@ export function substituteParams(
   params: Params,
 ): unknown {
   if (typeof value === 'string') {
-    const braced = [...value.matchAll(BRACED_REFERENCE)].find(([, name = '']) => params.has(name));
-    if (braced !== undefined) {
-      const [text, name = ''] = braced;
+    const bracedMatch = [...value.matchAll(BRACED_REFERENCE)].find(([, name = '']) =>
+      params.has(name),
+    );
+    if (bracedMatch !== undefined) {
+      const [text, name = ''] = bracedMatch;
       const hint = `write $${name} for the parameter, or $${text} for a shell variable`;
       problems.add(path, `parameters are written without braces: '${text}'`, { hint });
       return undefined;
@@ -113,7 +115,7 @@ export function substituteParams(
  */
 export function evaluateParamText(text: string, params: Params): ParamValue {
   const [, inner, unit] = /^(.*\S)\s+in\s+([^\s[]+)\s*$/su.exec(text) ?? [];
-  const value = foldParams(parseExpression(inner ?? text), params);
+  const value = evaluateParamExpression(parseExpression(inner ?? text), params);
   if (unit === undefined) return value;
   if (typeof value !== 'object') {
     throw new ExpressionError(0, "only a numeric value can be converted with 'in UNIT'");
@@ -163,8 +165,8 @@ function parseDefault(
     if (text === undefined) continue;
     const limit = problems.attempt([...path, bound], () => parseValue(text));
     if (limit === undefined) return undefined;
-    const isBare = typeof value === 'object' && value.dimension === 'count';
-    if (isBare && typeof limit === 'object' && limit.dimension !== 'count') {
+    const hasNoUnit = typeof value === 'object' && value.dimension === 'count';
+    if (hasNoUnit && typeof limit === 'object' && limit.dimension !== 'count') {
       const expected = dimensionExamples[limit.dimension];
       problems.add(
         valuePath,
@@ -193,18 +195,18 @@ function parseDefault(
 }
 
 /** Matches a version such as 10.2.1, or an IPv4 address. They start like a number but are strings. */
-const VERSION = /^\d+(?:\.\d+){2,}\S*$/;
+const VERSION_PATTERN = /^\d+(?:\.\d+){2,}\S*$/;
 
 /** Parses a quantity, a boolean or a string. */
 function parseValue(text: string): ParamValue {
   if (text === 'true' || text === 'false') return text === 'true';
-  return /^\d/.test(text) && !VERSION.test(text) ? parseQuantity(text) : text;
+  return /^\d/.test(text) && !VERSION_PATTERN.test(text) ? parseQuantity(text) : text;
 }
 
 /** Accepts 10.2.1, and also plain numbers such as 8.4 or 10. */
 function mayBeVersion(value: ParamValue): boolean {
   if (typeof value === 'object') return value.dimension === 'count';
-  return typeof value === 'string' && VERSION.test(value);
+  return typeof value === 'string' && VERSION_PATTERN.test(value);
 }
 
 function validateParam(data: ParamData, value: ParamValue): string | undefined {

@@ -45,13 +45,13 @@ export class ProblemCollector {
   }
 
   /** Reports a problem with the key at `path`. */
-  addKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
+  addAtKey(path: YamlPath, message: string, details: ProblemDetails = {}): void {
     const hint = details.hint ?? this.document.hintFor(path, 'key');
     this.addAt(this.document.positionOf(path, 'key'), message, { ...details, hint });
   }
 
   /** Reports an error inside the expression at `path`. */
-  addInside(path: YamlPath, error: ExpressionError): void {
+  addExpressionError(path: YamlPath, error: ExpressionError): void {
     const position = this.document.positionInside(path, error.offset);
     const { expected, near } = error;
     const hint = error.hint ?? this.document.hintFor(path);
@@ -63,7 +63,7 @@ export class ProblemCollector {
     try {
       return body();
     } catch (error) {
-      if (error instanceof ExpressionError) this.addInside(path, error);
+      if (error instanceof ExpressionError) this.addExpressionError(path, error);
       else if (
         error instanceof ChaosError &&
         error.code === 'invalid' &&

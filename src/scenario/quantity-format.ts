@@ -131,9 +131,9 @@ export function parseQuantity(text: string): Quantity {
     throw invalidQuantityError(text, 'expected a number with a unit, such as 20ms or 30%');
   const [, digits = '', suffix = ''] = parts;
   if (suffix === '%') return toQuantity(text, 'ratio', Number(`${digits}e-2`));
-  const found = Object.hasOwn(units, suffix) ? units[suffix] : undefined;
-  if (found !== undefined)
-    return toQuantity(text, found.dimension, parseScaled(digits, found.factor));
+  const unitDefinition = Object.hasOwn(units, suffix) ? units[suffix] : undefined;
+  if (unitDefinition !== undefined)
+    return toQuantity(text, unitDefinition.dimension, parseScaled(digits, unitDefinition.factor));
   const compound = parseCompoundDuration(text);
   if (compound !== undefined) return toQuantity(text, 'duration', compound);
   const canonical = Object.hasOwn(unitAliases, suffix) ? unitAliases[suffix] : undefined;
@@ -152,9 +152,12 @@ export function parseQuantity(text: string): Quantity {
       `no space is allowed between a number and its unit; write ${digits}${spacedUnit}`,
     );
   }
-  const oneWord = text.replaceAll(/\s/gu, '');
-  if (oneWord !== text && parseCompoundDuration(oneWord) !== undefined) {
-    throw invalidQuantityError(text, `no space is allowed inside a quantity; write ${oneWord}`);
+  const withoutSpaces = text.replaceAll(/\s/gu, '');
+  if (withoutSpaces !== text && parseCompoundDuration(withoutSpaces) !== undefined) {
+    throw invalidQuantityError(
+      text,
+      `no space is allowed inside a quantity; write ${withoutSpaces}`,
+    );
   }
   if (suffix.startsWith(':')) throw invalidQuantityError(text, CLOCK_FORMAT_HINT);
   const reason = `'${suffix}' is not a unit`;
@@ -225,22 +228,22 @@ export function convertToUnit(
   quantity: Pick<Quantity, 'dimension' | 'value'>,
   unitName: string,
 ): number {
-  const found =
+  const unitDefinition =
     unitName === '%'
       ? unit('ratio', 0.01)
       : Object.hasOwn(units, unitName)
         ? units[unitName]
         : undefined;
-  if (found === undefined || unitName === '') {
+  if (unitDefinition === undefined || unitName === '') {
     throw invalidQuantityError(unitName, 'unknown unit');
   }
-  if (found.dimension !== quantity.dimension) {
+  if (unitDefinition.dimension !== quantity.dimension) {
     throw invalidQuantityError(
       unitName,
       `this unit does not apply to ${dimensionExamples[quantity.dimension]}`,
     );
   }
-  return Number(formatScaled(quantity.value, found.factor));
+  return Number(formatScaled(quantity.value, unitDefinition.factor));
 }
 
 /**

@@ -1,12 +1,12 @@
 import { rejectForeignFile } from './foreign-file.ts';
 import { ProblemCollector } from './problem-collector.ts';
-import { checkRules } from './rules.ts';
+import { checkScenarioRules } from './rules.ts';
 import { scenarioSchema } from './schema.ts';
 import type { ScenarioData } from './schema.ts';
-import { addIssues } from './schema-problems.ts';
+import { addSchemaIssues } from './schema-problems.ts';
 import { readYaml } from './yaml.ts';
 import type { YamlDocument } from './yaml.ts';
-import { PLAIN_MESSAGES } from './issue-messages.ts';
+import { USER_ERROR_MESSAGES } from './issue-messages.ts';
 
 /** A scenario file that matches the schema. Its names and expressions are resolved later, by the plan. */
 export interface Scenario {
@@ -30,11 +30,11 @@ export function readScenario(text: string, file: string): Scenario {
   const document = readYaml(text, file);
   const problems = new ProblemCollector(document);
   rejectLabFile(problems);
-  const result = scenarioSchema.safeParse(document.value, PLAIN_MESSAGES);
-  if (!result.success) addIssues(problems, [], result.error, scenarioSchema);
+  const result = scenarioSchema.safeParse(document.value, USER_ERROR_MESSAGES);
+  if (!result.success) addSchemaIssues(problems, [], result.error, scenarioSchema);
   problems.throwIfAny();
   const data = scenarioSchema.parse(document.value);
-  checkRules(data, problems);
+  checkScenarioRules(data, problems);
   problems.throwIfAny();
   return { file, text, document, data, lab: toScenarioLab(data) };
 }
@@ -44,7 +44,7 @@ function rejectLabFile(problems: ProblemCollector): void {
   const { document } = problems;
   if (!document.has(['topology']) || document.has(['lab'])) return;
   const { file } = document.positionOf([]);
-  problems.addKey(['topology'], 'this is a lab file, not a scenario', {
+  problems.addAtKey(['topology'], 'this is a lab file, not a scenario', {
     expected: "a scenario that names its lab with 'lab: FILE'",
     hint: `chaos lab up ${file}`,
   });

@@ -35,13 +35,13 @@ export function toParamRejection(input: ParamRejectionInput): ParamRejection {
 export function rejectUnknownName(
   noun: string,
   name: string,
-  known: readonly string[],
-  listed: readonly string[] = known,
+  knownNames: readonly string[],
+  displayedNames: readonly string[] = knownNames,
 ): ParamRejection {
   return {
     message: `the lab has no ${noun} '${name}'`,
-    near: suggestName(name, known),
-    expected: formatChoices(listed),
+    near: suggestName(name, knownNames),
+    expected: formatChoices(displayedNames),
   };
 }
 

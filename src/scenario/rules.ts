@@ -20,7 +20,7 @@ function findIntendedStepKey(key: string): string | undefined {
 }
 
 /** Checks the rules that the schema cannot express: mutually exclusive keys, and keys that require each other. */
-export function checkRules(data: ScenarioData, problems: ProblemCollector): void {
+export function checkScenarioRules(data: ScenarioData, problems: ProblemCollector): void {
   for (const section of ['observe', 'probes'] as const) {
     for (const [id, kinds] of Object.entries(data[section] ?? {})) {
       requireOneKind(
@@ -33,7 +33,7 @@ export function checkRules(data: ScenarioData, problems: ProblemCollector): void
   }
   for (const id of Object.keys(data.probes ?? {})) {
     if (data.observe !== undefined && Object.hasOwn(data.observe, id)) {
-      problems.addKey(
+      problems.addAtKey(
         ['probes', id],
         `'${id}' is already the name of an observer; probes and observers need unique names`,
       );
@@ -57,7 +57,7 @@ export function checkRules(data: ScenarioData, problems: ProblemCollector): void
   }
   for (const section of ['observe', 'probes'] as const) {
     if (guards.size === 0 || data[section]?.['guard'] === undefined) continue;
-    problems.addKey(
+    problems.addAtKey(
       [section, 'guard'],
       "the name 'guard' is reserved for guard signals (guard.NAME)",
     );
@@ -101,13 +101,13 @@ function checkStep(problems: ProblemCollector, path: YamlPath, rawStep: StepData
       "an 'act' step ends when its command exits",
     );
   if (step.times === undefined && step.every !== undefined) {
-    problems.addKey([...path, 'every'], "'every' needs 'times'");
+    problems.addAtKey([...path, 'every'], "'every' needs 'times'");
   }
   if (step.times !== undefined && step.every === undefined) {
-    problems.addKey([...path, 'times'], "'times' needs 'every'");
+    problems.addAtKey([...path, 'times'], "'times' needs 'every'");
   }
   if (step.times !== undefined && step.until !== undefined) {
-    problems.addKey([...path, 'until'], "a repeated step needs 'for' instead of 'until'");
+    problems.addAtKey([...path, 'until'], "a repeated step needs 'for' instead of 'until'");
   }
 }
 
@@ -119,7 +119,7 @@ export function rejectMultipleFaults(
 ): void {
   const [first = '', second] = presentKeys;
   if (second === undefined) return;
-  problems.addKey([...path, second], `a step cannot have both '${first}' and '${second}'`, {
+  problems.addAtKey([...path, second], `a step cannot have both '${first}' and '${second}'`, {
     expected: 'one fault per step',
     hint: `to inject several faults together, write faults: [{${first}: …}, {${second}: …}]`,
   });
@@ -153,7 +153,7 @@ function checkMeasure(problems: ProblemCollector, path: YamlPath, measure: Measu
 
 function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: ExpectData): void {
   const form = requireExactlyOne(problems, path, expect, expectForms, 'the check has no condition');
-  const companions = {
+  const allowedKeysByForm = {
     always: ['during', 'budget'],
     never: ['during'],
     back: ['of', 'within', 'hold'],
@@ -161,18 +161,18 @@ function checkExpectation(problems: ProblemCollector, path: YamlPath, expect: Ex
     that: ['at'],
   } as const;
   if (form === undefined) return;
-  const allowedKeys: readonly string[] = companions[form];
-  const forbiddenKeys = Object.values(companions)
+  const allowedKeys: readonly string[] = allowedKeysByForm[form];
+  const forbiddenKeys = Object.values(allowedKeysByForm)
     .flat()
     .filter((key) => !allowedKeys.includes(key));
   forbidKeys(problems, path, expect, forbiddenKeys, `'${form}' accepts ${allowedKeys.join(', ')}`);
-  const needed =
+  const requiredKeys =
     form === 'eventually' || form === 'back'
       ? (['of', 'within'] as const)
       : form === 'that'
         ? (['at'] as const)
         : [];
-  for (const key of needed) {
+  for (const key of requiredKeys) {
     if (expect[key] === undefined) {
       const expected =
         key === 'within' ? 'a duration such as 5s' : 'a point in time such as STEP.end';
@@ -190,7 +190,7 @@ function requireOneKind(
   const second = keys[1];
   if (keys.length === 0) problems.add(path, `the ${noun} kind is missing`);
   if (second !== undefined) {
-    problems.addKey(
+    problems.addAtKey(
       [...path, second],
       `each ${noun} must have exactly one kind, but this one has '${keys[0] ?? ''}' and '${second}'`,
     );
@@ -209,7 +209,7 @@ function requireExactlyOne<K extends string>(
   const expected = `exactly one of ${keys.join(', ')}`;
   if (first === undefined) problems.add(path, missingMessage, { expected });
   if (second !== undefined) {
-    problems.addKey(
+    problems.addAtKey(
       [...path, second],
       `'${String(first)}' and '${second}' cannot be used together`,
       { expected },
@@ -227,6 +227,6 @@ function forbidKeys(
 ): void {
   for (const key of keys) {
     if ((data as Readonly<Record<string, unknown>>)[key] === undefined) continue;
-    problems.addKey([...path, key], `'${key}' is not allowed here: ${reason}`);
+    problems.addAtKey([...path, key], `'${key}' is not allowed here: ${reason}`);
   }
 }

@@ -1,11 +1,15 @@
 import { z } from 'zod';
 import { formatQuantity } from './quantity-format.ts';
-import { PLAIN_MESSAGES } from './issue-messages.ts';
+import { USER_ERROR_MESSAGES } from './issue-messages.ts';
 
 /**
  * Adds an issue for an invalid or missing `input`. For a missing one, the caller that knows the file adds the key name.
  */
-export function addExpected(context: z.RefinementCtx, input: unknown, expected: string): void {
+export function addExpectedValueIssue(
+  context: z.RefinementCtx,
+  input: unknown,
+  expected: string,
+): void {
   const message = `expected ${expected}`;
   context.addIssue(
     input === undefined
@@ -28,7 +32,7 @@ function expressionField(description: string, example: string): z.ZodType<string
     .transform((input, context): string => {
       if (typeof input === 'string' && input.trim() !== '') return input;
       if (typeof input === 'number' || typeof input === 'boolean') return String(input);
-      addExpected(context, input, `${description} such as ${example}`);
+      addExpectedValueIssue(context, input, `${description} such as ${example}`);
       return z.NEVER;
     });
 }
@@ -70,7 +74,7 @@ export function oneOrMore(item: z.ZodType<string>): z.ZodType<readonly string[]>
     .meta({ type: ['string', 'array'] })
     .transform((input, context): readonly string[] => {
       const items: readonly unknown[] = Array.isArray(input) ? input : [input];
-      const results = items.map((element) => item.safeParse(element, PLAIN_MESSAGES));
+      const results = items.map((element) => item.safeParse(element, USER_ERROR_MESSAGES));
       results.forEach((result, index) => {
         if (result.success) return;
         const path = Array.isArray(input) ? [index] : [];
@@ -98,6 +102,6 @@ export const paramValueField: z.ZodType<string> = z
     if (typeof input === 'number' && Number.isFinite(input))
       return formatQuantity({ dimension: 'count', value: input });
     if (typeof input === 'boolean') return String(input);
-    addExpected(context, input, 'a single value such as 30%, 5 or fast');
+    addExpectedValueIssue(context, input, 'a single value such as 30%, 5 or fast');
     return z.NEVER;
   });

@@ -15,7 +15,7 @@ const RESERVED_KEYS: readonly string[] = ['variants', 'compare'];
  * Reports the zod issues of the value at `base` in the terms of the YAML file.
  * @param extraKeys Keys that the caller removed from the map before validation. They are used for suggestions.
  */
-export function addIssues(
+export function addSchemaIssues(
   problems: ProblemCollector,
   base: YamlPath,
   error: z.ZodError,
@@ -30,19 +30,20 @@ export function addIssues(
 export function addUnknownKey(
   problems: ProblemCollector,
   path: YamlPath,
-  known: readonly string[],
+  validKeys: readonly string[],
   hint?: string,
 ): void {
   const key = String(path.at(-1));
-  if (known.includes(key)) {
+  if (validKeys.includes(key)) {
     // The key belongs to another branch of a union.
-    problems.addKey(path, `'${key}' cannot be combined with the other keys here`);
+    problems.addAtKey(path, `'${key}' cannot be combined with the other keys here`);
     return;
   }
-  problems.addKey(path, `unknown key '${key}'`, {
-    expected: known.length > 0 && known.length <= 24 ? `one of ${known.join(', ')}` : undefined,
+  problems.addAtKey(path, `unknown key '${key}'`, {
+    expected:
+      validKeys.length > 0 && validKeys.length <= 24 ? `one of ${validKeys.join(', ')}` : undefined,
     hint,
-    ...suggestKey(key, known),
+    ...suggestKey(key, validKeys),
   });
 }
 
@@ -53,7 +54,7 @@ export function normalizeKey(key: PropertyKey): string {
 
 class IssueReporter {
   readonly #problems: ProblemCollector;
-  readonly #base: YamlPath;
+  readonly #basePath: YamlPath;
   readonly #schema: z.ZodType;
   readonly #extraKeys: readonly string[];
 
@@ -64,7 +65,7 @@ class IssueReporter {
     extraKeys: readonly string[],
   ) {
     this.#problems = problems;
-    this.#base = base;
+    this.#basePath = base;
     this.#schema = schema;
     this.#extraKeys = extraKeys;
   }
@@ -72,7 +73,7 @@ class IssueReporter {
   addAll(issues: readonly SchemaIssue[], subPath: readonly PropertyKey[]): void {
     const toPathKey = (path: readonly PropertyKey[]): string =>
       JSON.stringify(path.map(normalizeKey));
-    const unknown = issues.flatMap((issue) =>
+    const unknownKeyPaths = issues.flatMap((issue) =>
       issue.code === 'unrecognized_keys'
         ? issue.keys.map((key) => toPathKey([...issue.path, key]))
         : [],
@@ -81,27 +82,27 @@ class IssueReporter {
       // A key that is misspelled as `At-Most` or `at_most` is not also reported as missing.
       const isMisspelled =
         issue.path.length > 0 &&
-        unknown.includes(toPathKey(issue.path)) &&
-        !this.#problems.document.has([...this.#base, ...subPath, ...issue.path]);
+        unknownKeyPaths.includes(toPathKey(issue.path)) &&
+        !this.#problems.document.has([...this.#basePath, ...subPath, ...issue.path]);
       if (!isMisspelled) this.#add(issue, [...subPath, ...issue.path]);
     }
   }
 
   #add(issue: SchemaIssue, subPath: readonly PropertyKey[]): void {
-    const path = [...this.#base, ...subPath];
+    const path = [...this.#basePath, ...subPath];
     switch (issue.code) {
       case 'unrecognized_keys': {
         const isTopLevel = path.length === 0;
         const schemaKeys = getKeysAt(this.#schema, subPath).filter(
           (key) => !isTopLevel || !RESERVED_KEYS.includes(key),
         );
-        const known = subPath.length === 0 ? [...this.#extraKeys, ...schemaKeys] : schemaKeys;
-        for (const key of issue.keys) addUnknownKey(this.#problems, [...path, key], known);
+        const validKeys = subPath.length === 0 ? [...this.#extraKeys, ...schemaKeys] : schemaKeys;
+        for (const key of issue.keys) addUnknownKey(this.#problems, [...path, key], validKeys);
         return;
       }
       case 'invalid_key': {
         const reason = issue.issues[0]?.message ?? 'it is not allowed';
-        this.#problems.addKey(path, `'${String(path.at(-1))}' is not a valid name: ${reason}`);
+        this.#problems.addAtKey(path, `'${String(path.at(-1))}' is not a valid name: ${reason}`);
         return;
       }
       case 'invalid_union':
@@ -139,7 +140,7 @@ class IssueReporter {
     const isAddress = issue.errors.flat().every(({ code }) => code === 'invalid_format');
     const formats = isAddress ? describeAlternatives(issue.errors) : undefined;
     if (formats !== undefined) {
-      this.#addTypeProblem([...this.#base, ...subPath], [formats]);
+      this.#addTypeProblem([...this.#basePath, ...subPath], [formats]);
       return;
     }
     const isWrongType = (branchIssue: SchemaIssue): boolean =>
@@ -158,7 +159,7 @@ class IssueReporter {
       .flatMap((branchIssue) =>
         'expected' in branchIssue ? [toYamlTypeName(branchIssue.expected)] : [],
       );
-    this.#addTypeProblem([...this.#base, ...subPath], [...new Set(types)]);
+    this.#addTypeProblem([...this.#basePath, ...subPath], [...new Set(types)]);
   }
 
   #addTypeProblem(path: YamlPath, expected: readonly string[]): void {
@@ -181,7 +182,7 @@ class IssueReporter {
     const name = String(path.at(-1) ?? '');
     if (expectedType === 'a list') return `${name}: followed by one '- ' line per item, or [a, b]`;
     if (expectedType !== 'a map') return undefined;
-    const keys = getKeysAt(this.#schema, path.slice(this.#base.length));
+    const keys = getKeysAt(this.#schema, path.slice(this.#basePath.length));
     if (keys.length === 0 || keys.length > 12) return undefined;
     return `${name}: {${keys.map((key) => `${key}: …`).join(', ')}}`;
   }
@@ -194,7 +195,7 @@ class IssueReporter {
 
   #addMissingKey(path: YamlPath, extra: ProblemDetails): void {
     const key = String(path.at(-1));
-    const about = getDescriptionAt(this.#schema, path.slice(this.#base.length));
+    const about = getDescriptionAt(this.#schema, path.slice(this.#basePath.length));
     const hint = about === undefined ? undefined : `add '${key}': ${about}`;
     this.#problems.add(path, `'${key}' is missing`, { hint, ...extra });
   }

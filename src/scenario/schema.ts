@@ -23,7 +23,7 @@ export interface MayExitData {
   readonly during?: string | undefined;
 }
 
-const SIGNALS = [
+const EXIT_SIGNAL_NAMES = [
   ...['HUP', 'INT', 'QUIT', 'ILL', 'TRAP', 'ABRT', 'BUS', 'FPE', 'KILL', 'USR1', 'SEGV', 'USR2'],
   ...['PIPE', 'ALRM', 'TERM', 'XCPU', 'XFSZ', 'SYS'],
 ] as const;
@@ -34,7 +34,7 @@ const mayExitSchema: z.ZodType<readonly MayExitData[]> = z
       node: oneOrMore(z.string()).describe('nodes, groups or selectors'),
       program: z.string().min(1).describe('a service name such as cmd or bgpd, or a process name'),
       code: z.int().min(1).max(255).optional().describe('allow only this exit code'),
-      signal: z.enum(SIGNALS).optional().describe('allow only this signal'),
+      signal: z.enum(EXIT_SIGNAL_NAMES).optional().describe('allow only this signal'),
       during: windowField.optional().describe('allow the exit only in this window'),
     }),
   )
@@ -124,7 +124,7 @@ export interface NeedsData {
   readonly images?: readonly string[] | undefined;
 }
 
-const paramMap: z.ZodType<ParamData> = z.strictObject({
+const paramMapSchema: z.ZodType<ParamData> = z.strictObject({
   default: paramValueField,
   min: paramValueField.optional(),
   max: paramValueField.optional(),
@@ -132,27 +132,27 @@ const paramMap: z.ZodType<ParamData> = z.strictObject({
   about: z.string().optional(),
 });
 
-const param: z.ZodType<ParamData> = z
+const paramSchema: z.ZodType<ParamData> = z
   .unknown()
   .meta({
-    anyOf: [{ type: ['string', 'number', 'boolean'] }, toJsonSchema(paramMap)],
+    anyOf: [{ type: ['string', 'number', 'boolean'] }, toJsonSchema(paramMapSchema)],
     description: 'a value (30%, 5, fast), or {default, min, max, choices, about}',
   })
   .transform((input): unknown => (isMap(input) ? input : { default: input }))
-  .pipe(paramMap);
+  .pipe(paramMapSchema);
 
-const answerMap: z.ZodType<AnswerData> = z.strictObject({
+const answerMapSchema: z.ZodType<AnswerData> = z.strictObject({
   when: conditionField.optional(),
   say: z.string().min(1),
 });
 
-const answer: z.ZodType<readonly AnswerData[]> = z
+const answerSchema: z.ZodType<readonly AnswerData[]> = z
   .unknown()
   .meta({
     anyOf: [
       { type: 'string' },
-      toJsonSchema(answerMap),
-      { type: 'array', items: { anyOf: [{ type: 'string' }, toJsonSchema(answerMap)] } },
+      toJsonSchema(answerMapSchema),
+      { type: 'array', items: { anyOf: [{ type: 'string' }, toJsonSchema(answerMapSchema)] } },
     ],
     description:
       "the answer to the question in 'about': a sentence with {measure} placeholders, or a list in which the first entry with a true 'when' is used",
@@ -162,25 +162,28 @@ const answer: z.ZodType<readonly AnswerData[]> = z
       isMap(item) ? item : { say: item },
     ),
   )
-  .pipe(z.array(answerMap).min(1));
+  .pipe(z.array(answerMapSchema).min(1));
 
-const env = z.record(z.string(), paramValueField).optional();
+const envSchema = z.record(z.string(), paramValueField).optional();
 
-const lab: z.ZodType<string | LabData | AttachData> = z
+const labSchema: z.ZodType<string | LabData | AttachData> = z
   .union([
     z.string().min(1),
     z.strictObject({
       file: z.string().min(1),
-      env,
+      env: envSchema,
       images: z.record(z.string(), z.string().min(1)).optional(),
     }),
-    z.strictObject({ attach: z.string().min(1), env }),
+    z.strictObject({ attach: z.string().min(1), env: envSchema }),
   ])
   .describe(
     'the path of the lab file (a containerlab topology), relative to this file; or {attach: NAME} for an existing containerlab lab',
   );
 
-const kindEntry: z.ZodType<Readonly<Record<string, unknown>>> = z.record(z.string(), z.unknown());
+const kindEntrySchema: z.ZodType<Readonly<Record<string, unknown>>> = z.record(
+  z.string(),
+  z.unknown(),
+);
 const namedMap = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> =>
   z.record(identifierField, value);
 
@@ -200,18 +203,18 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
     )
     .describe('the scenario name, used for runs and test cases'),
   about: z.string().optional().describe('the question that this scenario answers'),
-  lab,
+  lab: labSchema,
   date: labDateSchema.optional(),
-  params: namedMap(param)
+  params: namedMap(paramSchema)
     .optional()
     .describe('parameters that --set and sweep can change; refer to them as $name'),
   groups: namedMap(oneOrMore(z.string()))
     .optional()
     .describe('node groups: a list of nodes, or a label selector such as site=a'),
-  observe: namedMap(kindEntry)
+  observe: namedMap(kindEntrySchema)
     .optional()
     .describe('observers, which monitor the lab: each name maps to an observer kind'),
-  probes: namedMap(kindEntry)
+  probes: namedMap(kindEntrySchema)
     .optional()
     .describe('probes, which send test traffic: each name maps to a probe kind'),
   ready: z
@@ -241,7 +244,7 @@ export const scenarioSchema: z.ZodType<ScenarioData> = z.strictObject({
   settled: oneOrMore(conditionField)
     .optional()
     .describe('conditions that must be true at the end of the run (default: the ready conditions)'),
-  answer: answer.optional(),
+  answer: answerSchema.optional(),
   measure: namedMap(measureSchema)
     .optional()
     .describe('values to measure and report; they do not pass or fail'),

@@ -5,13 +5,13 @@ export function suggestName(word: string, candidates: Iterable<string>): string 
   const input = word.toLowerCase();
   for (const candidate of candidates) {
     const name = candidate.toLowerCase();
-    const allowed = Math.max(1, Math.floor(Math.max(input.length, name.length) / 3));
+    const maxDistance = Math.max(1, Math.floor(Math.max(input.length, name.length) / 3));
     // An abbreviation (`carrier` for `carrier-loss`) is closer than its edit distance suggests.
     const distance =
       input.length >= 3 && (name.startsWith(input) || input.startsWith(name))
         ? 0.5
         : editDistance(input, name);
-    if (distance <= allowed && distance < bestDistance) {
+    if (distance <= maxDistance && distance < bestDistance) {
       best = candidate;
       bestDistance = distance;
     }
@@ -31,18 +31,20 @@ export function didYouMean(
 
 /** Returns the optimal string alignment distance: single-letter edits and swaps of adjacent letters. */
 function editDistance(a: string, b: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+  let rowBeforePrevious: number[] = [];
+  let previousRow = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
-      const edit = 1 + Math.min(last[j] ?? 0, row[j - 1] ?? 0, (last[j - 1] ?? 0) - (same ? 1 : 0));
+      const edit =
+        1 +
+        Math.min(previousRow[j] ?? 0, row[j - 1] ?? 0, (previousRow[j - 1] ?? 0) - (same ? 1 : 0));
       const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      row.push(swapped ? Math.min(edit, (beforeLast[j - 2] ?? 0) + 1) : edit);
+      row.push(swapped ? Math.min(edit, (rowBeforePrevious[j - 2] ?? 0) + 1) : edit);
     }
-    beforeLast = last;
-    last = row;
+    rowBeforePrevious = previousRow;
+    previousRow = row;
   }
-  return last[b.length] ?? 0;
+  return previousRow[b.length] ?? 0;
 }

@@ -45,8 +45,8 @@ export function expandSweep(scenario: Scenario, options: SweepOptions = {}): rea
   const { set = {}, seed = 1 } = options;
   const values = resolveParams(scenario, set);
   const problems = new ProblemCollector(scenario.document);
-  const { seeds: seedsInFile, ...swept } = scenario.data.sweep ?? {};
-  const axes = Object.entries(swept)
+  const { seeds: seedsInFile, ...sweptParams } = scenario.data.sweep ?? {};
+  const axes = Object.entries(sweptParams)
     .filter(([name]) => !Object.hasOwn(set, name))
     .map(([name, input]) => [name, parseAxis(scenario, problems, name, input)] as const);
   const fileSeeds =
@@ -114,7 +114,7 @@ function parseAxis(
   const data = Object.hasOwn(declared, name) ? declared[name] : undefined;
   if (data === undefined) {
     const near = suggestName(name, [...Object.keys(declared), 'seeds']);
-    problems.addKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
+    problems.addAtKey(path, `cannot sweep the unknown parameter '${name}'`, { near });
     return [];
   }
   const read = (text: string, valuePath: YamlPath): ParamValue | undefined => {
@@ -139,10 +139,10 @@ function parseAxis(
   }
   const range = readRange(problems, path, input);
   if (range === undefined) return [];
-  const ends = [range.from, range.to, range.step].map((text) => read(text, path));
-  const [from, to, step] = ends.map((end) => (typeof end === 'object' ? end : undefined));
+  const rangeValues = [range.from, range.to, range.step].map((text) => read(text, path));
+  const [from, to, step] = rangeValues.map((end) => (typeof end === 'object' ? end : undefined));
   if (from === undefined || to === undefined || step === undefined) {
-    if (ends.every((end) => end !== undefined))
+    if (rangeValues.every((end) => end !== undefined))
       problems.add(path, `'${name}' is not numeric, so it needs a list instead of a range`);
     return [];
   }
@@ -181,7 +181,7 @@ function readRange(
       range.to.type !== 'quantity' ||
       range.from.dimension !== 'count'
     ) {
-      problems.addInside(
+      problems.addExpressionError(
         path,
         new ExpressionError(0, 'a range of values with units needs a step', { expected }),
       );
@@ -193,7 +193,7 @@ function readRange(
     const { from, to, step, ...rest } = input;
     const unknown = Object.keys(rest)[0];
     if (unknown !== undefined) {
-      problems.addKey([...path, unknown], `unknown key '${unknown}'`, {
+      problems.addAtKey([...path, unknown], `unknown key '${unknown}'`, {
         expected: 'from, to, step',
       });
       return undefined;

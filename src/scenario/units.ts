@@ -7,7 +7,7 @@ import {
   formatQuantity,
   parseQuantity,
 } from './quantity-format.ts';
-import { addExpected } from './schema-fields.ts';
+import { addExpectedValueIssue } from './schema-fields.ts';
 
 export { formatDuration, formatQuantity, parseQuantity };
 
@@ -67,21 +67,21 @@ export function count(bounds: QuantityBounds = {}): z.ZodType<number> {
 
 /** The schema of a program and its arguments. A numeric parameter is formatted with its unit. */
 export function commandLine(): z.ZodType<readonly string[]> {
-  return commandWords.min(1).refine(([program]) => program !== '', {
+  return commandArgvSchema.min(1).refine(([program]) => program !== '', {
     error: 'the program name must not be empty',
     path: [0],
   });
 }
 
 /** The schema of a command line that may be empty, in which case nothing runs. */
-export const commandWords: z.ZodArray<z.ZodType<string>> = z.array(
+export const commandArgvSchema: z.ZodArray<z.ZodType<string>> = z.array(
   z.preprocess((input) => (isQuantity(input) ? formatQuantity(input) : input), z.string()),
 );
 
 function quantity(dimension: Dimension, bounds: QuantityBounds): z.ZodType<number> {
   return z
     .unknown()
-    .meta({ type: 'string', pattern: patterns[dimension] })
+    .meta({ type: 'string', pattern: EDITOR_PATTERNS[dimension] })
     .transform((input, context) => {
       const value = resolveQuantity(input, dimension, context);
       return value === undefined ? z.NEVER : checkBounds(value, dimension, bounds, context);
@@ -89,7 +89,7 @@ function quantity(dimension: Dimension, bounds: QuantityBounds): z.ZodType<numbe
 }
 
 /** Patterns for validation in editors. They accept a value with a unit, or a parameter. */
-const patterns: Readonly<Record<Dimension, string>> = {
+const EDITOR_PATTERNS: Readonly<Record<Dimension, string>> = {
   duration: '^(\\d+(\\.\\d+)?(ns|us|ms|s|m|h|d))+$|\\$',
   ratio: '^\\d+(\\.\\d+)?%$|\\$',
   'bit-rate': '^\\d+(\\.\\d+)?[kmgt]?bit$|\\$',
@@ -125,7 +125,7 @@ function readInput(
   if (isQuantity(input)) return input;
   if (typeof input !== 'string') {
     const actualSuffix = input === undefined ? '' : `, not ${describeInput(input)}`;
-    addExpected(context, input, `${expected}${actualSuffix}`);
+    addExpectedValueIssue(context, input, `${expected}${actualSuffix}`);
     return undefined;
   }
   try {

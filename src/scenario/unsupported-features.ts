@@ -10,18 +10,19 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
   const problems = new ProblemCollector(scenario.document);
   const { data } = scenario;
   const report = (path: YamlPath, feature: string): void => {
-    problems.addKey(path, `${feature} is not supported in this version`);
+    problems.addAtKey(path, `${feature} is not supported in this version`);
   };
   for (const [index, step] of (data.timeline ?? []).entries()) {
-    if (isVariant(step.only)) report(['timeline', index, 'only'], "'only' with a variant name");
+    if (isVariantName(step.only)) report(['timeline', index, 'only'], "'only' with a variant name");
   }
   for (const [name, measure] of Object.entries(data.measure ?? {})) {
     if (measure.of !== undefined && measure.convergence === undefined)
       report(['measure', name, 'of'], "'of' in a measure other than 'convergence'");
-    if (isVariant(measure.only)) report(['measure', name, 'only'], "'only' with a variant name");
+    if (isVariantName(measure.only))
+      report(['measure', name, 'only'], "'only' with a variant name");
   }
   for (const [index, expect] of (data.expect ?? []).entries()) {
-    if (isVariant(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
+    if (isVariantName(expect.only)) report(['expect', index, 'only'], "'only' with a variant name");
   }
   if (data.variants !== undefined) report(['variants'], "'variants'");
   if (data.compare !== undefined) report(['compare'], "'compare'");
@@ -30,7 +31,7 @@ export function rejectUnsupportedFeatures(scenario: Scenario): void {
 }
 
 /** A single word is a variant name. A condition contains a parameter. */
-function isVariant(only: string | undefined): boolean {
+function isVariantName(only: string | undefined): boolean {
   return (
     only !== undefined && /^[A-Za-z_][\w-]*$/.test(only.trim()) && !/^(?:true|false)$/.test(only)
   );

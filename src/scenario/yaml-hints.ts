@@ -16,14 +16,14 @@ export function explainSyntaxError(
 ): YamlErrorExplanation {
   const character = text[offset] ?? '';
   const lineStart = text.lastIndexOf('\n', offset - 1) + 1;
-  const before = text.slice(lineStart, offset);
-  const dash = explainDashWithoutSpace(text, lineStart);
-  if (dash !== undefined) return dash;
+  const textBeforeError = text.slice(lineStart, offset);
+  const dashProblem = explainDashWithoutSpace(text, lineStart);
+  if (dashProblem !== undefined) return dashProblem;
   if (/^unexpected end of the stream|^deficient indentation/.test(reason)) {
-    const open =
+    const openOffset =
       findUnclosedQuote(text.slice(0, offset)) ?? findUnclosedBracket(text.slice(0, offset));
-    if (open !== undefined) {
-      return { offset: open, message: `this '${text[open] ?? ''}' is never closed` };
+    if (openOffset !== undefined) {
+      return { offset: openOffset, message: `this '${text[openOffset] ?? ''}' is never closed` };
     }
   }
   if (reason.startsWith('tab characters')) {
@@ -33,7 +33,7 @@ export function explainSyntaxError(
       hint: 'indent YAML with spaces',
     };
   }
-  if (/["']\s*$/.test(before) && character !== '' && !'\n}],'.includes(character)) {
+  if (/["']\s*$/.test(textBeforeError) && character !== '' && !'\n}],'.includes(character)) {
     return {
       offset,
       message: 'a quoted YAML string ends at its closing quote, but more text follows here',
@@ -41,12 +41,12 @@ export function explainSyntaxError(
     };
   }
   if (character === ':') {
-    const word = /[^\s,[\]{}:]*$/.exec(before)?.[0] ?? '';
+    const word = /[^\s,[\]{}:]*$/.exec(textBeforeError)?.[0] ?? '';
     const colonProblem = explainColonWithoutSpace(text, lineStart);
     if (colonProblem !== undefined) return colonProblem;
     if (
       findUnclosedBracket(text.slice(0, offset)) !== undefined &&
-      /\S\s+\S+$/.test(before.slice(-200))
+      /\S\s+\S+$/.test(textBeforeError.slice(-200))
     ) {
       return {
         offset: offset - word.length,
@@ -54,7 +54,7 @@ export function explainSyntaxError(
         hint: `add a comma, or if this is part of the previous value, ${QUOTE_HINT}`,
       };
     }
-    const ternary = before.includes(' ? ')
+    const ternary = textBeforeError.includes(' ? ')
       ? "; 'a ? b : c' is not supported, so use 'and', 'or' and 'not'"
       : '';
     return {
@@ -92,8 +92,8 @@ function explainDashWithoutSpace(
   text: string,
   lineStart: number,
 ): YamlErrorExplanation | undefined {
-  const above = text.lastIndexOf('\n', lineStart - 2) + 1;
-  for (const start of [lineStart, above]) {
+  const previousLineStart = text.lastIndexOf('\n', lineStart - 2) + 1;
+  for (const start of [lineStart, previousLineStart]) {
     const match = /^([ \t]*)-([A-Za-z_][\w-]*:(?:[ \t][^\r\n]*)?)(?=[\r\n]|$)/u.exec(
       text.slice(start),
     );
@@ -113,10 +113,10 @@ function explainColonWithoutSpace(
   text: string,
   lineStart: number,
 ): YamlErrorExplanation | undefined {
-  const above = text.slice(0, Math.max(0, lineStart - 1));
-  const start = above.lastIndexOf('\n') + 1;
+  const precedingText = text.slice(0, Math.max(0, lineStart - 1));
+  const start = precedingText.lastIndexOf('\n') + 1;
   const match = /^(\s*(?:- +)?)([A-Za-z_][\w-]*)(?::(?=[^ \t/])|([：﹕]))(.*)$/u.exec(
-    above.slice(start).trimEnd(),
+    precedingText.slice(start).trimEnd(),
   );
   if (match === null) return undefined;
   const [, indent = '', key = '', colon, value = ''] = match;
@@ -141,13 +141,13 @@ function findUnclosedQuote(text: string): number | undefined {
 
 /** Returns the offset of the last unclosed bracket of a flow collection. Quotes and comments are skipped. */
 function findUnclosedBracket(text: string): number | undefined {
-  const open: number[] = [];
+  const openOffsets: number[] = [];
   const token = /"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#[^\n]*|[[\]{}]/gsu;
   for (const match of text.matchAll(token)) {
-    if (match[0] === '[' || match[0] === '{') open.push(match.index);
-    else if (match[0] === ']' || match[0] === '}') open.pop();
+    if (match[0] === '[' || match[0] === '{') openOffsets.push(match.index);
+    else if (match[0] === ']' || match[0] === '}') openOffsets.pop();
   }
-  return open.at(-1);
+  return openOffsets.at(-1);
 }
 
 /** Returns a hint if YAML may have cut an invalid value short at ` #` or at a comma. */

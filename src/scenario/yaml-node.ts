@@ -46,8 +46,8 @@ export interface YamlMapping {
 
 export type YamlNode = YamlScalar | YamlSequence | YamlMapping;
 
-const integer = /^[-+]?\d+$|^0o[0-7]+$|^0x[\da-fA-F]+$/;
-const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
+const INTEGER_PATTERN = /^[-+]?\d+$|^0o[0-7]+$|^0x[\da-fA-F]+$/;
+const FLOAT_PATTERN = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
 /** Applies the core schema of YAML 1.2.2 (§10.3.2): null, booleans and numbers. Anything else is a string. */
 export function resolvePlainScalar(
@@ -59,7 +59,7 @@ export function resolvePlainScalar(
   if (/^(?:false|False|FALSE)$/.test(text)) return false;
   if (yaml11Booleans && /^(?:y|Y|yes|Yes|YES|on|On|ON)$/.test(text)) return true;
   if (yaml11Booleans && /^(?:n|N|no|No|NO|off|Off|OFF)$/.test(text)) return false;
-  if (integer.test(text) || float.test(text)) return Number(text);
+  if (INTEGER_PATTERN.test(text) || FLOAT_PATTERN.test(text)) return Number(text);
   if (/^[-+]?\.(?:inf|Inf|INF)$/.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
   if (/^\.(?:nan|NaN|NAN)$/.test(text)) return NaN;
   return text;

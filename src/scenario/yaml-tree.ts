@@ -29,7 +29,7 @@ export interface YamlTreeOptions {
 export function parseYamlTree(text: string, options: YamlTreeOptions): YamlNodeRef {
   const events = parseEvents(text, {});
   if (events.length === 0) throw new YamlParseError(0, 'the file is empty');
-  return new YamlTreeBuilder(text, events, options).document();
+  return new YamlTreeBuilder(text, events, options).readDocument();
 }
 
 interface YamlAnchor {
@@ -42,9 +42,9 @@ class YamlTreeBuilder {
   readonly #events: readonly Event[];
   readonly #options: YamlTreeOptions;
   readonly #anchors = new Map<string, YamlAnchor>();
-  readonly #sizes = new Map<YamlNode, number>();
-  #next = 0;
-  #expansion = 0;
+  readonly #nodeCounts = new Map<YamlNode, number>();
+  #eventIndex = 0;
+  #expandedNodeCount = 0;
 
   constructor(text: string, events: readonly Event[], options: YamlTreeOptions) {
     this.#text = text;
@@ -52,13 +52,13 @@ class YamlTreeBuilder {
     this.#options = options;
   }
 
-  document(): YamlNodeRef {
-    this.#next = 1;
-    const root = this.#read(false, 0);
-    this.#next += 1;
-    if (this.#next < this.#events.length) {
-      this.#next += 1;
-      const { offset } = this.#read(false, 0);
+  readDocument(): YamlNodeRef {
+    this.#eventIndex = 1;
+    const root = this.#readNode(false, 0);
+    this.#eventIndex += 1;
+    if (this.#eventIndex < this.#events.length) {
+      this.#eventIndex += 1;
+      const { offset } = this.#readNode(false, 0);
       throw new YamlParseError(
         offset,
         'a second YAML document starts here, but a file may contain only one',
@@ -67,27 +67,27 @@ class YamlTreeBuilder {
     return root;
   }
 
-  #read(inFlow: boolean, fallbackOffset: number): YamlNodeRef {
-    const event = this.#events[this.#next];
-    this.#next += 1;
+  #readNode(inFlow: boolean, fallbackOffset: number): YamlNodeRef {
+    const event = this.#events[this.#eventIndex];
+    this.#eventIndex += 1;
     switch (event?.type) {
       case EVENT_ID.SCALAR:
-        return this.#scalar(event, inFlow, fallbackOffset);
+        return this.#readScalar(event, inFlow, fallbackOffset);
       case EVENT_ID.SEQUENCE: {
-        const anchor = this.#open(event);
+        const anchor = this.#registerAnchor(event);
         this.#checkTag(event, ['!!seq']);
         const flow = inFlow || event.style === 2;
         const node: YamlSequence = { type: 'sequence', items: [], inFlow: flow };
         let size = 1;
-        while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
-          const item = this.#read(flow, event.start);
+        while (this.#events[this.#eventIndex]?.type !== EVENT_ID.POP) {
+          const item = this.#readNode(flow, event.start);
           size += this.#sizeOf(item.node);
           node.items.push(item);
         }
-        return this.#close(node, event.start, anchor, size);
+        return this.#finishNode(node, event.start, anchor, size);
       }
       case EVENT_ID.MAPPING: {
-        const anchor = this.#open(event);
+        const anchor = this.#registerAnchor(event);
         this.#checkTag(event, ['!!map']);
         const flow = inFlow || event.style === 2;
         const node: YamlMapping = {
@@ -96,26 +96,26 @@ class YamlTreeBuilder {
           inFlow: flow,
           ...(this.#options.keepMerges === true && { merges: [] }),
         };
-        const size = this.#entries(node, flow, event.start);
-        return this.#close(node, event.start, anchor, size);
+        const size = this.#readEntries(node, flow, event.start);
+        return this.#finishNode(node, event.start, anchor, size);
       }
       case EVENT_ID.ALIAS:
-        return this.#alias(event.anchorStart, event.anchorEnd);
+        return this.#resolveAlias(event.anchorStart, event.anchorEnd);
       default:
         throw new YamlParseError(fallbackOffset, 'unexpected end of the document');
     }
   }
 
-  #entries(mapping: YamlMapping, flow: boolean, start: number): number {
+  #readEntries(mapping: YamlMapping, flow: boolean, start: number): number {
     let size = 1;
-    while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
-      const key = this.#read(flow, start);
+    while (this.#events[this.#eventIndex]?.type !== EVENT_ID.POP) {
+      const key = this.#readNode(flow, start);
       if (key.node.type !== 'scalar') {
         throw new YamlParseError(key.offset, 'a key must be a string, not a list or a map');
       }
       const name = key.node.text;
       if (name === '__proto__') throw new YamlParseError(key.offset, `'${name}' cannot be a key`);
-      const value = this.#read(flow, key.offset);
+      const value = this.#readNode(flow, key.offset);
       this.#rejectDecimalComma(key, value);
       size += 1 + this.#sizeOf(value.node);
       if (name === '<<' && key.node.plain) {
@@ -159,20 +159,20 @@ class YamlTreeBuilder {
         throw new YamlParseError(source.offset, "'<<' needs a map or a list of maps");
       }
       if (target.merges !== undefined) {
-        this.#expand(this.#sizeOf(source.node), source.offset);
+        this.#countExpansion(this.#sizeOf(source.node), source.offset);
         size += this.#sizeOf(source.node);
         continue;
       }
       for (const [name, entry] of source.node.entries) {
         size += 1 + this.#sizeOf(entry.node);
-        this.#expand(1 + this.#sizeOf(entry.node), source.offset);
+        this.#countExpansion(1 + this.#sizeOf(entry.node), source.offset);
         if (!target.entries.has(name)) target.entries.set(name, { ...entry, merged: true });
       }
     }
     return size;
   }
 
-  #alias(start: number, end: number): YamlNodeRef {
+  #resolveAlias(start: number, end: number): YamlNodeRef {
     const name = this.#text.slice(start, end);
     const offset = start - 1;
     const anchor = this.#anchors.get(name);
@@ -191,20 +191,20 @@ class YamlTreeBuilder {
         `circular alias: '*${name}' is used inside the value that it refers to`,
       );
     }
-    this.#expand(this.#sizeOf(anchor.node), offset);
+    this.#countExpansion(this.#sizeOf(anchor.node), offset);
     return { offset, node: anchor.node };
   }
 
-  #expand(nodes: number, offset: number): void {
-    this.#expansion += nodes;
-    if (this.#expansion > this.#options.maxExpansion) {
+  #countExpansion(nodes: number, offset: number): void {
+    this.#expandedNodeCount += nodes;
+    if (this.#expandedNodeCount > this.#options.maxExpansion) {
       const limit = String(this.#options.maxExpansion);
       throw new YamlParseError(offset, `aliases expand to more than ${limit} YAML nodes`);
     }
   }
 
-  #scalar(event: ScalarEvent, inFlow: boolean, fallbackOffset: number): YamlNodeRef {
-    const anchor = this.#open(event);
+  #readScalar(event: ScalarEvent, inFlow: boolean, fallbackOffset: number): YamlNodeRef {
+    const anchor = this.#registerAnchor(event);
     const empty = event.valueStart < 0;
     const text = empty ? '' : getScalarValue(this.#text, event);
     const plain = event.style === SCALAR_STYLE.PLAIN;
@@ -227,10 +227,10 @@ class YamlTreeBuilder {
       plain,
       inFlow,
     };
-    return this.#close(node, offset, anchor, 1, false);
+    return this.#finishNode(node, offset, anchor, 1, false);
   }
 
-  #open(event: {
+  #registerAnchor(event: {
     readonly anchorStart: number;
     readonly anchorEnd: number;
   }): YamlAnchor | undefined {
@@ -240,21 +240,21 @@ class YamlTreeBuilder {
     return anchor;
   }
 
-  #close(
+  #finishNode(
     node: YamlNode,
     offset: number,
     anchor: YamlAnchor | undefined,
     size: number,
     pop = true,
   ): YamlNodeRef {
-    if (pop) this.#next += 1;
+    if (pop) this.#eventIndex += 1;
     if (anchor !== undefined) anchor.node = node;
-    this.#sizes.set(node, size);
+    this.#nodeCounts.set(node, size);
     return { offset, node };
   }
 
   #sizeOf(node: YamlNode): number {
-    return this.#sizes.get(node) ?? 1;
+    return this.#nodeCounts.get(node) ?? 1;
   }
 
   #checkTag(

@@ -65,7 +65,7 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
   const lines = new LineIndex(source, file);
   if (source.length > maxBytes) {
     throw yamlError(
-      lines.at(0),
+      lines.getPosition(0),
       `the file is larger than ${formatQuantity({ dimension: 'size', value: maxBytes })}`,
     );
   }
@@ -75,14 +75,14 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
     return new TreeDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
     if (error instanceof YamlParseError)
-      throw yamlError(lines.at(error.offset), error.message, error.hint);
+      throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
     if (!(error instanceof YAMLException)) throw error;
     const { offset, message, hint } = explainSyntaxError(
       source,
       error.mark?.position ?? 0,
       error.reason,
     );
-    throw yamlError(lines.at(offset), message, hint);
+    throw yamlError(lines.getPosition(offset), message, hint);
   }
 }
 
@@ -96,19 +96,23 @@ function yamlError(position: SourcePosition, message: string, hint?: string): Ch
 class LineIndex {
   readonly source: string;
   readonly file: string;
-  readonly #starts: number[] = [0];
+  readonly #lineStarts: number[] = [0];
 
   constructor(source: string, file: string) {
     this.source = source;
     this.file = file;
     for (const match of source.matchAll(/\r\n|\n|\r/g)) {
-      this.#starts.push(match.index + match[0].length);
+      this.#lineStarts.push(match.index + match[0].length);
     }
   }
 
-  at(offset: number): SourcePosition {
-    const index = Math.max(0, partitionPoint(this.#starts, (start) => start > offset) - 1);
-    return { file: this.file, line: index + 1, column: offset - (this.#starts[index] ?? 0) + 1 };
+  getPosition(offset: number): SourcePosition {
+    const index = Math.max(0, partitionPoint(this.#lineStarts, (start) => start > offset) - 1);
+    return {
+      file: this.file,
+      line: index + 1,
+      column: offset - (this.#lineStarts[index] ?? 0) + 1,
+    };
   }
 }
 
@@ -134,7 +138,7 @@ class TreeDocument implements YamlDocument {
   positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {
     const { ref, entry, found } = this.#find(path);
     const atKey = entry !== undefined && (part === 'key' || !found);
-    return this.#lines.at(atKey ? entry.keyOffset : ref.offset);
+    return this.#lines.getPosition(atKey ? entry.keyOffset : ref.offset);
   }
 
   has(path: YamlPath): boolean {
@@ -145,7 +149,7 @@ class TreeDocument implements YamlDocument {
     const { ref, found } = this.#find(path);
     if (!found || ref.node.type !== 'scalar') return this.positionOf(path);
     const { start, end, text } = ref.node;
-    return this.#lines.at(start + toSourceIndex(this.text.slice(start, end), text, index));
+    return this.#lines.getPosition(start + toSourceIndex(this.text.slice(start, end), text, index));
   }
 
   textOf(path: YamlPath): string | undefined {

@@ -8,23 +8,26 @@ export function generateServeToken(): string {
 }
 
 /** Compares in constant time, regardless of the lengths. */
-export function tokensEqual(given: string, token: string): boolean {
+export function tokensEqual(candidate: string, token: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  return timingSafeEqual(digest(given), digest(token));
+  return timingSafeEqual(digest(candidate), digest(token));
 }
 
 /**
  * Checks the Host header to prevent DNS rebinding, in which a foreign page points its own name at this address and
  * becomes same-origin. An IP address cannot be rebound, and a name must be in `names`.
  */
-export function isAllowedHostHeader(host: string | undefined, names: readonly string[]): boolean {
+export function isAllowedHostHeader(
+  host: string | undefined,
+  allowedHostNames: readonly string[],
+): boolean {
   const name = /^(\[[^\]]+\]|[^:]+)(?::\d*)?$/u.exec(host ?? '')?.[1]?.toLowerCase();
   if (name === undefined) return false;
-  return isIP(name.replace(/^\[(.*)\]$/u, '$1')) !== 0 || names.includes(name);
+  return isIP(name.replace(/^\[(.*)\]$/u, '$1')) !== 0 || allowedHostNames.includes(name);
 }
 
 /** Includes the port, because cookies are shared between all ports of a host. */
-export function tokenCookieName(port: number): string {
+export function getTokenCookieName(port: number): string {
   return `chaos-${String(port)}`;
 }
 

@@ -1,8 +1,8 @@
 /** A page declares its content security policy within this many bytes. */
-export const HEAD_BYTES = 4096;
+export const POLICY_SEARCH_BYTES = 4096;
 
 /** A SHA-256 hash is 32 bytes in base64. */
-const HASH = /'sha256-[A-Za-z0-9+/]{43}='/gu;
+const HASH_SOURCE_PATTERN = /'sha256-[A-Za-z0-9+/]{43}='/gu;
 
 /** Denies everything that is not explicitly allowed, and forbids framing. */
 const DENY_ALL = [
@@ -13,29 +13,31 @@ const DENY_ALL = [
 ];
 
 /** The policy for text and data files. */
-export const PLAIN_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
+export const DATA_FILE_POLICY = [...DENY_ALL, 'sandbox'].join('; ');
 
 /**
  * Returns the policy for an HTML file from a run directory. The file is untrusted, so it runs in a sandbox without an
  * origin. It cannot see other pages or cookies, or make requests. Only the scripts that it lists by hash can run.
  * @param head the start of the file, which contains the page's own policy
  */
-export function storedPagePolicy(head: string): string {
-  return [...inlineSourceDirectives(head), ...DENY_ALL, 'sandbox allow-scripts'].join('; ');
+export function buildStoredPagePolicy(head: string): string {
+  return [...getInlineSourceDirectives(head), ...DENY_ALL, 'sandbox allow-scripts'].join('; ');
 }
 
 /** Returns the policy for a page that this server has just rendered. It may poll the server for updates. */
-export function renderedPagePolicy(head: string): string {
-  return [...inlineSourceDirectives(head), ...DENY_ALL, "connect-src 'self'"].join('; ');
+export function buildRenderedPagePolicy(head: string): string {
+  return [...getInlineSourceDirectives(head), ...DENY_ALL, "connect-src 'self'"].join('; ');
 }
 
-function inlineSourceDirectives(head: string): readonly string[] {
-  const declared = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(head)?.[1];
-  const hashes = (directive: string): readonly string[] => {
-    const part = declared?.split(';').find((text) => text.trim().startsWith(`${directive} `));
-    return part?.match(HASH) ?? [];
+function getInlineSourceDirectives(head: string): readonly string[] {
+  const declaredPolicy = /<meta http-equiv="Content-Security-Policy" content="([^"]*)">/u.exec(
+    head,
+  )?.[1];
+  const findHashes = (directive: string): readonly string[] => {
+    const part = declaredPolicy?.split(';').find((text) => text.trim().startsWith(`${directive} `));
+    return part?.match(HASH_SOURCE_PATTERN) ?? [];
   };
-  const [scripts, styles] = [hashes('script-src'), hashes('style-src')];
+  const [scripts, styles] = [findHashes('script-src'), findHashes('style-src')];
   return [
     `script-src ${scripts.length === 0 ? "'none'" : scripts.join(' ')}`,
     // Run tables have an inline style without a hash, and no script.

@@ -32,9 +32,9 @@ export function parseServeListenAddress(
       `--listen ${listen} already has a port, so --port cannot be used`,
     );
   }
-  const chosen = parsePort(portText ?? port, portText === undefined ? '--port' : '--listen');
+  const portNumber = parsePort(portText ?? port, portText === undefined ? '--port' : '--listen');
   const hosts = host === 'localhost' ? LOOPBACK : [host];
-  return { hosts, port: chosen, isPublic: !hosts.every(isLoopback) };
+  return { hosts, port: portNumber, isPublic: !hosts.every(isLoopback) };
 }
 
 function splitAddress(listen: string): { readonly host: string; readonly portText?: string } {

@@ -15,30 +15,31 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
 export class LiveRun {
   readonly #directory: string;
   readonly #run: RunFile;
-  readonly #initialStamp: string;
-  readonly #events: LogReader<RunEvent>;
+  readonly #initialFingerprint: string;
+  readonly #eventReader: LogReader<RunEvent>;
   readonly #decoder = new StringDecoder('utf8');
   readonly #hash: Hash = createHash('sha256');
   #bytesRead = 0;
 
   constructor(directory: string) {
     this.#directory = directory;
-    this.#initialStamp = this.#runFileStamp();
+    this.#initialFingerprint = this.#getRunFileFingerprint();
     this.#run = readRunFile(directory);
-    this.#events = createEventReader(join(directory, 'events.ndjson'));
+    this.#eventReader = createEventReader(join(directory, 'events.ndjson'));
   }
 
   /** Returns false if another run has taken over the directory. */
   isSameRun(): boolean {
     return (
-      this.#initialStamp === this.#runFileStamp() && this.#size('events.ndjson') >= this.#bytesRead
+      this.#initialFingerprint === this.#getRunFileFingerprint() &&
+      this.#getFileSize('events.ndjson') >= this.#bytesRead
     );
   }
 
   /** Returns a string that changes whenever there is more to show. */
-  version(): string {
-    const sizes = ['events.ndjson', 'host.ndjson'].map((name) => this.#size(name));
-    return [this.#initialStamp, ...sizes].join(' ');
+  getVersion(): string {
+    const sizes = ['events.ndjson', 'host.ndjson'].map((name) => this.#getFileSize(name));
+    return [this.#initialFingerprint, ...sizes].join(' ');
   }
 
   evaluate(): EvaluatedRun {
@@ -46,7 +47,7 @@ export class LiveRun {
     const path = join(this.#directory, 'host.ndjson');
     return evaluateLogs({
       run: this.#run,
-      events: this.#events.records,
+      events: this.#eventReader.records,
       digest: this.#hash.copy().digest('hex'),
       host: readOrDefault(undefined, () => readFileSync(path, 'utf8')),
       isInProgress: true,
@@ -67,19 +68,19 @@ export class LiveRun {
         this.#bytesRead += length;
         const bytes = chunk.subarray(0, length);
         this.#hash.update(bytes);
-        this.#events.add(this.#decoder.write(bytes));
+        this.#eventReader.add(this.#decoder.write(bytes));
       }
     } finally {
       closeSync(file);
     }
   }
 
-  #size(name: string): number {
+  #getFileSize(name: string): number {
     return readOrDefault(0, () => statSync(join(this.#directory, name)).size);
   }
 
-  #runFileStamp(): string {
-    const found = readOrDefault(undefined, () => statSync(join(this.#directory, 'run.json')));
-    return found === undefined ? '' : `${String(found.ino)} ${String(found.mtimeMs)}`;
+  #getRunFileFingerprint(): string {
+    const stats = readOrDefault(undefined, () => statSync(join(this.#directory, 'run.json')));
+    return stats === undefined ? '' : `${String(stats.ino)} ${String(stats.mtimeMs)}`;
   }
 }

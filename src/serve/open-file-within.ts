@@ -9,9 +9,9 @@ import { join } from 'node:path';
  */
 export async function openFileWithin(
   root: string,
-  names: readonly string[],
+  pathSegments: readonly string[],
 ): Promise<FileHandle | undefined> {
-  const path = join(realpathSync(root), ...names);
+  const path = join(realpathSync(root), ...pathSegments);
   let file: FileHandle;
   try {
     // Without O_NONBLOCK, opening a named pipe would wait for a writer.

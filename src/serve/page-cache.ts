@@ -11,8 +11,8 @@ const FIRST_RENDER_WAIT_MS = 800;
 /** Caches a page and renders it again on demand. All visitors share each render. */
 export class ServedPageCache {
   readonly #render: (version: string | null) => Promise<ServedPage | null>;
-  #current: ServedPage | undefined;
-  #pending: Promise<ServedPage> | undefined;
+  #cachedPage: ServedPage | undefined;
+  #pendingRender: Promise<ServedPage> | undefined;
   #nextRefreshMs = 0;
 
   constructor(render: (version: string | null) => Promise<ServedPage | null>) {
@@ -21,24 +21,24 @@ export class ServedPageCache {
 
   /** Returns the newest available page, or undefined if the first render is still in progress. */
   async get(): Promise<ServedPage | undefined> {
-    if (this.#current !== undefined && performance.now() < this.#nextRefreshMs)
-      return this.#current;
-    this.#pending ??= this.#refresh().finally(() => {
-      this.#pending = undefined;
+    if (this.#cachedPage !== undefined && performance.now() < this.#nextRefreshMs)
+      return this.#cachedPage;
+    this.#pendingRender ??= this.#refresh().finally(() => {
+      this.#pendingRender = undefined;
     });
-    const waitMs = this.#current === undefined ? FIRST_RENDER_WAIT_MS : REFRESH_WAIT_MS;
-    return Promise.race([this.#pending, resolveAfter(waitMs, this.#current)]);
+    const waitMs = this.#cachedPage === undefined ? FIRST_RENDER_WAIT_MS : REFRESH_WAIT_MS;
+    return Promise.race([this.#pendingRender, resolveAfter(waitMs, this.#cachedPage)]);
   }
 
   async #refresh(): Promise<ServedPage> {
     const startMs = performance.now();
-    const rendered = await this.#render(this.#current?.version ?? null);
+    const rendered = await this.#render(this.#cachedPage?.version ?? null);
     const endMs = performance.now();
     this.#nextRefreshMs =
       endMs + Math.max(MIN_REFRESH_INTERVAL_MS, PAUSE_TO_WORK_RATIO * (endMs - startMs));
-    this.#current = rendered ?? this.#current;
-    if (this.#current === undefined) throw new Error('no page was rendered');
-    return this.#current;
+    this.#cachedPage = rendered ?? this.#cachedPage;
+    if (this.#cachedPage === undefined) throw new Error('no page was rendered');
+    return this.#cachedPage;
   }
 }
 

@@ -7,7 +7,7 @@ import type { RunEntry } from '../history/run-entry.ts';
 import { readOrDefault } from '../linux/fs/read-or-default.ts';
 import { renderHtmlPage, type PageAssets } from '../report/html/html-page.ts';
 import { formatMs } from '../report/format-values.ts';
-import { reportRenderers, type EvaluatedRun } from '../report/render-reports.ts';
+import { createReportRenderers, type EvaluatedRun } from '../report/render-reports.ts';
 import { isRunDirectory } from '../runner/bound/bound-entries.ts';
 import {
   HISTORY_FILE,
@@ -25,16 +25,16 @@ import { SERVED_PAGE_FILES } from './served-files.ts';
 import { toInProgressReport } from './in-progress-report.ts';
 
 /** The parsed log of a run is dropped if it has not been requested for this long. */
-const FORGET_AFTER_MS = 60_000;
+const EVICT_AFTER_MS = 60_000;
 
-const NO_RUNS = 'No runs yet. Start one with chaos run SCENARIO, which writes to reports/.';
+const NO_RUNS_MESSAGE = 'No runs yet. Start one with chaos run SCENARIO, which writes to reports/.';
 
 /** Renders the pages for a directory of runs. */
 export class ServedPageRenderer {
   readonly #root: string;
-  readonly #live = new Map<string, { readonly run: LiveRun; readonly seenMs: number }>();
-  #lines: readonly HistoryRunLine[] = [];
-  #historyCache: { readonly lines: HistoryLines; readonly stamp: string } | undefined;
+  readonly #liveRuns = new Map<string, { readonly run: LiveRun; readonly seenMs: number }>();
+  #cachedRunLines: readonly HistoryRunLine[] = [];
+  #historyCache: { readonly cachedRunLines: HistoryLines; readonly stamp: string } | undefined;
 
   constructor(root: string) {
     this.#root = root;
@@ -42,28 +42,28 @@ export class ServedPageRenderer {
 
   /** Renders the dashboard. Returns undefined if `version` is still current. */
   renderDashboard(version: string | null): ServedPage | undefined {
-    const earlier = version === null ? readPreviousDashboard(this.#root) : undefined;
-    if (earlier !== undefined) return earlier;
-    const found = findHistory(this.#root, this.#lines, this.#readHistoryFile());
-    const [data, { lines }] = [toLiveHistory(found), found];
+    const previousDashboard = version === null ? readPreviousDashboard(this.#root) : undefined;
+    if (previousDashboard !== undefined) return previousDashboard;
+    const history = findHistory(this.#root, this.#cachedRunLines, this.#readHistoryFile());
+    const [data, { expectedLines }] = [toLiveHistory(history), history];
     // Do not cache removed runs, because they may come back.
-    this.#lines = lines.filter(({ run, stamp }) => {
+    this.#cachedRunLines = expectedLines.filter(({ run, stamp }) => {
       return run.report !== null || (run.outcome === 'unfinished' && stamp !== '');
     });
-    const isRunning = new Set(findRunningEntries(data));
+    const runningEntries = new Set(findRunningEntries(data));
     const content = [
-      lines.map(({ run, stamp }) => [run.directory, run.startedAt, run.report, stamp]),
+      expectedLines.map(({ run, stamp }) => [run.directory, run.startedAt, run.report, stamp]),
       data.notRun,
       data.tables,
     ];
-    const next = hashVersion(JSON.stringify(content));
-    if (next === version) return undefined;
-    const runs = data.runs.map((run) => withRenderedReport(run, isRunning.has(run)));
+    const currentVersion = hashVersion(JSON.stringify(content));
+    if (currentVersion === version) return undefined;
+    const runs = data.runs.map((run) => withRenderedReport(run, runningEntries.has(run)));
     return createServedPage(renderDashboardHtml({ ...data, runs }, loadLiveAssets('history')), {
-      version: next,
+      version: currentVersion,
       isLive: true,
-      status: isRunning.size > 0 ? 'Running now:' : runs.length === 0 ? NO_RUNS : '',
-      running: [...isRunning].map(toRunningLink),
+      status: runningEntries.size > 0 ? 'Running now:' : runs.length === 0 ? NO_RUNS_MESSAGE : '',
+      running: [...runningEntries].map(toRunningLink),
     });
   }
 
@@ -75,25 +75,25 @@ export class ServedPageRenderer {
     const directory = join(this.#root, relativePath);
     this.#evictIdleRuns();
     if (!isRunDirectory(directory) || !isRunDirectoryLocked(directory)) {
-      this.#live.delete(relativePath);
-      const ended = { version: 'ended', isLive: false, status: '' };
+      this.#liveRuns.delete(relativePath);
+      const endedMetadata = { version: 'ended', isLive: false, status: '' };
       return version === 'ended'
         ? undefined
-        : createServedPage(renderRunPage(evaluateRunDirectory(directory)), ended);
+        : createServedPage(renderRunPage(evaluateRunDirectory(directory)), endedMetadata);
     }
-    const run = this.#liveRun(relativePath);
-    const next = hashVersion(run.version());
-    if (next === version) return undefined;
-    const { source, report, result } = run.evaluate();
+    const run = this.#getLiveRun(relativePath);
+    const currentVersion = hashVersion(run.getVersion());
+    if (currentVersion === version) return undefined;
+    const { reportSource, report, result } = run.evaluate();
     const html = renderRunPage({
-      source: { ...source, isInProgress: true },
+      reportSource: { ...reportSource, isInProgress: true },
       report: toInProgressReport(report, result),
       result,
     });
-    const status = source.context.times.ready
+    const status = reportSource.context.times.ready
       ? `Running: ${formatMs(report.run.durationMs)} of lab time so far`
       : 'Running: starting the lab';
-    return createServedPage(html, { version: next, isLive: true, status });
+    return createServedPage(html, { version: currentVersion, isLive: true, status });
   }
 
   /** Returns the history file, which is read again only if it has changed. */
@@ -101,22 +101,22 @@ export class ServedPageRenderer {
     const found = readOrDefault(undefined, () => statSync(join(this.#root, HISTORY_FILE)));
     const stamp = `${String(found?.ino)} ${String(found?.mtimeMs)} ${String(found?.size)}`;
     if (this.#historyCache?.stamp !== stamp)
-      this.#historyCache = { lines: readHistoryLines(this.#root), stamp };
-    return this.#historyCache.lines;
+      this.#historyCache = { cachedRunLines: readHistoryLines(this.#root), stamp };
+    return this.#historyCache.cachedRunLines;
   }
 
-  #liveRun(relativePath: string): LiveRun {
-    const known = this.#live.get(relativePath);
+  #getLiveRun(relativePath: string): LiveRun {
+    const cached = this.#liveRuns.get(relativePath);
     const run =
-      known?.run.isSameRun() === true ? known.run : new LiveRun(join(this.#root, relativePath));
-    this.#live.set(relativePath, { run, seenMs: performance.now() });
+      cached?.run.isSameRun() === true ? cached.run : new LiveRun(join(this.#root, relativePath));
+    this.#liveRuns.set(relativePath, { run, seenMs: performance.now() });
     return run;
   }
 
   #evictIdleRuns(): void {
-    const untilMs = performance.now() - FORGET_AFTER_MS;
-    for (const [relativePath, { seenMs }] of this.#live)
-      if (seenMs < untilMs) this.#live.delete(relativePath);
+    const cutoffMs = performance.now() - EVICT_AFTER_MS;
+    for (const [relativePath, { seenMs }] of this.#liveRuns)
+      if (seenMs < cutoffMs) this.#liveRuns.delete(relativePath);
   }
 }
 
@@ -133,7 +133,10 @@ function readPreviousDashboard(root: string): ServedPage | undefined {
   const data: unknown = JSON.parse(
     new TextDecoder().decode(extractEmbeddedData(new TextEncoder().encode(text))),
   );
-  const html = renderHtmlPage({ title: 'chaos', data, plain: '' }, loadLiveAssets('history'));
+  const html = renderHtmlPage(
+    { title: 'chaos', data, noscriptHtml: '' },
+    loadLiveAssets('history'),
+  );
   return createServedPage(html, {
     version: 'earlier',
     isLive: true,
@@ -161,15 +164,15 @@ type ServedPageMetadata = Omit<ServedPage, 'html' | 'running'> &
 
 function createServedPage(html: string, metadata: ServedPageMetadata): ServedPage {
   // Embed the version, so that the page does not fetch the same data again.
-  const marked = html.replace(
+  const versionedHtml = html.replace(
     '<html lang="en">',
     `<html lang="en" data-version="${metadata.version}">`,
   );
-  return { running: [], ...metadata, html: new TextEncoder().encode(marked) };
+  return { running: [], ...metadata, html: new TextEncoder().encode(versionedHtml) };
 }
 
 function renderRunPage(evaluated: EvaluatedRun): string {
-  return reportRenderers(evaluated, loadLiveAssets('report/html'))['report.html']?.() ?? '';
+  return createReportRenderers(evaluated, loadLiveAssets('report/html'))['report.html']?.() ?? '';
 }
 
 /** Returns the assets of a page folder in src, together with the script that polls this server. */

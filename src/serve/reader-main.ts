@@ -9,9 +9,9 @@ const renderer = new ServedPageRenderer(workerData as string);
 
 function handleRequest({ id, run, version }: RenderRequest): RenderResponse {
   try {
-    const page =
+    const renderedPage =
       run === null ? renderer.renderDashboard(version) : renderer.renderRun(run, version);
-    return { id, document: page ?? null };
+    return { id, document: renderedPage ?? null };
   } catch (error) {
     const code = error instanceof ChaosError ? error.code : 'bug';
     return { id, error: { code, message: errorMessage(error) } };
@@ -20,6 +20,6 @@ function handleRequest({ id, run, version }: RenderRequest): RenderResponse {
 
 parentPort?.on('message', (request: RenderRequest) => {
   const response = handleRequest(request);
-  const document: ServedPage | null = 'document' in response ? response.document : null;
-  parentPort?.postMessage(response, document === null ? [] : [document.html.buffer as ArrayBuffer]);
+  const page: ServedPage | null = 'document' in response ? response.document : null;
+  parentPort?.postMessage(response, page === null ? [] : [page.html.buffer as ArrayBuffer]);
 });

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { escapeMarkupAndQuotes } from '../report/escape-text.ts';
-import { PLAIN_POLICY } from './content-security-policy.ts';
+import { DATA_FILE_POLICY } from './content-security-policy.ts';
 import { renderHtmlDocument } from '../report/html/html-page.ts';
 
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
@@ -11,24 +11,24 @@ const COMMON_HEADERS: Readonly<Record<string, string>> = {
   'Cache-Control': 'private, no-cache',
 };
 
-export interface HttpReplyOptions {
+export interface HttpResponseOptions {
   readonly status?: number;
-  readonly type: string;
-  readonly policy?: string;
+  readonly contentType: string;
+  readonly contentSecurityPolicy?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export function startReply(
+export function writeResponseHead(
   response: ServerResponse,
-  reply: HttpReplyOptions,
-  bytes?: number,
+  options: HttpResponseOptions,
+  contentLength?: number,
 ): void {
-  const { status = 200, type, policy = PLAIN_POLICY, headers } = reply;
+  const { status = 200, contentType, contentSecurityPolicy = DATA_FILE_POLICY, headers } = options;
   response.writeHead(status, {
     ...COMMON_HEADERS,
-    'Content-Type': type,
-    'Content-Security-Policy': policy,
-    ...(bytes !== undefined && { 'Content-Length': String(bytes) }),
+    'Content-Type': contentType,
+    'Content-Security-Policy': contentSecurityPolicy,
+    ...(contentLength !== undefined && { 'Content-Length': String(contentLength) }),
     ...headers,
   });
 }
@@ -37,21 +37,21 @@ export function startReply(
 export function sendBody(
   { method }: IncomingMessage,
   response: ServerResponse,
-  reply: HttpReplyOptions & { readonly body: Uint8Array | string },
+  options: HttpResponseOptions & { readonly body: Uint8Array | string },
 ): void {
-  const body = typeof reply.body === 'string' ? Buffer.from(reply.body) : reply.body;
-  startReply(response, reply, body.byteLength);
+  const body = typeof options.body === 'string' ? Buffer.from(options.body) : options.body;
+  writeResponseHead(response, options, body.byteLength);
   response.end(method === 'HEAD' ? undefined : body);
 }
 
 export function sendRedirect(
   response: ServerResponse,
-  to: string,
+  location: string,
   headers: Readonly<Record<string, string>> = {},
 ): void {
-  startReply(
+  writeResponseHead(
     response,
-    { status: 303, type: 'text/plain', headers: { Location: to, ...headers } },
+    { status: 303, contentType: 'text/plain', headers: { Location: location, ...headers } },
     0,
   );
   response.end();
@@ -77,8 +77,14 @@ export function sendNotice(
       'body{font:1rem/1.5 system-ui,sans-serif;max-width:40rem;margin:20vh auto;padding:0 1.5rem}',
     body: `<main><h1>${escapeMarkupAndQuotes(text)}</h1><p>${escapeMarkupAndQuotes(hint)}</p></main>`,
   });
-  const policy = PLAIN_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
+  const policy = DATA_FILE_POLICY.replace("default-src 'none'", "default-src 'none'; style-src 'unsafe-inline'"); // prettier-ignore
   // A header, because browsers ignore `<meta http-equiv="refresh">` in a sandboxed page.
   const headers = autoRefresh ? { Refresh: '1' } : {};
-  sendBody(request, response, { status, type: 'text/html; charset=utf-8', policy, headers, body });
+  sendBody(request, response, {
+    status,
+    contentType: 'text/html; charset=utf-8',
+    contentSecurityPolicy: policy,
+    headers,
+    body,
+  });
 }

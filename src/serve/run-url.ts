@@ -18,23 +18,23 @@ export interface RequestTarget {
 export function parseRequestTarget(url: string): RequestTarget | undefined {
   const [path = '', query = ''] = splitOnce(url, '?');
   if (!path.startsWith('/')) return undefined;
-  const names = path.slice(1).split('/').map(tryDecode);
-  const file = names.pop();
-  const directory = names.filter((name) => name !== undefined && isValidName(name)) as string[];
-  if (directory.length < names.length || file === undefined) return undefined;
+  const segments = path.slice(1).split('/').map(tryDecode);
+  const file = segments.pop();
+  const directory = segments.filter((name) => name !== undefined && isValidName(name)) as string[];
+  if (directory.length < segments.length || file === undefined) return undefined;
   return file === '' || isValidName(file) ? { directory, file, query } : undefined;
 }
 
 /** Joins file names into a URL path, encoding each so that it stays one segment. */
-export function toUrlPath(names: readonly string[]): string {
-  return `/${names.map(encodeURIComponent).join('/')}`;
+export function toUrlPath(segments: readonly string[]): string {
+  return `/${segments.map(encodeURIComponent).join('/')}`;
 }
 
 /**
  * Returns the URL path of a run's report.
  * @param relativePath the run directory, relative to the served directory
  */
-export function reportUrlPath(relativePath: string): string {
+export function getReportUrlPath(relativePath: string): string {
   return toUrlPath([
     ...relativePath.split('/').filter((name) => name !== ''),
     SERVED_PAGE_FILES.page,

@@ -1,8 +1,12 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { HEAD_BYTES, storedPagePolicy, PLAIN_POLICY } from './content-security-policy.ts';
-import { startReply } from './reply.ts';
+import {
+  POLICY_SEARCH_BYTES,
+  buildStoredPagePolicy,
+  DATA_FILE_POLICY,
+} from './content-security-policy.ts';
+import { writeResponseHead } from './reply.ts';
 
 /** Streams a file from a run directory, at the speed at which the client reads it. */
 export async function sendRunFile(
@@ -11,26 +15,31 @@ export async function sendRunFile(
   { file, type }: { readonly file: FileHandle; readonly type: string },
 ): Promise<void> {
   const { size, mtimeMs } = await file.stat();
-  const tag = `"${size.toString(36)}-${mtimeMs.toString(36)}"`;
-  const headers = { ETag: tag };
-  if (request.headers['if-none-match'] === tag) {
-    startReply(response, { status: 304, type, headers });
+  const etag = `"${size.toString(36)}-${mtimeMs.toString(36)}"`;
+  const headers = { ETag: etag };
+  if (request.headers['if-none-match'] === etag) {
+    writeResponseHead(response, { status: 304, contentType: type, headers });
     response.end();
     return;
   }
   const policy = type.startsWith('text/html')
-    ? storedPagePolicy(await readHead(file))
-    : PLAIN_POLICY;
-  startReply(response, { type, policy, headers }, size);
+    ? buildStoredPagePolicy(await readHead(file))
+    : DATA_FILE_POLICY;
+  writeResponseHead(response, { contentType: type, contentSecurityPolicy: policy, headers }, size);
   if (request.method === 'HEAD' || size === 0) {
     response.end();
     return;
   }
-  const bytes = file.createReadStream({ start: 0, end: size - 1, autoClose: false });
-  await pipeline(bytes, response);
+  const stream = file.createReadStream({ start: 0, end: size - 1, autoClose: false });
+  await pipeline(stream, response);
 }
 
 async function readHead(file: FileHandle): Promise<string> {
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
+  const { buffer, bytesRead } = await file.read(
+    Buffer.alloc(POLICY_SEARCH_BYTES),
+    0,
+    POLICY_SEARCH_BYTES,
+    0,
+  );
   return buffer.subarray(0, bytesRead).toString('utf8');
 }

@@ -2,9 +2,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ServedPage } from './served-page.ts';
 import { extractEmbeddedData } from './embedded-data.ts';
 import type { LiveState } from './live-state.ts';
-import { HEAD_BYTES, renderedPagePolicy } from './content-security-policy.ts';
+import { POLICY_SEARCH_BYTES, buildRenderedPagePolicy } from './content-security-policy.ts';
 import { sendBody, sendNotice } from './reply.ts';
-import { reportUrlPath, type RequestTarget } from './run-url.ts';
+import { getReportUrlPath, type RequestTarget } from './run-url.ts';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 
@@ -16,29 +16,39 @@ export function sendServedPage(
 ): void {
   if (document === undefined && query !== '') {
     // The page's script will retry.
-    sendBody(request, response, { status: 503, type: JSON_TYPE, body: 'null' });
+    sendBody(request, response, { status: 503, contentType: JSON_TYPE, body: 'null' });
   } else if (document === undefined) {
     const hint = 'This page refreshes automatically.';
     const notice = { status: 200, text: 'Loading runs ...', hint, autoRefresh: true };
     sendNotice(request, response, notice);
   } else if (query === 'live') {
-    sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(toLiveState(document)) });
+    sendBody(request, response, {
+      contentType: JSON_TYPE,
+      body: JSON.stringify(toLiveState(document)),
+    });
   } else if (query === 'data') {
-    sendBody(request, response, { type: JSON_TYPE, body: extractEmbeddedData(document.html) });
+    sendBody(request, response, {
+      contentType: JSON_TYPE,
+      body: extractEmbeddedData(document.html),
+    });
   } else {
-    const head = new TextDecoder().decode(document.html.subarray(0, HEAD_BYTES));
+    const head = new TextDecoder().decode(document.html.subarray(0, POLICY_SEARCH_BYTES));
     const type = 'text/html; charset=utf-8';
-    sendBody(request, response, { type, policy: renderedPagePolicy(head), body: document.html });
+    sendBody(request, response, {
+      contentType: type,
+      contentSecurityPolicy: buildRenderedPagePolicy(head),
+      body: document.html,
+    });
   }
 }
 
 /** Tells the page of a live run that the final report exists. */
 export function sendRunEnded(request: IncomingMessage, response: ServerResponse): void {
   const state: LiveState = { version: 'ended', isLive: false, status: '', running: [] };
-  sendBody(request, response, { type: JSON_TYPE, body: JSON.stringify(state) });
+  sendBody(request, response, { contentType: JSON_TYPE, body: JSON.stringify(state) });
 }
 
 function toLiveState({ version, isLive, status, running }: ServedPage): LiveState {
-  const links = running.map(({ directory, text }) => ({ href: reportUrlPath(directory), text }));
+  const links = running.map(({ directory, text }) => ({ href: getReportUrlPath(directory), text }));
   return { version, isLive, status, running: links };
 }

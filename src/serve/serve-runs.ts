@@ -9,7 +9,7 @@ import { parseRequestTarget } from './run-url.ts';
 import { RunSite } from './site.ts';
 import {
   getBearerToken,
-  tokenCookieName,
+  getTokenCookieName,
   getCookie,
   isAllowedHostHeader,
   tokensEqual,
@@ -21,7 +21,7 @@ const IDLE_TIMEOUT_MS = 60_000;
 const MAX_PORT_ATTEMPTS = 20;
 
 /** Programs such as Prometheus fetch these files and keep no cookies, so they get the file without a redirect. */
-const DATA_FILE = /\.(?:prom|json|xml|md)$/u;
+const DATA_FILE_PATTERN = /\.(?:prom|json|xml|md)$/u;
 
 export interface ServeOptions {
   /** A directory of runs, or a single run directory. */
@@ -43,19 +43,19 @@ export interface ServedRuns extends AsyncDisposable {
 export async function serveRuns({ directory, address, token }: ServeOptions): Promise<ServedRuns> {
   const worker = new RenderWorker(directory);
   const site = new RunSite(directory, worker);
-  const names = [
+  const allowedHostNames = [
     'localhost',
     hostname().toLowerCase(),
     ...address.hosts.map((host) => host.toLowerCase()),
   ];
   const servers = await listen(address, (request, response) => {
-    void handleRequest(request, response, { site, names, token });
+    void handleRequest(request, response, { site, allowedHostNames, token });
   });
   site.warmUp();
   const [host = ''] = address.hosts;
   const query = token === undefined ? '' : `?token=${token}`;
   return {
-    url: `http://${formatUrlHost(host)}:${String(boundPort(servers))}/${query}`,
+    url: `http://${formatUrlHost(host)}:${String(getBoundPort(servers))}/${query}`,
     async [Symbol.asyncDispose]() {
       for (const server of servers) {
         server.close();
@@ -74,14 +74,14 @@ function formatUrlHost(host: string): string {
 
 interface ServeContext {
   readonly site: RunSite;
-  readonly names: readonly string[];
+  readonly allowedHostNames: readonly string[];
   readonly token: string | undefined;
 }
 
 async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
-  { site, names, token }: ServeContext,
+  { site, allowedHostNames, token }: ServeContext,
 ): Promise<void> {
   const reject = (status: number, text: string, hint?: string): void => {
     sendNotice(request, response, { status, text, ...(hint !== undefined && { hint }) });
@@ -94,13 +94,16 @@ async function handleRequest(
       return;
     }
     const target = parseRequestTarget(url);
-    const cookie = tokenCookieName(request.socket.localPort ?? 0);
-    const isToken = (given: string): boolean => token !== undefined && tokensEqual(given, token);
-    const hasUrlToken = isToken(new URLSearchParams(target?.query).get('token') ?? '');
+    const cookieName = getTokenCookieName(request.socket.localPort ?? 0);
+    const isValidToken = (given: string): boolean =>
+      token !== undefined && tokensEqual(given, token);
+    const hasUrlToken = isValidToken(new URLSearchParams(target?.query).get('token') ?? '');
     const hasToken =
-      hasUrlToken || isToken(getBearerToken(headers)) || isToken(getCookie(headers, cookie));
+      hasUrlToken ||
+      isValidToken(getBearerToken(headers)) ||
+      isValidToken(getCookie(headers, cookieName));
     // A page that uses DNS rebinding has neither the token nor the cookie, so a client with the token may use any name.
-    if (!hasToken && !isAllowedHostHeader(headers.host, names)) {
+    if (!hasToken && !isAllowedHostHeader(headers.host, allowedHostNames)) {
       const hint =
         token === undefined
           ? 'Use the IP address of the server, or the name that you gave to chaos serve --listen.'
@@ -120,9 +123,9 @@ async function handleRequest(
       );
       return;
     }
-    if (hasUrlToken && !DATA_FILE.test(target.file)) {
+    if (hasUrlToken && !DATA_FILE_PATTERN.test(target.file)) {
       // SameSite=Lax, because links from sandboxed run pages, which have no origin, must still send the cookie.
-      const setCookie = `${cookie}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
+      const setCookie = `${cookieName}=${token ?? ''}; HttpOnly; SameSite=Lax; Path=/`;
       sendRedirect(response, url.slice(0, url.indexOf('?')), { 'Set-Cookie': setCookie });
       return;
     }
@@ -144,7 +147,7 @@ async function listen(
     const servers: Server[] = [];
     try {
       for (const host of address.hosts) {
-        const port = servers.length === 0 ? address.port : boundPort(servers);
+        const port = servers.length === 0 ? address.port : getBoundPort(servers);
         const server = await listenOn(host, port, listener);
         if (server !== undefined) servers.push(server);
       }
@@ -157,12 +160,12 @@ async function listen(
       for (const server of servers) server.close();
       const isInUse = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
       if (isInUse && address.port === 0 && attempt < MAX_PORT_ATTEMPTS) continue;
-      throw isInUse ? portInUseError(address, error) : error;
+      throw isInUse ? createPortInUseError(address, error) : error;
     }
   }
 }
 
-function portInUseError({ port }: ServeListenAddress, cause: unknown): ChaosError {
+function createPortInUseError({ port }: ServeListenAddress, cause: unknown): ChaosError {
   return new ChaosError('cannot-run-here', `port ${String(port)} is already in use`, {
     hint: 'chaos serve may be running in another terminal. Use --port 8643, or --port 0 for any free port',
     cause,
@@ -180,9 +183,9 @@ function listenOn(
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRNOTAVAIL' || error.code === 'EAFNOSUPPORT') resolve(undefined);
-      else if (error.code === 'EACCES') reject(portForbiddenError(port, error));
+      else if (error.code === 'EACCES') reject(createPortForbiddenError(port, error));
       else if (error.code === 'ENOTFOUND' || error.code === 'EAI_AGAIN')
-        reject(unknownHostError(host, error));
+        reject(createUnknownHostError(host, error));
       else reject(error);
     });
     server.listen({ host, port, ipv6Only: host === '::1' }, () => {
@@ -191,7 +194,7 @@ function listenOn(
   });
 }
 
-function portForbiddenError(port: number, cause: unknown): ChaosError {
+function createPortForbiddenError(port: number, cause: unknown): ChaosError {
   return new ChaosError(
     'cannot-run-here',
     `you are not permitted to listen on port ${String(port)}`,
@@ -202,13 +205,13 @@ function portForbiddenError(port: number, cause: unknown): ChaosError {
   );
 }
 
-function unknownHostError(host: string, cause: unknown): ChaosError {
+function createUnknownHostError(host: string, cause: unknown): ChaosError {
   return new ChaosError('usage', `--listen: ${host} is not an address of this machine`, {
     hint: 'run ip address to list the addresses, or use 0.0.0.0 for all of them',
     cause,
   });
 }
 
-function boundPort(servers: readonly Server[]): number {
+function getBoundPort(servers: readonly Server[]): number {
   return (servers[0]?.address() as AddressInfo).port;
 }

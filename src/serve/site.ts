@@ -9,7 +9,7 @@ import { sendNotice, sendRedirect } from './reply.ts';
 import { toUrlPath, type RequestTarget } from './run-url.ts';
 import { sendServedPage, sendRunEnded } from './send-page.ts';
 import { sendRunFile } from './send-file.ts';
-import { SERVED_PAGE_FILES, servedContentType } from './served-files.ts';
+import { SERVED_PAGE_FILES, getServedContentType } from './served-files.ts';
 
 const MAX_CACHED_PAGES = 16;
 
@@ -17,19 +17,19 @@ const MAX_CACHED_PAGES = 16;
 export class RunSite {
   readonly #root: string;
   readonly #worker: RenderWorker;
-  readonly #index: ServedPageCache;
-  readonly #runs = new Map<string, ServedPageCache>();
+  readonly #dashboardCache: ServedPageCache;
+  readonly #runPageCaches = new Map<string, ServedPageCache>();
 
   constructor(root: string, worker: RenderWorker) {
     this.#root = root;
     this.#worker = worker;
-    this.#index = new ServedPageCache((version) => worker.render({ run: null, version }));
+    this.#dashboardCache = new ServedPageCache((version) => worker.render({ run: null, version }));
   }
 
   /** Starts reading the runs, so that the first visitor does not have to wait. */
   warmUp(): void {
     // Any error is reported to the next request.
-    this.#index.get().catch(() => undefined);
+    this.#dashboardCache.get().catch(() => undefined);
   }
 
   async handle(
@@ -43,14 +43,14 @@ export class RunSite {
     if (isIndex && !isRunDirectory(this.#root)) {
       sendServedPage(request, response, {
         ...target,
-        document: await this.#index.get(),
+        document: await this.#dashboardCache.get(),
       });
-    } else if (servedContentType(file) === undefined && this.#isRun(segments)) {
+    } else if (getServedContentType(file) === undefined && this.#isServedRunDirectory(segments)) {
       sendRedirect(response, toUrlPath([...segments, SERVED_PAGE_FILES.page]));
     } else if (target.query === 'live' && this.#hasReport(directory)) {
       sendRunEnded(request, response);
     } else if (!(await this.#sendFile(request, response, target))) {
-      if (file === SERVED_PAGE_FILES.page && this.#isRun(directory)) {
+      if (file === SERVED_PAGE_FILES.page && this.#isServedRunDirectory(directory)) {
         sendServedPage(request, response, {
           ...target,
           document: await this.#getPageCache(directory).get(),
@@ -70,12 +70,12 @@ export class RunSite {
    * Returns true for a subdirectory of a run. It holds node logs and lab files, which are private regardless of their
    * names.
    */
-  #isInRun(directory: readonly string[]): boolean {
+  #isInsideRunDirectory(directory: readonly string[]): boolean {
     return directory.some((_, i) => isRunDirectory(join(this.#root, ...directory.slice(0, i))));
   }
 
-  #isRun(directory: readonly string[]): boolean {
-    return !this.#isInRun(directory) && isRunDirectory(join(this.#root, ...directory));
+  #isServedRunDirectory(directory: readonly string[]): boolean {
+    return !this.#isInsideRunDirectory(directory) && isRunDirectory(join(this.#root, ...directory));
   }
 
   #hasReport(directory: readonly string[]): boolean {
@@ -87,28 +87,28 @@ export class RunSite {
     response: ServerResponse,
     { directory, file }: RequestTarget,
   ): Promise<boolean> {
-    const type = servedContentType(file);
-    if (type === undefined || this.#isInRun(directory)) return false;
-    const opened = await openFileWithin(this.#root, [...directory, file]);
-    if (opened === undefined) return false;
+    const type = getServedContentType(file);
+    if (type === undefined || this.#isInsideRunDirectory(directory)) return false;
+    const fileHandle = await openFileWithin(this.#root, [...directory, file]);
+    if (fileHandle === undefined) return false;
     try {
-      await sendRunFile(request, response, { file: opened, type });
+      await sendRunFile(request, response, { file: fileHandle, type });
     } finally {
-      await opened.close();
+      await fileHandle.close();
     }
     return true;
   }
 
   #getPageCache(directory: readonly string[]): ServedPageCache {
-    const run = directory.join('/');
-    const page =
-      this.#runs.get(run) ??
-      new ServedPageCache((version) => this.#worker.render({ run, version }));
-    this.#runs.delete(run);
-    this.#runs.set(run, page);
-    const [leastRecent] = this.#runs.keys();
-    if (this.#runs.size > MAX_CACHED_PAGES && leastRecent !== undefined)
-      this.#runs.delete(leastRecent);
-    return page;
+    const runPath = directory.join('/');
+    const cache =
+      this.#runPageCaches.get(runPath) ??
+      new ServedPageCache((version) => this.#worker.render({ run: runPath, version }));
+    this.#runPageCaches.delete(runPath);
+    this.#runPageCaches.set(runPath, cache);
+    const [leastRecent] = this.#runPageCaches.keys();
+    if (this.#runPageCaches.size > MAX_CACHED_PAGES && leastRecent !== undefined)
+      this.#runPageCaches.delete(leastRecent);
+    return cache;
   }
 }

@@ -1,6 +1,6 @@
 import type { TopologyBind, TopologyNode } from '../lab/topology.ts';
 import { images } from './registry.ts';
-import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
+import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
 
 /** A daemon that starts on any node that has its package and binds its configuration. */
 interface AddedDaemon {
@@ -9,32 +9,32 @@ interface AddedDaemon {
   /** Any one of these packages provides the daemon. */
   readonly packages: readonly string[];
   /** The possible configuration files. */
-  readonly files: readonly string[];
+  readonly configFiles: readonly string[];
   /** A directory in which any bound file also counts as configuration. */
-  readonly directory?: string;
+  readonly configDirectory?: string;
 }
 
 const { bird, frr, haproxy, keepalived, nginx } = images;
 
 /** Databases and cluster daemons are not listed. Use their images, and add other packages to those. */
 const DAEMONS: readonly AddedDaemon[] = [
-  defineDaemon(frr, { packages: ['frr'], files: ['/etc/frr/daemons'] }),
+  defineDaemon(frr, { packages: ['frr'], configFiles: ['/etc/frr/daemons'] }),
   defineDaemon(bird, {
     packages: ['bird2'],
-    files: ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'],
+    configFiles: ['/etc/bird/bird.conf', '/etc/bird.conf', '/usr/local/etc/bird.conf'],
   }),
   defineDaemon(nginx, {
     packages: ['nginx-light', 'nginx', 'nginx-core', 'nginx-full', 'nginx-extras'],
-    files: ['/etc/nginx/nginx.conf'],
-    directory: '/etc/nginx/conf.d',
+    configFiles: ['/etc/nginx/nginx.conf'],
+    configDirectory: '/etc/nginx/conf.d',
   }),
   defineDaemon(haproxy, {
     packages: ['haproxy'],
-    files: ['/etc/haproxy/haproxy.cfg', '/usr/local/etc/haproxy/haproxy.cfg'],
+    configFiles: ['/etc/haproxy/haproxy.cfg', '/usr/local/etc/haproxy/haproxy.cfg'],
   }),
   defineDaemon(keepalived, {
     packages: ['keepalived'],
-    files: ['/etc/keepalived/keepalived.conf'],
+    configFiles: ['/etc/keepalived/keepalived.conf'],
   }),
 ];
 
@@ -65,22 +65,22 @@ export function withAddedDaemons(
 ): ImageDefinition {
   const added = findAddedDaemons(image, packages);
   if (added.length === 0) return image;
-  const others = added.map((daemon) => daemon.image);
-  const directories = [image, ...others].flatMap((each) => each.privateDirectories);
+  const addedImages = added.map((daemon) => daemon.image);
+  const directories = [image, ...addedImages].flatMap((each) => each.privateDirectories);
   return {
     ...image,
     level: 'pid',
     takes: {
       memoryMb: sum(
-        [image, ...others].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
+        [image, ...addedImages].map(({ takes }) => takes?.memoryMb ?? DEFAULT_FOOTPRINT.memoryMb),
       ),
       processes: sum(
-        [image, ...others].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
+        [image, ...addedImages].map(({ takes }) => takes?.processes ?? DEFAULT_FOOTPRINT.processes),
       ),
     },
-    programs: [image, ...others].flatMap((each) => each.programs),
+    programs: [image, ...addedImages].flatMap((each) => each.programs),
     privateDirectories: [...new Map(directories.map((each) => [each.path, each])).values()],
-    sysctls: Object.assign({}, ...others.map((each) => each.sysctls), image.sysctls) as Record<
+    sysctls: Object.assign({}, ...addedImages.map((each) => each.sysctls), image.sysctls) as Record<
       string,
       string
     >,
@@ -117,13 +117,13 @@ function findAddedDaemons(
 }
 
 function isConfigured(
-  { files: paths, directory }: AddedDaemon,
+  { configFiles: paths, configDirectory }: AddedDaemon,
   binds: readonly TopologyBind[],
-  files: BoundFiles,
+  files: BoundFileReader,
 ): boolean {
   return (
     paths.some((path) => files(path) !== undefined) ||
-    (directory !== undefined && binds.some(({ target }) => isWithin(directory, target)))
+    (configDirectory !== undefined && binds.some(({ target }) => isWithin(configDirectory, target)))
   );
 }
 
@@ -132,33 +132,33 @@ function isWithin(directory: string, path: string): boolean {
 }
 
 /** An added daemon without a configuration. */
-export interface IdleDaemon {
+export interface UnconfiguredDaemon {
   readonly name: string;
   /** The file that would configure it. */
-  readonly file: string;
+  readonly configFile: string;
 }
 
 /** Returns the daemons of added packages that do not start, because the lab binds no configuration for them. */
-export function findIdleDaemons(
+export function findUnconfiguredDaemons(
   image: ImageDefinition,
   packages: readonly string[],
   binds: readonly TopologyBind[],
-): readonly IdleDaemon[] {
+): readonly UnconfiguredDaemon[] {
   return findAddedDaemons(image, packages)
-    .filter(({ files, directory }) => {
-      const paths = directory === undefined ? files : [...files, directory];
+    .filter(({ configFiles, configDirectory }) => {
+      const paths = configDirectory === undefined ? configFiles : [...configFiles, configDirectory];
       return !binds.some(({ target }) =>
         paths.some((path) => isWithin(target.replace(/\/$/, ''), path) || isWithin(path, target)),
       );
     })
-    .map(({ image: { name }, files }) => ({ name, file: files[0] ?? '' }));
+    .map(({ image: { name }, configFiles }) => ({ name, configFile: configFiles[0] ?? '' }));
 }
 
 /** A daemon whose configuration is bound, but which is not installed in the node. */
 export interface MissingDaemon {
   readonly name: string;
   /** The target of the bind. */
-  readonly target: string;
+  readonly bindTarget: string;
   readonly package: string;
 }
 
@@ -172,26 +172,29 @@ export function findMissingDaemons(
     if (daemon.packages.some((name) => installed.includes(name))) return [];
     const bound = binds.find(({ target }) => isConfigurationOf(daemon, target));
     const [name = ''] = daemon.packages;
-    return bound ? [{ name: daemon.image.name, target: bound.target, package: name }] : [];
+    return bound ? [{ name: daemon.image.name, bindTarget: bound.target, package: name }] : [];
   });
 }
 
 /** Checks whether `target` is a configuration file or directory of the daemon. */
-function isConfigurationOf({ image, files, directory }: AddedDaemon, target: string): boolean {
+function isConfigurationOf(
+  { image, configFiles, configDirectory }: AddedDaemon,
+  target: string,
+): boolean {
   const path = target.replace(/\/$/, '');
-  if (files.includes(path) || path === `/etc/${image.name}`) return true;
-  return directory !== undefined && isWithin(directory, path);
+  if (configFiles.includes(path) || path === `/etc/${image.name}`) return true;
+  return configDirectory !== undefined && isWithin(configDirectory, path);
 }
 
 /** For the same file, the first plan wins. */
-function mergeStartPlans(starts: readonly ImageStartPlan[]): ImageStartPlan {
+function mergeStartPlans(startPlans: readonly ImageStartPlan[]): ImageStartPlan {
   return {
-    files: Object.assign({}, ...starts.toReversed().map(({ files }) => files)) as Record<
+    files: Object.assign({}, ...startPlans.toReversed().map(({ files }) => files)) as Record<
       string,
       string
     >,
-    setUp: starts.flatMap(({ setUp }) => setUp),
-    services: starts.flatMap(({ services }) => services),
-    configure: starts.flatMap(({ configure }) => configure),
+    setUp: startPlans.flatMap(({ setUp }) => setUp),
+    services: startPlans.flatMap(({ services }) => services),
+    configure: startPlans.flatMap(({ configure }) => configure),
   };
 }

@@ -1,4 +1,4 @@
-import type { BoundFiles, ImageDefinition, ImageStartPlan } from './service.ts';
+import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 const SOCKET = '/run/bird/bird.ctl';
@@ -18,7 +18,7 @@ export const bird: ImageDefinition = {
   start: (_node, _links, files) => startBird(files),
 };
 
-function startBird(files: BoundFiles): ImageStartPlan {
+function startBird(files: BoundFileReader): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const configArgs = configuration === undefined ? [] : ['-c', configuration];
   return {

@@ -83,10 +83,10 @@ function validateEnvironment(
  * hellos.
  */
 function validateTimers(env: Readonly<Record<string, string>>): readonly EnvironmentProblem[] {
-  const { MAX_AGE: maxAge, HELLO_TIME: hello = String(DEFAULT_TIMERS.hello) } = env;
-  const minimum = minMaxAge(Number(hello));
+  const { MAX_AGE: maxAge, HELLO_TIME: helloTime = String(DEFAULT_TIMERS.hello) } = env;
+  const minimum = getMinimumMaxAge(Number(helloTime));
   if (env['STP'] !== 'on' || maxAge === undefined || Number(maxAge) >= minimum) return [];
-  const message = `MAX_AGE ${maxAge} is too short for a HELLO_TIME of ${hello}`;
+  const message = `MAX_AGE ${maxAge} is too short for a HELLO_TIME of ${helloTime}`;
   const expected = `at least 2 x (HELLO_TIME + 1), which is ${String(minimum)}`;
   return [{ variable: 'MAX_AGE', message, expected }];
 }
@@ -94,8 +94,8 @@ function validateTimers(env: Readonly<Record<string, string>>): readonly Environ
 /** In seconds (IEEE 802.1D-1998 table 8-3). */
 const DEFAULT_TIMERS = { hello: 2, maxAge: 20 } as const;
 
-function minMaxAge(hello: number): number {
-  return 2 * (hello + 1);
+function getMinimumMaxAge(helloTime: number): number {
+  return 2 * (helloTime + 1);
 }
 
 function inRange(
@@ -143,15 +143,15 @@ function buildBatchCommands(
   ports: readonly SwitchPort[],
 ): readonly string[] {
   const stp = env['STP'] === 'on';
-  const hello = env['HELLO_TIME'] ?? String(DEFAULT_TIMERS.hello);
+  const helloTime = env['HELLO_TIME'] ?? String(DEFAULT_TIMERS.hello);
   const maxAge =
-    env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, minMaxAge(Number(hello))));
+    env['MAX_AGE'] ?? String(Math.max(DEFAULT_TIMERS.maxAge, getMinimumMaxAge(Number(helloTime))));
   return [
     // Multicast snooping is off, because pruning would hide advertisements from the lab's nodes.
-    `link add name br0 address ${bridgeAddress(ports)} type bridge mcast_snooping 0` +
+    `link add name br0 address ${getBridgeMacAddress(ports)} type bridge mcast_snooping 0` +
       ` stp_state ${stp ? '1' : '0'}` +
       ` priority ${env['BRIDGE_PRIORITY'] ?? '32768'}` +
-      ` hello_time ${centiseconds(hello)}` +
+      ` hello_time ${centiseconds(helloTime)}` +
       ` max_age ${centiseconds(maxAge)}` +
       ` forward_delay ${centiseconds(env['FORWARD_DELAY'] ?? '15')}` +
       ` ageing_time ${centiseconds(env['AGEING_TIME'] ?? '300')}`,
@@ -169,7 +169,7 @@ function buildBatchCommands(
  * Returns the lowest port address, which the kernel would also choose. It is set explicitly, because otherwise it
  * changes with the ports, and so do the bridge ID and the root.
  */
-export function bridgeAddress(ports: readonly SwitchPort[]): string {
+export function getBridgeMacAddress(ports: readonly SwitchPort[]): string {
   return ports.map((port) => port.mac).sort()[0] ?? 'aa:c1:ab:00:00:01';
 }
 

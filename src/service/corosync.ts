@@ -1,5 +1,5 @@
 import { FENCE_AGENT_PATH, fenceAgentScript } from './fence-agent.ts';
-import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
 const CONFIG_PATH = '/etc/corosync/corosync.conf';
 const RESOURCES_PATH = '/etc/pacemaker/cib.xml';
@@ -22,7 +22,7 @@ export const corosync: ImageDefinition = {
   start: (_node, _links, files) => startMember(files),
 };
 
-function startMember(files: BoundFiles): ImageStartPlan {
+function startMember(files: BoundFileReader): ImageStartPlan {
   const configuration = files(CONFIG_PATH) ?? '';
   const resources = files(RESOURCES_PATH);
   return {

@@ -1,6 +1,11 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './first-client-line.ts';
-import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+import { startBeforeFirstClient } from './first-client-line.ts';
+import type {
+  BoundFileReader,
+  EnvironmentProblem,
+  ImageDefinition,
+  ImageStartPlan,
+} from './service.ts';
 
 const PEER_PORT = 2380;
 const CLIENT_PORT = 2379;
@@ -69,7 +74,7 @@ function isPeerUrl(text: string): boolean {
 }
 
 /** etcd reads the node's environment directly. This only adds defaults for unset variables. */
-function startEtcd(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+function startEtcd(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const member = parseMembers(node).find(({ name }) => name === memberName(node));
   const host = member === undefined ? 'localhost' : new URL(member.url).hostname;
   const env: Readonly<Record<string, string>> = {
@@ -98,7 +103,7 @@ function startEtcd(node: TopologyNode, files: BoundFiles): ImageStartPlan {
         readyPort: parsePort(node.env['ETCD_LISTEN_CLIENT_URLS']) ?? CLIENT_PORT,
         // etcd needs its address from `exec`, because it contacts its peers immediately.
         afterExec: true,
-        ...beforeFirstClient(node, files, /^etcdctl$/),
+        ...startBeforeFirstClient(node, files, /^etcdctl$/),
       },
     ],
     configure: [],

@@ -1,13 +1,13 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
+import { frrDirectories, getFrrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
 import {
   KEEPALIVED_CONFIG_PATH,
-  keepalivedFiles,
+  createKeepalivedFiles,
   keepalivedPrograms,
-  keepalivedService,
+  createKeepalivedService,
 } from './keepalived-service.ts';
 import { FRR_CONFIG_PATH as FRR, FRR_DAEMONS_PATH } from './frr-required-daemons.ts';
-import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
 const RULES_PATH = '/etc/nftables.conf';
@@ -38,7 +38,7 @@ export const firewall: ImageDefinition = {
     // Packet counters let the conntrack observer see which firewall carries a session.
     'net.netfilter.nf_conntrack_acct': '1',
   },
-  notices: frrNotices,
+  notices: getFrrNotices,
   start: startFirewall,
 };
 
@@ -54,19 +54,23 @@ const conntrackdService: ServiceSpec = {
   afterExec: true,
 };
 
-function startFirewall(node: TopologyNode, _links: unknown, files: BoundFiles): ImageStartPlan {
-  const has = (path: string): boolean => files(path) !== undefined;
-  const routing = has(FRR_DAEMONS_PATH) || has(FRR) ? planFrrStart(node, files) : undefined;
+function startFirewall(
+  node: TopologyNode,
+  _links: unknown,
+  files: BoundFileReader,
+): ImageStartPlan {
+  const isBound = (path: string): boolean => files(path) !== undefined;
+  const frrPlan = isBound(FRR_DAEMONS_PATH) || isBound(FRR) ? planFrrStart(node, files) : undefined;
   return {
-    files: { ...routing?.files, ...keepalivedFiles(node) },
+    files: { ...frrPlan?.files, ...createKeepalivedFiles(node) },
     // Load the rules first, so that nothing is forwarded before the policy is active.
-    setUp: has(RULES_PATH) ? [['nft', '-f', RULES_PATH]] : [],
+    setUp: isBound(RULES_PATH) ? [['nft', '-f', RULES_PATH]] : [],
     services: [
-      ...(routing?.services ?? []),
-      ...(has(CONNTRACKD_CONFIG_PATH) ? [conntrackdService] : []),
-      ...(has(KEEPALIVED_CONFIG_PATH) ? [keepalivedService(files)] : []),
+      ...(frrPlan?.services ?? []),
+      ...(isBound(CONNTRACKD_CONFIG_PATH) ? [conntrackdService] : []),
+      ...(isBound(KEEPALIVED_CONFIG_PATH) ? [createKeepalivedService(files)] : []),
     ],
-    configure: routing?.configure ?? [],
-    ...(routing?.configureSays && { configureSays: routing.configureSays }),
+    configure: frrPlan?.configure ?? [],
+    ...(frrPlan?.configureSays && { configureSays: frrPlan.configureSays }),
   };
 }

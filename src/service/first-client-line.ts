@@ -1,5 +1,5 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import type { BoundFiles, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ServiceSpec } from './service.ts';
 
 /** A single `&`, which is not part of `&&`, `2>&1` or `&>`. */
 const BACKGROUND_OPERATOR = /(?<![&<>|])&(?![&>])/;
@@ -11,17 +11,17 @@ const NON_CLIENT_PROGRAMS = /^(?:ip|chown|chgrp|chmod|cp|mv|install|mkdir|ln|rm)
  * then, and the lines before it can still assign the addresses that the server needs. A background job does not count: it has
  * to wait for the server itself.
  */
-export function beforeFirstClient(
+export function startBeforeFirstClient(
   { exec }: TopologyNode,
-  files: BoundFiles,
-  clients: RegExp,
+  files: BoundFileReader,
+  clientPattern: RegExp,
 ): Pick<ServiceSpec, 'beforeExecLine'> {
   const index = exec.findIndex((argv) => {
     const line = argv.join(' ');
     const isBackground = argv.includes('-c') && isShell(argv) && BACKGROUND_OPERATOR.test(line);
     if (isBackground || NON_CLIENT_PROGRAMS.test(argv[0] ?? '')) return false;
     const scripts = splitWords(line).map((word) => files(word) ?? files(`/${word}`) ?? '');
-    return [line, ...scripts].some((text) => callsClient(text, clients));
+    return [line, ...scripts].some((text) => callsClient(text, clientPattern));
   });
   return index === -1 ? {} : { beforeExecLine: index };
 }
@@ -30,12 +30,12 @@ function isShell([program = '']: readonly string[]): boolean {
   return /(?:^|\/)(?:ba|a|da)?sh$/.test(program);
 }
 
-function callsClient(script: string, clients: RegExp): boolean {
+function callsClient(script: string, clientPattern: RegExp): boolean {
   return script
     .split(/[\n;&|]+/)
     .map(splitWords)
     .filter(([first = '']) => !first.startsWith('#') && !NON_CLIENT_PROGRAMS.test(first))
-    .some((words) => words.some((word) => clients.test(word.replace(/^\/.*bin\//, ''))));
+    .some((words) => words.some((word) => clientPattern.test(word.replace(/^\/.*bin\//, ''))));
 }
 
 function splitWords(text: string): readonly string[] {

@@ -1,5 +1,5 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import type { BoundFiles } from './service.ts';
+import type { BoundFileReader } from './service.ts';
 
 export const FRR_DAEMONS_PATH = '/etc/frr/daemons';
 export const FRR_CONFIG_PATH = '/etc/frr/frr.conf';
@@ -34,7 +34,7 @@ const DAEMON_PATTERNS: Readonly<Record<string, RegExp>> = {
 };
 
 /** Returns the daemons that a node's integrated or per-daemon configuration files need. */
-export function findRequiredDaemons(files: BoundFiles): readonly string[] {
+export function findRequiredDaemons(files: BoundFileReader): readonly string[] {
   const config = files(FRR_CONFIG_PATH);
   return Object.entries(DAEMON_PATTERNS)
     .filter(([daemon, pattern]) =>

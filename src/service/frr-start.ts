@@ -6,7 +6,7 @@ import {
   findRequiredDaemons,
   startsDaemonsManually,
 } from './frr-required-daemons.ts';
-import type { BoundFiles, ImageStartPlan, PrivateDirectory, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ImageStartPlan, TmpfsDirectory, ServiceSpec } from './service.ts';
 
 /** The daemons in the order in which frrcommon.sh starts them. */
 const DAEMONS = [
@@ -34,7 +34,7 @@ const DAEMONS = [
 ] as const;
 
 /** frrcommon.sh starts these regardless of the daemons file. */
-const ALWAYS_ON: readonly string[] = ['zebra', 'mgmtd', 'staticd'];
+const ALWAYS_ENABLED_DAEMONS: readonly string[] = ['zebra', 'mgmtd', 'staticd'];
 
 /** The values that frrcommon.sh treats as "no". `bgpd=true` and `bgpd=1` work like `bgpd=yes`. */
 const OFF_VALUES: readonly string[] = ['', 'no', '0'];
@@ -43,7 +43,7 @@ const OFF_VALUES: readonly string[] = ['', 'no', '0'];
  * The messages that FRR daemons log when a kernel feature is missing. Neighbors still come up, but nothing is
  * forwarded.
  */
-const daemonWarnings: WarningPatterns = {
+const daemonWarningPatterns: WarningPatterns = {
   stamp: /^[\d/]+ [\d:.]+ \w+: (?:\[[^\]]*\])*\s*/,
   messages: [
     [/Could not (?:enable mroute|create mroute socket)|PIM-SM will not work/, 'other-lab'],
@@ -55,16 +55,16 @@ const daemonWarnings: WarningPatterns = {
 };
 
 /** A kernel without MPLS always causes this message. It matters only if the configuration uses MPLS. */
-const mplsWarnings: WarningPatterns = {
-  ...daemonWarnings,
-  messages: [[/Disabling MPLS support/, 'other-lab'], ...daemonWarnings.messages],
+const mplsWarningPatterns: WarningPatterns = {
+  ...daemonWarningPatterns,
+  messages: [[/Disabling MPLS support/, 'other-lab'], ...daemonWarningPatterns.messages],
 };
 const USES_MPLS = /^\s*(?:mpls\b|.*\blabel \d|segment-routing (?:on|global-block|prefix))/m;
 
 /**
  * The vtysh errors for lines that this version does not know. Logging and management commands do not affect packets.
  */
-const vtyshWarnings: WarningPatterns = {
+const vtyshWarningPatterns: WarningPatterns = {
   stamp: /^/,
   messages: [
     [
@@ -77,7 +77,7 @@ const vtyshWarnings: WarningPatterns = {
 };
 
 /** The directories that the frr user owns. A user namespace in which that user is not mapped cannot copy them up. */
-export const frrDirectories: readonly PrivateDirectory[] = [
+export const frrDirectories: readonly TmpfsDirectory[] = [
   { path: '/etc/frr', mode: 0o755, user: 'frr', group: 'frr' },
   { path: '/var/log/frr', mode: 0o755, user: 'frr', group: 'frr' },
 ];
@@ -91,18 +91,18 @@ export const frrPrograms: readonly string[] = ['/usr/lib/frr/zebra', '/usr/bin/v
  * FRR creates /run/frr. A daemon opens its .vty socket last, so that socket signals readiness. Zebra opens it after
  * zserv.api, which the other daemons need: if it is missing, they retry only after 10 s.
  */
-export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+export function planFrrStart(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const config = files(FRR_CONFIG_PATH);
   const defaultDaemonsFile = generateDaemonsFile(node, files);
   const settings = parseDaemonsFile(files(FRR_DAEMONS_PATH) ?? defaultDaemonsFile);
   const services = DAEMONS.filter((daemon) => shouldStart(daemon, settings, config ?? '')).map(
     (daemon) => ({
-      ...frrDaemon(daemon, settings),
-      complaints: USES_MPLS.test(config ?? '') ? mplsWarnings : daemonWarnings,
+      ...createFrrService(daemon, settings),
+      complaints: USES_MPLS.test(config ?? '') ? mplsWarningPatterns : daemonWarningPatterns,
       ...(daemon === 'mgmtd'
         ? { ifPresent: true as const }
         : daemon !== 'zebra' && { lostWithout: 'its configuration has no effect' }),
-      reconfigure: reloadCommand(daemon, config !== undefined),
+      reconfigure: buildReloadCommand(daemon, config !== undefined),
     }),
   );
   return {
@@ -115,26 +115,26 @@ export function planFrrStart(node: TopologyNode, files: BoundFiles): ImageStartP
     setUp: [],
     services,
     configure: config === undefined ? [] : [['vtysh', '-b']],
-    configureSays: vtyshWarnings,
+    configureSays: vtyshWarningPatterns,
   };
 }
 
 /** Gives a restarted daemon the saved configuration, as watchfrr does. `write memory` may have created that file during the run. */
-function reloadCommand(daemon: string, isBound: boolean): readonly string[] {
+function buildReloadCommand(daemon: string, isBound: boolean): readonly string[] {
   const argv = ['vtysh', '-b', '-d', daemon];
   return isBound ? argv : ['sh', '-c', `[ ! -e ${FRR_CONFIG_PATH} ] || exec ${argv.join(' ')}`];
 }
 
 /** Generates the daemons file for a node that binds none. */
-function generateDaemonsFile(node: TopologyNode, files: BoundFiles): string {
+function generateDaemonsFile(node: TopologyNode, files: BoundFileReader): string {
   const enabled = startsDaemonsManually(node) ? [] : findRequiredDaemons(files);
-  return DAEMONS.filter((daemon) => !ALWAYS_ON.includes(daemon))
+  return DAEMONS.filter((daemon) => !ALWAYS_ENABLED_DAEMONS.includes(daemon))
     .map((daemon) => `${daemon}=${enabled.includes(daemon) ? 'yes' : 'no'}\n`)
     .join('');
 }
 
 /** Warns before the run about daemons that the configuration needs but the daemons file does not enable. */
-export function frrNotices(node: TopologyNode, files: BoundFiles): readonly string[] {
+export function getFrrNotices(node: TopologyNode, files: BoundFileReader): readonly string[] {
   if (startsDaemonsManually(node)) return [];
   const daemons = files(FRR_DAEMONS_PATH);
   const settings = parseDaemonsFile(daemons ?? '');
@@ -166,7 +166,7 @@ function shouldStart(
   return daemon === 'staticd' && /^\s*ip(?:v6)? route\s/m.test(config);
 }
 
-function frrDaemon(daemon: string, settings: ReadonlyMap<string, string>): ServiceSpec {
+function createFrrService(daemon: string, settings: ReadonlyMap<string, string>): ServiceSpec {
   const options =
     settings.get(`${daemon}_options`) ?? `-A ${daemon.endsWith('6d') ? '::1' : '127.0.0.1'}`;
   const profile = settings.get('frr_profile') ?? '';

@@ -1,4 +1,4 @@
-import { frrDirectories, frrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
+import { frrDirectories, getFrrNotices, frrPrograms, planFrrStart } from './frr-start.ts';
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
@@ -24,6 +24,6 @@ export const frr: ImageDefinition = {
   privateDirectories: frrDirectories,
   environment: {},
   sysctls: routerSysctls,
-  notices: frrNotices,
+  notices: getFrrNotices,
   start: (node, _links, files) => planFrrStart(node, files),
 };

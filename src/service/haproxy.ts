@@ -1,4 +1,4 @@
-import type { BoundFiles, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ImageDefinition, ImageStartPlan, ServiceSpec } from './service.ts';
 
 /** The paths used by the public image and by Debian. The one that the lab binds is used. */
 const CONFIG_PATHS = ['/usr/local/etc/haproxy/haproxy.cfg', '/etc/haproxy/haproxy.cfg'];
@@ -20,7 +20,7 @@ export const haproxy: ImageDefinition = {
 };
 
 /** As in the public image, HAProxy does not run without a configuration. */
-function startHaproxy(files: BoundFiles): ImageStartPlan {
+function startHaproxy(files: BoundFileReader): ImageStartPlan {
   const configuration = CONFIG_PATHS.find((path) => files(path) !== undefined);
   const service: ServiceSpec = {
     name: 'haproxy',

@@ -28,7 +28,7 @@ export function parseImageReference(text: string): ImageReference {
 }
 
 /** Returns the same string for all spellings of a reference. */
-export function canonicalReference(text: string): string {
+export function normalizeImageReference(text: string): string {
   const { registry, repository, tag, digest } = parseImageReference(text);
   return `${registry}/${repository}${tag === '' ? '' : `:${tag}`}${digest === undefined ? '' : `@${digest}`}`;
 }
@@ -49,7 +49,7 @@ export function isLoopbackRegistry(text: string): boolean {
 }
 
 const PATH_COMPONENT = '[a-z\\d]+(?:(?:\\.|__?|-+)[a-z\\d]+)*';
-const GRAMMAR = new RegExp(
+const IMAGE_REFERENCE_PATTERN = new RegExp(
   `^(?:(?:[A-Za-z\\d][\\w.-]*|\\[[\\da-f:]+\\])(?::\\d+)?/)?${PATH_COMPONENT}(?:/${PATH_COMPONENT})*(?::\\w[\\w.-]{0,127})?(?:@[a-z\\d+._-]+:[\\da-f]{32,})?$`,
 );
 
@@ -57,7 +57,7 @@ const GRAMMAR = new RegExp(
 export function isImageReference(text: string): boolean {
   const [first = '', ...path] = text.split('/');
   const isHost = path.length > 0 && REGISTRY_HOST_PATTERN.test(first);
-  return GRAMMAR.test(isHost ? text : `docker.io/${text}`);
+  return IMAGE_REFERENCE_PATTERN.test(isHost ? text : `docker.io/${text}`);
 }
 
 /** Returns `frrouting/frr` for `registry.example:5000/frrouting/frr:10.5.1@sha256:…`. */

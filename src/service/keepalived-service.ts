@@ -1,6 +1,6 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import type { WarningPatterns } from './log-warnings.ts';
-import type { BoundFiles, ServiceSpec } from './service.ts';
+import type { BoundFileReader, ServiceSpec } from './service.ts';
 
 export const keepalivedPrograms: readonly string[] = ['/usr/sbin/keepalived'];
 
@@ -14,7 +14,7 @@ const DEFINITIONS_PATH = '/etc/keepalived/node.conf';
  * check or keeps the instance out of elections. Other warnings, such as a number out of range, would appear in any
  * environment.
  */
-const logWarnings: WarningPatterns = {
+const warningPatterns: WarningPatterns = {
   stamp: /^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: /,
   messages: [
     // Routine messages: auth_pass is always cut to 8 characters, and scripts that run as root always cause a warning.
@@ -33,7 +33,7 @@ const logWarnings: WarningPatterns = {
  * A child's PID file signals readiness, because keepalived.pid is written earlier. A load balancer without VRRP has no
  * VRRP child.
  */
-export function keepalivedService(files: BoundFiles): ServiceSpec {
+export function createKeepalivedService(files: BoundFileReader): ServiceSpec {
   const config = files(KEEPALIVED_CONFIG_PATH) ?? '';
   const isBalancerOnly =
     /^[ \t]*virtual_server\s/m.test(config) && !/^[ \t]*vrrp_instance\s/m.test(config);
@@ -42,7 +42,7 @@ export function keepalivedService(files: BoundFiles): ServiceSpec {
     argv: ['/usr/sbin/keepalived', '-n', '-l', '-G', '-D', '-f', KEEPALIVED_CONFIG_PATH],
     readyPath: isBalancerOnly ? '/run/checkers.pid' : '/run/vrrp.pid',
     afterExec: true,
-    complaints: logWarnings,
+    complaints: warningPatterns,
   };
 }
 
@@ -51,7 +51,7 @@ export function keepalivedService(files: BoundFiles): ServiceSpec {
  * `include node.conf`. keepalived does not read its environment, and containerlab substitutes variables only in the
  * topology file.
  */
-export function keepalivedFiles(node: TopologyNode): Readonly<Record<string, string>> {
+export function createKeepalivedFiles(node: TopologyNode): Readonly<Record<string, string>> {
   const lines = Object.entries(node.env)
     .filter(([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !value.includes('\n'))
     .sort(([a], [b]) => (a < b ? -1 : 1))

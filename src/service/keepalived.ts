@@ -1,4 +1,8 @@
-import { keepalivedFiles, keepalivedPrograms, keepalivedService } from './keepalived-service.ts';
+import {
+  createKeepalivedFiles,
+  keepalivedPrograms,
+  createKeepalivedService,
+} from './keepalived-service.ts';
 import type { ImageDefinition } from './service.ts';
 import { routerSysctls } from './sysctl.ts';
 
@@ -16,9 +20,9 @@ export const keepalived: ImageDefinition = {
   },
   sysctls: routerSysctls,
   start: (node, _links, files) => ({
-    files: keepalivedFiles(node),
+    files: createKeepalivedFiles(node),
     setUp: [],
-    services: [keepalivedService(files)],
+    services: [createKeepalivedService(files)],
     configure: [],
   }),
 };

@@ -35,15 +35,18 @@ export function findLogWarnings(
     const message = line.slice(prefix.length).trim();
     const [, severity = 'nothing'] = patterns.messages.find(([text]) => text.test(message)) ?? [];
     if (severity !== 'nothing')
-      byMessage.set(message, { message, changesLab: severity === 'other-lab' });
+      byMessage.set(message, { message, makesRunInconclusive: severity === 'other-lab' });
   }
   const warnings = [...byMessage.values()].sort(
-    (a, b) => Number(b.changesLab) - Number(a.changesLab),
+    (a, b) => Number(b.makesRunInconclusive) - Number(a.makesRunInconclusive),
   );
-  const more = warnings.length - MAX_WARNINGS;
-  if (more <= 1) return warnings;
+  const omittedCount = warnings.length - MAX_WARNINGS;
+  if (omittedCount <= 1) return warnings;
   return [
     ...warnings.slice(0, MAX_WARNINGS),
-    { message: `${String(more)} more lines like these in its log`, changesLab: false },
+    {
+      message: `${String(omittedCount)} more lines like these in its log`,
+      makesRunInconclusive: false,
+    },
   ];
 }

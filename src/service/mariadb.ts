@@ -1,7 +1,7 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './first-client-line.ts';
+import { startBeforeFirstClient } from './first-client-line.ts';
 import type {
-  BoundFiles,
+  BoundFileReader,
   EnvironmentProblem,
   ImageDefinition,
   ImageStartPlan,
@@ -12,8 +12,8 @@ import { splitVariableList } from './variable-list.ts';
 const SCRIPT_PATH = '/usr/local/lib/mariadb-node';
 const CONFIG_PATH = '/etc/mysql/node.cnf';
 const SQL_PORT = 3306;
-const GROUP_PORT = 4567;
-const CLIENTS = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|import|show|slap))?$/;
+const GALERA_PORT = 4567;
+const CLIENT_PROGRAM_PATTERN = /^(?:mariadb|mysql)(?:-?(?:admin|check|dump|import|show|slap))?$/;
 
 export const mariadbImage: ImageDefinition = {
   name: 'mariadb',
@@ -116,14 +116,14 @@ sleep "$RESTART"
 exec /bin/sh "$0"
 `;
 
-function startMariadb(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const { name, env } = node;
   const members = parseMembers(env);
   if (env['GALERA_ARBITRATOR'] === 'on') {
-    const address = `gcomm://${members.map((member) => `${member}:${GROUP_PORT}`).join(',')}`;
+    const address = `gcomm://${members.map((member) => `${member}:${GALERA_PORT}`).join(',')}`;
     const argv = ['/usr/bin/garbd', '--group', 'lab', '--address', address, '--name', name];
     const service: ServiceSpec = {
-      ...{ name: 'garbd', argv, readyPath: null, readyPort: GROUP_PORT, afterExec: true },
+      ...{ name: 'garbd', argv, readyPath: null, readyPort: GALERA_PORT, afterExec: true },
       readyWithinS: 300,
     };
     return { files: {}, setUp: [], services: [service], configure: [] };
@@ -149,7 +149,7 @@ function startMariadb(node: TopologyNode, files: BoundFiles): ImageStartPlan {
     readyPort: SQL_PORT,
     readyWithinS: 600,
     afterExec: true,
-    ...beforeFirstClient(node, files, CLIENTS),
+    ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),
   };
   return {
     files: { [SCRIPT_PATH]: START_SCRIPT, [CONFIG_PATH]: renderConfig(name, env, members) },

@@ -72,20 +72,20 @@ const PACKAGE_MANAGERS = ['apk', 'apt', 'apt-get', 'dnf', 'yum', 'pacman', 'micr
 const NOT_IN_DEBIAN = ['mcjoin', 'netperf'];
 const PULL_ADVICE = 'pull an image that includes it: chaos images pull REFERENCE';
 
-function addPackageAdvice(name: string): string {
+function formatPackageAdvice(name: string): string {
   return `add the package to the node with config: {vars: {chaos: {packages: [${name}]}}}`;
 }
 
 /** Returns advice for a program that an `exec` line calls but the node's image lacks. */
-export function adviseOnMissingProgram(program: string): string | undefined {
+export function getMissingProgramAdvice(program: string): string | undefined {
   if (PACKAGE_MANAGERS.includes(program))
-    return `nodes cannot install packages at run time; ${addPackageAdvice('NAME')}`;
+    return `nodes cannot install packages at run time; ${formatPackageAdvice('NAME')}`;
   const packageName = Object.hasOwn(PACKAGE_BY_PROGRAM, program)
     ? PACKAGE_BY_PROGRAM[program]
     : undefined;
   if (packageName === undefined) return undefined;
   const image = Object.values(images).find(({ packages }) => packages.includes(packageName));
   if (NOT_IN_DEBIAN.includes(packageName)) return PULL_ADVICE;
-  if (image === undefined) return addPackageAdvice(packageName);
-  return `use the image ${image.name}, which includes it (--image OLD=${image.name}), or ${addPackageAdvice(packageName)}`;
+  if (image === undefined) return formatPackageAdvice(packageName);
+  return `use the image ${image.name}, which includes it (--image OLD=${image.name}), or ${formatPackageAdvice(packageName)}`;
 }

@@ -1,4 +1,4 @@
-import type { BoundFiles, ImageStartPlan } from './service.ts';
+import type { BoundFileReader, ImageStartPlan } from './service.ts';
 
 /** The main configuration file in all nginx images. */
 const CONFIG_PATH = '/etc/nginx/nginx.conf';
@@ -11,15 +11,15 @@ export const nginxPrograms: readonly string[] = ['/usr/sbin/nginx'];
  * /etc/nginx/conf.d and logs to standard output. nginx writes its PID file once it listens.
  */
 export function planNginxStart(
-  files: BoundFiles,
+  files: BoundFileReader,
   extraFiles: Readonly<Record<string, string>>,
 ): ImageStartPlan {
-  const bound = files(CONFIG_PATH) ?? '';
-  const [, pidFile = PID_FILE] = /^\s*pid\s+([^\s;]+)\s*;/m.exec(bound) ?? [];
-  const [, user] = /^\s*user\s+([^\s;]+)/m.exec(bound) ?? [];
+  const configText = files(CONFIG_PATH) ?? '';
+  const [, pidFile = PID_FILE] = /^\s*pid\s+([^\s;]+)\s*;/m.exec(configText) ?? [];
+  const [, user] = /^\s*user\s+([^\s;]+)/m.exec(configText) ?? [];
   return {
     files: { [CONFIG_PATH]: renderMainConfig(), ...extraFiles },
-    setUp: user === undefined ? [] : [addUserCommand(user)],
+    setUp: user === undefined ? [] : [buildAddUserCommand(user)],
     services: [
       {
         name: 'nginx',
@@ -36,7 +36,7 @@ export function planNginxStart(
 }
 
 /** Creates the user that the configuration names. Debian's nginx runs as www-data, but other images use `nginx`. */
-function addUserCommand(name: string): readonly string[] {
+function buildAddUserCommand(name: string): readonly string[] {
   const entry = `${name}:x:101:101::/nonexistent:/usr/sbin/nologin`;
   const add =
     'grep -q "^$0:" /etc/passwd || { echo "$1" >>/etc/passwd; echo "$0:x:101:" >>/etc/group; }';

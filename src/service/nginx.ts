@@ -2,9 +2,9 @@ import { nginxPrograms, planNginxStart } from './nginx-start.ts';
 import { getRepository } from './image-reference.ts';
 import type { ImageDefinition } from './service.ts';
 
-const DEFAULT_SERVER = '/etc/nginx/conf.d/default.conf';
+const DEFAULT_SERVER_CONFIG_PATH = '/etc/nginx/conf.d/default.conf';
 /** These public images run without root and listen on port 8080. */
-const UNPRIVILEGED = ['nginxinc/nginx-unprivileged', 'bitnami/nginx'];
+const UNPRIVILEGED_IMAGES = ['nginxinc/nginx-unprivileged', 'bitnami/nginx'];
 
 export const nginx: ImageDefinition = {
   name: 'nginx',
@@ -24,9 +24,9 @@ export const nginx: ImageDefinition = {
   environment: {},
   sysctls: {},
   start: ({ image }, _links, files) => {
-    const ports = UNPRIVILEGED.includes(getRepository(image)) ? ['80', '8080'] : ['80'];
+    const ports = UNPRIVILEGED_IMAGES.includes(getRepository(image)) ? ['80', '8080'] : ['80'];
     return planNginxStart(files, {
-      [DEFAULT_SERVER]: `server {
+      [DEFAULT_SERVER_CONFIG_PATH]: `server {
 ${ports.map((port) => `  listen ${port};\n  listen [::]:${port};`).join('\n')}
   root /usr/share/nginx/html;
 }

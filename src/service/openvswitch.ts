@@ -1,13 +1,13 @@
 import type { TopologyLink, TopologyNode } from '../lab/topology.ts';
-import { bridge, bridgeAddress, listBridgePorts } from './bridge.ts';
+import { bridge, getBridgeMacAddress, listBridgePorts } from './bridge.ts';
 import type { WarningPatterns } from './log-warnings.ts';
 import type { ImageDefinition, ImageStartPlan } from './service.ts';
 
 const RUN_DIRECTORY = '/run/openvswitch';
 const DATABASE = `${RUN_DIRECTORY}/conf.db`;
 const SOCKET = `${RUN_DIRECTORY}/db.sock`;
-const SERVER = '/usr/sbin/ovsdb-server';
-const SWITCH = '/usr/sbin/ovs-vswitchd';
+const OVSDB_SERVER_PATH = '/usr/sbin/ovsdb-server';
+const VSWITCHD_PATH = '/usr/sbin/ovs-vswitchd';
 /** ovs-appctl finds a daemon by its PID file. */
 const DAEMON_OPTIONS = ['--pidfile', '-vsyslog:off', '-vconsole:info'];
 /**
@@ -37,7 +37,7 @@ export const openvswitch: ImageDefinition = {
   takes: { memoryMb: 24, processes: 10 },
   packages: ['openvswitch-switch'],
   lockedAlone: true,
-  programs: [SERVER, SWITCH, '/usr/bin/ovsdb-tool', '/usr/bin/ovs-vsctl'],
+  programs: [OVSDB_SERVER_PATH, VSWITCHD_PATH, '/usr/bin/ovsdb-tool', '/usr/bin/ovs-vsctl'],
   privateDirectories: [{ path: RUN_DIRECTORY, mode: 0o755 }],
   environment: {},
   sysctls: bridge.sysctls,
@@ -49,7 +49,13 @@ function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageS
   const commands = [
     ['init'],
     ['add-br', 'br0'],
-    ['set', 'bridge', 'br0', 'rstp_enable=true', `other_config:hwaddr=${bridgeAddress(ports)}`],
+    [
+      'set',
+      'bridge',
+      'br0',
+      'rstp_enable=true',
+      `other_config:hwaddr=${getBridgeMacAddress(ports)}`,
+    ],
     ...ports.map((port) => ['add-port', 'br0', port.interface]),
   ];
   return {
@@ -61,12 +67,12 @@ function startSwitch(node: TopologyNode, links: readonly TopologyLink[]): ImageS
     services: [
       {
         name: 'ovsdb-server',
-        argv: [SERVER, DATABASE, `--remote=punix:${SOCKET}`, ...DAEMON_OPTIONS],
+        argv: [OVSDB_SERVER_PATH, DATABASE, `--remote=punix:${SOCKET}`, ...DAEMON_OPTIONS],
         readyPath: SOCKET,
       },
       {
         name: 'ovs-vswitchd',
-        argv: [SWITCH, `unix:${SOCKET}`, ...DAEMON_OPTIONS],
+        argv: [VSWITCHD_PATH, `unix:${SOCKET}`, ...DAEMON_OPTIONS],
         readyPath: `${RUN_DIRECTORY}/ovs-vswitchd.pid`,
         complaints: LOG_WARNINGS,
       },

@@ -1,11 +1,17 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './first-client-line.ts';
+import { startBeforeFirstClient } from './first-client-line.ts';
 import { OPERATOR_SCRIPT, POSTMASTER_FILE, SERVER_SCRIPT } from './postgres-scripts.ts';
-import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+import type {
+  BoundFileReader,
+  EnvironmentProblem,
+  ImageDefinition,
+  ImageStartPlan,
+} from './service.ts';
 import { splitVariableList } from './variable-list.ts';
 
 const SERVER_SCRIPT_PATH = '/usr/local/lib/postgres-node';
-const CLIENTS = /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
+const CLIENT_PROGRAM_PATTERN =
+  /^(?:psql|pgbench|pg-node|pg_(?:dump|isready|restore)|(?:create|drop)(?:db|user))$/;
 
 export const postgresImage: ImageDefinition = {
   name: 'postgres',
@@ -18,8 +24,8 @@ export const postgresImage: ImageDefinition = {
   lockedAlone: true,
   programs: ['/usr/bin/psql'],
   privateDirectories: [
-    { path: '/var/lib/postgresql', mode: 0o700, ...owner(), outlivesPower: true },
-    { path: '/run/postgresql', mode: 0o775, ...owner() },
+    { path: '/var/lib/postgresql', mode: 0o700, ...postgresOwner(), outlivesPower: true },
+    { path: '/run/postgresql', mode: 0o775, ...postgresOwner() },
   ],
   environment: {
     POSTGRES_FOLLOWS:
@@ -36,7 +42,7 @@ export const postgresImage: ImageDefinition = {
   start: (node, _links, files) => startPostgres(node, files),
 };
 
-function owner(): { readonly user: string; readonly group: string } {
+function postgresOwner(): { readonly user: string; readonly group: string } {
   return { user: 'postgres', group: 'postgres' };
 }
 
@@ -47,9 +53,9 @@ function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] 
     const message = `'${invalid}' is not a valid setting`;
     problems.push({ variable: 'POSTGRES_SETTINGS', message, expected: 'name=value; name=value' });
   }
-  const { POSTGRES_FOLLOWS: follows } = env;
-  if (follows !== undefined && !/^[\w.:-]+$/.test(follows)) {
-    const message = `'${follows}' is not a valid address`;
+  const { POSTGRES_FOLLOWS: primaryAddress } = env;
+  if (primaryAddress !== undefined && !/^[\w.:-]+$/.test(primaryAddress)) {
+    const message = `'${primaryAddress}' is not a valid address`;
     problems.push({
       variable: 'POSTGRES_FOLLOWS',
       message,
@@ -63,12 +69,12 @@ function parseSettings({ POSTGRES_SETTINGS: text }: TopologyNode['env']): readon
   return splitVariableList(text, ';');
 }
 
-function startPostgres(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const { name, env } = node;
   return {
     files: {
       '/etc/postgresql/postgresql.conf': renderConfig(env),
-      '/etc/postgresql/pg_hba.conf': TRUST_ALL,
+      '/etc/postgresql/pg_hba.conf': TRUST_ALL_HBA_CONFIG,
       [SERVER_SCRIPT_PATH]: SERVER_SCRIPT,
       '/usr/local/bin/pg-node': OPERATOR_SCRIPT,
     },
@@ -91,14 +97,14 @@ function startPostgres(node: TopologyNode, files: BoundFiles): ImageStartPlan {
         // A standby must wait for its primary and for a full base backup.
         readyWithinS: 600,
         afterExec: true,
-        ...beforeFirstClient(node, files, CLIENTS),
+        ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),
       },
     ],
     configure: [],
   };
 }
 
-const TRUST_ALL = `local all all trust
+const TRUST_ALL_HBA_CONFIG = `local all all trust
 host all all all trust
 local replication all trust
 host replication all all trust

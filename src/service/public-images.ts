@@ -1,57 +1,61 @@
 /** The ways to configure a daemon's public images that the built-in image does not support. */
 export interface PublicImageConventions {
   /** Variables that their entrypoints read. The built-in image ignores these unless its `environment` lists them. */
-  readonly variables?: RegExp;
+  readonly entrypointVariables?: RegExp;
   /** Settings that make no difference to the lab, matched against `NAME=value`. */
-  readonly harmless?: RegExp;
+  readonly harmlessSettings?: RegExp;
   /** Variables that the daemon or its clients read directly, in any image. */
-  readonly native?: RegExp;
+  readonly daemonVariables?: RegExp;
   /** Files that their entrypoints or daemons read and the built-in daemon does not. */
-  readonly paths?: RegExp;
+  readonly unsupportedPaths?: RegExp;
 }
 
 /** The conventions by built-in image name. */
 export const PUBLIC_IMAGE_CONVENTIONS: Readonly<Record<string, PublicImageConventions>> = {
   redis: {
-    variables: /^(?:REDIS|SENTINEL)_/,
-    harmless: /^REDIS_(?:REPLICATION_MODE=master|PORT_NUMBER=6379|(?:MASTER_)?PASSWORD=)$/,
-    native: /^REDISCLI_/,
-    paths: /^\/(?:usr\/local\/etc\/redis\/|data\/(?:dump\.rdb|appendonly)|redis-stack\.conf)/,
+    entrypointVariables: /^(?:REDIS|SENTINEL)_/,
+    harmlessSettings: /^REDIS_(?:REPLICATION_MODE=master|PORT_NUMBER=6379|(?:MASTER_)?PASSWORD=)$/,
+    daemonVariables: /^REDISCLI_/,
+    unsupportedPaths:
+      /^\/(?:usr\/local\/etc\/redis\/|data\/(?:dump\.rdb|appendonly)|redis-stack\.conf)/,
   },
   mariadb: {
-    variables: /^(?:MARIADB|MYSQL|GALERA)_/,
+    entrypointVariables: /^(?:MARIADB|MYSQL|GALERA)_/,
     // In the built-in image, root has no password and may connect from any host.
-    harmless:
+    harmlessSettings:
       /^(?:MARIADB|MYSQL)_(?:ALLOW_EMPTY_(?:ROOT_)?PASSWORD=.*|ROOT_PASSWORD=|ROOT_HOST=%|INITDB_SKIP_TZINFO=.*|AUTO_UPGRADE=.*|PORT_NUMBER=3306)$/,
-    native: /^MYSQL_(?:PWD|HOST|TCP_PORT|HISTFILE|PS1)$/,
-    paths: /^\/etc\/(?:my\.cnf|mysql\/(?!conf\.d\/|node\.cnf$).*\.cnf$)/,
+    daemonVariables: /^MYSQL_(?:PWD|HOST|TCP_PORT|HISTFILE|PS1)$/,
+    unsupportedPaths: /^\/etc\/(?:my\.cnf|mysql\/(?!conf\.d\/|node\.cnf$).*\.cnf$)/,
   },
   postgres: {
-    variables: /^(?:POSTGRES(?:QL)?_|REPMGR_|PGDATA$)/,
+    entrypointVariables: /^(?:POSTGRES(?:QL)?_|REPMGR_|PGDATA$)/,
     // Every client is trusted, so a client that sends the password is also accepted.
-    harmless:
+    harmlessSettings:
       /^(?:POSTGRES(?:QL)?_(?:(?:POSTGRES_)?PASSWORD(?:_FILE)?=.*|HOST_AUTH_METHOD=trust|PORT_NUMBER=5432|USERNAME=postgres|DATABASE=postgres)|PGDATA=\/var\/lib\/postgresql\/data\/?)$/,
-    native: /^PG(?!DATA$)[A-Z]+(?:_TIMEOUT)?$/,
-    paths:
+    daemonVariables: /^PG(?!DATA$)[A-Z]+(?:_TIMEOUT)?$/,
+    unsupportedPaths:
       /^\/(?:var\/lib\/postgresql\/.*\/(?:postgresql|pg_hba)\.conf$|usr\/(?:local\/)?share\/postgresql\/.*\.sample$)/,
   },
   etcd: {
     // etcd reports unknown ETCD_ variables, which makes the run inconclusive.
-    native: /^ETCD(?:CTL)?_/,
-    harmless: /^ALLOW_NONE_AUTHENTICATION=yes$/,
+    daemonVariables: /^ETCD(?:CTL)?_/,
+    harmlessSettings: /^ALLOW_NONE_AUTHENTICATION=yes$/,
   },
-  keepalived: { variables: /^KEEPALIVED_/, paths: /^\/usr\/local\/etc\/keepalived\// },
+  keepalived: {
+    entrypointVariables: /^KEEPALIVED_/,
+    unsupportedPaths: /^\/usr\/local\/etc\/keepalived\//,
+  },
   nginx: {
-    variables: /^NGINX_/,
-    harmless: /^(?:NGINX_ENTRYPOINT_QUIET_LOGS|PUID|PGID)=/,
-    paths: /^\/(?:etc\/nginx\/templates|config\/(?:nginx|www))\//,
+    entrypointVariables: /^NGINX_/,
+    harmlessSettings: /^(?:NGINX_ENTRYPOINT_QUIET_LOGS|PUID|PGID)=/,
+    unsupportedPaths: /^\/(?:etc\/nginx\/templates|config\/(?:nginx|www))\//,
   },
-  haproxy: { variables: /^HAPROXY_/ },
-  frr: { paths: /^\/usr\/lib\/frr\/docker-start$/ },
+  haproxy: { entrypointVariables: /^HAPROXY_/ },
+  frr: { unsupportedPaths: /^\/usr\/lib\/frr\/docker-start$/ },
 };
 
 /** The directory that a public image serves or works in and the built-in image does not, by repository. */
-export const DATA_DIRECTORIES: ReadonlyMap<string, string> = new Map([
+export const PUBLIC_IMAGE_DATA_DIRECTORIES: ReadonlyMap<string, string> = new Map([
   ['redis', '/data'],
   ['bitnami/nginx', '/app'],
 ]);
@@ -72,7 +76,7 @@ export const ENTRYPOINT_SCRIPT: RegExp =
   /^\/(?:usr\/local\/bin\/|docker\/)?(?:docker-)?entrypoint\.sh$/;
 
 /** Docker's official images that have the name of a built-in image. */
-export const OFFICIAL_NAMESAKES: readonly string[] = [
+export const OFFICIAL_IMAGES_WITH_BUILT_IN_NAME: readonly string[] = [
   'haproxy',
   'mariadb',
   'nginx',
@@ -84,8 +88,8 @@ export const OFFICIAL_NAMESAKES: readonly string[] = [
  * Public images whose entrypoint reads no variables beyond those in `PUBLIC_IMAGE_CONVENTIONS` and in the built-in
  * image's `environment`. Any variable may matter to an image that is not listed here.
  */
-export const KNOWN_ENTRYPOINTS: readonly string[] = [
-  ...OFFICIAL_NAMESAKES,
+export const IMAGES_WITH_KNOWN_ENTRYPOINT: readonly string[] = [
+  ...OFFICIAL_IMAGES_WITH_BUILT_IN_NAME,
   ...['alpine', 'busybox', 'debian', 'ubuntu', 'fedora', 'centos', 'almalinux', 'rockylinux'],
   ...['archlinux', 'python', 'bash', 'mysql', 'nicolaka/netshoot', 'curlimages/curl'],
   ...['networkstatic/iperf3', 'mlabbe/iperf3', 'nginxinc/nginx-unprivileged'],
@@ -95,19 +99,23 @@ export const KNOWN_ENTRYPOINTS: readonly string[] = [
 
 /** A daemon that a public image starts by default and the built-in image does not. */
 interface DefaultDaemon {
-  readonly images: RegExp;
+  readonly repositoryPattern: RegExp;
   readonly name: string;
   /** The built-in image starts the daemon if this variable is set. */
-  readonly variable?: string;
+  readonly enablingVariable?: string;
 }
 
 export const DEFAULT_DAEMONS: readonly DefaultDaemon[] = [
-  { images: /(?:^|\/)redis-sentinel$/, name: 'a sentinel', variable: 'SENTINEL_WATCHES' },
-  { images: /^mlabbe\/iperf3$/, name: 'an iperf3 server' },
+  {
+    repositoryPattern: /(?:^|\/)redis-sentinel$/,
+    name: 'a sentinel',
+    enablingVariable: 'SENTINEL_WATCHES',
+  },
+  { repositoryPattern: /^mlabbe\/iperf3$/, name: 'an iperf3 server' },
 ];
 
 /** Wrappers that only pass control to the rest of the command. */
-const WRAPPER = /^(?:\S*\/)?(?:tini(?: --)?|dumb-init(?: --)?|(?:docker-)?entrypoint\.sh) /;
+const WRAPPER_PATTERN = /^(?:\S*\/)?(?:tini(?: --)?|dumb-init(?: --)?|(?:docker-)?entrypoint\.sh) /;
 
 /** The default commands of public images, by built-in image. */
 const DEFAULT_COMMANDS: Readonly<Record<string, RegExp>> = {
@@ -124,7 +132,7 @@ const DEFAULT_COMMANDS: Readonly<Record<string, RegExp>> = {
 
 /** Checks whether a command only starts the image's daemon in the default way, without extra options. */
 export function isDefaultCommand(builtIn: string, command: readonly string[]): boolean {
-  const text = command.join(' ').replace(WRAPPER, '');
+  const text = command.join(' ').replace(WRAPPER_PATTERN, '');
   if (/^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/.test(text)) return true;
   return DEFAULT_COMMANDS[builtIn]?.test(text) ?? false;
 }

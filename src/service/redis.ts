@@ -1,7 +1,7 @@
 import type { TopologyNode } from '../lab/topology.ts';
-import { beforeFirstClient } from './first-client-line.ts';
+import { startBeforeFirstClient } from './first-client-line.ts';
 import type {
-  BoundFiles,
+  BoundFileReader,
   EnvironmentProblem,
   ImageDefinition,
   ImageStartPlan,
@@ -12,7 +12,7 @@ import { splitVariableList } from './variable-list.ts';
 const SCRIPT_PATH = '/usr/local/lib/redis-node';
 const SERVER_PORT = 6379;
 const SENTINEL_PORT = 26379;
-const CLIENTS = /^redis-(?:cli|benchmark)$/;
+const CLIENT_PROGRAM_PATTERN = /^redis-(?:cli|benchmark)$/;
 /** The name under which sentinels monitor the master, as in the Redis examples. */
 const MASTER_NAME = 'mymaster';
 
@@ -44,13 +44,13 @@ export const redisImage: ImageDefinition = {
   start: (node, _links, files) => startRedis(node, files),
 };
 
-const ADDRESS = /^(?:[\w.:-]+|\[[\da-f.:]+\]:\d+)$/i;
+const ADDRESS_PATTERN = /^(?:[\w.:-]+|\[[\da-f.:]+\]:\d+)$/i;
 
 function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem[] {
   const problems: EnvironmentProblem[] = [];
   for (const variable of ['REDIS_FOLLOWS', 'SENTINEL_WATCHES']) {
     const value = env[variable];
-    if (value === undefined || ADDRESS.test(value)) continue;
+    if (value === undefined || ADDRESS_PATTERN.test(value)) continue;
     const expected = '10.0.0.1 or 10.0.0.1:6379';
     problems.push({ variable, message: `'${value}' is not a valid address`, expected });
   }
@@ -84,23 +84,28 @@ shift
 exec redis-server "$config" "$@"
 `;
 
-function startRedis(node: TopologyNode, files: BoundFiles): ImageStartPlan {
+function startRedis(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const { env } = node;
-  const { REDIS_SERVER: server, SENTINEL_WATCHES: watches } = env;
+  const { REDIS_SERVER: server, SENTINEL_WATCHES: monitoredMaster } = env;
   const hasServer = server !== 'off';
   return {
     files: {
       [SCRIPT_PATH]: START_SCRIPT,
       ...(hasServer && { '/etc/redis/redis.conf': renderServerConfig(env) }),
-      ...(watches !== undefined && {
-        '/etc/redis/sentinel.conf': renderSentinelConfig(env, watches),
+      ...(monitoredMaster !== undefined && {
+        '/etc/redis/sentinel.conf': renderSentinelConfig(env, monitoredMaster),
       }),
     },
     setUp: [],
     services: [
       ...(hasServer ? [createService('redis', [], SERVER_PORT)] : []),
-      ...(watches === undefined ? [] : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
-    ].map((service) => ({ ...service, ...beforeFirstClient(node, files, CLIENTS) })),
+      ...(monitoredMaster === undefined
+        ? []
+        : [createService('sentinel', ['--sentinel'], SENTINEL_PORT)]),
+    ].map((service) => ({
+      ...service,
+      ...startBeforeFirstClient(node, files, CLIENT_PROGRAM_PATTERN),
+    })),
     configure: [],
   };
 }
@@ -122,25 +127,25 @@ function createService(name: string, options: readonly string[], readyPort: numb
 }
 
 function renderServerConfig(env: TopologyNode['env']): string {
-  const follows = env['REDIS_FOLLOWS'];
+  const masterAddress = env['REDIS_FOLLOWS'];
   return joinLines([
     'bind * -::*',
     `port ${SERVER_PORT}`,
     // All clients in a lab are trusted.
     'protected-mode no',
     'dir /var/lib/redis',
-    ...(follows === undefined ? [] : [`replicaof ${formatHostAndPort(follows)}`]),
+    ...(masterAddress === undefined ? [] : [`replicaof ${formatHostAndPort(masterAddress)}`]),
     ...splitVariableList(env['REDIS_SETTINGS'], ';'),
   ]);
 }
 
-function renderSentinelConfig(env: TopologyNode['env'], watches: string): string {
+function renderSentinelConfig(env: TopologyNode['env'], monitoredMaster: string): string {
   const quorum = env['SENTINEL_QUORUM'] ?? '2';
   return joinLines([
     `port ${SENTINEL_PORT}`,
     'protected-mode no',
     'dir /var/lib/redis',
-    `sentinel monitor ${MASTER_NAME} ${formatHostAndPort(watches)} ${quorum}`,
+    `sentinel monitor ${MASTER_NAME} ${formatHostAndPort(monitoredMaster)} ${quorum}`,
     ...splitVariableList(env['SENTINEL_SETTINGS'], ';').map((setting) => {
       const [name = '', ...values] = setting.split(/\s+/);
       return `sentinel ${name} ${MASTER_NAME} ${values.join(' ')}`;

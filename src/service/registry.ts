@@ -57,7 +57,7 @@ export interface ImageMatch {
    * True if the reference names the built-in image. False for a public image that it replaces, whose version may
    * differ.
    */
-  readonly exact: boolean;
+  readonly isExact: boolean;
 }
 
 /**
@@ -69,17 +69,17 @@ export function findBuiltInImage(reference: string): ImageMatch | undefined {
   const exactMatch = Object.entries(images).find(
     ([key]) => name === key || name === `${BUILT_IN_NAMESPACE}/${key}`,
   );
-  if (exactMatch !== undefined) return { image: exactMatch[1], exact: true };
+  if (exactMatch !== undefined) return { image: exactMatch[1], isExact: true };
   // A `standsFor` entry without a slash matches in any namespace, such as acme/netshoot.
-  const last = name.split('/').at(-1) ?? '';
+  const baseName = name.split('/').at(-1) ?? '';
   const candidates = Object.values(images);
   const image =
     candidates.find(({ standsFor }) => standsFor.includes(name)) ??
-    candidates.find((candidate) => candidate.standsFor.includes(last)) ??
+    candidates.find((candidate) => candidate.standsFor.includes(baseName)) ??
     candidates.find(
-      (candidate) => candidate.name === last && NAMES_IN_ANY_NAMESPACE.includes(last),
+      (candidate) => candidate.name === baseName && NAMES_IN_ANY_NAMESPACE.includes(baseName),
     );
-  return image && { image, exact: false };
+  return image && { image, isExact: false };
 }
 
 /** Returns every name that `findBuiltInImage` knows, for suggestions. */

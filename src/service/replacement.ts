@@ -1,15 +1,15 @@
 import type { IgnoredSetting, TopologyNode } from '../lab/topology.ts';
 import {
   PUBLIC_IMAGE_CONVENTIONS,
-  DATA_DIRECTORIES,
+  PUBLIC_IMAGE_DATA_DIRECTORIES,
   DEFAULT_DAEMONS,
   ENTRYPOINT_DIRECTORIES,
   ENTRYPOINT_SCRIPT,
   GENERAL_VARIABLES,
   HARMLESS_SETTINGS,
   isDefaultCommand,
-  KNOWN_ENTRYPOINTS,
-  OFFICIAL_NAMESAKES,
+  IMAGES_WITH_KNOWN_ENTRYPOINT,
+  OFFICIAL_IMAGES_WITH_BUILT_IN_NAME,
 } from './public-images.ts';
 import { parseImageRelease, getRepository } from './image-reference.ts';
 import { findBuiltInImage, images } from './registry.ts';
@@ -22,11 +22,11 @@ const INSTALLED_REDIS_SERVER = /^(?:\/usr\/bin\/)?redis-server$/;
 const GENERATED_REDIS_FILES = ['/etc/redis/redis.conf', '/etc/redis/sentinel.conf'];
 
 /** How a Redis server that a node's `cmd` starts differs from the server that the built-in image starts. */
-export interface RedisCommand {
+export interface RedisCommandAnalysis {
   /** The server reads a configuration file that the built-in image generates from its variables. */
-  readonly readsVariables: boolean;
+  readonly usesGeneratedConfig: boolean;
   /** The server rejects remote clients, which is Debian's default without a password. */
-  readonly isProtected: boolean;
+  readonly isProtectedMode: boolean;
 }
 
 /**
@@ -37,20 +37,20 @@ export interface RedisCommand {
 function analyzeRedisCommand(
   { settings }: TopologyNode,
   texts: readonly string[],
-  bound: ReadonlyMap<string, string>,
-): RedisCommand | undefined {
+  boundFiles: ReadonlyMap<string, string>,
+): RedisCommandAnalysis | undefined {
   const { command = [] } = settings ?? {};
   const [program] = command;
   if (program === undefined || !texts.some((text) => REDIS_SERVER.test(text))) return undefined;
   // The built-in image starts as usual when the program of a default command is missing.
   if (isDefaultCommand('redis', command) && !INSTALLED_REDIS_SERVER.test(program)) return undefined;
   const readsVariables = GENERATED_REDIS_FILES.some(
-    (path) => !bound.has(path) && texts.some((text) => text.includes(path)),
+    (path) => !boundFiles.has(path) && texts.some((text) => text.includes(path)),
   );
   const isConfigured = texts.some((text) =>
     /(?:^\s*|--)(?:protected-mode|requirepass)\s|--sentinel\b/m.test(text),
   );
-  return { readsVariables, isProtected: !readsVariables && !isConfigured };
+  return { usesGeneratedConfig: readsVariables, isProtectedMode: !readsVariables && !isConfigured };
 }
 
 /** Lists the variables, paths and `cmd` that a built-in image may ignore without making the run inconclusive. */
@@ -58,21 +58,21 @@ const IGNORE_LABEL = 'chaos.ignore';
 const MAX_LISTED_PATHS = 3;
 
 /** A part of a node's definition that its built-in image ignores. */
-export type IgnoredByImage = Pick<IgnoredSetting, 'key' | 'message' | 'otherLab'>;
+export type ImageReplacementNotice = Pick<IgnoredSetting, 'key' | 'message' | 'otherLab'>;
 
 /** The text of each file that a node binds, by its path in the node. */
-export type BoundTexts = ReadonlyMap<string, string>;
+export type BoundFileContents = ReadonlyMap<string, string>;
 
 interface ImageReplacement {
   readonly node: TopologyNode;
-  readonly builtIn: ImageDefinition;
+  readonly builtInImage: ImageDefinition;
   /** The public image in the lab file. Undefined if the lab file names a built-in image. */
-  readonly replaced: string | undefined;
+  readonly publicImage: string | undefined;
   /** Any variable may matter to the entrypoint of the replaced image. */
   readonly isEntrypointUnknown: boolean;
   /** The node runs its own command instead of the daemons of the image. */
   readonly hasOwnCommand: boolean;
-  readonly bound: () => BoundTexts;
+  readonly readBoundFiles: () => BoundFileContents;
 }
 
 /**
@@ -81,18 +81,19 @@ interface ImageReplacement {
  * accepts it.
  * @param bound Called only if the files are needed.
  */
-export function findIgnoredByBuiltIn(
+export function findImageReplacementNotices(
   node: TopologyNode,
-  bound: () => BoundTexts,
-): readonly IgnoredByImage[] {
+  readBoundFiles: () => BoundFileContents,
+): readonly ImageReplacementNotice[] {
   const builtIn = images[node.mappedImage];
   if (builtIn === undefined || node.foreign !== undefined) return [];
-  const replaced = getPublicImage(node);
+  const publicImage = getPublicImage(node);
   const command = node.settings?.command;
   const replacement = {
-    ...{ node, builtIn, replaced, bound },
+    ...{ node, builtInImage: builtIn, publicImage, readBoundFiles },
     isEntrypointUnknown:
-      replaced !== undefined && !KNOWN_ENTRYPOINTS.includes(getRepository(replaced)),
+      publicImage !== undefined &&
+      !IMAGES_WITH_KNOWN_ENTRYPOINT.includes(getRepository(publicImage)),
     hasOwnCommand: command !== undefined && !isDefaultCommand(builtIn.name, command),
   };
   return [findIgnoredVariables, findIgnoredFiles, findIgnoredDaemon, findRedisDifferences].flatMap(
@@ -101,10 +102,10 @@ export function findIgnoredByBuiltIn(
 }
 
 /** The notice for a `cmd` or `entrypoint` whose program is not in the built-in image. The image's daemons start instead. */
-export function missingCommandNotice(node: TopologyNode): IgnoredByImage {
+export function missingCommandNotice(node: TopologyNode): ImageReplacementNotice {
   const command = node.settings?.command ?? [];
   const message = `${command[0] ?? ''} was not found: the built-in image "${node.mappedImage}" ignores the command and starts as usual`;
-  if (isDefaultCommand(node.mappedImage, command) || isAccepted(node, 'cmd')) {
+  if (isDefaultCommand(node.mappedImage, command) || isAcceptedByLabel(node, 'cmd')) {
     return { key: 'cmd', message };
   }
   const advice = `Start cmd with a program that the image has, or ${describeAlternatives(node, ['cmd'])}`;
@@ -114,21 +115,21 @@ export function missingCommandNotice(node: TopologyNode): IgnoredByImage {
 function getPublicImage({ image, writtenImage = image }: TopologyNode): string | undefined {
   if (writtenImage === '' || parseImageRelease(writtenImage) !== undefined) return undefined;
   const isBuiltIn =
-    findBuiltInImage(writtenImage)?.exact === true &&
-    !OFFICIAL_NAMESAKES.includes(getRepository(writtenImage));
+    findBuiltInImage(writtenImage)?.isExact === true &&
+    !OFFICIAL_IMAGES_WITH_BUILT_IN_NAME.includes(getRepository(writtenImage));
   return isBuiltIn ? undefined : writtenImage;
 }
 
-function findIgnoredVariables(replacement: ImageReplacement): readonly IgnoredByImage[] {
-  const { node, builtIn } = replacement;
+function findIgnoredVariables(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
+  const { node, builtInImage } = replacement;
   const isHarmless = (name: string): boolean =>
-    [HARMLESS_SETTINGS, PUBLIC_IMAGE_CONVENTIONS[builtIn.name]?.harmless].some(
+    [HARMLESS_SETTINGS, PUBLIC_IMAGE_CONVENTIONS[builtInImage.name]?.harmlessSettings].some(
       (settings) => settings?.test(`${name}=${node.env[name] ?? ''}`) === true,
     );
   const names = Object.keys(node.env).filter((name) => isVariableIgnored(name, replacement));
   const harmless = names.filter(isHarmless);
   const others = names.filter((name) => !isHarmless(name));
-  const supported = Object.keys(builtIn.environment).filter((name) => name !== '<any>');
+  const supported = Object.keys(builtInImage.environment).filter((name) => name !== '<any>');
   const advice =
     supported.length === 0
       ? 'Bind a configuration file'
@@ -141,31 +142,35 @@ function findIgnoredVariables(replacement: ImageReplacement): readonly IgnoredBy
 }
 
 function isVariableIgnored(name: string, replacement: ImageReplacement): boolean {
-  const { builtIn, replaced, isEntrypointUnknown, hasOwnCommand } = replacement;
-  const { variables, native } = PUBLIC_IMAGE_CONVENTIONS[builtIn.name] ?? {};
-  if (Object.hasOwn(builtIn.environment, name)) return false;
-  if (GENERAL_VARIABLES.test(name) || native?.test(name) === true) return false;
-  const isForEntrypoint = variables?.test(name) === true;
+  const { builtInImage, publicImage, isEntrypointUnknown, hasOwnCommand } = replacement;
+  const { entrypointVariables, daemonVariables } =
+    PUBLIC_IMAGE_CONVENTIONS[builtInImage.name] ?? {};
+  if (Object.hasOwn(builtInImage.environment, name)) return false;
+  if (GENERAL_VARIABLES.test(name) || daemonVariables?.test(name) === true) return false;
+  const isForEntrypoint = entrypointVariables?.test(name) === true;
   if (!isForEntrypoint && !isEntrypointUnknown) return false;
-  const takesAnyVariable = Object.hasOwn(builtIn.environment, '<any>');
+  const takesAnyVariable = Object.hasOwn(builtInImage.environment, '<any>');
   // The public entrypoint would configure the daemon with it, even if a lab script also reads it.
-  if (isForEntrypoint && replaced !== undefined && !hasOwnCommand && !takesAnyVariable) return true;
+  if (isForEntrypoint && publicImage !== undefined && !hasOwnCommand && !takesAnyVariable)
+    return true;
   return !collectAllTexts(replacement).some((text) => text.split(/\W+/).includes(name));
 }
 
-function findIgnoredFiles(replacement: ImageReplacement): readonly IgnoredByImage[] {
-  const { node, builtIn, replaced, isEntrypointUnknown, hasOwnCommand, bound } = replacement;
-  const conventions = PUBLIC_IMAGE_CONVENTIONS[builtIn.name];
+function findIgnoredFiles(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
+  const { node, builtInImage, publicImage, isEntrypointUnknown, hasOwnCommand, readBoundFiles } =
+    replacement;
+  const conventions = PUBLIC_IMAGE_CONVENTIONS[builtInImage.name];
   if (node.binds.length === 0 || (conventions === undefined && !isEntrypointUnknown)) return [];
   const directory = findIgnoredDataDirectory(replacement);
   const isIgnoredData = (path: string): boolean =>
     directory !== undefined && path.startsWith(`${directory}/`);
-  const paths = [...bound().keys()].filter((path) => {
+  const paths = [...readBoundFiles().keys()].filter((path) => {
     const isForEntrypoint =
-      ENTRYPOINT_DIRECTORIES.test(path) || (replaced !== undefined && ENTRYPOINT_SCRIPT.test(path));
-    const isForDaemon = !hasOwnCommand && conventions?.paths?.test(path) === true;
-    const isRead = isForEntrypoint || isForDaemon || isIgnoredData(path);
-    return isRead && !isFileUsed(path, replacement);
+      ENTRYPOINT_DIRECTORIES.test(path) ||
+      (publicImage !== undefined && ENTRYPOINT_SCRIPT.test(path));
+    const isForDaemon = !hasOwnCommand && conventions?.unsupportedPaths?.test(path) === true;
+    const isReadByPublicImage = isForEntrypoint || isForDaemon || isIgnoredData(path);
+    return isReadByPublicImage && !isFileUsed(path, replacement);
   });
   const advice =
     directory !== undefined && paths.some(isIgnoredData)
@@ -176,13 +181,13 @@ function findIgnoredFiles(replacement: ImageReplacement): readonly IgnoredByImag
 
 /** The data directory of the public image, unless a command or a file outside the directory refers to it. */
 function findIgnoredDataDirectory(replacement: ImageReplacement): string | undefined {
-  const { node, builtIn, replaced, hasOwnCommand, bound } = replacement;
-  const directory = DATA_DIRECTORIES.get(getRepository(replaced ?? ''));
+  const { node, builtInImage, publicImage, hasOwnCommand, readBoundFiles } = replacement;
+  const directory = PUBLIC_IMAGE_DATA_DIRECTORIES.get(getRepository(publicImage ?? ''));
   if (directory === undefined) return undefined;
-  const isRedis = builtIn.name === 'redis';
+  const isRedis = builtInImage.name === 'redis';
   // Without a `cmd`, `PUBLIC_IMAGE_CONVENTIONS` lists the files that Redis reads there.
   if (isRedis ? findRedisCommand(replacement) === undefined : hasOwnCommand) return undefined;
-  const files = [...bound()].flatMap(([path, text]) =>
+  const files = [...readBoundFiles()].flatMap(([path, text]) =>
     path.startsWith(`${directory}/`) ? [] : [text],
   );
   const reference = new RegExp(`(?<![\\w./])${directory}/?(?![\\w./-])`);
@@ -190,51 +195,55 @@ function findIgnoredDataDirectory(replacement: ImageReplacement): string | undef
   return texts.some((text) => reference.test(text)) ? undefined : directory;
 }
 
-function findRedisCommand(replacement: ImageReplacement): RedisCommand | undefined {
-  const { node, builtIn, bound } = replacement;
-  if (builtIn.name !== 'redis' || node.settings?.command === undefined) return undefined;
-  return analyzeRedisCommand(node, collectStartupTexts(replacement), bound());
+function findRedisCommand(replacement: ImageReplacement): RedisCommandAnalysis | undefined {
+  const { node, builtInImage, readBoundFiles } = replacement;
+  if (builtInImage.name !== 'redis' || node.settings?.command === undefined) return undefined;
+  return analyzeRedisCommand(node, collectStartupTexts(replacement), readBoundFiles());
 }
 
 /** Finds the settings that a Redis server loses when the node's `cmd` starts it. */
-function findRedisDifferences(replacement: ImageReplacement): readonly IgnoredByImage[] {
-  const { node, builtIn, replaced } = replacement;
+function findRedisDifferences(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
+  const { node, builtInImage, publicImage } = replacement;
   const command = findRedisCommand(replacement);
   if (command === undefined) return [];
   const words = collectStartupTexts(replacement).flatMap((text) => text.split(/\W+/));
-  const lost = Object.keys(node.env).filter(
+  const ignoredVariables = Object.keys(node.env).filter(
     (name) =>
-      !command.readsVariables && Object.hasOwn(builtIn.environment, name) && !words.includes(name),
+      !command.usesGeneratedConfig &&
+      Object.hasOwn(builtInImage.environment, name) &&
+      !words.includes(name),
   );
-  const variables = createNotices(replacement, 'env', lost, 'Move the settings to cmd');
+  const variables = createNotices(replacement, 'env', ignoredVariables, 'Move the settings to cmd');
   // Docker's official image is compiled with protected mode off.
-  if (!command.isProtected || getRepository(replaced ?? '') !== 'redis') return variables;
+  if (!command.isProtectedMode || getRepository(publicImage ?? '') !== 'redis') return variables;
   const message = `${describeReplacement(replacement)} runs cmd in protected mode, so Redis rejects remote clients`;
-  if (isAccepted(node, 'cmd')) return [...variables, { key: 'cmd', message }];
+  if (isAcceptedByLabel(node, 'cmd')) return [...variables, { key: 'cmd', message }];
   const advice = `Add --protected-mode no to redis-server, or ${describeAlternatives(node, ['cmd'])}`;
   return [...variables, { key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
 /** Checks whether a node command, or a file that a command names, mentions the file or a wildcard in its directory. */
-function isFileUsed(path: string, { node, bound }: ImageReplacement): boolean {
+function isFileUsed(path: string, { node, readBoundFiles }: ImageReplacement): boolean {
   const commands = listCommands(node);
-  const scripts = [...bound()].flatMap(([other, text]) =>
+  const scripts = [...readBoundFiles()].flatMap(([other, text]) =>
     other !== path && commands.some((command) => command.includes(other)) ? [text] : [],
   );
   const wildcard = path.replace(/[^/]*$/, '*');
   return [...commands, ...scripts].some((text) => text.includes(path) || text.includes(wildcard));
 }
 
-function findIgnoredDaemon(replacement: ImageReplacement): readonly IgnoredByImage[] {
-  const { node, replaced, hasOwnCommand } = replacement;
-  if (replaced === undefined || hasOwnCommand) return [];
-  const daemon = DEFAULT_DAEMONS.find((each) => each.images.test(getRepository(replaced)));
+function findIgnoredDaemon(replacement: ImageReplacement): readonly ImageReplacementNotice[] {
+  const { node, publicImage, hasOwnCommand } = replacement;
+  if (publicImage === undefined || hasOwnCommand) return [];
+  const daemon = DEFAULT_DAEMONS.find((each) =>
+    each.repositoryPattern.test(getRepository(publicImage)),
+  );
   if (daemon === undefined) return [];
-  const { name, variable } = daemon;
-  if (variable !== undefined && node.env[variable] !== undefined) return [];
+  const { name, enablingVariable } = daemon;
+  if (enablingVariable !== undefined && node.env[enablingVariable] !== undefined) return [];
   const message = `${describeReplacement(replacement)} does not start ${name}`;
-  if (isAccepted(node, 'cmd')) return [{ key: 'cmd', message }];
-  const advice = `Set ${variable ?? 'cmd'}, or ${describeAlternatives(node, ['cmd'])}`;
+  if (isAcceptedByLabel(node, 'cmd')) return [{ key: 'cmd', message }];
+  const advice = `Set ${enablingVariable ?? 'cmd'}, or ${describeAlternatives(node, ['cmd'])}`;
   return [{ key: 'cmd', message: `${message}. ${advice}`, otherLab: true }];
 }
 
@@ -244,38 +253,42 @@ function createNotices(
   key: 'env' | 'binds',
   ignored: readonly string[],
   advice: string,
-): readonly IgnoredByImage[] {
-  const accepted = ignored.filter((name) => isAccepted(replacement.node, name));
+): readonly ImageReplacementNotice[] {
+  const accepted = ignored.filter((name) => isAcceptedByLabel(replacement.node, name));
   const harmful = ignored.filter((name) => !accepted.includes(name));
   const maxNames = key === 'binds' ? MAX_LISTED_PATHS : Infinity;
-  const ignores = (names: readonly string[]): string => {
+  const formatIgnored = (names: readonly string[]): string => {
     const more =
       names.length > maxNames ? ` and ${String(names.length - maxNames)} more files` : '';
     return `${describeReplacement(replacement)} ignores ${names.slice(0, maxNames).join(', ')}${more}`;
   };
   const others = describeAlternatives(replacement.node, harmful.slice(0, maxNames));
-  const message = `${ignores(harmful)}. ${advice}, or ${others}`;
+  const message = `${formatIgnored(harmful)}. ${advice}, or ${others}`;
   return [
     ...(harmful.length === 0 ? [] : [{ key, message, otherLab: true as const }]),
-    ...(accepted.length === 0 ? [] : [{ key, message: `${ignores(accepted)} (${IGNORE_LABEL})` }]),
+    ...(accepted.length === 0
+      ? []
+      : [{ key, message: `${formatIgnored(accepted)} (${IGNORE_LABEL})` }]),
   ];
 }
 
-function describeReplacement({ builtIn, replaced }: ImageReplacement): string {
+function describeReplacement({ builtInImage, publicImage }: ImageReplacement): string {
   const replaces =
-    replaced === undefined || replaced === builtIn.name ? '' : ` replaces ${replaced} and`;
-  return `the built-in image "${builtIn.name}"${replaces}`;
+    publicImage === undefined || publicImage === builtInImage.name
+      ? ''
+      : ` replaces ${publicImage} and`;
+  return `the built-in image "${builtInImage.name}"${replaces}`;
 }
 
 function describeAlternatives(node: TopologyNode, names: readonly string[]): string {
-  const replaced = getPublicImage(node);
-  const canPull = replaced === node.image && node.labels['chaos.image'] === undefined;
-  const pull = canPull ? `run the public image (chaos images pull ${replaced}), or ` : '';
+  const publicImage = getPublicImage(node);
+  const canPull = publicImage === node.image && node.labels['chaos.image'] === undefined;
+  const pull = canPull ? `run the public image (chaos images pull ${publicImage}), or ` : '';
   return `${pull}accept the difference with the label ${IGNORE_LABEL}: "${names.join(', ')}"`;
 }
 
 /** A directory in the label accepts every file below it. */
-function isAccepted({ labels }: TopologyNode, name: string): boolean {
+function isAcceptedByLabel({ labels }: TopologyNode, name: string): boolean {
   return splitVariableList(labels[IGNORE_LABEL], ',').some(
     (entry) => name === entry || name.startsWith(entry.replace(/\/?$/, '/')),
   );
@@ -290,15 +303,15 @@ function listCommands({ exec, settings }: TopologyNode): readonly string[] {
  * Returns the node's commands, the bound files that they name, and the files named in those, such as a script's
  * configuration.
  */
-function collectStartupTexts({ node, bound }: ImageReplacement): readonly string[] {
-  const namedBy = (texts: readonly string[]): readonly string[] =>
-    [...bound()].flatMap(([path, text]) =>
+function collectStartupTexts({ node, readBoundFiles }: ImageReplacement): readonly string[] {
+  const readFilesNamedIn = (texts: readonly string[]): readonly string[] =>
+    [...readBoundFiles()].flatMap(([path, text]) =>
       texts.some((each) => each.includes(path)) ? [text] : [],
     );
   const commands = listCommands(node);
-  return [...commands, ...namedBy([...commands, ...namedBy(commands)])];
+  return [...commands, ...readFilesNamedIn([...commands, ...readFilesNamedIn(commands)])];
 }
 
-function collectAllTexts({ node, bound }: ImageReplacement): readonly string[] {
-  return [...listCommands(node), ...bound().values()];
+function collectAllTexts({ node, readBoundFiles }: ImageReplacement): readonly string[] {
+  return [...listCommands(node), ...readBoundFiles().values()];
 }

@@ -27,7 +27,7 @@ export interface ImageDefinition {
   /** The absolute paths of the programs that it requires. */
   readonly programs: readonly string[];
   /** The initially empty in-memory directories that its services own. */
-  readonly privateDirectories: readonly PrivateDirectory[];
+  readonly privateDirectories: readonly TmpfsDirectory[];
   /** The environment variables that it reads, with descriptions. `<if>` is an interface name. */
   readonly environment: Readonly<Record<string, string>>;
   /** The sysctls on top of `sysctlBaseline`. The lab reader merges them into the node's `sysctls`. */
@@ -37,9 +37,9 @@ export interface ImageDefinition {
   /** Validates a node's environment variables when the lab file is read. */
   refuse?(node: TopologyNode, links: readonly TopologyLink[]): readonly EnvironmentProblem[];
   /** Returns warnings about bound files that have no effect or an unusual one. They are printed before the run. */
-  notices?(node: TopologyNode, files: BoundFiles): readonly string[];
+  notices?(node: TopologyNode, files: BoundFileReader): readonly string[];
   /** Returns the files, commands and services of a node. It must be pure. */
-  start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFiles): ImageStartPlan;
+  start(node: TopologyNode, links: readonly TopologyLink[], files: BoundFileReader): ImageStartPlan;
 }
 
 export interface NodeFootprint {
@@ -53,7 +53,7 @@ export interface EnvironmentProblem {
   readonly expected?: string;
 }
 
-export interface PrivateDirectory {
+export interface TmpfsDirectory {
   readonly path: string;
   /** The permission bits. */
   readonly mode?: number;
@@ -66,7 +66,7 @@ export interface PrivateDirectory {
 }
 
 /** Returns the text of a bound file by its path in the node, or undefined if nothing is bound there. */
-export type BoundFiles = (path: string) => string | undefined;
+export type BoundFileReader = (path: string) => string | undefined;
 
 export interface ImageStartPlan {
   /** The files to write before anything runs, by path in the node. */

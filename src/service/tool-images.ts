@@ -1,6 +1,11 @@
 import type { TopologyNode } from '../lab/topology.ts';
 import { nginxPrograms, planNginxStart } from './nginx-start.ts';
-import type { BoundFiles, EnvironmentProblem, ImageDefinition, ImageStartPlan } from './service.ts';
+import type {
+  BoundFileReader,
+  EnvironmentProblem,
+  ImageDefinition,
+  ImageStartPlan,
+} from './service.ts';
 
 export const toolsImage: ImageDefinition = {
   name: 'tools',
@@ -72,9 +77,9 @@ export const toolsImage: ImageDefinition = {
   start: () => ({ files: {}, setUp: [], services: [], configure: [] }),
 };
 
-const PORTS = { HTTP_PORT: '80', HTTPS_PORT: '443' } as const;
-const KEY = '/certs/server.key';
-const CERTIFICATE = '/certs/server.crt';
+const DEFAULT_PORTS = { HTTP_PORT: '80', HTTPS_PORT: '443' } as const;
+const TLS_KEY_PATH = '/certs/server.key';
+const TLS_CERTIFICATE_PATH = '/certs/server.crt';
 
 /** The tools image with the web server of the network-multitool images. */
 export const multitool: ImageDefinition = {
@@ -92,15 +97,15 @@ export const multitool: ImageDefinition = {
   packages: [...toolsImage.packages, 'nginx-light'],
   programs: nginxPrograms,
   environment: {
-    HTTP_PORT: `the HTTP port of the web server (default ${PORTS.HTTP_PORT})`,
-    HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${PORTS.HTTPS_PORT})`,
+    HTTP_PORT: `the HTTP port of the web server (default ${DEFAULT_PORTS.HTTP_PORT})`,
+    HTTPS_PORT: `the HTTPS port, with a self-signed certificate (default ${DEFAULT_PORTS.HTTPS_PORT})`,
   },
   refuse: validatePorts,
   start: (node, _links, files) => startMultitool(node, files),
 };
 
 function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
-  return Object.keys(PORTS).flatMap((variable) => {
+  return Object.keys(DEFAULT_PORTS).flatMap((variable) => {
     const value = env[variable];
     if (
       value === undefined ||
@@ -117,26 +122,45 @@ function validatePorts({ env }: TopologyNode): readonly EnvironmentProblem[] {
   });
 }
 
-function startMultitool({ name, env, settings }: TopologyNode, files: BoundFiles): ImageStartPlan {
-  const { HTTP_PORT: http, HTTPS_PORT: https } = { ...PORTS, ...env };
-  const start = planNginxStart(files, {
+function startMultitool(
+  { name, env, settings }: TopologyNode,
+  files: BoundFileReader,
+): ImageStartPlan {
+  const { HTTP_PORT: http, HTTPS_PORT: https } = { ...DEFAULT_PORTS, ...env };
+  const startPlan = planNginxStart(files, {
     '/etc/nginx/conf.d/default.conf': `server {
   listen ${http};
   listen [::]:${http};
   listen ${https} ssl;
   listen [::]:${https} ssl;
-  ssl_certificate ${CERTIFICATE};
-  ssl_certificate_key ${KEY};
+  ssl_certificate ${TLS_CERTIFICATE_PATH};
+  ssl_certificate_key ${TLS_KEY_PATH};
   root /usr/share/nginx/html;
 }
 `,
     '/usr/share/nginx/html/index.html': `Network MultiTool (chaos, with nginx) - ${settings?.hostname ?? name} - HTTP: ${http} , HTTPS: ${https} .\n`,
     // This placeholder creates the directory.
-    [CERTIFICATE]: '',
+    [TLS_CERTIFICATE_PATH]: '',
   });
-  const certificate = [
+  const createCertificateCommand = [
     ...['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'],
-    ...['-nodes', '-days', '3650', '-subj', '/CN=localhost', '-keyout', KEY, '-out', CERTIFICATE],
+    ...[
+      '-nodes',
+      '-days',
+      '3650',
+      '-subj',
+      '/CN=localhost',
+      '-keyout',
+      TLS_KEY_PATH,
+      '-out',
+      TLS_CERTIFICATE_PATH,
+    ],
   ];
-  return { ...start, setUp: [...start.setUp, ...(files(KEY) === undefined ? [certificate] : [])] };
+  return {
+    ...startPlan,
+    setUp: [
+      ...startPlan.setUp,
+      ...(files(TLS_KEY_PATH) === undefined ? [createCertificateCommand] : []),
+    ],
+  };
 }

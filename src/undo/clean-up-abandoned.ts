@@ -16,22 +16,28 @@ export const UNDO_JOURNAL_FILE = 'undo.ndjson';
  * failed.
  */
 export async function cleanUpAbandonedRun(
-  file: string,
+  registryFile: string,
   { runDirectory, engine }: ActiveRun,
-  by: 'watchdog' | 'runner' | 'cleanup',
+  cleanedBy: 'watchdog' | 'runner' | 'cleanup',
 ): Promise<JournalReplayResult> {
   const { undone, failures } = await stopEngineAndReplay(runDirectory, engine);
   const logErrors: string[] = [];
   // If the run directory is gone, so is its journal.
   if (undone.length + failures.length > 0 && existsSync(runDirectory)) {
-    const event: HostEvent = { wall: Date.now(), type: 'undone', by, what: undone, failures };
+    const event: HostEvent = {
+      wall: Date.now(),
+      type: 'undone',
+      by: cleanedBy,
+      what: undone,
+      failures,
+    };
     try {
       appendLine(join(runDirectory, 'host.ndjson'), JSON.stringify(event));
     } catch (error) {
       logErrors.push(errorMessage(error));
     }
   }
-  if (failures.length === 0) removeActiveRun(file);
+  if (failures.length === 0) removeActiveRun(registryFile);
   return { undone, failures: [...failures, ...logErrors] };
 }
 

@@ -21,22 +21,22 @@ export function parseDockerSocketPath(address: string): string | undefined {
 export async function createDockerClient(address: string, timeoutMs?: number): Promise<Dockerode> {
   // Imported lazily, so that runs without containers do not load it.
   const { default: Docker } = await import('dockerode');
-  const limit = timeoutMs === undefined ? {} : { timeout: timeoutMs };
+  const timeoutOption = timeoutMs === undefined ? {} : { timeout: timeoutMs };
   const socketPath = parseDockerSocketPath(address);
-  if (socketPath !== undefined) return new Docker({ socketPath, ...limit });
+  if (socketPath !== undefined) return new Docker({ socketPath, ...timeoutOption });
   const { hostname, port } = new URL(address);
-  return new Docker({ host: hostname, port, ...limit });
+  return new Docker({ host: hostname, port, ...timeoutOption });
 }
 
 export async function restoreContainerState(action: UndoActionOf<'container'>): Promise<string> {
-  const { node, want } = action;
+  const { node, want: desiredState } = action;
   const docker = await createDockerClient(action.container.docker);
   const container = docker.getContainer(action.container.id);
   const info = await nullIfGone(container.inspect());
   if (info === null) return `${node}: the container no longer exists`;
   const { Paused, Running } = info.State;
-  if (want === 'unpaused' && Paused) await container.unpause();
-  if (want === 'started' && !Running) await container.start();
+  if (desiredState === 'unpaused' && Paused) await container.unpause();
+  if (desiredState === 'started' && !Running) await container.start();
   return `${node}: the container is running`;
 }
 

@@ -37,7 +37,7 @@ export async function endEngineSession(leader: ProcessRef): Promise<void> {
 /** A session ID is the PID of its leader. The start time distinguishes a later session with the same ID. */
 function listSessionProcesses(leader: ProcessRef): readonly ProcessInfo[] {
   const all = listProcesses().filter(({ state }) => state !== 'Z' && state !== 'X');
-  const members = all.filter(({ session }) => session === leader.pid);
+  const members = all.filter(({ sessionId }) => sessionId === leader.pid);
   const currentLeader = members.find(({ pid }) => pid === leader.pid);
   if (currentLeader !== undefined && currentLeader.startTicks !== leader.startTicks) return [];
   return members.filter(({ startTicks }) => BigInt(startTicks) >= BigInt(leader.startTicks));

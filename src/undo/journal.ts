@@ -58,7 +58,7 @@ interface PendingUndoStep {
   readonly owner: string;
   readonly step: UndoStep;
   /** Resolves when the change has finished, successfully or not. */
-  applying: Promise<unknown>;
+  applySettled: Promise<unknown>;
 }
 
 /** Stores journal entries. Each is appended immediately, as one line of JSON. */
@@ -77,16 +77,16 @@ export type ExecuteUndo = (action: UndoAction) => Promise<string>;
 export class UndoJournal {
   readonly #file: JournalFile;
   readonly #execute: ExecuteUndo;
-  readonly #budgetMs: number | undefined;
+  readonly #stepTimeoutMs: number | undefined;
   #pendingSteps: PendingUndoStep[] = [];
   #lastId = 0;
   /** Serializes undos per owner, because a step boundary and the end of the run may both request one. */
   readonly #mutex = new KeyedMutex();
 
-  constructor(file: JournalFile, execute: ExecuteUndo, stepBudgetMs?: number) {
+  constructor(file: JournalFile, execute: ExecuteUndo, stepTimeoutMs?: number) {
     this.#file = file;
     this.#execute = execute;
-    this.#budgetMs = stepBudgetMs;
+    this.#stepTimeoutMs = stepTimeoutMs;
   }
 
   scope(owner: string, signal: AbortSignal): UndoScope {
@@ -97,14 +97,14 @@ export class UndoJournal {
           id: ++this.#lastId,
           owner,
           step,
-          applying: Promise.resolve(),
+          applySettled: Promise.resolve(),
         };
         // Track the step first, because a change that fails halfway needs undoing too.
         this.#pendingSteps.push(pending);
         this.#write(pending, 'planned');
         try {
           const applying = Promise.resolve(step.apply());
-          pending.applying = applying.catch(() => undefined);
+          pending.applySettled = applying.catch(() => undefined);
           await applying;
         } catch (error) {
           this.#write(pending, 'act-failed', error);
@@ -143,7 +143,10 @@ export class UndoJournal {
       // If this is the last entry of a step, a later reader cannot know how far the undo got.
       this.#write(pending, 'undoing');
       try {
-        const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#budgetMs);
+        const message = await withUndoTimeout(
+          () => this.#undoStep(pending.step),
+          this.#stepTimeoutMs,
+        );
         if (message !== '') messages.push(message);
         this.#pendingSteps = this.#pendingSteps.filter((each) => each !== pending);
         this.#write(pending, 'undone');
@@ -162,9 +165,9 @@ export class UndoJournal {
    * Waits for a change in progress, with a separate timeout. A run may end in the middle of a change, and anything that
    * it did after the undo would remain.
    */
-  async #waitUntilApplied({ applying }: PendingUndoStep): Promise<void> {
+  async #waitUntilApplied({ applySettled }: PendingUndoStep): Promise<void> {
     try {
-      await withUndoTimeout(() => applying, this.#budgetMs ?? APPLY_TIMEOUT_MS);
+      await withUndoTimeout(() => applySettled, this.#stepTimeoutMs ?? APPLY_TIMEOUT_MS);
     } catch {
       // The change is still in progress. Undo as much as possible anyway.
     }

@@ -71,7 +71,7 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
     // EINVAL means that the qdisc has another handle, so chaos did not create it.
     const ignoredCodes = ['ENOENT', 'EINVAL'];
     if (device === undefined) return;
-    requestIgnoring(socket, deleteQdisc({ device, handle, parent }), ignoredCodes);
+    requestIgnoring(socket, deleteQdisc({ ifindex: device, handle, parent }), ignoredCodes);
     if (action.queueLength !== undefined)
       socket.request([setQueueLength(device, action.queueLength, action.interface)]);
   });

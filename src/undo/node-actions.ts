@@ -20,12 +20,12 @@ export type NodeCommandRunner = Pick<UndoNode, 'name' | 'exec'>;
 export async function execOrThrow(
   node: NodeCommandRunner,
   argv: readonly string[],
-  rc = 0,
+  expectedExitCode = 0,
   signal?: AbortSignal,
 ): Promise<CommandResult> {
   const timeoutMs = NODE_COMMAND_TIMEOUT_MS;
   const result = await node.exec(argv, { timeoutMs, ...(signal !== undefined && { signal }) });
-  if (result.code === rc) return result;
+  if (result.code === expectedExitCode) return result;
   throw new Error(`${node.name}: ${argv.join(' ')}: ${describeFailure(result)}`);
 }
 
@@ -43,36 +43,37 @@ function describeFailure(result: CommandResult): string {
 }
 
 export async function runUndoCommand(
-  { argv, otherwise, rc, shown, look }: UndoActionOf<'run'>,
+  { argv, otherwise: fallbackArgv, rc, shown: successMessage, look: snapshot }: UndoActionOf<'run'>,
   node: UndoNode,
 ): Promise<string> {
   const formatMessage = (result?: CommandResult): string => {
     const output = result === undefined ? '' : summarizeOutput(result);
-    return shown ?? `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
+    return successMessage ?? `${node.name}: ${argv.join(' ')}${output === '' ? '' : `: ${output}`}`;
   };
-  if (look !== undefined && (await diffAgainstSnapshot(look, node)) === '') return formatMessage();
-  if (look?.of === undefined) return formatMessage(await execOrThrow(node, argv, rc));
+  if (snapshot !== undefined && (await diffAgainstSnapshot(snapshot, node)) === '')
+    return formatMessage();
+  if (snapshot?.of === undefined) return formatMessage(await execOrThrow(node, argv, rc));
   const result = await node.exec(argv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
-  let difference = await diffAgainstSnapshot(look, node);
-  if (difference !== '' && otherwise !== undefined) {
-    await node.exec(otherwise, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
-    difference = await diffAgainstSnapshot(look, node);
+  let difference = await diffAgainstSnapshot(snapshot, node);
+  if (difference !== '' && fallbackArgv !== undefined) {
+    await node.exec(fallbackArgv, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
+    difference = await diffAgainstSnapshot(snapshot, node);
   }
   if (difference === '') return formatMessage(result);
   const details = result.code === rc ? summarizeOutput(result) : describeFailure(result);
   throw new Error(
-    `${look.of} was not restored: ${difference}${details === '' ? '' : ` (${details})`}`,
+    `${snapshot.of} was not restored: ${difference}${details === '' ? '' : ` (${details})`}`,
   );
 }
 
 /** Reruns a snapshot command and returns the changes in its output, as '+ line, - line'. */
 async function diffAgainstSnapshot(
-  { argv, said: originalOutput, only }: CommandSnapshot,
+  { argv, said: originalOutput, only: keywords }: CommandSnapshot,
   node: UndoNode,
 ): Promise<string> {
   const { stdout } = await execOrThrow(node, argv);
   const isCompared = (line: string): boolean =>
-    only === undefined || line.split(' ').some((word) => only.includes(word));
+    keywords === undefined || line.split(' ').some((word) => keywords.includes(word));
   const [before, current] = [
     toNestedLines(originalOutput).filter(isCompared),
     toNestedLines(stdout).filter(isCompared),
@@ -114,18 +115,18 @@ export async function restoreFile(
   node: UndoNode,
   engine: EngineUndo | null,
 ): Promise<string> {
-  const { path, base64, made, meanwhile } = action;
+  const { path, base64, made: createdDirectories, meanwhile: interimContent } = action;
   const hostPath = resolveNodePath(node, path);
-  if (meanwhile !== undefined && fileExists(hostPath)) {
-    writeFileSync(hostPath, meanwhile.text);
-    await wait(meanwhile.ms);
+  if (interimContent !== undefined && fileExists(hostPath)) {
+    writeFileSync(hostPath, interimContent.text);
+    await wait(interimContent.ms);
   }
   if (base64 === null) rmSync(hostPath, { force: true });
   else if (readFileOrNull(hostPath)?.toString('base64') !== base64) {
     // An existing file keeps its owner and mode.
     writeFileSync(hostPath, Buffer.from(base64, 'base64'));
   }
-  for (const directory of made) removeIfEmpty(resolveNodePath(node, directory));
+  for (const directory of createdDirectories) removeIfEmpty(resolveNodePath(node, directory));
   reloadDaemon(action, engine);
   return action.shown ?? `${node.name}: ${path} ${formatFileChecksum(readFileOrNull(hostPath))}`;
 }
@@ -136,7 +137,7 @@ function reloadDaemon({ reload, node }: UndoActionOf<'file'>, engine: EngineUndo
     if (reload.process !== null) sendSignal(reload.process, 'SIGHUP');
     return;
   }
-  const pid = engine.servicePid(node.name, reload.service);
+  const pid = engine.getServicePid(node.name, reload.service);
   if (pid !== null) process.kill(pid, 'SIGHUP');
 }
 
@@ -173,14 +174,14 @@ export async function restoreTmpfsSize(
   node: UndoNode,
   engine: EngineUndo | null,
 ): Promise<string> {
-  const { path, at, bytes } = action;
-  let enginePath = at;
+  const { path, at: mountPoint, bytes } = action;
+  let enginePath = mountPoint;
   if (action.in === 'node') {
-    await execOrThrow(node, ['mount', '-o', `remount,size=${bytes}`, at]);
-    enginePath = resolveNodePath(node, at);
+    await execOrThrow(node, ['mount', '-o', `remount,size=${bytes}`, mountPoint]);
+    enginePath = resolveNodePath(node, mountPoint);
   } else if (engine === null)
     throw new Error(`${path}: only the original engine process could resize this file system`);
-  else engine.resize(at, bytes);
+  else engine.resizeTmpfs(mountPoint, bytes);
   const { bfree, bsize } = statfsSync(enginePath);
   return `${node.name}: ${path}: ${bfree * bsize} bytes free`;
 }

@@ -25,18 +25,18 @@ export function formatProcessName({ command, pid }: Pick<ProcessRef, 'command' |
   return `${command} (pid ${pid})`;
 }
 
-export function resumeProcesses({ processes, group }: UndoActionOf<'go-on'>): string {
-  if (group === null) for (const target of processes) sendSignal(target, 'SIGCONT');
-  else removeFrozenCgroup(group);
+export function resumeProcesses({ processes, group: cgroup }: UndoActionOf<'go-on'>): string {
+  if (cgroup === null) for (const target of processes) sendSignal(target, 'SIGCONT');
+  else removeFrozenCgroup(cgroup);
   return `${processes.map(formatProcessName).join(', ')} resumed`;
 }
 
-function removeFrozenCgroup({ directory, homes }: FrozenCgroup): void {
+function removeFrozenCgroup({ directory, homes: savedCgroups }: FrozenCgroup): void {
   if (!existsSync(directory)) return;
   writeFileSync(join(directory, 'cgroup.freeze'), '0');
   const members = readFileSync(join(directory, 'cgroup.procs'), 'utf8');
-  const originalCgroups = new Map(homes);
-  const [first] = homes;
+  const originalCgroups = new Map(savedCgroups);
+  const [first] = savedCgroups;
   for (const pid of members.split('\n').filter((line) => line !== '')) {
     const originalCgroup = originalCgroups.get(Number(pid)) ?? first?.[1];
     if (originalCgroup !== undefined) moveToCgroup(originalCgroup, Number(pid));

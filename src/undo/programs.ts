@@ -46,13 +46,13 @@ export async function startPrograms(
   engine: EngineUndo | null = null,
 ): Promise<string> {
   const messages = new Set<string>();
-  const running: number[] = [];
+  const claimedPids: number[] = [];
   const restarted = new Set<string>();
   for (const program of programs as readonly SavedProgram[]) {
     const { service } = program;
     if (service !== undefined && engine !== null) {
       if (restarted.has(service)) continue;
-      if (await hasExited(engine, node, service)) {
+      if (await waitForWrapperExit(engine, node, service)) {
         restarted.add(service);
         await killSiblings(program);
         const text = await engine.startService(node.name, service);
@@ -60,8 +60,8 @@ export async function startPrograms(
         continue;
       }
     }
-    const found = await ensureRunning(program, node, engine, running);
-    running.push(found.pid);
+    const found = await ensureRunning(program, node, engine, claimedPids);
+    claimedPids.push(found.pid);
     messages.add(`${formatProcessName(found)} is running again`);
   }
   return `${node.name}: ${[...messages].join(', ')}`;
@@ -78,10 +78,14 @@ async function killSiblings({ siblings = [] }: SavedProgram): Promise<void> {
 }
 
 /** A wrapper script exits shortly after its program has been killed, which may be after the end of a short fault. */
-async function hasExited(engine: EngineUndo, node: UndoNode, service: string): Promise<boolean> {
+async function waitForWrapperExit(
+  engine: EngineUndo,
+  node: UndoNode,
+  service: string,
+): Promise<boolean> {
   for (
     let waitedMs = 0;
-    engine.servicePid(node.name, service) !== null;
+    engine.getServicePid(node.name, service) !== null;
     waitedMs += POLL_INTERVAL_MS
   ) {
     if (waitedMs >= WRAPPER_EXIT_TIMEOUT_MS) return false;
@@ -109,11 +113,14 @@ export function buildProgramStartCommand(
 }
 
 /** Returns the message for a program that cannot be started as it was originally. */
-export function formatCannotRestart({ command, unknown = '' }: SavedProgram): string {
-  return `cannot restart ${command}: ${unknown}. Run it as the node's cmd, or set restart: false.`;
+export function formatCannotRestart({
+  command,
+  unknown: cannotRestartReason = '',
+}: SavedProgram): string {
+  return `cannot restart ${command}: ${cannotRestartReason}. Run it as the node's cmd, or set restart: false.`;
 }
 
-async function start(
+async function launchProgram(
   program: SavedProgram,
   node: UndoNode,
   engine: EngineUndo | null,
@@ -146,18 +153,18 @@ async function ensureRunning(
   claimedPids: readonly number[],
 ): Promise<ProcessInfo> {
   const deadlineMs = performance.now() + START_TIMEOUT_MS;
-  let last: ProcessInfo | undefined;
+  let previousInstance: ProcessInfo | undefined;
   let stablePolls = 0;
-  let isStarted = false;
+  let hasLaunched = false;
   while (performance.now() < deadlineMs) {
     const found = findRunningInstance(program, node, claimedPids);
     // If chaos cannot start it, its supervisor still may.
-    if (found === undefined && !isStarted && program.unknown === undefined) {
-      isStarted = true;
-      await start(program, node, engine);
+    if (found === undefined && !hasLaunched && program.unknown === undefined) {
+      hasLaunched = true;
+      await launchProgram(program, node, engine);
     }
-    stablePolls = found !== undefined && found.pid === last?.pid ? stablePolls + 1 : 0;
-    last = found;
+    stablePolls = found !== undefined && found.pid === previousInstance?.pid ? stablePolls + 1 : 0;
+    previousInstance = found;
     if (
       found !== undefined &&
       stablePolls > 0 &&

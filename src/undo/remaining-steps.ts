@@ -11,7 +11,7 @@ export interface RemainingUndoStep {
    * Whether the change completed and its undo has not started. Otherwise it is unknown whether there is anything to
    * undo.
    */
-  readonly isActive: boolean;
+  readonly isFullyApplied: boolean;
 }
 
 /**
@@ -23,12 +23,12 @@ export function parseRemainingSteps(text: string): readonly RemainingUndoStep[] 
   const applied = new Set<number>();
   for (const { id, owner, state, about, undo } of parseEntries(text)) {
     if (state === 'planned' && undo !== undefined) {
-      remaining.set(id, { id, owner, about, undo, isActive: false });
+      remaining.set(id, { id, owner, about, undo, isFullyApplied: false });
     }
     if (state === 'done') applied.add(id);
     const step = remaining.get(id);
     if (state === 'undone' || step === undefined) remaining.delete(id);
-    else remaining.set(id, { ...step, isActive: applied.has(id) && state !== 'undoing' });
+    else remaining.set(id, { ...step, isFullyApplied: applied.has(id) && state !== 'undoing' });
   }
   return [...remaining.values()].sort((a, b) => b.id - a.id);
 }

@@ -16,9 +16,9 @@ const TOTAL_TIMEOUT_MS = 5 * 60_000;
 const POLL_INTERVAL_MS = 50;
 
 export interface JournalReplayOptions {
-  readonly stepBudgetMs?: number;
+  readonly stepTimeoutMs?: number;
   /** The timeout for all steps, including the wait for the journal lock. */
-  readonly budgetMs?: number;
+  readonly totalTimeoutMs?: number;
 }
 
 /** The outcome of a replay, in execution order. */
@@ -40,7 +40,7 @@ export async function replayJournal(
   options: JournalReplayOptions = {},
 ): Promise<JournalReplayResult> {
   if (!existsSync(path)) return { undone: [], failures: [] };
-  const deadlineMs = performance.now() + (options.budgetMs ?? TOTAL_TIMEOUT_MS);
+  const deadlineMs = performance.now() + (options.totalTimeoutMs ?? TOTAL_TIMEOUT_MS);
   const { file, text } = await acquireJournal(path, deadlineMs);
   const nodes = new ExternalUndoContext();
   try {
@@ -48,7 +48,7 @@ export async function replayJournal(
       file,
       nodes,
       deadlineMs,
-      options.stepBudgetMs ?? UNDO_STEP_TIMEOUT_MS,
+      options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS,
     );
     for (const step of parseRemainingSteps(text)) await replay.undo(step);
     const { undone, failures } = replay;
@@ -84,21 +84,21 @@ class JournalReplay {
   readonly #file: JournalFile;
   readonly #context: UndoContext;
   readonly #deadlineMs: number;
-  readonly #stepBudgetMs: number;
+  readonly #stepTimeoutMs: number;
 
-  constructor(file: JournalFile, context: UndoContext, deadlineMs: number, stepBudgetMs: number) {
+  constructor(file: JournalFile, context: UndoContext, deadlineMs: number, stepTimeoutMs: number) {
     this.#file = file;
     this.#context = context;
     this.#deadlineMs = deadlineMs;
-    this.#stepBudgetMs = stepBudgetMs;
+    this.#stepTimeoutMs = stepTimeoutMs;
   }
 
   async undo(step: RemainingUndoStep): Promise<void> {
-    const budgetMs = Math.min(this.#stepBudgetMs, this.#deadlineMs - performance.now());
+    const timeoutMs = Math.min(this.#stepTimeoutMs, this.#deadlineMs - performance.now());
     try {
-      if (budgetMs <= 0) throw new Error('skipped because the cleanup ran out of time');
+      if (timeoutMs <= 0) throw new Error('skipped because the cleanup ran out of time');
       this.#write(step, 'undoing');
-      const message = await withUndoTimeout(() => this.#execute(step.undo), budgetMs);
+      const message = await withUndoTimeout(() => this.#execute(step.undo), timeoutMs);
       if (message !== '') this.undone.push(message);
       this.#write(step, 'undone');
     } catch (error) {
@@ -120,8 +120,8 @@ class JournalReplay {
    * during the change or its undo, and there is no snapshot to compare the node with.
    */
   #handleFailure(step: RemainingUndoStep, message: string): void {
-    const { undo, isActive, about } = step;
-    if (!isActive && undo.do === 'run' && undo.look === undefined) {
+    const { undo, isFullyApplied, about } = step;
+    if (!isFullyApplied && undo.do === 'run' && undo.look === undefined) {
       this.undone.push(
         `${about}: the engine died during this step, and the undo command reported: ${message}`,
       );

@@ -30,19 +30,22 @@ export function describeRestartDifference(
   if (program?.attributes === undefined) return undefined;
   const all = findProgramInstances(program, node);
   // Workers and subshells have the command line of their parent.
-  const copies = all.filter(({ parent }) => all.every(({ pid }) => pid !== parent));
+  const instances = all.filter(({ parent }) => all.every(({ pid }) => pid !== parent));
   const name = `${node.name}: ${program.command}`;
-  if (copies.length > originals.length && new Set(copies.map(({ parent }) => parent)).size > 1) {
-    return `${name} runs ${copies.length} times, because both chaos and a supervisor restarted it. Set restart: false to leave the restart to the supervisor.`;
+  if (
+    instances.length > originals.length &&
+    new Set(instances.map(({ parent }) => parent)).size > 1
+  ) {
+    return `${name} runs ${instances.length} times, because both chaos and a supervisor restarted it. Set restart: false to leave the restart to the supervisor.`;
   }
-  for (const copy of copies) {
-    const current = Object.entries(readProcessAttributes(copy.pid));
+  for (const instance of instances) {
+    const current = Object.entries(readProcessAttributes(instance.pid));
     const changes = originals.map(({ attributes = {} }) =>
       current
         .filter(([key, value]) => value !== attributes[key])
         .map(([key, value]) => `${key} ${value} instead of ${attributes[key] ?? 'unknown'}`),
     );
-    if (changes.every(({ length }) => length > 0) && isAlive(copy)) {
+    if (changes.every(({ length }) => length > 0) && isAlive(instance)) {
       return `${name} was restarted with ${(changes[0] ?? []).join(', ')}. Run it as the node's cmd.`;
     }
   }

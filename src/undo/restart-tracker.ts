@@ -26,7 +26,7 @@ interface RestartedProgram {
   readonly node: NodeRef;
   readonly name: string;
   readonly isRunning: (node: UndoNode) => boolean;
-  readonly difference?: (node: UndoNode) => string | undefined;
+  readonly describeDifference?: (node: UndoNode) => string | undefined;
 }
 
 /**
@@ -36,7 +36,7 @@ interface RestartedProgram {
 export class RestartTracker {
   readonly #context: UndoContext;
   readonly #programs = new Map<string, RestartedProgram>();
-  #lastMs = -Infinity;
+  #lastRestartMs = -Infinity;
 
   constructor(context: UndoContext) {
     this.#context = context;
@@ -47,12 +47,12 @@ export class RestartTracker {
     if (action.do === 'nothing')
       for (const killed of action.ended ?? []) this.#programs.delete(getKey(killed));
     // The node has rebooted, so manually started programs are gone.
-    if (action.do === 'turn-on') this.#forget(action.node);
+    if (action.do === 'turn-on') this.#forgetNode(action.node);
     for (const restarted of this.#listRestartedBy(action)) {
       // A node that is powered off starts the program when it boots.
       if ((await this.#hasExited(restarted)) !== null)
         this.#programs.set(getKey(restarted), restarted);
-      this.#lastMs = performance.now();
+      this.#lastRestartMs = performance.now();
     }
   }
 
@@ -62,12 +62,12 @@ export class RestartTracker {
    */
   async findDifferences(): Promise<readonly string[]> {
     const messages: string[] = [];
-    for (const { node: nodeRef, difference } of this.#programs.values()) {
-      if (difference === undefined) continue;
+    for (const { node: nodeRef, describeDifference } of this.#programs.values()) {
+      if (describeDifference === undefined) continue;
       // A daemon may need a moment to drop its privileges.
       await this.#waitUntilSettled();
       const node = await this.#context.node(nodeRef);
-      const text = node.absent === true ? undefined : difference(node);
+      const text = node.absent === true ? undefined : describeDifference(node);
       if (text !== undefined) messages.push(text);
     }
     return [...new Set(messages)];
@@ -87,7 +87,7 @@ export class RestartTracker {
   }
 
   async #waitUntilSettled(): Promise<void> {
-    const remainingMs = this.#lastMs + SETTLE_TIME_MS - performance.now();
+    const remainingMs = this.#lastRestartMs + SETTLE_TIME_MS - performance.now();
     if (this.#programs.size > 0 && remainingMs > 0) await wait(remainingMs);
   }
 
@@ -97,7 +97,7 @@ export class RestartTracker {
     return node.absent === true ? null : !isRunning(node);
   }
 
-  #forget(node: string): void {
+  #forgetNode(node: string): void {
     for (const [key, restarted] of this.#programs)
       if (restarted.node.name === node) this.#programs.delete(key);
   }
@@ -107,7 +107,7 @@ export class RestartTracker {
     const toRestartedDaemon = (name: string, service: string): RestartedProgram => ({
       node: { name, init: null },
       name: service,
-      isRunning: () => engine?.servicePid(name, service) !== null,
+      isRunning: () => engine?.getServicePid(name, service) !== null,
     });
     switch (action.do) {
       case 'start-programs':
@@ -115,7 +115,7 @@ export class RestartTracker {
           node: action.node,
           name: program.command,
           isRunning: (node) => isProgramRunning(program, node),
-          difference: (node) =>
+          describeDifference: (node) =>
             [...groupBy(action.programs, ({ argv }) => argv.join('\0')).values()]
               .map((originals) => describeRestartDifference(originals, node))
               .find((text) => text !== undefined),
@@ -128,7 +128,7 @@ export class RestartTracker {
       case 'start-service':
         return [toRestartedDaemon(action.node, action.service)];
       case 'turn-on':
-        return (engine?.daemons(action.node) ?? []).map((service) =>
+        return (engine?.listDaemons(action.node) ?? []).map((service) =>
           toRestartedDaemon(action.node, service),
         );
       default:

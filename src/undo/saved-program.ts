@@ -59,13 +59,13 @@ export function saveProgram(processInfo: ProcessInfo, initPid: number | null): S
     .filter((pair) => /^[^=]+=/u.test(pair));
   const program = { command, argv, env, directory: findStartDirectory(pid, argv, env, root) };
   const user = findStartUser(pid, initPid ?? process.pid);
-  const unknown = explainUnrestartable(processInfo, program, user, root);
+  const cannotRestartReason = explainUnrestartable(processInfo, program, user, root);
   return {
     ...program,
     ...(user !== undefined && { user }),
     output: [findOutputPath(processInfo, 1, root), findOutputPath(processInfo, 2, root)],
     ...(ignoresHangup(pid) && { ignoresHangup: true }),
-    ...(unknown !== undefined && { unknown }),
+    ...(cannotRestartReason !== undefined && { unknown: cannotRestartReason }),
   };
 }
 
@@ -121,11 +121,11 @@ function findOutputPath(processInfo: ProcessInfo, fd: number, root: string): str
   if (target.startsWith('/') && existsInRoot(root, target)) return target;
   if (target === '' || target.startsWith('socket:')) return null;
   const namespace = readProcLink(processInfo.pid, 'ns/pid');
-  const holder = listAncestors(processInfo).findLast(
+  const ancestorWithStream = listAncestors(processInfo).findLast(
     ({ pid }) =>
       readProcLink(pid, 'ns/pid') === namespace && readProcLink(pid, `fd/${fd}`) === target,
   );
-  const pidInNode = holder && readStatusField(holder.pid, 'NSpid').at(-1);
+  const pidInNode = ancestorWithStream && readStatusField(ancestorWithStream.pid, 'NSpid').at(-1);
   return pidInNode === undefined ? null : `/proc/${pidInNode}/fd/${fd}`;
 }
 
@@ -137,7 +137,7 @@ function explainUnrestartable(
 ): string | undefined {
   // A shorter title leaves zero bytes behind, which read as empty arguments.
   const isPadded = program.argv.at(-1) === '' && readOriginalArgc(pid) !== program.argv.length;
-  if (isPadded || !namesExecutable(program, readProcLink(pid, 'exe'), root)) {
+  if (isPadded || !argv0ResolvesToExecutable(program, readProcLink(pid, 'exe'), root)) {
     const title = program.argv.join(' ').trim();
     return `its original command is unknown, because it has changed its process title to "${title}"`;
   }
@@ -168,7 +168,7 @@ function readOriginalArgc(pid: number): number | undefined {
 }
 
 /** Returns whether running argv[0] again starts the same executable. */
-function namesExecutable(
+function argv0ResolvesToExecutable(
   { argv: [name = ''], env, directory }: ProgramRef,
   executable: string,
   root: string,

@@ -38,9 +38,9 @@ export interface EngineUndo {
   runWithLog(node: string, argv: readonly string[]): boolean;
   turnOn(node: string): Promise<string>;
   /** Returns the current PID of a daemon, which may have been restarted, or null if it is not running. */
-  servicePid(node: string, service: string): number | null;
+  getServicePid(node: string, service: string): number | null;
   /** Returns the daemons that run for as long as the node does. */
-  daemons(node: string): readonly string[];
+  listDaemons(node: string): readonly string[];
   /** Resizes a tmpfs in the engine's mount namespace. */
-  resize(mountPoint: string, bytes: number): void;
+  resizeTmpfs(mountPoint: string, bytes: number): void;
 }

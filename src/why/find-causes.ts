@@ -21,7 +21,7 @@ export interface CauseFinding {
 }
 
 /** Runs the timeline without these steps or faults. Draw 0 uses the seed of the original run. */
-export type RunTrial = (without: readonly string[], draw: number) => Promise<TrialSample>;
+export type RunTrial = (without: readonly string[], tryIndex: number) => Promise<TrialSample>;
 
 type CandidateStep = Pick<PlannedStep, 'id' | 'faults'>;
 type CauseConclusion = Omit<CauseFinding, 'trials'>;
@@ -37,11 +37,11 @@ export async function findCauses(
   run: RunTrial,
 ): Promise<CauseFinding> {
   const trials = new TrialRunner(tries, run);
-  const conclusion = await search(steps, trials);
+  const conclusion = await searchForCauses(steps, trials);
   return { ...conclusion, trials: trials.all };
 }
 
-async function search(
+async function searchForCauses(
   steps: readonly CandidateStep[],
   trials: TrialRunner,
 ): Promise<CauseConclusion> {
@@ -56,7 +56,7 @@ async function search(
   }
   const control = await trials.runControl();
   if (control !== 'fails') return { answer: control, causes: [] };
-  return needed.length > 0 ? narrowToFaults(needed, trials) : tryEachAlone(ids, trials);
+  return needed.length > 0 ? narrowToFaults(needed, trials) : tryEachStepAlone(ids, trials);
 }
 
 async function narrowToFaults(
@@ -74,7 +74,10 @@ async function narrowToFaults(
   return { answer: 'needed', causes };
 }
 
-async function tryEachAlone(ids: readonly string[], trials: TrialRunner): Promise<CauseConclusion> {
+async function tryEachStepAlone(
+  ids: readonly string[],
+  trials: TrialRunner,
+): Promise<CauseConclusion> {
   // A step with an inconclusive trial may still be needed.
   if (trials.hasUnknown()) return { answer: 'unknown', causes: [] };
   const causes: string[] = [];
@@ -87,12 +90,12 @@ async function tryEachAlone(ids: readonly string[], trials: TrialRunner): Promis
 
 /** Runs each trial once, with only as many runs as its result needs. */
 class TrialRunner {
-  readonly #tries: number;
+  readonly #maxTries: number;
   readonly #run: RunTrial;
   readonly #cache = new Map<string, Trial>();
 
   constructor(tries: number, run: RunTrial) {
-    this.#tries = tries;
+    this.#maxTries = tries;
     this.#run = run;
   }
 
@@ -113,7 +116,7 @@ class TrialRunner {
   /** Returns 'fails' if the unchanged timeline fails often enough for the absence of the failure to be significant. */
   async runControl(): Promise<'fails' | 'luck' | 'unknown'> {
     const trial = await this.#getOrRun([], () => false);
-    if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#tries)) return 'fails';
+    if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#maxTries)) return 'fails';
     return countSamples(trial, 'holds') > 0 ? 'luck' : 'unknown';
   }
 
@@ -125,7 +128,7 @@ class TrialRunner {
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached;
     const samples: TrialSample[] = [];
-    while (samples.length < this.#tries && !samples.some(isDecisive)) {
+    while (samples.length < this.#maxTries && !samples.some(isDecisive)) {
       samples.push(await this.#run(without, samples.length));
     }
     const trial = { without, samples };

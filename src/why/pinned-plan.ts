@@ -6,7 +6,7 @@ import type { RunEvent } from '../events/events.ts';
 import type { StepBoundaryEvent } from '../events/step-events.ts';
 
 /** A boundary that is later than this waited for a signal that is known only after a delay. */
-const ON_TIME_NS = 1e6;
+const MAX_SCHEDULING_DELAY_NS = 1e6;
 
 /**
  * Converts a completed run to a plan without triggers. Each step keeps its actual times and targets, and the run keeps
@@ -47,11 +47,13 @@ function toPinnedStep(
   seed: number,
 ): PlannedStep {
   const { starts, ends, latest: _latest, guard: _guard, ...rest } = step;
-  const isLive = starts !== undefined || ends !== undefined;
+  const hasTriggers = starts !== undefined || ends !== undefined;
   const getTimes = (kind: StepBoundaryEvent['edge']): readonly number[] =>
     boundaries
       .filter(({ edge }) => edge === kind)
-      .map(({ scheduled, from }) => (isLive && from - scheduled > ON_TIME_NS ? from : scheduled));
+      .map(({ scheduled, from }) =>
+        hasTriggers && from - scheduled > MAX_SCHEDULING_DELAY_NS ? from : scheduled,
+      );
   const [startNs = step.startNs] = getTimes('start');
   const [endNs = step.endNs] = getTimes('end');
   const offTimes = getTimes('off');

@@ -30,9 +30,12 @@ export function toTrialSample(result: RunResult, name: string, directory: string
     return { outcome: 'fails', observed, directory };
   }
   // The failure of another check can hide problems that would have made the run inconclusive.
-  const isKnown =
+  const hasCompleteEvidence =
     result.endReason === 'completed' && dose.outcome !== 'unknown' && result.unknown === '';
-  if (check.outcome === 'pass' && (outcome === 'pass' || (outcome === 'fail' && isKnown))) {
+  if (
+    check.outcome === 'pass' &&
+    (outcome === 'pass' || (outcome === 'fail' && hasCompleteEvidence))
+  ) {
     return { outcome: 'holds', observed, directory };
   }
   if (check.outcome === 'pass' && outcome === 'fail') {
@@ -59,7 +62,7 @@ export function countSamples({ samples }: Trial, outcome: TrialSample['outcome']
 }
 
 /** The usual 5% significance level. Three failures in three runs against none in three just reach it. */
-const MIN_ODDS = 20;
+const INVERSE_SIGNIFICANCE_LEVEL = 20;
 
 /**
  * Applies Fisher's exact test, one-sided. If a step had no effect, the probability that all failures fall among the
@@ -71,5 +74,5 @@ export function isFailureRateSignificant(failures: number, tries: number): boole
     allArrangements *= 2 * tries - i;
     extremeArrangements *= tries - i;
   }
-  return allArrangements >= MIN_ODDS * extremeArrangements;
+  return allArrangements >= INVERSE_SIGNIFICANCE_LEVEL * extremeArrangements;
 }

@@ -175,7 +175,7 @@ export interface TraceSpec {
 }
 
 /** A packet of a traced stream, seen entering a wire (before any fault) or leaving it. */
-export interface PacketSighting extends WireDirection {
+export interface PacketObservation extends WireDirection {
   readonly tNs: number;
   readonly stage: 'in' | 'out';
   readonly sequence: number;
@@ -184,7 +184,7 @@ export interface PacketSighting extends WireDirection {
 
 export interface StreamTrace {
   /** The sightings since the last report, in order. A packet's sightings are reported no later than its reception. */
-  readonly sightings: readonly PacketSighting[];
+  readonly sightings: readonly PacketObservation[];
   /** Sightings before this time may be missing because the capture overflowed. -Infinity if it never did. */
   readonly blindToNs: number;
 }

@@ -36,7 +36,7 @@ export async function waitUntil<Argument>(
 }
 
 /** A script for `page.evaluate` that opens every collapsed section of a report. */
-export const OPEN_SECTIONS: string = `document.querySelectorAll('details.print-open').forEach((details) => { details.open = true; })`;
+export const OPEN_SECTIONS_SCRIPT: string = `document.querySelectorAll('details.print-open').forEach((details) => { details.open = true; })`;
 
 /** The source of axe, the accessibility checker. */
 export const AXE_SCRIPT: string = readFileSync(

@@ -7,13 +7,17 @@ import { computeLogChecksum } from '../../src/check/log-state.ts';
 import { readEvents } from '../../src/check/read-log.ts';
 import type { PageAssets } from '../../src/report/html/html-page.ts';
 import type { PageLine } from '../../src/report/html/page-data.ts';
-import { reportRenderers, evaluateLogs, renderReports } from '../../src/report/render-reports.ts';
+import {
+  createReportRenderers,
+  evaluateLogs,
+  renderReports,
+} from '../../src/report/render-reports.ts';
 import { renderRunTableHtml, buildRunTable } from '../../src/report/run-table.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
 import { always, makeRun } from '../unit/check/make-run.ts';
 import { splitBrainEvents } from '../unit/ledger/split-brain.ts';
 import { bundlePage } from '../../scripts/bundle-page.mjs';
-import { AXE_SCRIPT, OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
+import { AXE_SCRIPT, OPEN_SECTIONS_SCRIPT, startChromium, waitUntil } from './chromium.ts';
 import { largeLabRun } from './large-lab-run.ts';
 
 interface OpenedPage {
@@ -104,7 +108,7 @@ describe('report.html in a browser', function () {
         if (name !== 'usual.html' && (scheme === 'light') === (width === 1440)) continue;
         it(`has no axe violations, errors or overflow: ${name}, ${scheme}, ${String(width)} px`, async () => {
           const { page, problems } = await open(name, { width, scheme });
-          await page.evaluate(OPEN_SECTIONS);
+          await page.evaluate(OPEN_SECTIONS_SCRIPT);
           // Inject axe through the debugger, because the page's policy blocks other scripts.
           const found = await page.evaluate(`(() => {${AXE_SCRIPT}\n})(); axe.run(document)`);
           const { violations } = found as {
@@ -185,7 +189,7 @@ describe('report.html in a browser', function () {
 
   it('reaches every control with Tab', async () => {
     const { page } = await open('usual.html');
-    await page.evaluate(OPEN_SECTIONS);
+    await page.evaluate(OPEN_SECTIONS_SCRIPT);
     const all = await page.evaluate(
       `document.querySelectorAll('button:not([disabled]), input, summary, [tabindex="0"]').length`,
     );
@@ -408,7 +412,7 @@ function daemonsPage(page: PageAssets): string | undefined {
     digest: computeLogChecksum(events),
     host,
   };
-  return reportRenderers(evaluateLogs({ ...logs, daemonLines }), page)['report.html']?.();
+  return createReportRenderers(evaluateLogs({ ...logs, daemonLines }), page)['report.html']?.();
 }
 
 /** Returns a run with 240,000 events from signals that change constantly. */

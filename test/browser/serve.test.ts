@@ -9,7 +9,7 @@ import { sendNotice } from '../../src/serve/reply.ts';
 import { runInProcess } from '../cli/chaos.ts';
 import { ServeProcess, writeLogs, writeRun } from '../cli/serve-process.ts';
 import { flakyWanRun } from '../golden/flaky-wan-run.ts';
-import { OPEN_SECTIONS, startChromium, waitUntil } from './chromium.ts';
+import { OPEN_SECTIONS_SCRIPT, startChromium, waitUntil } from './chromium.ts';
 
 describe('chaos serve in a browser', function () {
   this.timeout(120_000);
@@ -131,7 +131,7 @@ describe('chaos serve in a browser', function () {
     const other = await page.context().newPage();
     await other.goto(page.url().split('#')[0] ?? '');
     await other.waitForSelector('.tl-axis');
-    for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS);
+    for (const one of [page, other]) await one.evaluate(OPEN_SECTIONS_SCRIPT);
     for (const selector of ['.hero', '.checks', '.steps', '.log']) {
       assert.equal(
         await normalizedText(page, selector),

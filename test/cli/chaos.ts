@@ -46,13 +46,13 @@ export async function runInProcess(
   const built = new URL('../../dist/cli/dispatch.js', import.meta.url).href;
   const { dispatch } = (await import(built)) as { dispatch: Dispatch };
   const output = { stdout: '', stderr: '' };
-  const before = process.cwd();
+  const previousCwd = process.cwd();
   process.chdir(cwd);
   try {
     const code = await dispatch(argv, {
       out: (text) => (output.stdout += replaceControlCharacters(text)),
       err: (text) => (output.stderr += replaceControlCharacters(text)),
-      raw: (text) => (output.stdout += text),
+      writeRaw: (text) => (output.stdout += text),
       outIsTty: false,
       errIsTty: false,
       env: environment,
@@ -60,6 +60,6 @@ export async function runInProcess(
     });
     return { code, ...output };
   } finally {
-    process.chdir(before);
+    process.chdir(previousCwd);
   }
 }

@@ -117,7 +117,10 @@ describe('hints for new users', () => {
       /missing\.tar\.gz does not exist/,
     );
     writeFileSync(at('run.zip'), 'PK');
-    assert.match(await runForError('check', 'run.zip'), /is a file, not a run directory\n.*unpack/);
+    assert.match(
+      await runForError('check', 'run.zip'),
+      /is a file, not a run directory\n.*extract/,
+    );
   });
 
   it('recognizes a Chaos Mesh experiment', async () => {

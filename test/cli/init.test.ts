@@ -12,7 +12,7 @@ import {
 import { dirname, join, relative } from 'node:path';
 import { writeTemplate } from '../../src/cli/init/template.ts';
 import { packageRoot } from '../../src/kernel/package-paths.ts';
-import { bundledScenarios } from '../../src/runner/read/named-scenarios.ts';
+import { listBundledScenarios } from '../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../src/runner/read/read-plan.ts';
 import { useTempDirectory } from '../scratch.ts';
 import { runInProcess } from './chaos.ts';
@@ -39,7 +39,7 @@ describe('chaos init', () => {
     );
   }
 
-  for (const [name, file] of bundledScenarios()) {
+  for (const [name, file] of listBundledScenarios()) {
     it(`copies ${name} with everything that it needs`, async () => {
       const copy = at('my tests');
       assert.equal((await init(name, 'my tests')).code, 0);

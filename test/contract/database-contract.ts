@@ -22,42 +22,42 @@ export function defineDatabaseTests(
   });
 
   it("returns one ledger's records in order, including duplicates", async () => {
-    const [one, other] = [await open('orders'), await open('bills')];
+    const [first, second] = [await open('orders'), await open('bills')];
     const written = [
       { client: 'client-a', record: 1 },
       { client: 'client-b', record: 1 },
       { client: 'client-a', record: 2 },
     ];
-    for (const record of written) await one.append(record);
-    await other.append({ client: 'client-a', record: 9 });
-    assert.deepEqual(await one.records(), written);
-    await one.append({ client: 'client-a', record: 2 });
-    const twice = (await one.records()).filter(({ record }) => record === 2);
-    assert.equal(twice.length, 2);
-    assert.deepEqual(await other.records(), [{ client: 'client-a', record: 9 }]);
+    for (const record of written) await first.append(record);
+    await second.append({ client: 'client-a', record: 9 });
+    assert.deepEqual(await first.records(), written);
+    await first.append({ client: 'client-a', record: 2 });
+    const duplicates = (await first.records()).filter(({ record }) => record === 2);
+    assert.equal(duplicates.length, 2);
+    assert.deepEqual(await second.records(), [{ client: 'client-a', record: 9 }]);
   });
 
   it('reads null from a new register, and then the last written value', async () => {
-    const [one, other] = [await open('registers'), await open('registers')];
-    assert.equal(await one.read('r1'), null);
-    await one.write('r1', 'client-a/1');
-    await one.write('r1', 'client-a/2');
-    assert.equal(await other.read('r1'), 'client-a/2');
-    assert.equal(await other.read('r2'), null);
+    const [first, second] = [await open('registers'), await open('registers')];
+    assert.equal(await first.read('r1'), null);
+    await first.write('r1', 'client-a/1');
+    await first.write('r1', 'client-a/2');
+    assert.equal(await second.read('r1'), 'client-a/2');
+    assert.equal(await second.read('r2'), null);
   });
 
   it("deletes only one ledger's data, even if it has none", async () => {
-    const [one, other] = [await open('gone'), await open('kept')];
-    await one.removeData();
-    for (const session of [one, other]) {
+    const [first, second] = [await open('gone'), await open('kept')];
+    await first.removeData();
+    for (const session of [first, second]) {
       await session.append({ client: 'c', record: 1 });
       await session.write('r1', 'c/1');
     }
-    await one.removeData();
-    assert.deepEqual([await one.records(), await one.read('r1')], [[], null]);
-    assert.deepEqual([(await other.records()).length, await other.read('r1')], [1, 'c/1']);
-    await other.removeData();
-    assert.deepEqual(await other.records(), []);
+    await first.removeData();
+    assert.deepEqual([await first.records(), await first.read('r1')], [[], null]);
+    assert.deepEqual([(await second.records()).length, await second.read('r1')], [1, 'c/1']);
+    await second.removeData();
+    assert.deepEqual(await second.records(), []);
   });
 
   it('does not classify errors that do not come from the database', async () => {

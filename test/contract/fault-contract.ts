@@ -51,7 +51,7 @@ function resolveParams(kind: FaultKind<unknown>, params: unknown): ResolvedFault
 }
 
 /** Defines the contract tests for a fault kind. */
-export function describeFault(kind: FaultKind<unknown>): void {
+export function defineFaultTests(kind: FaultKind<unknown>): void {
   describe(`fault ${kind.name}`, () => {
     const params = (): unknown =>
       resolveParams(kind, kind.schema.parse(parseExample(kind).input)).params;
@@ -110,7 +110,7 @@ export function describeFault(kind: FaultKind<unknown>): void {
       const phases = (seed: number): unknown =>
         kind.phases?.(params(), targetDirection(), 'step', span, xoroshiro128plus(seed));
       assert.deepEqual(phases(1), phases(1));
-      let at = span.fromNs;
+      let previousEndNs = span.fromNs;
       for (const phase of kind.phases?.(
         params(),
         targetDirection(),
@@ -118,8 +118,10 @@ export function describeFault(kind: FaultKind<unknown>): void {
         span,
         xoroshiro128plus(1),
       ) ?? []) {
-        assert.ok(phase.fromNs >= at && phase.toNs > phase.fromNs && phase.toNs <= span.toNs);
-        at = phase.toNs;
+        assert.ok(
+          phase.fromNs >= previousEndNs && phase.toNs > phase.fromNs && phase.toNs <= span.toNs,
+        );
+        previousEndNs = phase.toNs;
         for (const desired of phase.wants) assert.equal(desired.fault, 'step');
       }
     });

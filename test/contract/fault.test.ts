@@ -1,4 +1,4 @@
 import { faultKinds } from '../../src/fault/registry.ts';
-import { describeFault } from './fault-contract.ts';
+import { defineFaultTests } from './fault-contract.ts';
 
-for (const kind of Object.values(faultKinds)) describeFault(kind);
+for (const kind of Object.values(faultKinds)) defineFaultTests(kind);

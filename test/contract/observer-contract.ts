@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { load } from 'js-yaml';
 import type { ObserverKind, SignalSpec } from '../../src/observe/observer.ts';
-import { lab as twoSites, node } from '../unit/observe/two-site-lab.ts';
-import { checkDirections } from './directions.ts';
-import { checkDiagramSignals, checkSignals, withExtraKey } from './signals.ts';
+import { lab as twoSites, createNode } from '../unit/observe/two-site-lab.ts';
+import { assertSignalPreferences } from './directions.ts';
+import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 
 /** Includes database nodes for the observers that query them. */
 const lab = {
   ...twoSites,
-  nodes: [...twoSites.nodes, node('db-1', 'etcd'), node('pg-a', 'postgres')],
+  nodes: [...twoSites.nodes, createNode('db-1', 'etcd'), createNode('pg-a', 'postgres')],
 };
 
 /** Parameters that refer to parts of the lab, with names that do not exist. */
@@ -29,7 +29,7 @@ function parseExample(kind: ObserverKind<unknown>): { id: string; params: object
 }
 
 /** Defines the contract tests for an observer kind. */
-export function describeObserver(kind: ObserverKind<unknown>): void {
+export function defineObserverTests(kind: ObserverKind<unknown>): void {
   describe(`observer ${kind.name}`, () => {
     const { id, params } = parseExample(kind);
     const signals = (): readonly SignalSpec[] => kind.signals(id, kind.schema.parse(params), lab);
@@ -47,15 +47,19 @@ export function describeObserver(kind: ObserverKind<unknown>): void {
     });
 
     it('describes its signals', () => {
-      checkSignals(id, signals());
+      assertValidSignals(id, signals());
     });
 
-    it('declares a direction for every signal', () => {
-      checkDirections(kind, signals());
+    it('declares which values are better for every signal', () => {
+      assertSignalPreferences(kind, signals());
     });
 
-    it('maps only valid signal values to parts of the lab', () => {
-      checkDiagramSignals(kind.shows?.(id, kind.schema.parse(params), lab) ?? [], signals(), lab);
+    it('shows only valid signal values and existing nodes and links in the diagram', () => {
+      assertValidDiagramSignals(
+        kind.shows?.(id, kind.schema.parse(params), lab) ?? [],
+        signals(),
+        lab,
+      );
     });
 
     for (const [key, name] of Object.entries(UNKNOWN_NAMES)) {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { observerKind, observerKinds } from '../../src/observe/registry.ts';
-import { describeObserver } from './observer-contract.ts';
+import { findObserverKind, observerKinds } from '../../src/observe/registry.ts';
+import { defineObserverTests } from './observer-contract.ts';
 
 describe('observers', () => {
   it('returns undefined for an unknown kind', () => {
-    assert.equal(observerKind('bgpp'), undefined);
-    assert.equal(observerKind('constructor'), undefined);
+    assert.equal(findObserverKind('bgpp'), undefined);
+    assert.equal(findObserverKind('constructor'), undefined);
   });
 
-  for (const kind of Object.values(observerKinds)) describeObserver(kind);
+  for (const kind of Object.values(observerKinds)) defineObserverTests(kind);
 });

@@ -3,8 +3,8 @@ import { load } from 'js-yaml';
 import type { Topology } from '../../src/lab/topology.ts';
 import type { ProbeKind } from '../../src/probe/probe.ts';
 import { lab as bare } from '../unit/observe/two-site-lab.ts';
-import { checkDirections } from './directions.ts';
-import { checkDiagramSignals, checkSignals, withExtraKey } from './signals.ts';
+import { assertSignalPreferences } from './directions.ts';
+import { assertValidDiagramSignals, assertValidSignals, withExtraKey } from './signals.ts';
 
 /** The lab of the examples, with an added server. */
 export const probeLab: Topology = {
@@ -30,12 +30,12 @@ export function getProbeError(kind: ProbeKind<unknown>, params: object): string 
 }
 
 /** Defines the contract tests for a probe kind. */
-export function describeProbe(kind: ProbeKind<unknown>): void {
+export function defineProbeTests(kind: ProbeKind<unknown>): void {
   describe(`probe ${kind.name}`, () => {
     const { id, params } = parseExample(kind);
     const parsed = kind.schema.parse(params);
-    const accepts = (more: object): boolean =>
-      kind.schema.safeParse({ ...params, ...more }).success;
+    const accepts = (overrides: object): boolean =>
+      kind.schema.safeParse({ ...params, ...overrides }).success;
 
     it('has a runtime part', async () => {
       assert.equal(typeof (await kind.load()), 'function');
@@ -51,15 +51,15 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     it('describes its signals, including `ok`', () => {
       const specs = kind.signals(id, parsed, probeLab);
-      checkSignals(id, specs);
-      checkDirections(kind, specs);
+      assertValidSignals(id, specs);
+      assertSignalPreferences(kind, specs);
       const ok = specs.find((spec) => spec.path === `${id}.ok`);
       assert.equal(ok?.valueType, 'boolean');
     });
 
-    it('maps only valid signal values to parts of the lab', () => {
+    it('shows only valid signal values and existing nodes and links in the diagram', () => {
       const specs = kind.signals(id, parsed, probeLab);
-      checkDiagramSignals(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
+      assertValidDiagramSignals(kind.shows?.(id, parsed, probeLab) ?? [], specs, probeLab);
     });
 
     if (accepts({ rate: '8/s' })) {
@@ -73,20 +73,20 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
       });
     }
 
-    const ends = ['from', 'to'].filter((end) => end in params);
+    const endpointKeys = ['from', 'to'].filter((key) => key in params);
 
     it('rejects unknown nodes', () => {
-      assert.ok(ends.includes('from'));
-      for (const end of ends) {
-        const other = kind.schema.parse({ ...params, [end]: 'clint-a' });
+      assert.ok(endpointKeys.includes('from'));
+      for (const key of endpointKeys) {
+        const other = kind.schema.parse({ ...params, [key]: 'clint-a' });
         const { message, path, near } = kind.refuse?.(other, probeLab) ?? {};
         assert.match(message ?? '', /no node 'clint-a'/);
-        assert.deepEqual([path?.[0], near], [end, 'client-a']);
+        assert.deepEqual([path?.[0], near], [key, 'client-a']);
       }
     });
 
     // The ledger tests a database, not a path, so its client may run on the member's node.
-    if (ends.includes('to') && kind.name !== 'ledger') {
+    if (endpointKeys.includes('to') && kind.name !== 'ledger') {
       it('rejects a probe from a node to itself', () => {
         const same = kind.schema.parse({ ...params, to: params['from'] });
         assert.match(kind.refuse?.(same, probeLab)?.message ?? '', /both/);
@@ -95,7 +95,8 @@ export function describeProbe(kind: ProbeKind<unknown>): void {
 
     if (accepts({ source: '10.0.0.1' })) {
       it('rejects impossible source and destination addresses', () => {
-        const getError = (more: object): string => getProbeError(kind, { ...params, ...more });
+        const getError = (overrides: object): string =>
+          getProbeError(kind, { ...params, ...overrides });
         assert.equal(getError({ address: '2001:db8::1', source: 'fd00::1' }), '');
         assert.equal(getError({ address: 'fe80::1%eth1' }), '');
         assert.match(

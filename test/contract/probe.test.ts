@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findProbeKind, probeKinds } from '../../src/probe/registry.ts';
-import { describeProbe } from './probe-contract.ts';
+import { defineProbeTests } from './probe-contract.ts';
 
 describe('probes', () => {
   it('returns undefined for an unknown kind', () => {
@@ -8,5 +8,5 @@ describe('probes', () => {
     assert.equal(findProbeKind('toString'), undefined);
   });
 
-  for (const kind of Object.values(probeKinds)) describeProbe(kind);
+  for (const kind of Object.values(probeKinds)) defineProbeTests(kind);
 });

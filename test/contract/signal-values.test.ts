@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { createCutFormat, formatCut } from '../../src/probe/matrix/cut-format.ts';
-import { checkValues } from './signals.ts';
+import { assertDeclaredValues } from './signals.ts';
 
 describe('state signal values', () => {
   const signal = { path: 'x.y', about: '', valueType: 'state', unit: '', resolutionNs: 1 };
 
   it('requires declared values or the free-text format', () => {
-    assert.throws(() => checkValues(signal), /must declare either/);
+    assert.throws(() => assertDeclaredValues(signal), /must declare either/);
     const lax = { about: 'anything', problemOf: () => undefined };
-    assert.throws(() => checkValues({ ...signal, format: lax }), /accepts anything/);
-    checkValues({ ...signal, states: ['up', 'down'] });
-    checkValues({ ...signal, format: 'free-text' });
+    assert.throws(() => assertDeclaredValues({ ...signal, format: lax }), /accepts anything/);
+    assertDeclaredValues({ ...signal, states: ['up', 'down'] });
+    assertDeclaredValues({ ...signal, format: 'free-text' });
   });
 
   it('accepts every cut that a matrix of three nodes can report', () => {

@@ -3,7 +3,7 @@ import type { SignalSpec } from '../../src/observe/observer.ts';
 import { DIAGRAM_STYLES, type DiagramSignal } from '../../src/observe/diagram-signals.ts';
 import type { Topology } from '../../src/lab/topology.ts';
 
-const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {
+const UNITS_BY_VALUE_TYPE: Readonly<Record<string, readonly string[] | RegExp>> = {
   boolean: [''],
   state: [''],
   count: /^[a-z]+$/,
@@ -11,28 +11,28 @@ const UNITS: Readonly<Record<string, readonly string[] | RegExp>> = {
   ratio: ['%'],
   rate: ['/s'],
 };
-const PATH = /^[a-z0-9-]+(\.[a-z0-9-]+)+(\["[^"\]]+"(,"[^"\]]+")*\])?$/;
+const SIGNAL_PATH_PATTERN = /^[a-z0-9-]+(\.[a-z0-9-]+)+(\["[^"\]]+"(,"[^"\]]+")*\])?$/;
 
 /** Asserts the signal properties that `chaos list signals` and the expression checker rely on. */
-export function checkSignals(id: string, specs: readonly SignalSpec[]): void {
+export function assertValidSignals(id: string, specs: readonly SignalSpec[]): void {
   assert.ok(specs.length > 0);
   const paths = specs.map((spec) => spec.path);
   assert.deepEqual(paths, [...new Set(paths)], 'paths are unique');
   for (const spec of specs) {
     assert.ok(spec.path.startsWith(`${id}.`), spec.path);
-    assert.match(spec.path, PATH);
+    assert.match(spec.path, SIGNAL_PATH_PATTERN);
     assert.ok(spec.about.length > 5, `${spec.path} has a description`);
     assert.ok(Number.isInteger(spec.resolutionNs) && spec.resolutionNs > 0, spec.path);
-    const allowed = UNITS[spec.valueType];
+    const allowed = UNITS_BY_VALUE_TYPE[spec.valueType];
     if (Array.isArray(allowed))
       assert.ok(allowed.includes(spec.unit), `${spec.path}: ${spec.unit}`);
     else assert.match(spec.unit, allowed as RegExp, spec.path);
-    checkValues(spec);
+    assertDeclaredValues(spec);
   }
 }
 
 /** `chaos validate` can only reject an impossible literal if the signal declares its values. */
-export function checkValues({ path, valueType, states, format, range }: SignalSpec): void {
+export function assertDeclaredValues({ path, valueType, states, format, range }: SignalSpec): void {
   if (range !== undefined) {
     assert.ok(
       valueType !== 'state' && valueType !== 'boolean',
@@ -64,12 +64,12 @@ export function checkValues({ path, valueType, states, format, range }: SignalSp
 /**
  * Asserts that a kind's diagram annotations refer to existing signals, possible values and existing parts of the lab.
  */
-export function checkDiagramSignals(
+export function assertValidDiagramSignals(
   diagramSignals: readonly DiagramSignal[],
   specs: readonly SignalSpec[],
   { nodes, links }: Topology,
 ): void {
-  const ends = links.flatMap(({ a, b }) => [a, b]);
+  const endpoints = links.flatMap(({ a, b }) => [a, b]);
   const hasNode = (name: string): boolean => nodes.some((node) => node.name === name);
   for (const { signal, at, as } of diagramSignals) {
     const spec = specs.find(({ path }) => path === signal);
@@ -85,7 +85,7 @@ export function checkDiagramSignals(
     else if (at.type === 'link')
       assert.ok(links.some(({ id }) => id === at.link), signal); // prettier-ignore
     else if (at.type === 'port')
-      assert.ok(ends.some((end) => end.node === at.node && end.interface === at.interface), signal); // prettier-ignore
+      assert.ok(endpoints.some((end) => end.node === at.node && end.interface === at.interface), signal); // prettier-ignore
     else assert.ok(hasNode(at.from), signal);
     if (at.type === 'neighbours') assert.ok(hasNode(at.to), signal);
   }

@@ -44,8 +44,8 @@ const NODES = {
 const cache = new Map<number, SyntheticRunFiles>();
 
 export function flakyWanRun(seed = 1): SyntheticRunFiles {
-  const known = cache.get(seed);
-  if (known !== undefined) return known;
+  const cached = cache.get(seed);
+  if (cached !== undefined) return cached;
   const text = makeRunText(seed);
   cache.set(seed, text);
   return text;
@@ -87,7 +87,7 @@ function stepWindow(text: string, of: string, offsetNs = 0): PlannedWindow {
 }
 
 function steps(): PlannedStep[] {
-  const both = [
+  const bothDirections = [
     { link: 'dci', direction: 'a>b' },
     { link: 'dci', direction: 'b>a' },
   ] as const;
@@ -99,7 +99,7 @@ function steps(): PlannedStep[] {
     id: string,
     times: readonly [number, number],
     fault: { kind: string; describe: string },
-    directions: readonly (typeof both)[number][],
+    directions: readonly (typeof bothDirections)[number][],
   ): PlannedStep => ({
     id,
     position,
@@ -111,19 +111,24 @@ function steps(): PlannedStep[] {
   });
   const bursts = 'delay 20ms ±5ms, loss 30% in bursts of 200ms';
   return [
-    step('bursts', [20, 320], { kind: 'impair', describe: bursts }, both),
+    step('bursts', [20, 320], { kind: 'impair', describe: bursts }, bothDirections),
     step(
       'flapping',
       [340, 400],
       { kind: 'black-hole', describe: 'black-hole, 2s of every 6s' },
-      both,
+      bothDirections,
     ),
-    step('deaf', [430, 475], { kind: 'black-hole', describe: 'black-hole' }, [both[0]]),
+    step('deaf', [430, 475], { kind: 'black-hole', describe: 'black-hole' }, [bothDirections[0]]),
   ];
 }
 
 function measures(): PlannedMeasure[] {
-  const one = (name: string, form: PlannedMeasure['form'], text: string, w: PlannedWindow) => ({
+  const createMeasure = (
+    name: string,
+    form: PlannedMeasure['form'],
+    text: string,
+    w: PlannedWindow,
+  ) => ({
     name,
     form,
     text,
@@ -131,23 +136,27 @@ function measures(): PlannedMeasure[] {
     window: w,
     position,
   });
-  const each = ['bursts', 'flapping', 'deaf'];
+  const stepIds = ['bursts', 'flapping', 'deaf'];
   return [
-    ...each.map((id) => one(`dual-master[${id}]`, 'time', 'gw.masters > 1', stepWindow(id, id))),
-    ...each.map((id) => one(`blackout-b[${id}]`, 'time', 'not users-b.ok', stepWindow(id, id))),
-    one('dual episodes', 'count', 'gw.masters > 1', stepWindow('run', 'run')),
-    one('rtt a, p50', 'p50', 'users-a.rtt', stepWindow('bursts', 'bursts')),
-    one('rtt b, p99', 'p99', 'users-b.rtt', stepWindow('bursts', 'bursts')),
-    one('worst loss b', 'max', 'users-b.loss', stepWindow('bursts', 'bursts')),
+    ...stepIds.map((id) =>
+      createMeasure(`dual-master[${id}]`, 'time', 'gw.masters > 1', stepWindow(id, id)),
+    ),
+    ...stepIds.map((id) =>
+      createMeasure(`blackout-b[${id}]`, 'time', 'not users-b.ok', stepWindow(id, id)),
+    ),
+    createMeasure('dual episodes', 'count', 'gw.masters > 1', stepWindow('run', 'run')),
+    createMeasure('rtt a, p50', 'p50', 'users-a.rtt', stepWindow('bursts', 'bursts')),
+    createMeasure('rtt b, p99', 'p99', 'users-b.rtt', stepWindow('bursts', 'bursts')),
+    createMeasure('worst loss b', 'max', 'users-b.loss', stepWindow('bursts', 'bursts')),
   ];
 }
 
 function checks(): PlannedCheck[] {
-  const base = (name: string, text: string, known: string | null = null) => ({
+  const base = (name: string, text: string, cached: string | null = null) => ({
     name,
     text,
     expression: parseExpression(text),
-    known,
+    known: cached,
     position,
   });
   return [
@@ -287,26 +296,26 @@ class Xorshift32 {
 
 class FlakyWanModel {
   readonly #events: RunEvent[] = [];
-  readonly #last = new Map<string, SignalValue>();
+  readonly #lastValues = new Map<string, SignalValue>();
   readonly #random: Xorshift32;
   readonly #run: RunFile;
   /** The loss bursts in each direction. */
   readonly #bursts: readonly (readonly { fromNs: number; toNs: number }[])[];
-  readonly #dual: { fromNs: number; toNs: number }[] = [];
+  readonly #dualMasterPeriods: { fromNs: number; toNs: number }[] = [];
 
   constructor(seed: number, run: RunFile) {
     this.#run = run;
     this.#random = new Xorshift32(seed);
-    this.#bursts = [this.#onOff(), this.#onOff()];
+    this.#bursts = [this.#generateBursts(), this.#generateBursts()];
   }
 
   events(): RunEvent[] {
     this.#setUp();
     this.#steps();
-    this.#vrrp();
-    this.#tree();
-    this.#probe('users-a', 0);
-    this.#probe('users-b', 1);
+    this.#simulateVrrp();
+    this.#simulateStp();
+    this.#simulateProbe('users-a', 0);
+    this.#simulateProbe('users-b', 1);
     this.#end();
     return this.#events.sort((a, b) => a.t - b.t);
   }
@@ -316,12 +325,12 @@ class FlakyWanModel {
   }
 
   #set(t: number, signal: string, value: SignalValue): void {
-    if (this.#last.get(signal) === value) return;
-    this.#last.set(signal, value);
+    if (this.#lastValues.get(signal) === value) return;
+    this.#lastValues.set(signal, value);
     this.#add(t, { type: 'signal', signal, value });
   }
 
-  #onOff(): { fromNs: number; toNs: number }[] {
+  #generateBursts(): { fromNs: number; toNs: number }[] {
     const spans: { fromNs: number; toNs: number }[] = [];
     const draw = (meanNs: number): number => -Math.log(1 - this.#random.next()) * meanNs;
     for (let t = 20 * S + draw(467 * MS); t < 320 * S;) {
@@ -333,7 +342,7 @@ class FlakyWanModel {
   }
 
   /** Returns true if a frame that enters the inter-site link at `t` is delivered. Direction 0 is a>b. */
-  #passes(t: number, direction: 0 | 1): boolean {
+  #isDelivered(t: number, direction: 0 | 1): boolean {
     const within = (s: { fromNs: number; toNs: number }): boolean => t >= s.fromNs && t < s.toNs;
     if (this.#inBurst(t, direction)) return false;
     const [, flapping] = this.#run.plan.steps;
@@ -409,17 +418,17 @@ class FlakyWanModel {
         const at = { step: step.id, link, direction };
         const readBack = step.id === 'bursts' ? 'netem delay 20ms 5ms; drop set' : 'drop all';
         this.#add(step.startNs + 90_000, { type: 'in-force', ...at, readBack });
-        this.#dose(step, direction);
+        this.#addFaultMeasurements(step, direction);
       }
     }
   }
 
-  #dose(step: PlannedStep, direction: 'a>b' | 'b>a'): void {
+  #addFaultMeasurements(step: PlannedStep, direction: 'a>b' | 'b>a'): void {
     const base = { type: 'dose', step: step.id, fault: 0, link: 'dci', direction } as const;
     if (step.id === 'bursts') {
       const spans = this.#bursts[direction === 'a>b' ? 0 : 1] ?? [];
-      const bad = spans.reduce((sum, s) => sum + s.toNs - s.fromNs, 0) / (300 * S);
-      const hit = Math.round(bad * 31_204);
+      const burstRatio = spans.reduce((sum, s) => sum + s.toNs - s.fromNs, 0) / (300 * S);
+      const hit = Math.round(burstRatio * 31_204);
       this.#add(step.endNs + 90_000, { ...base, quantity: 'loss', asked: 0.3, measured: hit / 31_204, seen: 31_204, hit, dependence: { per: 'time', correlationNs: 140 * MS } });
       this.#add(step.endNs + 90_000, { ...base, quantity: 'impair', asked: null, measured: 0, seen: 31_204 - hit, hit: 0 });
     } else {
@@ -428,57 +437,57 @@ class FlakyWanModel {
     }
   } // prettier-ignore
 
-  #vrrp(): void {
+  #simulateVrrp(): void {
     const master = 'VRRPv2 vrid 51 prio 150 from 10.0.0.2';
     const backup = 'VRRPv2 vrid 51 prio 100 from 10.0.0.3';
-    let heardNs = -S;
-    let dualFrom: number | null = null;
+    let lastAdvertisementNs = -S;
+    let dualMasterFromNs: number | null = null;
     const frame = (t: number, stage: 'in' | 'out', direction: 'a>b' | 'b>a', summary: string): void => {
       this.#add(t, { type: 'frame', protocol: 'vrrp', link: 'dci', direction, stage, summary });
     };
     for (let t = 0.31 * S; t < 497 * S; t += S) {
-      const takeover = heardNs + 3.609 * S;
-      if (dualFrom === null && takeover < t) {
-        dualFrom = takeover;
+      const takeover = lastAdvertisementNs + 3.609 * S;
+      if (dualMasterFromNs === null && takeover < t) {
+        dualMasterFromNs = takeover;
         this.#set(takeover, 'gw.masters', 2);
         this.#set(takeover, 'gw.master', 'several');
         this.#set(takeover, 'gw.holds["fw-b"]', true);
       }
       frame(t, 'in', 'a>b', master);
-      if (this.#passes(t, 0)) {
-        heardNs = t + 20 * MS;
-        frame(heardNs, 'out', 'a>b', master);
-        if (dualFrom !== null) {
-          this.#set(heardNs, 'gw.masters', 1);
-          this.#set(heardNs, 'gw.master', 'fw-a');
-          this.#set(heardNs, 'gw.holds["fw-b"]', false);
-          this.#dual.push({ fromNs: dualFrom, toNs: heardNs });
-          dualFrom = null;
+      if (this.#isDelivered(t, 0)) {
+        lastAdvertisementNs = t + 20 * MS;
+        frame(lastAdvertisementNs, 'out', 'a>b', master);
+        if (dualMasterFromNs !== null) {
+          this.#set(lastAdvertisementNs, 'gw.masters', 1);
+          this.#set(lastAdvertisementNs, 'gw.master', 'fw-a');
+          this.#set(lastAdvertisementNs, 'gw.holds["fw-b"]', false);
+          this.#dualMasterPeriods.push({ fromNs: dualMasterFromNs, toNs: lastAdvertisementNs });
+          dualMasterFromNs = null;
         }
       }
-      if (dualFrom !== null) {
+      if (dualMasterFromNs !== null) {
         frame(t + 0.2 * S, 'in', 'b>a', backup);
-        if (this.#passes(t + 0.2 * S, 1)) frame(t + 0.22 * S, 'out', 'b>a', backup);
+        if (this.#isDelivered(t + 0.2 * S, 1)) frame(t + 0.22 * S, 'out', 'b>a', backup);
       }
     }
   } // prettier-ignore
 
   /** After max_age, the one-way black hole toward site B makes sw-b elect itself as root. */
-  #tree(): void {
+  #simulateStp(): void {
     this.#set(450 * S, 'tree.roots', 2);
     this.#set(450 * S, 'tree.sw-b.root-port', 'none');
     this.#set(476.2 * S, 'tree.roots', 1);
     this.#set(476.2 * S, 'tree.sw-b.root-port', 'eth3');
   }
 
-  #probe(id: 'users-a' | 'users-b', site: 0 | 1): void {
+  #simulateProbe(id: 'users-a' | 'users-b', site: 0 | 1): void {
     const lost: boolean[] = [];
     let recent = 0;
     for (let second = -10; second < 497; second += 1) {
       let received = 0;
       for (let i = 0; i < 100; i += 1) {
         const t = second * S + i * 10 * MS;
-        const answered = this.#answered(t, site);
+        const answered = this.#isAnswered(t, site);
         lost.push(!answered);
         if (answered) received += 1;
         this.#set(t, `${id}.answered`, answered);
@@ -489,15 +498,15 @@ class FlakyWanModel {
       const delayed = site === 1 && second >= 20 && second < 320 ? 40 * MS : 0;
       const mean = Math.round(delayed + (0.6 + 0.3 * this.#random.next()) * MS);
       const spread = delayed > 0 ? 9 * MS : 0.2 * MS;
-      const has = received > 0;
+      const hasReplies = received > 0;
       this.#add((second + 1) * S, {
         type: 'probe', probe: id, since: second * S, sent: 100, received, late: 0,
-        delayMinNs: has ? mean - Math.round(spread * 0.9) : null,
-        delayMeanNs: has ? mean : null,
-        delayMaxNs: has ? mean + Math.round(spread * (1 + this.#random.next())) : null,
+        delayMinNs: hasReplies ? mean - Math.round(spread * 0.9) : null,
+        delayMeanNs: hasReplies ? mean : null,
+        delayMaxNs: hasReplies ? mean + Math.round(spread * (1 + this.#random.next())) : null,
       }); // prettier-ignore
       this.#set((second + 1) * S, `${id}.loss`, Math.round(loss * 1e4) / 1e4);
-      this.#set((second + 1) * S, `${id}.rtt`, has ? mean : null);
+      this.#set((second + 1) * S, `${id}.rtt`, hasReplies ? mean : null);
     }
   }
 
@@ -505,10 +514,12 @@ class FlakyWanModel {
    * Traffic from site B always crosses the link. Traffic from site A crosses it only while the other firewall attracts
    * it.
    */
-  #answered(t: number, site: 0 | 1): boolean {
-    const drawn = this.#dual.some((d) => t >= d.fromNs && t < d.toNs + 0.4 * S);
-    if (site === 0 && !drawn) return true;
-    return this.#passes(t, 1) && this.#passes(t + 20 * MS, 0);
+  #isAnswered(t: number, site: 0 | 1): boolean {
+    const isRoutedViaSiteB = this.#dualMasterPeriods.some(
+      (d) => t >= d.fromNs && t < d.toNs + 0.4 * S,
+    );
+    if (site === 0 && !isRoutedViaSiteB) return true;
+    return this.#isDelivered(t, 1) && this.#isDelivered(t + 20 * MS, 0);
   }
 
   #end(): void {

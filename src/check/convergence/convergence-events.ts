@@ -1,11 +1,11 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { RunEvent } from '../../events/events.ts';
-import type { Span } from '../value-intervals.ts';
+import type { TimeSpan } from '../value-intervals.ts';
 
 /**
  * The sustained convergence validation time of RFC 6413: a converged network must stay stable for at least this long.
  */
-export const SUSTAINED_NS = 5e9;
+export const MIN_SUSTAINED_CONVERGENCE_NS = 5e9;
 
 export interface ConvergenceCause {
   readonly step: string;
@@ -16,20 +16,20 @@ export interface ConvergenceCause {
 /**
  * A convergence event (RFC 6412) and the time until the next one. All changes in this span are attributed to the event.
  */
-export interface ConvergenceEvent extends Span {
+export interface ConvergenceEvent extends TimeSpan {
   /** Has several entries if they were scheduled for the same time. */
   readonly causes: readonly ConvergenceCause[];
 }
 
 export function findConvergenceEvents(
   events: readonly RunEvent[],
-  actions: ReadonlySet<string>,
+  actionStepIds: ReadonlySet<string>,
   endNs: number,
 ): readonly ConvergenceEvent[] {
   const boundaries = events
     .filter((event) => event.type === 'edge')
     .filter(({ step, edge }) =>
-      actions.has(step) ? edge === 'start' : edge === 'on' || edge === 'off',
+      actionStepIds.has(step) ? edge === 'start' : edge === 'on' || edge === 'off',
     )
     .filter(({ from }) => from < endNs);
   const moments = [...groupBy(boundaries, ({ scheduled }) => scheduled).values()]

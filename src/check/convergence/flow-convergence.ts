@@ -1,16 +1,16 @@
 import { coveringPrefixes } from '../../net/ip-prefix.ts';
 import type { CheckContext } from '../check-context.ts';
-import { valueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, type Span } from '../value-intervals.ts';
-import { SUSTAINED_NS } from './convergence-events.ts';
-import { isCutShort } from './cut-short.ts';
+import { getSignalValueAt } from '../signal-history.ts';
+import { spansWhere, getSignalIntervals, type TimeSpan } from '../value-intervals.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
+import { isConvergenceCutShort } from './cut-short.ts';
 import {
   formatRoutes,
-  type Milestone,
+  type ConvergenceMilestone,
   type RoutesChangedEvent,
   type RoutingLog,
 } from './routing-log.ts';
-import { isBrief, isScatteredLoss } from './scattered-loss.ts';
+import { isBriefLoss, isScatteredLoss } from './scattered-loss.ts';
 
 /**
  * How a flow or the forwarding tables reacted to an event. The less obvious outcomes are:
@@ -41,7 +41,7 @@ export function explainMissingConvergence(
 export interface FlowConvergence {
   readonly outcome: ConvergenceOutcome;
   /** The periods of packet loss, or null if unknown. */
-  readonly losses: readonly Span[] | null;
+  readonly losses: readonly TimeSpan[] | null;
   /** The time from the event to the first good packet after a loss or on a new path. */
   readonly firstNs: number | null;
   /** The time from the event until all further packets were good and took the same path. */
@@ -49,7 +49,7 @@ export interface FlowConvergence {
   readonly resolutionNs: number;
   /** The flow's path before and after the event, or null if it is not known. */
   readonly ways: { readonly before: string; readonly after: string } | null;
-  readonly milestones: readonly Milestone[];
+  readonly milestones: readonly ConvergenceMilestone[];
 }
 
 /** Added to the maximum delay of the previous second, which the next packet may exceed. */
@@ -57,14 +57,14 @@ const TRANSIT_MARGIN_NS = 1e6;
 
 export function computeFlowConvergence(
   probe: string,
-  event: Span,
+  event: TimeSpan,
   context: CheckContext,
 ): FlowConvergence {
   const { histories, routing } = context;
   // A packet that is in flight when an event happens belongs to that event, unless packets were already being lost.
   const getCutoffNs = (atNs: number): number => {
     const sentNs = atNs - getTransitNs(probe, atNs, context);
-    return valueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
+    return getSignalValueAt(histories.get(`${probe}.answered`), sentNs) === false ? atNs : sentNs;
   };
   const span = { fromNs: getCutoffNs(event.fromNs), toNs: getCutoffNs(event.toNs) };
   const resolutionNs = histories.get(`${probe}.answered`)?.declared?.resolutionNs ?? 0;
@@ -89,11 +89,12 @@ export function computeFlowConvergence(
   const disorder = routing()
     .disorders.get(probe)
     ?.findLast(({ from, to }) => to >= event.fromNs && from < event.toNs);
-  const goodNs = Math.max(transitionsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
-  if (goodNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
+  const stableFromNs = Math.max(transitionsNs.at(-1) ?? -Infinity, disorder?.to ?? -Infinity);
+  if (stableFromNs === -Infinity) return { ...defaults, outcome: 'unaffected', losses };
 
   // The flow must be stable for at least five packets and five seconds.
-  const isSustained = span.toNs - goodNs >= Math.max(SUSTAINED_NS, 5 * resolutionNs);
+  const isSustained =
+    span.toNs - stableFromNs >= Math.max(MIN_SUSTAINED_CONVERGENCE_NS, 5 * resolutionNs);
   const paths = hasPathSignal
     ? { before: String(pathsTaken[0]?.value), after: String(pathsTaken.at(-1)?.value) }
     : null;
@@ -101,10 +102,11 @@ export function computeFlowConvergence(
     ? pathsTaken.length === 1 && findRouteChanges(probe, event, routing()).length === 0
     : areTablesUnchanged(event, context);
   // A long outage with a lasting recovery counts as a convergence, even on the same route.
-  const isPlainLoss =
+  const isLossWithoutOutage =
     isScatteredLoss(losses, span, resolutionNs) &&
-    (!isSustained || losses.every((loss) => isBrief(loss, resolutionNs)));
-  if (keptRoute && isPlainLoss) return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
+    (!isSustained || losses.every((loss) => isBriefLoss(loss, resolutionNs)));
+  if (keptRoute && isLossWithoutOutage)
+    return { ...defaults, outcome: 'no-reroute', losses, ways: paths };
 
   const sinceEvent = (ns: number): number => Math.max(0, ns - event.fromNs);
   const [firstTransitionNs = Infinity] = transitionsNs;
@@ -114,32 +116,32 @@ export function computeFlowConvergence(
     ways: paths,
   };
   if (!isSustained) {
-    const changesNs = [...transitionsNs, goodNs];
-    const isAlive = goodNs < span.toNs;
-    const isTooEarly = isAlive && isCutShort(changesNs, event, context.times.endNs);
+    const changesNs = [...transitionsNs, stableFromNs];
+    const isAlive = stableFromNs < span.toNs;
+    const isTooEarly = isAlive && isConvergenceCutShort(changesNs, event, context.times.endNs);
     return { ...partial, outcome: isTooEarly ? 'too-early' : 'unsettled' };
   }
   const untilArrived = {
     fromNs: event.fromNs,
-    toNs: goodNs + getTransitNs(probe, goodNs + SUSTAINED_NS, context),
+    toNs: stableFromNs + getTransitNs(probe, stableFromNs + MIN_SUSTAINED_CONVERGENCE_NS, context),
   };
   return {
     ...partial,
     outcome: hasPathSignal ? 'converged' : 'restored',
-    fullNs: sinceEvent(goodNs),
+    fullNs: sinceEvent(stableFromNs),
     milestones: findMilestones(probe, untilArrived, partial.ways?.after, routing()),
   };
 }
 
 function getTransitNs(probe: string, atNs: number, { histories }: CheckContext): number {
   const delays = ['delay', 'rtt', 'latency'].map((name) =>
-    Number(valueAt(histories.get(`${probe}.${name}-max`), atNs)),
+    Number(getSignalValueAt(histories.get(`${probe}.${name}-max`), atNs)),
   );
   return Math.max(...delays) + TRANSIT_MARGIN_NS;
 }
 
 /** Returns true only if a `routes` observer covered the whole span and saw no route change. */
-function areTablesUnchanged(span: Span, { histories, routing }: CheckContext): boolean {
+function areTablesUnchanged(span: TimeSpan, { histories, routing }: CheckContext): boolean {
   const isWatched = [...histories.keys()]
     .filter((path) => path.endsWith('.black-holes'))
     .map((path) => getSignalIntervals(path.replace(/black-holes$/u, 'changes'), histories, span))
@@ -150,7 +152,7 @@ function areTablesUnchanged(span: Span, { histories, routing }: CheckContext): b
 /** Returns the route changes for the flow's destination, each reduced to the prefixes that cover it. */
 function findRouteChanges(
   probe: string,
-  span: Span,
+  span: TimeSpan,
   log: RoutingLog,
 ): readonly RoutesChangedEvent[] {
   const address = log.addresses.get(probe);
@@ -170,10 +172,10 @@ function findRouteChanges(
  */
 function findMilestones(
   probe: string,
-  span: Span,
+  span: TimeSpan,
   flowPath: string | undefined,
   log: RoutingLog,
-): readonly Milestone[] {
+): readonly ConvergenceMilestone[] {
   const nodes = flowPath === undefined ? undefined : log.nodesOn(flowPath);
   const change = findRouteChanges(probe, span, log).findLast(
     ({ node }) => nodes?.has(node) !== false,

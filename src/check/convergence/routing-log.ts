@@ -3,14 +3,14 @@ import { groupBy } from '../../collections/group-by.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { RunEvent } from '../../events/events.ts';
 import type { RoutingStage } from '../../events/routing-events.ts';
-import type { Span } from '../value-intervals.ts';
+import type { TimeSpan } from '../value-intervals.ts';
 import { findConvergenceEvents, type ConvergenceEvent } from './convergence-events.ts';
 
 type RoutingLogEvent<T extends RunEvent['type']> = Extract<RunEvent, { readonly type: T }>;
 export type RoutesChangedEvent = RoutingLogEvent<'routes-changed'>;
 
 /** The end of a phase of a convergence. */
-export interface Milestone {
+export interface ConvergenceMilestone {
   readonly stage: RoutingStage | 'in-fib';
   readonly node: string;
   /** A description of the routing step or the route change. */
@@ -54,7 +54,7 @@ export class RoutingLog {
     this.#nodesByLink = new Map(topology.links.map(({ id, a, b }) => [id, [a.node, b.node]]));
   }
 
-  changesIn({ fromNs, toNs }: Span): readonly RoutesChangedEvent[] {
+  changesIn({ fromNs, toNs }: TimeSpan): readonly RoutesChangedEvent[] {
     const indexAt = (ns: number): number => partitionPoint(this.#changes, ({ t }) => t >= ns);
     return this.#changes.slice(indexAt(fromNs), indexAt(toNs));
   }
@@ -72,17 +72,19 @@ export class RoutingLog {
     { node, t }: RoutesChangedEvent,
     description: string,
     eventNs: number,
-  ): readonly Milestone[] {
-    const found: Milestone[] = [{ stage: 'in-fib', node, what: description, afterNs: t - eventNs }];
+  ): readonly ConvergenceMilestone[] {
+    const found: ConvergenceMilestone[] = [
+      { stage: 'in-fib', node, what: description, afterNs: t - eventNs },
+    ];
     let beforeNs: number | undefined;
     for (const stage of STAGES_IN_REVERSE) {
       const steps = this.#steps.get(toStepKey(stage, node)) ?? [];
       const countUntil = (ns: number): number => partitionPoint(steps, ({ since }) => since > ns);
       // Zebra timestamps its messages itself. Once a step is found, the earlier stages are compared with that step.
       const mayBeLate = beforeNs === undefined && stage !== 'in-zebra';
-      const inTime = countUntil(beforeNs ?? t);
-      const late = mayBeLate ? steps.slice(inTime, countUntil(t + ARRIVAL_DELAY_NS)) : [];
-      const step = late.find((candidate) => candidate.node === node) ?? steps[inTime - 1];
+      const countBefore = countUntil(beforeNs ?? t);
+      const lateSteps = mayBeLate ? steps.slice(countBefore, countUntil(t + ARRIVAL_DELAY_NS)) : [];
+      const step = lateSteps.find((candidate) => candidate.node === node) ?? steps[countBefore - 1];
       if (step === undefined || step.since < eventNs) continue;
       const afterNs = Math.min(step.since, t) - eventNs;
       found.unshift({ stage, node: step.node, what: step.what, afterNs });

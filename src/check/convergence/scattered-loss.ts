@@ -1,5 +1,5 @@
-import { longestNs, totalNs, type Span } from '../value-intervals.ts';
-import { SUSTAINED_NS } from './convergence-events.ts';
+import { longestNs, totalNs, type TimeSpan } from '../value-intervals.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS } from './convergence-events.ts';
 
 /** A flow that loses more than this counts as down. */
 const MAX_LOSS_RATIO = 0.9;
@@ -10,29 +10,32 @@ const MAX_LOSS_RATIO = 0.9;
  * @param packetGapNs The time between two packets.
  */
 export function isScatteredLoss(
-  losses: readonly Span[],
-  window: Span,
+  losses: readonly TimeSpan[],
+  window: TimeSpan,
   packetGapNs: number,
 ): boolean {
-  const [first, second] = losses;
-  if (first === undefined) return true;
+  const [firstLoss, secondLoss] = losses;
+  if (firstLoss === undefined) return true;
   if (totalNs(losses) > MAX_LOSS_RATIO * (window.toNs - window.fromNs)) return false;
   const fewPacketsNs = 2.5 * packetGapNs;
-  if (second === undefined) {
+  if (secondLoss === undefined) {
     // A single loss is an outage if it begins with the event or lasts for more than two packets.
-    const beginsLater = first.fromNs - window.fromNs > fewPacketsNs;
-    return beginsLater && first.toNs - first.fromNs <= fewPacketsNs;
+    const beginsLater = firstLoss.fromNs - window.fromNs > fewPacketsNs;
+    return beginsLater && firstLoss.toNs - firstLoss.fromNs <= fewPacketsNs;
   }
   const recovered = losses.filter(({ toNs }) => toNs < window.toNs);
   const longestRecoveredNs = longestNs(recovered);
-  const open = losses[recovered.length];
-  if (longestRecoveredNs >= SUSTAINED_NS) return false;
-  if (open === undefined) return true;
+  const ongoingLoss = losses[recovered.length];
+  if (longestRecoveredNs >= MIN_SUSTAINED_CONVERGENCE_NS) return false;
+  if (ongoingLoss === undefined) return true;
   // The last packets may be lost by chance, but only for about as long as earlier ones were.
-  return isBrief(open, packetGapNs) && open.toNs - open.fromNs <= longestRecoveredNs + fewPacketsNs;
+  return (
+    isBriefLoss(ongoingLoss, packetGapNs) &&
+    ongoingLoss.toNs - ongoingLoss.fromNs <= longestRecoveredNs + fewPacketsNs
+  );
 }
 
 /** Returns whether a loss is shorter than one second, or than a few packets of a slow probe. */
-export function isBrief({ fromNs, toNs }: Span, packetGapNs: number): boolean {
+export function isBriefLoss({ fromNs, toNs }: TimeSpan, packetGapNs: number): boolean {
   return toNs - fromNs < Math.max(1e9, 2.5 * packetGapNs);
 }

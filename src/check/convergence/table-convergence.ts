@@ -1,11 +1,11 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { CheckContext } from '../check-context.ts';
-import { valueAt } from '../signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from '../value-intervals.ts';
-import { SUSTAINED_NS, type ConvergenceEvent } from './convergence-events.ts';
-import { isCutShort } from './cut-short.ts';
+import { getSignalValueAt } from '../signal-history.ts';
+import { spansWhere, getSignalIntervals, totalNs, type TimeSpan } from '../value-intervals.ts';
+import { MIN_SUSTAINED_CONVERGENCE_NS, type ConvergenceEvent } from './convergence-events.ts';
+import { isConvergenceCutShort } from './cut-short.ts';
 import type { ConvergenceOutcome } from './flow-convergence.ts';
-import { formatRoutes, type Milestone, type RoutesChangedEvent } from './routing-log.ts';
+import { formatRoutes, type ConvergenceMilestone, type RoutesChangedEvent } from './routing-log.ts';
 
 /** The effect of one event on the forwarding tables of all nodes. Times are relative to the event. */
 export interface TableConvergence {
@@ -27,7 +27,7 @@ export interface NodeConvergence {
   readonly firstNs: number | null;
   readonly lastNs: number;
   /** The milestones of the node's last change. */
-  readonly milestones: readonly Milestone[];
+  readonly milestones: readonly ConvergenceMilestone[];
 }
 
 const NON_FORWARDING_NEXT_HOPS: readonly (string | null)[] = [null, 'throw', 'discard', 'deny'];
@@ -60,18 +60,21 @@ export function computeTableConvergence(
   );
   nodes.sort((a, b) => b.lastNs - a.lastNs);
 
-  const worseThanAtReady = (name: string): readonly Span[] | null => {
-    const valueAtReady = valueAt(histories.get(`${observer}.${name}`), 0);
+  const findSpansWorseThanAtReady = (name: string): readonly TimeSpan[] | null => {
+    const valueAtReady = getSignalValueAt(histories.get(`${observer}.${name}`), 0);
     const intervals = getSignalIntervals(`${observer}.${name}`, histories, event);
     if (intervals.some(({ value }) => value === null)) return null;
     return spansWhere(intervals, (value) => Number(value) > Number(valueAtReady));
   };
-  const [unreachable, loops] = [worseThanAtReady('unreachable'), worseThanAtReady('loops')];
+  const [unreachable, loops] = [
+    findSpansWorseThanAtReady('unreachable'),
+    findSpansWorseThanAtReady('loops'),
+  ];
   const endsNs = [changes.at(-1)?.t, unreachable?.at(-1)?.toNs, loops?.at(-1)?.toNs];
-  const quietNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
+  const stableFromNs = Math.max(...endsNs.map((ns) => ns ?? -Infinity));
   // Only the `complete` signal detects routes that have disappeared from all nodes.
   const isCompleteBefore = (ns: number): boolean =>
-    valueAt(histories.get(`${observer}.complete`), ns - 1) === true;
+    getSignalValueAt(histories.get(`${observer}.complete`), ns - 1) === true;
   const isNotHealed =
     event.causes.every(({ kind }) => kind === 'healing') &&
     event.causes.some(({ step }) => isCompleteBefore(times.steps.get(step)?.startNs ?? 0)) &&
@@ -79,7 +82,7 @@ export function computeTableConvergence(
   let outcome: ConvergenceOutcome = changes.length > 0 ? 'converged' : 'unaffected';
   if (unreachable === null || loops === null) outcome = 'unknown';
   else if (isNotHealed) outcome = 'unsettled';
-  else if (event.toNs - quietNs < SUSTAINED_NS) {
+  else if (event.toNs - stableFromNs < MIN_SUSTAINED_CONVERGENCE_NS) {
     const changesNs = [
       ...changes.map(({ t }) => t),
       ...[...unreachable, ...loops].map(({ toNs }) => toNs),
@@ -87,12 +90,12 @@ export function computeTableConvergence(
     changesNs.sort((a, b) => a - b);
     // A longer recovery would not help a run that was interrupted.
     const wasInterrupted = times.reason !== 'completed' && event.toNs >= times.endNs;
-    if (!isCutShort(changesNs, event, times.endNs)) outcome = 'unsettled';
+    if (!isConvergenceCutShort(changesNs, event, times.endNs)) outcome = 'unsettled';
     else outcome = wasInterrupted ? 'unknown' : 'too-early';
   }
   return {
     ...{ outcome, nodes, firstNs: timeToFirstRouteNs(changes) },
-    fullNs: outcome === 'converged' ? quietNs - event.fromNs : null,
+    fullNs: outcome === 'converged' ? stableFromNs - event.fromNs : null,
     resolutionNs: histories.get(`${observer}.changes`)?.declared?.resolutionNs ?? 0,
     unreachableNs: unreachable && totalNs(unreachable),
     loopsNs: loops && totalNs(loops),

@@ -14,8 +14,8 @@ import type { Io } from '../io.ts';
 import { readOptionValues } from '../parse-argv.ts';
 import {
   RESULT_OPTIONS,
-  type PlannedRunNote,
-  type RejectedScenarioNote,
+  type PlannedRunMetadata,
+  type StoredRejectedScenario,
 } from '../run/batch/detach.ts';
 import { removeStaleJunit, runBatch } from '../run/batch/run-batch.ts';
 import { runOptions, type RunSettings } from '../run/run-settings.ts';
@@ -50,7 +50,7 @@ export const command = defineCommand({
       'get the progress, reports and exit code of the detached runs',
     ],
   ],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   requiresLabHost: true,
   prepare(settings, io) {
     if (settings.junit !== undefined) prepareJunit(settings.junit);
@@ -67,14 +67,14 @@ export const command = defineCommand({
 });
 
 async function attach(
-  detached: DetachedJob,
+  detachedJob: DetachedJob,
   connection: LabHostConnection,
   options: RunSettings,
   io: Io,
 ): Promise<number> {
-  const { id, atOnce, retries, note } = detached.job;
-  const plannedRuns = detached.runs.map(toPlannedRun);
-  const rejected = (note as readonly RejectedScenarioNote[]).map(({ said, ...rest }) => ({
+  const { id, atOnce, retries, note } = detachedJob.job;
+  const plannedRuns = detachedJob.runs.map(toPlannedRun);
+  const rejected = (note as readonly StoredRejectedScenario[]).map(({ said, ...rest }) => ({
     ...rest,
     errorOutput: said,
   }));
@@ -93,14 +93,14 @@ async function attach(
     );
   }
   try {
-    const code = await runBatch({ plannedRuns, rejected, settings }, detached, io);
+    const exitCode = await runBatch({ plannedRuns, rejected, settings }, detachedJob, io);
     // A connection failure at this point must not change the result.
-    const isForgotten = await connection.call('removeJob', id).catch(() => false);
-    if (!isForgotten)
+    const isJobRemoved = await connection.call('removeJob', id).catch(() => false);
+    if (!isJobRemoved)
       io.err(`some results were not downloaded. To get them: ${reconnectCommand}\n`);
-    return code;
+    return exitCode;
   } catch (error) {
-    if (!(error instanceof ChaosError) || error !== connection.lost.reason) throw error;
+    if (!(error instanceof ChaosError) || error !== connection.disconnectSignal.reason) throw error;
     throw new ChaosError(error.code, error.message, {
       hint: `the job is still on the lab host. To reconnect: ${reconnectCommand}`,
     });
@@ -112,7 +112,7 @@ function installSignalHandlers(connection: LabHostConnection, id: string): Dispo
   const interrupts = new Interrupts();
   // The runs report a lost connection.
   const send = (): void => void connection.call('stop', id).catch(() => undefined);
-  const forwarded = connection.forwardInterrupts(interrupts, { send });
+  const interruptForwarding = connection.forwardInterrupts(interrupts, { send });
   const stop = (): void => interrupts.interrupt('SIGINT');
   const disconnect = (): void =>
     connection.disconnect(new ChaosError('interrupted', `detached from ${id}`));
@@ -125,7 +125,7 @@ function installSignalHandlers(connection: LabHostConnection, id: string): Dispo
   for (const [signal, handler] of handlers) process.on(signal, handler);
   return {
     [Symbol.dispose]() {
-      forwarded[Symbol.dispose]();
+      interruptForwarding[Symbol.dispose]();
       for (const [signal, handler] of handlers) process.off(signal, handler);
     },
   };
@@ -136,5 +136,5 @@ function toPlannedRun({
   note,
 }: JobRunSpec): PlannedRun {
   const scenario = { file: plan.file, text: scenarioText };
-  return { ...(note as PlannedRunNote), name, inputs: { plan, labText, scenario } };
+  return { ...(note as PlannedRunMetadata), name, inputs: { plan, labText, scenario } };
 }

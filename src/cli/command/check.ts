@@ -22,7 +22,7 @@ export const command = defineCommand({
   },
   examples: [['chaos check reports/20261121-120000-flaky-wan-1', 'print the result of this run']],
   run(args, io) {
-    const codes = args.run.map((directory, i) => {
+    const exitCodes = args.run.map((directory, i) => {
       const { report, result } = evaluateRunDirectory(directory);
       if (args.json) io.out(toSafeJson(report));
       else {
@@ -32,6 +32,6 @@ export const command = defineCommand({
       }
       return exitCodeForOutcome(result.outcome, { allowInconclusive: args['allow-inconclusive'] });
     });
-    return Promise.resolve(combineExitCodes(codes));
+    return Promise.resolve(combineExitCodes(exitCodes));
   },
 });

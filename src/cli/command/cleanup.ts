@@ -1,8 +1,12 @@
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { isLocked } from '../../linux/fs/file-lock.ts';
-import { scratchLockPath, listScratchDirectories, sweepScratch } from '../../remote/scratch.ts';
-import { listHeldLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
+import {
+  scratchLockPath,
+  listScratchDirectories,
+  removeUnusedScratchDirectories,
+} from '../../remote/scratch.ts';
+import { listBackgroundLabs, removeStaleLab } from '../../runner/held-lab/lab-directory.ts';
 import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';
 
 export const command = defineCommand({
@@ -12,7 +16,7 @@ export const command = defineCommand({
   positionals: [],
   options: { 'dry-run': { type: 'boolean', about: 'print the actions without performing them' } },
   examples: [],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ 'dry-run': dryRun }, io) {
     const failures: string[] = [];
     const runs = findDeadRuns(io);
@@ -20,7 +24,7 @@ export const command = defineCommand({
       if (dryRun) for (const line of describePendingUndo(run)) io.out(`${line}\n`);
       else failures.push(...(await undoDeadRun(run, io)));
     }
-    const staleLabs = listHeldLabs(io.env).filter((lab) => !lab.isHeld);
+    const staleLabs = listBackgroundLabs(io.env).filter((lab) => !lab.isHeld);
     for (const { directory } of staleLabs) {
       if (dryRun) io.out(`would remove ${directory}\n`);
       else if (removeStaleLab(directory)) io.out(`removed ${directory}\n`);
@@ -28,7 +32,7 @@ export const command = defineCommand({
     const archives = listScratchDirectories('archives').filter(
       (path) => !isLocked(scratchLockPath(path)),
     );
-    if (!dryRun) sweepScratch('archives');
+    if (!dryRun) removeUnusedScratchDirectories('archives');
     for (const path of archives) io.out(`${dryRun ? 'would remove' : 'removed'} ${path}\n`);
     if (staleLabs.length + runs.length + archives.length === 0) {
       io.out(

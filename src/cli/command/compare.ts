@@ -4,7 +4,7 @@ import { ChaosError, toSafeJson } from '../../errors/chaos-error.ts';
 import { compareRuns } from '../../history/compare.ts';
 import type { ComparedScenario, RunComparison } from '../../history/comparison.ts';
 import { findAbsentRuns, type RunSet } from '../../history/gate.ts';
-import { variantKey } from '../../history/latest-results.ts';
+import { getVariantKey } from '../../history/latest-results.ts';
 import { findChangedInputs } from '../../runner/changed-inputs.ts';
 import { renderComparisonText } from '../../history/format-comparison.ts';
 import {
@@ -64,14 +64,14 @@ export const command = defineCommand({
       args.after === undefined
         ? [`${args.before}@previous`, `${args.before}@last`]
         : [args.before, args.after];
-    const [beforeSide, afterSide] = [loadSide(before), loadSide(after)];
-    const compared = compareRuns(beforeSide.runs, afterSide.runs, { tolerance });
+    const [beforeSet, afterSet] = [loadRunSet(before), loadRunSet(after)];
+    const baseComparison = compareRuns(beforeSet.runs, afterSet.runs, { tolerance });
     const comparison = {
-      ...compared,
-      scenarios: compared.scenarios.map((scenario) =>
-        withChangedInputs(scenario, [beforeSide, afterSide], args.verbose),
+      ...baseComparison,
+      scenarios: baseComparison.scenarios.map((scenario) =>
+        withChangedInputs(scenario, [beforeSet, afterSet], args.verbose),
       ),
-      absent: findAbsentRuns(beforeSide, afterSide),
+      absent: findAbsentRuns(beforeSet, afterSet),
     };
     io.out(
       args.json
@@ -90,19 +90,21 @@ interface LoadedRunSet extends RunSet {
   readonly directory: string;
 }
 
-function loadSide(text: string): LoadedRunSet {
-  return { ...selectRuns(text), directory: parseRunSelector(text).directory };
+function loadRunSet(selector: string): LoadedRunSet {
+  return { ...selectRuns(selector), directory: parseRunSelector(selector).directory };
 }
 
 /** Adds the parameters and files that differ between the last runs of the two sides. */
 function withChangedInputs(
   scenario: ComparedScenario,
-  sides: readonly [LoadedRunSet, LoadedRunSet],
+  runSets: readonly [LoadedRunSet, LoadedRunSet],
   withDiffs: boolean,
 ): ComparedScenario {
-  const [before, after] = sides.map(({ runs, directory }) => {
-    const last = runs.findLast((run) => variantKey(run) === variantKey(scenario));
-    return last === undefined || last.isGone === true ? undefined : join(directory, last.directory);
+  const [before, after] = runSets.map(({ runs, directory }) => {
+    const lastRun = runs.findLast((run) => getVariantKey(run) === getVariantKey(scenario));
+    return lastRun === undefined || lastRun.isGone === true
+      ? undefined
+      : join(directory, lastRun.directory);
   });
   if (before === undefined || after === undefined) return scenario;
   try {

@@ -1,5 +1,5 @@
 import { defineCommand, type Command, type CommandEntry } from '../command.ts';
-import { completionScript, SHELLS } from '../completion/script.ts';
+import { generateCompletionScript, SHELLS } from '../completion/script.ts';
 
 /** Creates `chaos completion`. The command table is a parameter because the table imports this file. */
 export const createCompletionCommand = (commands: () => readonly CommandEntry[]): Command =>
@@ -16,7 +16,7 @@ export const createCompletionCommand = (commands: () => readonly CommandEntry[])
       ],
     ],
     async run({ shell }, io) {
-      io.out(await completionScript(shell, commands()));
+      io.out(await generateCompletionScript(shell, commands()));
       return 0;
     },
   });

@@ -1,7 +1,7 @@
 import { formatShellCommand } from '../../report/format-values.ts';
 import { toPrintableLine } from '../../report/paint.ts';
 import { checkNodeExists, chooseDefaultNode } from '../../runner/debug/choose-node.ts';
-import { readDebugTarget, withHeldReplay } from '../../runner/debug/debug-run.ts';
+import { readDebugTarget, withPausedReplay } from '../../runner/debug/debug-run.ts';
 import { defineCommand } from '../command.ts';
 import { formatDebugSummary, formatDebugMoment } from '../debug-output.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
@@ -50,13 +50,13 @@ export const command = defineCommand({
     const print = (line: string): void => {
       io.err(`${toPrintableLine(line)}\n`);
     };
-    const pace = repeats.clock === 'real' ? ' in real time' : '';
-    print(`Replaying ${directory}${pace} up to ${formatDebugMoment(target)}.`);
+    const clockSuffix = repeats.clock === 'real' ? ' in real time' : '';
+    print(`Replaying ${directory}${clockSuffix} up to ${formatDebugMoment(target)}.`);
     using signals = new ProcessSignals();
     try {
-      const code = await withHeldReplay(target, createCaller(io, signals), (replay) => {
-        const { lab, steps } = replay;
-        const stepIds = steps.map(({ id }) => id);
+      const code = await withPausedReplay(target, createCaller(io, signals), (replay) => {
+        const { lab, unfinishedSteps } = replay;
+        const stepIds = unfinishedSteps.map(({ id }) => id);
         const node = requestedNode ?? chooseDefaultNode(plan, stepIds);
         formatDebugSummary(target, replay).forEach(print);
         if (rest.length > 0) {

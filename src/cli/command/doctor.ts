@@ -34,7 +34,7 @@ export const command = defineCommand({
   examples: [
     ['chaos doctor --fix scenarios/flaky-wan.yml', 'install the requirements of this scenario'],
   ],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   async run({ file, driver, fix, json }, io, host) {
     const plans = file.length === 0 ? undefined : await loadPlans(file, { driver, host }, io);
     if (host === undefined) return runDoctor({ plans, driver, fix, json }, io);
@@ -43,10 +43,17 @@ export const command = defineCommand({
         host.installImages(topology, { driver, kernel: 'embedded' }, caller),
       );
     }
-    const { about, commandSuffix } = host.connection;
+    const { description, commandSuffix } = host.connection;
     return runRemoteCommand(
       host,
-      { type: 'doctor', plans, driver, fix, json, connection: { about, commandSuffix } },
+      {
+        type: 'doctor',
+        plans,
+        driver,
+        fix,
+        json,
+        connection: { about: description, commandSuffix },
+      },
       io,
     );
   },

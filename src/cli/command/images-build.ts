@@ -1,9 +1,9 @@
 import { RECIPES } from '../../image/recipes.ts';
 import { DEFAULT_RELEASE, RELEASES } from '../../service/release.ts';
 import { defineCommand } from '../command.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
-const NAMES = Object.keys(RECIPES);
+const BUILT_IN_IMAGE_NAMES = Object.keys(RECIPES);
 
 export const command = defineCommand({
   name: 'build',
@@ -14,7 +14,7 @@ export const command = defineCommand({
       about: 'the images to build (default: all)',
       required: false,
       many: true,
-      choices: NAMES,
+      choices: BUILT_IN_IMAGE_NAMES,
     },
   ],
   options: {
@@ -33,11 +33,15 @@ export const command = defineCommand({
       'build FRRouting 10, and keep FRRouting 8 from bookworm',
     ],
   ],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ names, release }, io) {
     const { ensureBuiltInImages } = await import('../../image/ensure-images.ts');
-    const imageNames = (names.length === 0 ? NAMES : names).map((name) => `${name}@${release}`);
-    const images = await withImages(io, (options) => ensureBuiltInImages(imageNames, options));
+    const imageNames = (names.length === 0 ? BUILT_IN_IMAGE_NAMES : names).map(
+      (name) => `${name}@${release}`,
+    );
+    const images = await runImageOperation(io, (options) =>
+      ensureBuiltInImages(imageNames, options),
+    );
     for (const { name, layers } of images) io.out(`${name}@${release}  ${layers.at(-1) ?? ''}\n`);
     return 0;
   },

@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'export',
@@ -22,7 +22,7 @@ export const command = defineCommand({
   ],
   async run({ file, names }, io) {
     const { exportImages } = await import('../../image/manage-images.ts');
-    await withImages(io, (options) => exportImages(file, names, options));
+    await runImageOperation(io, (options) => exportImages(file, names, options));
     return 0;
   },
 });

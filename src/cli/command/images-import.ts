@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'import',
@@ -29,7 +29,7 @@ export const command = defineCommand({
   ],
   async run({ file, as }, io) {
     const { importImages } = await import('../../image/manage-images.ts');
-    await withImages(io, (options) => importImages(file, as, options));
+    await runImageOperation(io, (options) => importImages(file, as, options));
     return 0;
   },
 });

@@ -8,7 +8,7 @@ export const command = defineCommand({
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ json }, io) {
     const { listStoredImages } = await import('../../image/manage-images.ts');
     const images = listStoredImages(io.env);

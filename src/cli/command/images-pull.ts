@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'pull',
@@ -21,10 +21,10 @@ export const command = defineCommand({
     ],
     ['chaos images pull docker-daemon:acme/router:7', 'copy from the local Docker daemon'],
   ],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ references }, io) {
     const { pullImages } = await import('../../image/manage-images.ts');
-    await withImages(io, (options) => pullImages(references, options));
+    await runImageOperation(io, (options) => pullImages(references, options));
     return 0;
   },
 });

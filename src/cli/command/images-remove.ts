@@ -1,5 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'remove',
@@ -7,10 +7,10 @@ export const command = defineCommand({
   positionals: [{ name: 'names', about: 'the images to remove', required: true, many: true }],
   options: {},
   examples: [['chaos images remove frr@trixie', 'remove the trixie build of frr']],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ names }, io) {
     const { removeImages } = await import('../../image/manage-images.ts');
-    await withImages(io, (options) => removeImages(names, options));
+    await runImageOperation(io, (options) => removeImages(names, options));
     return 0;
   },
 });

@@ -4,15 +4,15 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { formatShellCommand } from '../../report/format-values.ts';
 import {
-  bundledScenarios,
+  listBundledScenarios,
   hasYamlExtension,
-  shortName,
+  parseScenarioName,
 } from '../../runner/read/named-scenarios.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../exit-code.ts';
 import { loadBundledTemplate } from '../init/bundled-template.ts';
-import { STARTER } from '../init/starter.ts';
+import { STARTER_TEMPLATE } from '../init/starter.ts';
 import { writeTemplate } from '../init/template.ts';
 
 export const command = defineCommand({
@@ -23,7 +23,7 @@ export const command = defineCommand({
       name: 'name',
       about: 'a bundled scenario (default: a two-node, ten-second scenario)',
       required: false,
-      suggestions: () => [...bundledScenarios().keys()],
+      suggestions: () => [...listBundledScenarios().keys()],
     },
     {
       name: 'directory',
@@ -40,10 +40,13 @@ export const command = defineCommand({
     ['chaos init flaky-wan wan-tests', 'copy it into the directory wan-tests'],
   ],
   async run(args, io) {
-    const { bundled, directory, note } = parseInitRequest(args);
-    const template = bundled === undefined ? STARTER : await loadBundledTemplate(bundled);
-    const { written, outdatedSchema } = writeTemplate(template, directory);
-    for (const path of written) io.out(`wrote ${path}\n`);
+    const { bundledScenarioFile, directory, note } = parseInitRequest(args);
+    const template =
+      bundledScenarioFile === undefined
+        ? STARTER_TEMPLATE
+        : await loadBundledTemplate(bundledScenarioFile);
+    const { writtenPaths, outdatedSchema } = writeTemplate(template, directory);
+    for (const path of writtenPaths) io.out(`wrote ${path}\n`);
     if (outdatedSchema !== undefined) {
       const update = `chaos schema > ${formatShellCommand([outdatedSchema])}`;
       io.err(
@@ -60,7 +63,7 @@ export const command = defineCommand({
 
 interface InitRequest {
   /** The bundled scenario file to copy. Absent for the starter scenario. */
-  readonly bundled?: string;
+  readonly bundledScenarioFile?: string;
   readonly directory: string;
   readonly note?: string;
 }
@@ -74,15 +77,15 @@ function parseInitRequest({
   directory: string | undefined;
 }): InitRequest {
   if (argument === undefined) return { directory: '.' };
-  const scenarios = bundledScenarios();
-  const name = shortName(argument) ?? '';
+  const scenarios = listBundledScenarios();
+  const name = parseScenarioName(argument) ?? '';
   const bundled = scenarios.get(name);
   const suggestion = suggestName(name, scenarios.keys());
   const isDirectory = readOrDefault(false, () => statSync(argument).isDirectory());
   // `chaos init two-nodes` creates a directory, although the starter scenario has the same name.
-  const meansDirectory = isDirectory || `${argument}.yml` === STARTER.scenario.path;
+  const meansDirectory = isDirectory || `${argument}.yml` === STARTER_TEMPLATE.scenario.path;
   if (bundled !== undefined && (directory !== undefined || !meansDirectory)) {
-    return { bundled, directory: directory ?? '.' };
+    return { bundledScenarioFile: bundled, directory: directory ?? '.' };
   }
   if (
     directory !== undefined ||

@@ -35,7 +35,7 @@ export const command = defineCommand({
   examples: [
     ['chaos kernel build --series 6.12', 'to use this kernel, set CHAOS_KERNEL_SERIES=6.12'],
   ],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ jobs, into, full, series: name }, io) {
     const series = name === undefined ? undefined : requireSeries(name, '--series');
     const { buildKernel } = await import('../../kernel/build.ts');
@@ -45,16 +45,16 @@ export const command = defineCommand({
         `the embedded kernel needs x86-64, not ${process.arch}`,
       );
     }
-    const started = performance.now();
-    const bar = await createBuildProgress(io);
+    const startMs = performance.now();
+    const progressDisplay = await createBuildProgress(io);
     const kernel = await buildKernel({
       config: full ? 'full' : 'lab',
-      ...bar,
+      ...progressDisplay,
       ...(series && { series }),
       ...(jobs !== undefined && { jobs: Number(jobs) }),
       ...(into !== undefined && { into: resolve(io.cwd, into) }),
-    }).finally(() => bar[Symbol.dispose]());
-    const seconds = Math.round((performance.now() - started) / 1000);
+    }).finally(() => progressDisplay[Symbol.dispose]());
+    const seconds = Math.round((performance.now() - startMs) / 1000);
     io.out(
       `${formatEmbeddedKernel(kernel)}${seconds > 1 ? `, built in ${seconds.toString()} s` : ''}\n`,
     );

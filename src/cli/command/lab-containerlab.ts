@@ -11,7 +11,7 @@ export const command = defineCommand({
       'validate a lab with containerlab itself',
     ],
   ],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run(_args, io) {
     const { buildContainerlab } = await import('../../lab/containerlab/binary.ts');
     const path = await buildContainerlab(process.env, (line) => {

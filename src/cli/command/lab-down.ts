@@ -6,10 +6,10 @@ import { EXIT } from '../exit-code.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
 import type { Io } from '../io.ts';
 import {
-  findHeldLab,
-  listHeldLabs,
+  findBackgroundLab,
+  listBackgroundLabs,
   removeStaleLab,
-  type HeldLab,
+  type BackgroundLab,
 } from '../../runner/held-lab/lab-directory.ts';
 import { findDeadRuns } from '../lab/undo-dead-runs.ts';
 
@@ -22,11 +22,11 @@ export const command = defineCommand({
   ],
   options: {},
   examples: [],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ lab: name }, io) {
-    const deadLab = listHeldLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
+    const deadLab = listBackgroundLabs(io.env).find((lab) => lab.name === name && !lab.isHeld);
     if (deadLab !== undefined && removeDeadLab(deadLab, io)) return EXIT.pass;
-    const lab = findHeldLab(io.env, name);
+    const lab = findBackgroundLab(io.env, name);
     if (existsSync(lab.socket)) {
       const connection = await connectToLab(lab);
       connection.send({ type: 'down' });
@@ -37,7 +37,11 @@ export const command = defineCommand({
       });
     }
     const deadline = performance.now() + STOP_TIMEOUT_MS;
-    while (listHeldLabs(io.env).some((held) => held.name === lab.name && held.isHeld)) {
+    while (
+      listBackgroundLabs(io.env).some(
+        (candidate) => candidate.name === lab.name && candidate.isHeld,
+      )
+    ) {
       if (performance.now() > deadline) {
         throw new ChaosError('lab-failed', `timed out waiting for the lab ${lab.name} to stop`, {
           hint: `kill ${lab.pid?.toString() ?? ''}`,
@@ -54,7 +58,7 @@ export const command = defineCommand({
  * Removes the logs of a lab that failed to start or whose background process died. Throws if its journal still has
  * changes to undo, such as leftover containers.
  */
-function removeDeadLab({ name, directory }: HeldLab, io: Io): boolean {
+function removeDeadLab({ name, directory }: BackgroundLab, io: Io): boolean {
   if (findDeadRuns(io).some(({ run }) => run.runDirectory === directory)) {
     throw new ChaosError(
       'cannot-run-here',

@@ -12,7 +12,7 @@ export const command = defineCommand({
   },
   rest: 'COMMAND [ARGUMENTS]',
   examples: [['chaos lab exec fw-a -- ip -br address', 'show the addresses of the node fw-a']],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   async run({ node, lab, rest }, io, host) {
     if (rest.length === 0) {
       throw new ChaosError('usage', 'no command was given', {

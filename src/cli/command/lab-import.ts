@@ -2,9 +2,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readDocument } from '../../lab/clab/read-topology.ts';
-import { writeDocument } from '../../lab/clab/write-document.ts';
+import { serializeLabDocument } from '../../lab/clab/write-document.ts';
 import { defineCommand } from '../command.ts';
-import { labVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';
+import { getLabVariables, readLab, readUserFile } from '../../runner/read/read-lab.ts';
 import { readTemplateVariables } from '../../runner/read/template-variables.ts';
 
 export const command = defineCommand({
@@ -37,8 +37,10 @@ export const command = defineCommand({
     // The containerlab driver accepts any image, even one that is not installed here.
     const { topology } = readLab(file, {}, 'containerlab');
     const unsupported = topology.notHonoured.filter(({ key }) => key !== 'image');
-    const options = { environment: labVariables({}), variables: readTemplateVariables(file) };
-    const text = writeDocument(readDocument(readUserFile(file, 'the lab file'), file, options));
+    const options = { environment: getLabVariables({}), variables: readTemplateVariables(file) };
+    const text = serializeLabDocument(
+      readDocument(readUserFile(file, 'the lab file'), file, options),
+    );
     for (const { node, key, message, position } of unsupported) {
       const location = node === undefined ? key : `${node}: ${key}`;
       io.err(`${position.file}:${position.line}:${position.column}: ${location}: ${message}\n`);

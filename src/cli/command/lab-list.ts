@@ -6,7 +6,7 @@ import { defineCommand } from '../command.ts';
 import type { LabNodeState } from '../../events/lab-control.ts';
 import type { Io } from '../io.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
-import { listHeldLabs, type HeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { listBackgroundLabs, type BackgroundLab } from '../../runner/held-lab/lab-directory.ts';
 
 export const command = defineCommand({
   name: 'list',
@@ -14,10 +14,10 @@ export const command = defineCommand({
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },
   examples: [],
-  onLabHost: 'whole',
+  labHostMode: 'whole',
   async run({ json }, io) {
     const labs = [];
-    for (const lab of listHeldLabs(io.env)) labs.push({ lab, nodes: await queryNodes(lab) });
+    for (const lab of listBackgroundLabs(io.env)) labs.push({ lab, nodes: await queryNodes(lab) });
     if (json) {
       const list = labs.map(({ lab, nodes }) => ({ ...lab, description: lab.file, nodes }));
       io.out(toSafeJson(list));
@@ -30,7 +30,7 @@ export const command = defineCommand({
   },
 });
 
-async function queryNodes(lab: HeldLab): Promise<readonly LabNodeState[]> {
+async function queryNodes(lab: BackgroundLab): Promise<readonly LabNodeState[]> {
   // A lab that is still starting has no socket yet.
   if (!lab.isHeld || !existsSync(lab.socket)) return [];
   const connection = await connectToLab(lab);
@@ -39,7 +39,7 @@ async function queryNodes(lab: HeldLab): Promise<readonly LabNodeState[]> {
   return [];
 }
 
-function formatLabState(lab: HeldLab): string {
+function formatLabState(lab: BackgroundLab): string {
   if (lab.isHeld) return existsSync(lab.socket) ? lab.file : `${lab.file} (starting)`.trim();
   const defaultReason = lab.startedAt === '' ? 'it failed to start' : 'it was killed';
   const [reason = ''] = (lab.failure ?? defaultReason).split('\n');
@@ -47,7 +47,7 @@ function formatLabState(lab: HeldLab): string {
   return `not running: ${reason}\n  its logs are in ${logs}; chaos cleanup removes them`;
 }
 
-function printLab(io: Io, lab: HeldLab, nodes: readonly LabNodeState[]): void {
+function printLab(io: Io, lab: BackgroundLab, nodes: readonly LabNodeState[]): void {
   io.out(`${lab.name}  ${formatLabState(lab)}\n`);
   const rows = nodes.map((node) => [`  ${node.name}`, node.image, node.addresses.join(', ')]);
   if (rows.length > 0) io.out(`${alignColumns(rows).join('\n')}\n`);

@@ -2,7 +2,7 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 import { labFileArgument } from '../common-arguments.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
-import { withImages } from '../with-images.ts';
+import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
   name: 'lock',
@@ -25,7 +25,7 @@ export const command = defineCommand({
       ],
     );
     const lock = { file: packageLockPathFor(topology.file), packages: {} };
-    const nodes = await withImages(io, async (options) =>
+    const nodes = await runImageOperation(io, async (options) =>
       withAddedPackages(await ensureNodeImages(topology, options), lock, options, true),
     );
     const added = Object.assign({}, ...nodes.map(({ manifest }) => manifest.added)) as Record<

@@ -10,7 +10,7 @@ export const command = defineCommand({
     lab: labNameOption,
   },
   examples: [['chaos lab shell router-a', 'open a shell in router-a, for example to run vtysh']],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   run({ node, lab }, io, host) {
     const terminal = io.outIsTty;
     return execInNode({ lab, node, argv: ['bash', '-i'], terminal }, io, host);

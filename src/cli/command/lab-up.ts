@@ -43,7 +43,7 @@ export const command = defineCommand({
     ['chaos lab up -d flaky-wan.yml', "start a scenario's lab in the background"],
     ['chaos lab up --driver containerlab LAB.clab.yml', 'run the nodes as Docker containers'],
   ],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   async prepare(args) {
     if (args.d && args.hold) throw new ChaosError('usage', '-d and --hold cannot be used together');
     await checkDriver(args);
@@ -59,7 +59,7 @@ export const command = defineCommand({
       name: name ?? lab.topology.name,
     });
     if (host === undefined) return runLabUp({ request, isBackground, commandSuffix: '' }, io);
-    const sentRequest = await withCaller(io, (caller) => host.sendRun(request, caller));
+    const sentRequest = await withCaller(io, (caller) => host.uploadRunFiles(request, caller));
     const { commandSuffix } = host.connection;
     return runRemoteCommand(
       host,

@@ -26,9 +26,9 @@ export const command = defineCommand({
     ['BROWSER=firefox chaos open', 'use a specific browser'],
   ],
   async run({ run }, io) {
-    const { path, latest } = findReport(run);
-    if (latest !== undefined) {
-      const { scenario, seed, startedAt, outcome } = latest;
+    const { path, latestRun } = findReport(run);
+    if (latestRun !== undefined) {
+      const { scenario, seed, startedAt, outcome } = latestRun;
       io.err(`Latest run: ${scenario}, seed ${String(seed)}, started ${startedAt}: ${outcome}\n`);
     }
     const absolute = resolve(path);

@@ -19,7 +19,7 @@ import { startProgress } from '../run/progress/progress.ts';
 import { checkWritable } from '../run/output/check-writable.ts';
 
 /** The time that `--around` adds on each side, to show causes and effects. */
-const CONTEXT_NS = 3e9;
+const AROUND_MARGIN_NS = 3e9;
 
 const options = {
   out: {
@@ -119,15 +119,15 @@ function findSpanAround(directory: string, name: string): Pick<PcapRequest, 'fro
     });
   }
   return {
-    fromNs: Math.min(...matches.map(({ fromMs }) => fromMs * 1e6)) - CONTEXT_NS,
-    toNs: Math.max(...matches.map(({ toMs }) => toMs * 1e6)) + CONTEXT_NS,
+    fromNs: Math.min(...matches.map(({ fromMs }) => fromMs * 1e6)) - AROUND_MARGIN_NS,
+    toNs: Math.max(...matches.map(({ toMs }) => toMs * 1e6)) + AROUND_MARGIN_NS,
   };
 }
 
 function writeCapture(directory: string, request: PcapRequest, path: string, io: Io): number {
-  const { source } = evaluateRunDirectory(directory);
-  const { frames, affected, lost, isComplete } = writePcapng(
-    { directory, run: source.run, events: source.events },
+  const { reportSource } = evaluateRunDirectory(directory);
+  const { frameCount, countsByEffect, lost, isComplete } = writePcapng(
+    { directory, run: reportSource.run, events: reportSource.events },
     request,
     path,
   );
@@ -139,8 +139,8 @@ function writeCapture(directory: string, request: PcapRequest, path: string, io:
     );
   if (!isComplete)
     print('the last packets are missing: the run was killed, or the disk was full\n');
-  for (const [label, count] of affected) print(`${String(count).padStart(9)}  ${label}\n`);
-  print(`${String(frames).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
+  for (const [label, count] of countsByEffect) print(`${String(count).padStart(9)}  ${label}\n`);
+  print(`${String(frameCount).padStart(9)}  packets in ${path === '-' ? 'total' : path}\n`);
   return EXIT.pass;
 }
 

@@ -5,7 +5,7 @@ import type { RunFile } from '../../events/run-file.ts';
 import { isFile } from '../../runner/archive-signature.ts';
 import type { RunProgress } from '../../runner/caller.ts';
 import { describeReplayDifferences } from '../../runner/compare-logs.ts';
-import { readReplay } from '../../runner/read/rerun-request.ts';
+import { readReplayRequest } from '../../runner/read/rerun-request.ts';
 import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import { quietOption } from '../common-arguments.ts';
@@ -44,7 +44,7 @@ export const command = defineCommand({
     ['chaos replay reports/20261121-120000-flaky-wan-1', 'exit code 0: identical, 1: different'],
     ['chaos replay bug.tar.gz --trust', 'use the kernel, engine and images in the archive'],
   ],
-  onLabHost: 'runs',
+  labHostMode: 'runs',
   prepare({ run, trust }) {
     if (isFile(run)) checkTrusted(run, trust);
   },
@@ -56,22 +56,27 @@ export const command = defineCommand({
         hint: 'copy it to the lab host and replay it there',
       });
     }
-    const request = readReplay(directory);
+    const request = readReplayRequest(directory);
     checkOutputDirectory(directory, out);
     using signals = new ProcessSignals();
-    const follow = (prepared: RunFile): Promise<RunProgress> =>
-      startProgress(prepared, io, { quiet, verbose });
-    const replay = await (host ?? localRunner).run(request, createCaller(io, signals), out, follow);
+    const createProgress = (runFile: RunFile): Promise<RunProgress> =>
+      startProgress(runFile, io, { quiet, verbose });
+    const replay = await (host ?? localRunner).run(
+      request,
+      createCaller(io, signals),
+      out,
+      createProgress,
+    );
     updateDashboard({ out, isBatch: false }, [], io);
     if (signals.exitCode !== undefined) return signals.exitCode;
     const differences = await describeReplayDifferences(directory, replay.directory);
-    const code = printReplayResult(directory, replay.directory, differences, io);
-    if (code === EXIT.fail) {
+    const exitCode = printReplayResult(directory, replay.directory, differences, io);
+    if (exitCode === EXIT.fail) {
       io.out(
         'To repeat a run after an upgrade or on another machine, save it first with "chaos export RUN".\n',
       );
     }
-    return code;
+    return exitCode;
   },
 });
 

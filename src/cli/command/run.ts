@@ -5,7 +5,7 @@ import { localRunner } from '../../runner/run.ts';
 import { defineCommand } from '../command.ts';
 import type { Io } from '../io.ts';
 import { planBatch } from '../run/batch/plan-batch.ts';
-import { checkDetach, detach } from '../run/batch/detach.ts';
+import { checkDetachOptions, submitDetachedJob } from '../run/batch/detach.ts';
 import { checkHoldOptions } from '../run/hold-options.ts';
 import { planLastFailed } from '../run/batch/last-failed.ts';
 import { runBatch } from '../run/batch/run-batch.ts';
@@ -34,7 +34,7 @@ export const command = defineCommand({
     ['chaos run --tag nightly scenarios/ --junit out.xml', 'run all scenarios with a tag, for CI'],
     ['chaos run flaky-wan.yml --on user@labhost', 'run on a lab host and download the report'],
   ],
-  onLabHost: 'runs',
+  labHostMode: 'runs',
   prepare,
   run: runScenarios,
 });
@@ -57,7 +57,7 @@ async function prepare(settings: RunSettings, io: Io): Promise<void> {
     );
   }
   checkHoldOptions(settings, settings.detach);
-  if (settings.detach) checkDetach(settings);
+  if (settings.detach) checkDetachOptions(settings);
   if (settings.junit !== undefined) prepareJunit(settings.junit);
   prepareSummary(settings, io);
 }
@@ -68,8 +68,8 @@ async function runScenarios(settings: RunSettings, io: Io, host?: LabHost): Prom
     ? await planLastFailed(settings, io, host)
     : { ...(await planBatch(settings, io, host)), settings };
   // No run will report the lost connection. It may be why a lab was rejected, because the host's images are unknown.
-  if (host?.lost.aborted === true && batch.plannedRuns.length === 0)
-    printError(host.lost.reason, io);
-  if (host !== undefined && settings.detach) return await detach(batch, host, io);
+  if (host?.connectionLost.aborted === true && batch.plannedRuns.length === 0)
+    printError(host.connectionLost.reason, io);
+  if (host !== undefined && settings.detach) return await submitDetachedJob(batch, host, io);
   return await runBatch(batch, host ?? localRunner, io);
 }

@@ -10,7 +10,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { findPitfalls } from '../../plan/pitfalls.ts';
 import type { Scenario } from '../../scenario/read-scenario.ts';
 import { expandSweep, type SweepOptions } from '../../scenario/sweep.ts';
-import { checkFaultNeeds } from '../../runner/check-faults.ts';
+import { checkFaultRequirements } from '../../runner/check-faults.ts';
 import { findScenarios } from '../run/batch/find-scenarios.ts';
 import { planScenario, type LabInputs } from '../../runner/read/read-plan.ts';
 import { checkDriver, resolveDriver } from '../../runner/driver.ts';
@@ -34,34 +34,36 @@ export const command = defineCommand({
     driver: driverOption,
   },
   examples: [['chaos validate scenarios/', 'validate all scenarios in a directory']],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   async run({ file, set, image, driver }, io, host) {
     await checkDriver({ driver });
     const values = parseAssignments(set);
     const images = parseAssignments(image, '--image');
     const isLab = (path: string): boolean => !isDirectory(path) && isLabFile(path);
-    const labs = file.filter((path) => attemptOr(false, () => isLab(path)));
-    const codes = labs.map((path) =>
-      attempt(io, () => {
+    const labPaths = file.filter((path) => tryOrDefault(false, () => isLab(path)));
+    const labExitCodes = labPaths.map((path) =>
+      runAndReportError(io, () => {
         printLabNotes(readLab(path, {}, driver, images, host).topology, io);
         io.out(`${path}: valid\n`);
       }),
     );
-    const others = file.filter((path) => !labs.includes(path));
+    const scenarioPaths = file.filter((path) => !labPaths.includes(path));
     const { scenarios, rejected } =
-      others.length === 0 ? { scenarios: [], rejected: [] } : findScenarios(others, [], io);
-    const exitCodes = [...(await Promise.all(codes)), ...rejected.map(({ code }) => code)];
+      scenarioPaths.length === 0
+        ? { scenarios: [], rejected: [] }
+        : findScenarios(scenarioPaths, [], io);
+    const exitCodes = [...(await Promise.all(labExitCodes)), ...rejected.map(({ code }) => code)];
     for (const scenario of scenarios) {
-      const code = await attempt(io, async () => {
+      const code = await runAndReportError(io, async () => {
         const plans = await planVariants(scenario, { set: values, images, driver, host });
-        const [first] = plans;
-        if (first !== undefined) {
-          printLabNotes(first.topology, io);
-          printScenarioWarnings(first, io);
+        const [firstPlan] = plans;
+        if (firstPlan !== undefined) {
+          printLabNotes(firstPlan.topology, io);
+          printScenarioWarnings(firstPlan, io);
         }
         for (const plan of plans) {
           resolveDriver(plan.topology, { driver });
-          checkFaultNeeds(plan);
+          checkFaultRequirements(plan);
         }
         io.out(`${scenario.file}: valid\n`);
       });
@@ -109,7 +111,7 @@ function printScenarioWarnings(plan: Plan, io: Io): void {
 }
 
 /** Runs `body`, prints any error, and returns the exit code. */
-async function attempt(io: Io, body: () => void | Promise<void>): Promise<number> {
+async function runAndReportError(io: Io, body: () => void | Promise<void>): Promise<number> {
   try {
     await body();
     return EXIT.pass;
@@ -118,7 +120,7 @@ async function attempt(io: Io, body: () => void | Promise<void>): Promise<number
   }
 }
 
-function attemptOr<T>(fallback: T, body: () => T): T {
+function tryOrDefault<T>(fallback: T, body: () => T): T {
   try {
     return body();
   } catch {

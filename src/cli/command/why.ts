@@ -6,7 +6,7 @@ import { toPrintableLine } from '../../report/paint.ts';
 import { explainFailure, type FailureExplanation } from '../../runner/explain-failure.ts';
 import { readFailure, type StoredFailure } from '../../runner/read/stored-failure.ts';
 import { localRunner } from '../../runner/run.ts';
-import { NotCleanError, TrialRuns } from '../../runner/trial-runs.ts';
+import { TrialCleanupError, TrialRuns } from '../../runner/trial-runs.ts';
 import {
   TRIAL_OUTCOME_LABELS,
   formatTrialTally,
@@ -61,7 +61,7 @@ export const command = defineCommand({
       'exit code 0: answered, 1: the failure was not reproduced, 2: inconclusive',
     ],
   ],
-  onLabHost: 'parts',
+  labHostMode: 'parts',
   prepare({ run, check }) {
     readFailure(run, check);
   },
@@ -89,7 +89,7 @@ export const command = defineCommand({
         io.err('interrupted before a cause was found\n');
         return signals.exitCode;
       }
-      if (!(error instanceof NotCleanError)) throw error;
+      if (!(error instanceof TrialCleanupError)) throw error;
       io.err(`${error.message}\n`);
       return EXIT.notClean;
     }
@@ -98,9 +98,9 @@ export const command = defineCommand({
 
 function formatExplanation(
   { sentences, repeat, trials }: FailureExplanation,
-  { pinned }: StoredFailure,
+  { pinnedPlan }: StoredFailure,
 ): string {
-  const evidence = ({ directory, observed }: TrialSample): readonly string[] => [
+  const formatEvidenceColumns = ({ directory, observed }: TrialSample): readonly string[] => [
     `run ${basename(directory)}`,
     // A crash comes with the daemon's last output, which is too long for a table.
     observed.replace(/\. Last output: .*$/su, ''),
@@ -109,12 +109,12 @@ function formatExplanation(
     [
       'unchanged',
       `${TRIAL_OUTCOME_LABELS[repeat.outcome]}${repeat.sameBytes ? ', identical' : ''}`,
-      ...evidence(repeat),
+      ...formatEvidenceColumns(repeat),
     ],
     ...trials.map((trial) => [
-      formatTrialName(trial.without, pinned),
+      formatTrialName(trial.without, pinnedPlan),
       formatTrialTally(trial),
-      ...evidence(findWorstSample(trial)),
+      ...formatEvidenceColumns(findWorstSample(trial)),
     ]),
   ]);
   return [...sentences, '', ...rows, ''].map(toPrintableLine).join('\n');

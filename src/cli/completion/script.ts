@@ -11,7 +11,7 @@ interface CommandWithPath {
 }
 
 /** Generates a completion script from the command table. It completes commands, options and choices. */
-export async function completionScript(
+export async function generateCompletionScript(
   shell: Shell,
   commands: readonly CommandEntry[],
 ): Promise<string> {
@@ -27,12 +27,12 @@ export async function completionScript(
   }
   switch (shell) {
     case 'bash':
-      return bashScript(loadedCommands, commands);
+      return generateBashScript(loadedCommands, commands);
     case 'zsh':
       // zsh can run bash completion functions unchanged.
-      return `autoload -U +X bashcompinit && bashcompinit\n${bashScript(loadedCommands, commands)}`;
+      return `autoload -U +X bashcompinit && bashcompinit\n${generateBashScript(loadedCommands, commands)}`;
     case 'fish':
-      return fishScript(loadedCommands, commands);
+      return generateFishScript(loadedCommands, commands);
     default:
       return shell satisfies never;
   }
@@ -52,21 +52,21 @@ function formatPositionalChoices(command: Command): string {
     .join(' ');
 }
 
-function bashScript(
+function generateBashScript(
   loadedCommands: readonly CommandWithPath[],
   commands: readonly CommandEntry[],
 ): string {
   const topLevelWords = [...commands.map((entry) => entry.name), '--help', '--version'].join(' ');
-  const groups = commands.flatMap((entry) =>
+  const groupCases = commands.flatMap((entry) =>
     'commands' in entry
       ? [`    ${entry.name}) words="${entry.commands.map((leaf) => leaf.name).join(' ')}" ;;`]
       : [],
   );
-  const cases = loadedCommands.map(
+  const commandCases = loadedCommands.map(
     ({ path, command }) =>
       `    "${path}") words="${[formatPositionalChoices(command), formatFlags(command)].filter(Boolean).join(' ')}" ;;`,
   );
-  const values = loadedCommands.flatMap(({ path, command }) =>
+  const optionValueCases = loadedCommands.flatMap(({ path, command }) =>
     Object.entries(command.options)
       .filter(([, spec]) => spec.choices !== undefined)
       .flatMap(([name, spec]) =>
@@ -88,10 +88,10 @@ _chaos() {
   if [ "$COMP_CWORD" -eq 1 ]; then words="${topLevelWords}"; fi
   if [ "$COMP_CWORD" -gt 1 ]; then
   case "$path" in
-${[...groups, ...cases].join('\n')}
+${[...groupCases, ...commandCases].join('\n')}
   esac
   case "$path $previous" in
-${values.join('\n')}
+${optionValueCases.join('\n')}
     *) ;;
   esac
   fi
@@ -105,7 +105,7 @@ function quote(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 }
 
-function fishScript(
+function generateFishScript(
   loadedCommands: readonly CommandWithPath[],
   commands: readonly CommandEntry[],
 ): string {
@@ -115,12 +115,12 @@ function fishScript(
       lines.push(`complete -c ${program} -n __fish_use_subcommand -a ${name} -d ${quote(about)}`);
     }
     for (const { path, command } of loadedCommands)
-      lines.push(...fishCommand(program, path, command));
+      lines.push(...generateFishCommandLines(program, path, command));
   }
   return `${lines.join('\n')}\n`;
 }
 
-function fishCommand(program: string, path: string, command: Command): string[] {
+function generateFishCommandLines(program: string, path: string, command: Command): string[] {
   const [first = '', second] = path.split(' ');
   const groupCondition = `__fish_seen_subcommand_from ${first}`;
   const condition =

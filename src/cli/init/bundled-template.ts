@@ -15,19 +15,19 @@ import { SCHEMA_COMMENT, type ScenarioTemplate, type TemplateFile } from './temp
 export async function loadBundledTemplate(file: string): Promise<ScenarioTemplate> {
   const scenario = readScenarioFile(file);
   const { topology } = await readScenarioLab(scenario, {});
-  const traces = new Set<string>();
+  const traceFiles = new Set<string>();
   makePlan(scenario, topology, {
     seed: DEFAULT_SEED,
     set: {},
     files: (name) => {
       const path = resolve(dirname(file), name);
-      traces.add(path);
+      traceFiles.add(path);
       return { path, text: readTextFile(path) };
     },
   });
   // The whole lab directory is copied, because other parameter values bind other files in it.
-  const bound = topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source));
-  const labFiles = new Set([dirname(topology.file), ...bound].flatMap(listFiles));
+  const boundPaths = topology.nodes.flatMap(({ binds }) => binds.map(({ source }) => source));
+  const labFiles = new Set([dirname(topology.file), ...boundPaths].flatMap(listFiles));
   return {
     scenario: {
       path: basename(file),
@@ -35,7 +35,7 @@ export async function loadBundledTemplate(file: string): Promise<ScenarioTemplat
     },
     files: [
       ...[...labFiles].sort().map((path) => readTemplateFile(path, packageRoot)),
-      ...[...traces].map((path) => readTemplateFile(path, dirname(file))),
+      ...[...traceFiles].map((path) => readTemplateFile(path, dirname(file))),
     ],
   };
 }

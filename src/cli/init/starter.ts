@@ -4,7 +4,7 @@ import { SCHEMA_COMMENT, type ScenarioTemplate } from './template.ts';
  * The starter lab has two nodes and one link. Its scenario interrupts a ping with a black hole and expects it to
  * recover.
  */
-const LAB = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
+const STARTER_LAB_YAML = `# A lab is a containerlab topology file. This lab has two Linux nodes and one link.
 name: two-nodes
 topology:
   nodes:
@@ -21,7 +21,7 @@ topology:
       vars: { chaos: { name: wire } }
 `;
 
-const SCENARIO = `${SCHEMA_COMMENT}
+const STARTER_SCENARIO_YAML = `${SCHEMA_COMMENT}
 # To run this scenario: chaos run two-nodes.yml
 name: two-nodes
 about: Does ping detect a two-second black hole, and does it recover soon afterwards?
@@ -52,7 +52,7 @@ expect:
     within: 2s
 `;
 
-export const STARTER: ScenarioTemplate = {
-  scenario: { path: 'two-nodes.yml', content: SCENARIO },
-  files: [{ path: 'two-nodes.clab.yml', content: LAB }],
+export const STARTER_TEMPLATE: ScenarioTemplate = {
+  scenario: { path: 'two-nodes.yml', content: STARTER_SCENARIO_YAML },
+  files: [{ path: 'two-nodes.clab.yml', content: STARTER_LAB_YAML }],
 };

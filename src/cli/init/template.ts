@@ -35,7 +35,7 @@ export interface ScenarioTemplate {
 }
 
 export interface WrittenTemplate {
-  readonly written: readonly string[];
+  readonly writtenPaths: readonly string[];
   /** The path of an existing schema file that differs from the schema of this version. */
   readonly outdatedSchema: string | undefined;
 }
@@ -54,32 +54,32 @@ export function writeTemplate(
     path: join(directory, file.path),
   });
   const schema = inDirectory({ path: SCHEMA_FILE, content: toSafeJson(scenarioJsonSchema()) });
-  const needed = [
-    ...files.map(inDirectory).filter((file) => !isIdentical(file)),
+  const filesToWrite = [
+    ...files.map(inDirectory).filter((file) => !matchesFileOnDisk(file)),
     inDirectory(scenario),
   ];
-  const conflicts = needed.map(({ path }) => path).filter(isTaken);
+  const conflicts = filesToWrite.map(({ path }) => path).filter(pathExists);
   if (conflicts.length > 0) {
     const verb = conflicts.length === 1 ? 'exists' : 'exist';
     throw new ChaosError('usage', `${conflicts.join(', ')} already ${verb}; nothing was written`, {
       hint: 'choose another directory: chaos init [NAME] DIRECTORY',
     });
   }
-  const hasSchema = isTaken(schema.path);
-  const missing = hasSchema ? needed : [...needed, schema];
+  const hasSchema = pathExists(schema.path);
+  const missing = hasSchema ? filesToWrite : [...filesToWrite, schema];
   writeAll(missing);
   return {
-    written: missing.map(({ path }) => path),
-    outdatedSchema: hasSchema && !isIdentical(schema) ? schema.path : undefined,
+    writtenPaths: missing.map(({ path }) => path),
+    outdatedSchema: hasSchema && !matchesFileOnDisk(schema) ? schema.path : undefined,
   };
 }
 
 /** Returns true if the path exists, even as a dangling symbolic link. */
-function isTaken(path: string): boolean {
+function pathExists(path: string): boolean {
   return readOrDefault(undefined, () => lstatSync(path)) !== undefined;
 }
 
-function isIdentical({ path, content }: TemplateFile): boolean {
+function matchesFileOnDisk({ path, content }: TemplateFile): boolean {
   return readOrDefault(
     false,
     () => statSync(path).isFile() && readFileSync(path).equals(Buffer.from(content)),
@@ -108,7 +108,7 @@ function writeAll(files: readonly TemplateFile[]): void {
 
 /** Returns the directory and its parents that do not exist yet, outermost first. */
 function missingDirectories(path: string): string[] {
-  return path === dirname(path) || isTaken(path)
+  return path === dirname(path) || pathExists(path)
     ? []
     : [...missingDirectories(dirname(path)), path];
 }

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { findBackgroundLab } from '../../runner/held-lab/lab-directory.ts';
 import { connectToLab, type LabConnection } from '../../runner/held-lab/lab-client.ts';
 import type { LabHost } from '../../remote/client/lab-host.ts';
 import type { Io } from '../io.ts';
@@ -23,16 +23,17 @@ export async function execInNode(
   io: Io,
   host?: LabHost,
 ): Promise<number> {
-  const connection = host?.connectToLab(lab) ?? (await connectToLab(findHeldLab(io.env, lab)));
+  const connection =
+    host?.connectToLab(lab) ?? (await connectToLab(findBackgroundLab(io.env, lab)));
   const argv = command.terminal ? withTerminalSize(command.argv) : command.argv;
   connection.send({ type: 'exec', ...command, argv });
-  const raw = command.terminal && process.stdin.isTTY;
-  if (raw) process.stdin.setRawMode(true);
+  const useRawMode = command.terminal && process.stdin.isTTY;
+  if (useRawMode) process.stdin.setRawMode(true);
   forwardInput(connection);
   try {
     return await copyReplies(connection);
   } finally {
-    if (raw) process.stdin.setRawMode(false);
+    if (useRawMode) process.stdin.setRawMode(false);
     process.stdin.destroy();
     connection.close();
   }

@@ -8,11 +8,11 @@ export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 export function formatGraph(topology: Topology, format: GraphFormat): string {
   switch (format) {
     case 'text':
-      return textGraph(topology);
+      return formatTextGraph(topology);
     case 'mermaid':
-      return mermaidGraph(topology);
+      return formatMermaidGraph(topology);
     case 'dot':
-      return dotGraph(topology);
+      return formatDotGraph(topology);
     case 'json':
       return toSafeJson(topology);
     default:
@@ -20,7 +20,7 @@ export function formatGraph(topology: Topology, format: GraphFormat): string {
   }
 }
 
-function textGraph(topology: Topology): string {
+function formatTextGraph(topology: Topology): string {
   const nodes = topology.nodes.map((node) => {
     const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);
     return [`  ${node.name}`, node.mappedImage || node.kind, labels.join(' ')];
@@ -28,7 +28,7 @@ function textGraph(topology: Topology): string {
   const links = topology.links.map((link) => [
     `  ${link.id}`,
     `${endpointName(link.a)} -- ${endpointName(link.b)}`,
-    `${megabits(link.rateBitPerSec)} Mbit/s`,
+    `${formatMegabits(link.rateBitPerSec)} Mbit/s`,
     `MTU ${link.mtu.toString()}`,
   ]);
   return [topology.name, 'nodes', ...alignColumns(nodes), 'links', ...alignColumns(links), ''].join(
@@ -36,11 +36,11 @@ function textGraph(topology: Topology): string {
   );
 }
 
-const megabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
+const formatMegabits = (bitPerSec: number): string => (bitPerSec / 1e6).toString();
 
 const quote = (text: string): string => `"${text.replaceAll('"', "'")}"`;
 
-function mermaidGraph(topology: Topology): string {
+function formatMermaidGraph(topology: Topology): string {
   const ids = new Map(topology.nodes.map((node, i) => [node.name, `n${i.toString()}`]));
   const nodes = topology.nodes.map(
     (node) => `  ${ids.get(node.name) ?? ''}[${quote(`${node.name}<br>${node.mappedImage}`)}]`,
@@ -52,7 +52,7 @@ function mermaidGraph(topology: Topology): string {
   return ['graph LR', ...nodes, ...links, ''].join('\n');
 }
 
-function dotGraph(topology: Topology): string {
+function formatDotGraph(topology: Topology): string {
   const nodes = topology.nodes.map(
     (node) => `  ${quote(node.name)} [label=${quote(`${node.name}\\n${node.mappedImage}`)}];`,
   );

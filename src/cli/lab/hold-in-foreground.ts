@@ -1,15 +1,15 @@
-import { holdLab } from '../../runner/held-lab/hold-lab.ts';
+import { runLabUntilStopped } from '../../runner/held-lab/hold-lab.ts';
 import { EXIT } from '../exit-code.ts';
 import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 /** Keeps a lab running until a signal or `chaos lab down` stops it. */
-export async function holdInForeground(
+export async function runLabInForeground(
   directory: string,
   io: Io,
   onReady: () => void,
 ): Promise<number> {
   using signals = new ProcessSignals();
-  await holdLab(directory, createCaller(io, signals), onReady);
+  await runLabUntilStopped(directory, createCaller(io, signals), onReady);
   return EXIT.pass;
 }

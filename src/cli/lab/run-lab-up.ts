@@ -2,7 +2,7 @@ import { prepareLab } from '../../runner/held-lab/prepare-lab.ts';
 import type { RunRequest } from '../../runner/run.ts';
 import type { Io } from '../io.ts';
 import { withCaller } from '../process-signals.ts';
-import { holdInForeground } from './hold-in-foreground.ts';
+import { runLabInForeground } from './hold-in-foreground.ts';
 import { startInBackground } from './start-in-background.ts';
 
 export interface LabUpRequest {
@@ -17,9 +17,9 @@ export async function runLabUp(
   { request, isBackground, commandSuffix }: LabUpRequest,
   io: Io,
 ): Promise<number> {
-  const prepared = await withCaller(io, (caller) => prepareLab(request, caller));
-  if (isBackground) return startInBackground(prepared, io, commandSuffix);
-  return holdInForeground(prepared.directory, io, () => {
+  const preparedLab = await withCaller(io, (caller) => prepareLab(request, caller));
+  if (isBackground) return startInBackground(preparedLab, io, commandSuffix);
+  return runLabInForeground(preparedLab.directory, io, () => {
     io.err(
       `ready. Press Ctrl-C to stop the lab. To enter a node from another terminal: chaos lab shell NODE${commandSuffix}\n`,
     );

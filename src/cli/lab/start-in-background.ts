@@ -23,11 +23,11 @@ export async function startInBackground(
   const program = fileURLToPath(new URL('./background-main.js', import.meta.url));
   const child = spawn(process.execPath, [program, lab.directory], {
     detached: true,
-    stdio: ['ignore', log, log, 'ipc', lab.lock],
+    stdio: ['ignore', log, log, 'ipc', lab.lockFd],
     cwd: '/',
   });
   closeSync(log);
-  closeSync(lab.lock);
+  closeSync(lab.lockFd);
   const exitStatus = await new Promise<number | NodeJS.Signals | undefined>((resolve) => {
     child.once('message', () => resolve(undefined));
     child.once('exit', (code, signal) => resolve(code ?? signal ?? undefined));

@@ -6,7 +6,7 @@ import { findProgram } from '../../kernel/find-program.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 
 /** A browser may run until its window is closed. If it has not failed after this time, it counts as started. */
-const STARTUP_MS = 3000;
+const STARTUP_WAIT_MS = 3000;
 
 /** These need the terminal, so chaos waits for them. */
 const TEXT_BROWSERS = ['browsh', 'elinks', 'links', 'links2', 'lynx', 'w3m', 'www-browser'];
@@ -22,16 +22,16 @@ export interface BrowserResult {
 /** Opens a URL with the first program that works: those in $BROWSER, then the desktop's opener. No shell is involved. */
 export async function openInBrowser(url: string, env: Environment): Promise<BrowserResult> {
   const problems: string[] = [];
-  const { BROWSER = '', ...withoutBrowser } = env;
+  const { BROWSER = '', ...envWithoutBrowser } = env;
   const hasDisplay = [env['DISPLAY'], env['WAYLAND_DISPLAY']].some(Boolean);
   const openers = [
     ...(env['WSL_DISTRO_NAME'] === undefined ? [] : [['wslview']]),
     ...(hasDisplay ? DESKTOP_OPENERS : []),
   ].filter(([program = '']) => findProgram(program, env['PATH']) !== undefined);
   const candidates = [
-    ...browserCommands(BROWSER, url, env).map((argv) => ({ argv, env })),
+    ...parseBrowserVariable(BROWSER, url, env).map((argv) => ({ argv, env })),
     // Without this, xdg-open would try the commands in $BROWSER again.
-    ...openers.map((opener) => ({ argv: [...opener, url], env: withoutBrowser })),
+    ...openers.map((opener) => ({ argv: [...opener, url], env: envWithoutBrowser })),
   ];
   for (const candidate of candidates) {
     const [program = '', ...args] = candidate.argv;
@@ -47,7 +47,7 @@ export async function openInBrowser(url: string, env: Environment): Promise<Brow
 /**
  * Parses $BROWSER, a colon-separated list of commands. `%s` stands for the URL, which is otherwise the last argument.
  */
-function browserCommands(variable: string, url: string, env: Environment): string[][] {
+function parseBrowserVariable(variable: string, url: string, env: Environment): string[][] {
   // The colon in an option such as --proxy-server=host:3128 does not start a new command.
   return variable
     .split(/:(?!\/\/|\d)/u)
@@ -83,7 +83,7 @@ async function startBrowser(
   try {
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', log] });
     child.unref();
-    const failure = await waitForFailure(child, STARTUP_MS);
+    const failure = await waitForFailure(child, STARTUP_WAIT_MS);
     if (failure === undefined) return undefined;
     const buffer = Buffer.alloc(2 ** 16);
     const messages = buffer.toString('utf8', 0, readSync(log, buffer, { position: 0 }));

@@ -17,7 +17,7 @@ const SEARCH_DEPTH = 2;
 export interface FoundReport {
   readonly path: string;
   /** The run, if it was selected as the latest. */
-  readonly latest?: RunEntry;
+  readonly latestRun?: RunEntry;
 }
 
 /**
@@ -77,14 +77,14 @@ function findLatestReport(directories: readonly string[], location: string): Fou
     .sort((a, b) => Date.parse(b.startedAt) - Date.parse(a.startedAt));
   // The start of an unreadable run is unknown, so the time of its directory decides whether it may be the latest.
   const unreadable = histories
-    .flatMap(({ root, unreadable: runs }) => runs.map((run) => join(root, run)))
+    .flatMap(({ root, unreadableDirectories: runs }) => runs.map((run) => join(root, run)))
     .find((run) => latest === undefined || statSync(run).mtimeMs > Date.parse(latest.startedAt));
   const previous = (unreadable === undefined ? older : [latest, ...older]).find(
     (run) => run !== undefined && exists(join(run.directory, REPORT_FILE)),
   );
   if (unreadable !== undefined) return { path: requireReport(unreadable, previous?.directory) };
   if (latest !== undefined)
-    return { path: requireReport(latest.directory, previous?.directory), latest };
+    return { path: requireReport(latest.directory, previous?.directory), latestRun: latest };
   throw new ChaosError('not-found', `there are no runs in ${location}`, {
     hint: 'start one with chaos run flaky-wan.yml. For a run that was written with --out DIR, give DIR as the argument',
   });

@@ -7,7 +7,7 @@ import type { RunSettings } from './run-settings.ts';
 export type HoldSettings = Partial<Pick<RunSettings, 'pause-at' | 'keep-on-failure'>>;
 
 /** Returns true if a run may pause or keep its lab. Such runs execute one at a time, with full output. */
-export function mayHold(settings: HoldSettings): boolean {
+export function mayPauseOrKeepLab(settings: HoldSettings): boolean {
   return settings['pause-at'] !== undefined || settings['keep-on-failure'] === true;
 }
 
@@ -21,7 +21,7 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
   if (settings['pause-at'] !== undefined && settings['no-faults']) {
     throw new ChaosError('usage', '--pause-at and --no-faults cannot be used together');
   }
-  if (mayHold(settings) && (settings.jobs ?? 1) > 1) {
+  if (mayPauseOrKeepLab(settings) && (settings.jobs ?? 1) > 1) {
     throw new ChaosError(
       'usage',
       '--pause-at and --keep-on-failure cannot be used with parallel runs',
@@ -33,17 +33,17 @@ export function checkHoldOptions(settings: RunSettings, isOnLabHost: boolean): v
 }
 
 /** @throws ChaosError 'usage' if this scenario cannot be held as requested */
-export function checkHold(plan: Plan, settings: HoldSettings): void {
+export function checkPlanSupportsHold(plan: Plan, settings: HoldSettings): void {
   if (settings['keep-on-failure'] === true && plan.topology.attached !== undefined) {
     throw new ChaosError(
       'usage',
       `--keep-on-failure: ${plan.file} uses an existing lab, which stays up anyway`,
     );
   }
-  if (settings['pause-at'] !== undefined) checkPause(plan, settings['pause-at']);
+  if (settings['pause-at'] !== undefined) checkPauseTarget(plan, settings['pause-at']);
 }
 
-function checkPause(plan: Plan, when: string): void {
+function checkPauseTarget(plan: Plan, pauseAt: string): void {
   // An `act:` step ends with its command, which needs no pause.
   const triggeredStep = plan.steps.find(
     ({ starts, ends, act }) => starts !== undefined || (ends !== undefined && act === undefined),
@@ -54,12 +54,12 @@ function checkPause(plan: Plan, when: string): void {
       `--pause-at: cannot pause ${plan.file}, because signals trigger the start or end of step ${triggeredStep.id}`,
     );
   }
-  const atNs = findPauseTimeNs(plan.steps, when);
+  const atNs = findPauseTimeNs(plan.steps, pauseAt);
   if (atNs === undefined) {
     const ids = plan.steps.map(({ id }) => id);
-    throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${when}`, {
+    throw new ChaosError('usage', `--pause-at: ${plan.file} has no step ${pauseAt}`, {
       hint:
-        getTimeReferenceHint(when, ids) ??
+        getTimeReferenceHint(pauseAt, ids) ??
         `available steps: ${ids.join(', ')}; STEP+1s and a time such as 41s also work`,
     });
   }
@@ -67,7 +67,7 @@ function checkPause(plan: Plan, when: string): void {
   if (atNs > endNs) {
     throw new ChaosError(
       'usage',
-      `--pause-at: ${when} is after the last step of ${plan.file}, which ends at ${String(endNs / 1e9)}s`,
+      `--pause-at: ${pauseAt} is after the last step of ${plan.file}, which ends at ${String(endNs / 1e9)}s`,
     );
   }
 }

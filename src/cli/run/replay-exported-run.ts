@@ -46,7 +46,7 @@ export async function replayExportedRun(
   if (!quiet) io.err(`Unpacking ${file}...\n`);
   try {
     using archive = await UnpackedArchive.open(file, signals.signal);
-    const directory = out ?? newRunDirectory(archive);
+    const directory = out ?? createReplayDirectory(archive);
     const flags = [...(quiet ? ['--quiet'] : []), ...(verbose ? ['--verbose'] : [])];
     const replay = await replayArchive(
       archive,
@@ -67,7 +67,7 @@ export async function replayExportedRun(
 }
 
 /** The name comes from the archive, so it must not be able to leave reports/. */
-function newRunDirectory(archive: UnpackedArchive): string {
+function createReplayDirectory(archive: UnpackedArchive): string {
   const { name, seed } = readRunFile(archive.runDirectory).plan;
   const id = `${formatDirectoryTimestamp(new Date())}-replay-${name}-${String(seed)}`;
   return createUniqueDirectory('reports', id.replaceAll('/', '-'));

@@ -23,14 +23,14 @@ export function logFileSource(path: string): OutputSource {
 export function findOutputSources(
   pid: number,
   initPid: number,
-  logs: readonly string[],
+  logPaths: readonly string[],
 ): readonly OutputSource[] {
   const targets = new Map([1, 2].map((fd) => [readProcLink(pid, `fd/${fd}`), fd]));
   return [...targets].map(([target, fd]): OutputSource => {
     if (!target.startsWith('/')) return () => getBackgroundOutput(target);
     const file = readOrDefault(undefined, () => statSync(`/proc/${pid}/fd/${fd}`));
     if (file?.isFile() !== true) return () => undefined;
-    const log = logs.find((path) => {
+    const log = logPaths.find((path) => {
       const status = statSync(path, { throwIfNoEntry: false });
       return status?.ino === file.ino && status.dev === file.dev;
     });
@@ -58,8 +58,8 @@ function readTail(path: string): string | undefined {
   const fd = openSync(path, 'r');
   try {
     const tail = Buffer.alloc(TAIL_BYTES);
-    const from = Math.max(0, fstatSync(fd).size - TAIL_BYTES);
-    return tail.toString('utf8', 0, readSync(fd, tail, 0, TAIL_BYTES, from));
+    const startOffset = Math.max(0, fstatSync(fd).size - TAIL_BYTES);
+    return tail.toString('utf8', 0, readSync(fd, tail, 0, TAIL_BYTES, startOffset));
   } finally {
     closeSync(fd);
   }

@@ -36,7 +36,7 @@ export interface FoundProgram {
   readonly init: ProcessInfo;
   readonly process: ProcessInfo;
   readonly role: Exclude<ProgramRole, 'service'>;
-  readonly output: readonly OutputSource[];
+  readonly outputSources: readonly OutputSource[];
   /**
    * Until this value of `performance.now()`, the process may be a short-lived helper of a daemon and counts as a child.
    */
@@ -50,7 +50,7 @@ export interface FoundProgram {
 export class ProgramFinder {
   readonly #nodes: readonly StartedNode[];
   readonly #logDirectory: string;
-  readonly #found = new Map<number, FoundProgram>();
+  readonly #programsByPid = new Map<number, FoundProgram>();
   /** Processes of running commands. They become background programs if their command exits before they do. */
   #commandProcesses: readonly ProcessInfo[] = [];
   #lastPid: number | undefined;
@@ -63,39 +63,44 @@ export class ProgramFinder {
   /** Returns the programs that have appeared since the last call. */
   findNew(): readonly FoundProgram[] {
     const isFromSetup = this.#lastPid === undefined;
-    const candidates = this.#candidates();
+    const candidates = this.#listCandidates();
     this.#commandProcesses = [];
     if (candidates.length === 0) return [];
     const added: FoundProgram[] = [];
-    const parents = this.#roots();
-    const others: ProcessInfo[] = [];
+    const nodeByRootPid = this.#getRootProcesses();
+    const unassignedProcesses: ProcessInfo[] = [];
     // Parents come before their children.
     for (const process of candidates.toSorted(
       (a, b) => Number(a.startTicks) - Number(b.startTicks),
     )) {
-      if (process.state === 'Z' || parents.has(process.pid) || this.#found.has(process.pid))
+      if (
+        process.state === 'Z' ||
+        nodeByRootPid.has(process.pid) ||
+        this.#programsByPid.has(process.pid)
+      )
         continue;
-      const node = parents.get(process.parent) ?? this.#found.get(process.parent)?.node;
-      const program = node && this.#describe(node, process, isFromSetup);
-      if (program === undefined) others.push(process);
+      const node =
+        nodeByRootPid.get(process.parent) ?? this.#programsByPid.get(process.parent)?.node;
+      const program = node && this.#toFoundProgram(node, process, isFromSetup);
+      if (program === undefined) unassignedProcesses.push(process);
       else {
-        this.#found.set(process.pid, program);
+        this.#programsByPid.set(process.pid, program);
         added.push(program);
       }
     }
     // Only a process in a nested pid namespace can be in a node.
-    this.#commandProcesses = others.filter(
+    this.#commandProcesses = unassignedProcesses.filter(
       ({ pid, parent }) => parent !== process.pid && readStatusField(pid, 'NSpid').length > 1,
     );
     return added;
   }
 
   forget({ process }: FoundProgram): void {
-    this.#found.delete(process.pid);
+    this.#programsByPid.delete(process.pid);
   }
 
   /** Maps the PIDs of inits and services to their nodes. The services of an existing lab are ordinary processes. */
-  #roots(): ReadonlyMap<number | null, StartedNode> {
+  #getRootProcesses(): ReadonlyMap<number | null, StartedNode> {
     return new Map(
       this.#nodes.flatMap((node) => {
         const services = node.services.filter(({ logPath }) => logPath !== undefined);
@@ -104,7 +109,7 @@ export class ProgramFinder {
     );
   }
 
-  #candidates(): readonly ProcessInfo[] {
+  #listCandidates(): readonly ProcessInfo[] {
     const [previousPid, currentPid] = [this.#lastPid, lastPid()];
     this.#lastPid = currentPid;
     if (previousPid === undefined) return listProcesses();
@@ -114,7 +119,7 @@ export class ProgramFinder {
       : [...earlier, ...processesBetween(previousPid, currentPid)];
   }
 
-  #describe(
+  #toFoundProgram(
     node: StartedNode,
     candidate: ProcessInfo,
     isFromSetup: boolean,
@@ -131,7 +136,7 @@ export class ProgramFinder {
     const mayBeHelper = !isFromSetup && node.services.some(({ name }) => name !== COMMAND_SERVICE);
     const helperUntilMs = mayBeHelper ? performance.now() + HELPER_LIFETIME_MS : 0;
     const role = isBackground ? 'background' : 'child';
-    return { node, init, process: candidate, role, output, helperUntilMs };
+    return { node, init, process: candidate, role, outputSources: output, helperUntilMs };
   }
 }
 
@@ -140,7 +145,7 @@ function isOrphan(node: StartedNode, init: ProcessInfo, child: ProcessInfo): boo
   if (node.container === undefined || init.command === 'sleep') return true;
   if (isShellJob(child)) return true;
   return (
-    child.session !== init.session &&
+    child.sessionId !== init.sessionId &&
     readProcLink(child.pid, 'exe') !== readProcLink(init.pid, 'exe')
   );
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { crashSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import { ExitMonitor, type MonitoredExit } from '../../linux/process/exit-monitor.ts';
 import { wasKilled } from '../../linux/process/kill-tree.ts';
 import {
@@ -16,15 +16,15 @@ import { ProgramFinder, type FoundProgram } from './program-finder.ts';
 
 const POLL_MS = 1000;
 /** Docker may report an exit before it has delivered the last output. */
-const DOCKER_OUTPUT_MS = 200;
+const DOCKER_OUTPUT_DELAY_MS = 200;
 
 /** Reports the programs of a running lab that exit without being killed by chaos. */
 export class ProgramWatch {
   readonly #logDirectory: string;
   readonly #emit: (event: LabEvent) => void;
-  readonly #monitor = new ExitMonitor<FoundProgram>();
-  readonly #inits = new Map<string, ProcessInfo>();
-  readonly #delayed = new Set<() => void>();
+  readonly #exitMonitor = new ExitMonitor<FoundProgram>();
+  readonly #initByNode = new Map<string, ProcessInfo>();
+  readonly #pendingReports = new Set<() => void>();
   #nodes: readonly StartedNode[] = [];
   #finder: ProgramFinder | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -52,9 +52,9 @@ export class ProgramWatch {
   /** Reports the last exits. Call it before the lab is stopped. */
   stop(): void {
     clearInterval(this.#timer);
-    for (const exit of this.#monitor.takeExits()) this.#processExited(exit);
-    for (const send of this.#delayed) send();
-    this.#monitor.close();
+    for (const exit of this.#exitMonitor.takeExits()) this.#processExited(exit);
+    for (const send of this.#pendingReports) send();
+    this.#exitMonitor.close();
     this.#nodes = [];
   }
 
@@ -69,12 +69,12 @@ export class ProgramWatch {
 
   #rememberInit({ name, initPid }: StartedNode): void {
     const init = initPid === null ? undefined : readProcess(initPid);
-    if (init !== undefined) this.#inits.set(name, init);
+    if (init !== undefined) this.#initByNode.set(name, init);
   }
 
   #poll(): void {
-    for (const exit of this.#monitor.takeExits()) this.#processExited(exit);
-    for (const program of this.#finder?.findNew() ?? []) this.#monitor.add(program);
+    for (const exit of this.#exitMonitor.takeExits()) this.#processExited(exit);
+    for (const program of this.#finder?.findNew() ?? []) this.#exitMonitor.add(program);
   }
 
   #serviceExited(node: StartedNode, name: string, status: ExitStatus): void {
@@ -93,7 +93,7 @@ export class ProgramWatch {
 
   /** In a container of a third-party image, the first process is the image's command. */
   #initExited(node: StartedNode, status: ExitStatus): void {
-    const init = this.#inits.get(node.name);
+    const init = this.#initByNode.get(node.name);
     if (init !== undefined && wasKilled(init, status)) return;
     const isCommand = node.container !== undefined && node.topology.foreign !== undefined;
     const log = logFileSource(join(this.#logDirectory, node.name, 'container.log'));
@@ -101,15 +101,16 @@ export class ProgramWatch {
     this.#report(node, name, 'service', status, isCommand ? [log] : []);
   }
 
-  #processExited({ subject, status: end }: MonitoredExit<FoundProgram>): void {
-    this.#finder?.forget(subject);
-    const { node, init, process, output, helperUntilMs } = subject;
-    const role = performance.now() < helperUntilMs ? 'child' : subject.role;
+  #processExited({ subject: foundProgram, status: end }: MonitoredExit<FoundProgram>): void {
+    this.#finder?.forget(foundProgram);
+    const { node, init, process, outputSources, helperUntilMs } = foundProgram;
+    const role = performance.now() < helperUntilMs ? 'child' : foundProgram.role;
     const status = end ?? { code: null, signal: null };
     if (status.code === 0 || wasKilled(process, status) || endedWithNode(init, status)) return;
     // The parent handles any other result of its child: a failed health check is not a crash.
-    if (role === 'child' && (status.signal === null || crashSignal(status) === undefined)) return;
-    this.#report(node, process.command, role, status, output);
+    if (role === 'child' && (status.signal === null || findCrashSignal(status) === undefined))
+      return;
+    this.#report(node, process.command, role, status, outputSources);
   }
 
   #report(
@@ -120,15 +121,15 @@ export class ProgramWatch {
     sources: readonly OutputSource[],
   ): void {
     const send = (): void => {
-      if (!this.#delayed.delete(send)) return;
+      if (!this.#pendingReports.delete(send)) return;
       const output = readLastOutputLines(sources);
       const exit = { type: 'program-exited', node, program, role, code, signal, output } as const;
       const message = formatProgramExit(exit).replace(`${node}: `, '');
       this.#emit(code === 0 ? { type: 'notice', node, message } : exit);
     };
-    this.#delayed.add(send);
+    this.#pendingReports.add(send);
     if (container === undefined) send();
-    else setTimeout(send, DOCKER_OUTPUT_MS).unref();
+    else setTimeout(send, DOCKER_OUTPUT_DELAY_MS).unref();
   }
 }
 

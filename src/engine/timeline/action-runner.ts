@@ -37,7 +37,7 @@ export class ActionRunner {
     return this.#agenda.isDone;
   }
 
-  plan(placement: TimelinePlacement, pause: TimelinePause | null = null): void {
+  schedule(placement: TimelinePlacement, pause: TimelinePause | null = null): void {
     const items = this.#context.steps.flatMap((step) => {
       const placed = step.act === undefined ? undefined : placement.get(step.id);
       if (placed?.type !== 'placed') return [];
@@ -62,16 +62,39 @@ export class ActionRunner {
   ): Promise<void> {
     if (act === undefined) return;
     const { linkNamespace, log, toLabNs, onStepStart, onStepEnd } = this.#context;
-    const scheduled = toLabNs(atNs);
-    const from = linkNamespace.now();
+    const scheduledNs = toLabNs(atNs);
+    const startNs = linkNamespace.now();
     onStepStart(id, atNs);
-    log.add(from, { type: 'edge', step: id, edge: 'start', scheduled, from, to: from });
+    log.add(startNs, {
+      type: 'edge',
+      step: id,
+      edge: 'start',
+      scheduled: scheduledNs,
+      from: startNs,
+      to: startNs,
+    });
     const result = await runActionCommand(act, lab, signal);
-    const to = linkNamespace.now();
-    const { node, argv, rc: expected } = act;
-    log.add(to, { type: 'act', step: id, node, argv, expected, ...result, from, to });
-    log.add(to, { type: 'edge', step: id, edge: 'end', scheduled: to, from: to, to });
-    onStepEnd(id, to);
+    const endNs = linkNamespace.now();
+    const { node, argv, rc: expectedExitCode } = act;
+    log.add(endNs, {
+      type: 'act',
+      step: id,
+      node,
+      argv,
+      expected: expectedExitCode,
+      ...result,
+      from: startNs,
+      to: endNs,
+    });
+    log.add(endNs, {
+      type: 'edge',
+      step: id,
+      edge: 'end',
+      scheduled: endNs,
+      from: endNs,
+      to: endNs,
+    });
+    onStepEnd(id, endNs);
   }
 }
 

@@ -16,10 +16,10 @@ export class Agenda<T> {
   readonly #sleepUntil: SleepUntil;
   readonly #onTaskEnd: () => void;
   readonly #startedKeys = new Set<string>();
-  readonly #running = new Set<Promise<void>>();
+  readonly #runningTasks = new Set<Promise<void>>();
   #items: readonly AgendaItem<T>[] = [];
   #isFinal = false;
-  #wake = new AbortController();
+  #wakeController = new AbortController();
 
   /** @param onTaskEnd called after each task, when `isDone` may have changed */
   constructor(sleepUntil: SleepUntil, onTaskEnd: () => void = () => undefined) {
@@ -29,19 +29,21 @@ export class Agenda<T> {
 
   /** Whether all scheduled tasks have finished. */
   get isDone(): boolean {
-    return this.#running.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key));
+    return (
+      this.#runningTasks.size === 0 && this.#items.every(({ key }) => this.#startedKeys.has(key))
+    );
   }
 
   /** Replaces the schedule. Items must be sorted by time. Items that have already started do not run again. */
   plan(items: readonly AgendaItem<T>[]): void {
     this.#items = items;
-    this.#wake.abort();
+    this.#wakeController.abort();
   }
 
   /** Declares that no more tasks will be scheduled. */
   finish(): void {
     this.#isFinal = true;
-    this.#wake.abort();
+    this.#wakeController.abort();
   }
 
   /**
@@ -49,39 +51,39 @@ export class Agenda<T> {
    * @throws on the first failure or on abort, without waiting for the other tasks
    */
   async run(execute: (task: T, atNs: number) => Promise<void>, signal: AbortSignal): Promise<void> {
-    const failure = new AbortController();
-    const stopped = AbortSignal.any([signal, failure.signal]);
+    const failureController = new AbortController();
+    const stopSignal = AbortSignal.any([signal, failureController.signal]);
     for (;;) {
-      stopped.throwIfAborted();
+      stopSignal.throwIfAborted();
       const next = this.#items.find(({ key }) => !this.#startedKeys.has(key));
       if (this.#isFinal && this.isDone) return;
-      this.#wake = new AbortController();
-      const { signal: woken } = this.#wake;
+      this.#wakeController = new AbortController();
+      const { signal: wakeSignal } = this.#wakeController;
       try {
-        await this.#sleepUntil(next?.atNs ?? Infinity, AbortSignal.any([stopped, woken]));
+        await this.#sleepUntil(next?.atNs ?? Infinity, AbortSignal.any([stopSignal, wakeSignal]));
       } catch (error) {
-        if ((woken.aborted || failure.signal.aborted) && !signal.aborted) continue;
+        if ((wakeSignal.aborted || failureController.signal.aborted) && !signal.aborted) continue;
         throw error;
       }
-      if (next !== undefined) this.#start(next, execute, failure);
+      if (next !== undefined) this.#start(next, execute, failureController);
     }
   }
 
   #start(
     { key, task, atNs }: AgendaItem<T>,
     execute: (task: T, atNs: number) => Promise<void>,
-    failure: AbortController,
+    failureController: AbortController,
   ): void {
     this.#startedKeys.add(key);
     const running = execute(task, atNs)
       .catch((error: unknown) => {
-        failure.abort(error);
+        failureController.abort(error);
       })
       .finally(() => {
-        this.#running.delete(running);
-        this.#wake.abort();
+        this.#runningTasks.delete(running);
+        this.#wakeController.abort();
         this.#onTaskEnd();
       });
-    this.#running.add(running);
+    this.#runningTasks.add(running);
   }
 }

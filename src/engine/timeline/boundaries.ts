@@ -13,7 +13,7 @@ export interface TimelineBoundary {
   /** The complete desired state of all links until the next boundary. */
   readonly effects: readonly DesiredEffect[];
   /** The step changes, in the order off, end, start, on. Empty if only an active fault changes, as in a burst. */
-  readonly changes: readonly StepChange[];
+  readonly stepChanges: readonly StepChange[];
   /** The node fault changes. Heals (`on` is false) come before injections. */
   readonly nodeChanges: readonly NodeChange[];
 }
@@ -31,7 +31,7 @@ export interface StepChange {
 
 export interface NodeChange {
   /** The fault's name, from `formatFaultName`. */
-  readonly id: string;
+  readonly faultName: string;
   readonly fault: PlannedFault;
   readonly on: boolean;
 }
@@ -72,30 +72,30 @@ function addFault(
   const spans = step.active.filter(({ fromNs, toNs }) => toNs > fromNs);
   if (kind.acts === 'node') {
     for (const { fromNs, toNs } of spans) {
-      builder.addNodeChange(fromNs, { id: fault, fault: planned, on: true });
-      builder.addNodeChange(toNs, { id: fault, fault: planned, on: false });
+      builder.addNodeChange(fromNs, { faultName: fault, fault: planned, on: true });
+      builder.addNodeChange(toNs, { faultName: fault, fault: planned, on: false });
       for (const direction of planned.target.directions) {
-        const wants = kind.wants?.(planned.params, direction, fault) ?? [];
-        builder.addPhase({ fromNs, toNs, wants });
+        const desiredStates = kind.wants?.(planned.params, direction, fault) ?? [];
+        builder.addPhase({ fromNs, toNs, wants: desiredStates });
       }
     }
     return;
   }
-  const drawn = planned.drawnAs ?? { seed, index };
+  const randomSource = planned.drawnAs ?? { seed, index };
   for (const direction of planned.target.directions) {
     const random = createRandomStream(
-      drawn.seed,
+      randomSource.seed,
       step.id,
-      String(drawn.index),
+      String(randomSource.index),
       direction.link,
       direction.direction,
     );
     for (const span of spans) {
       const phases = kind.phases?.(planned.params, direction, fault, span, random);
       const regularStates = kind.wants(planned.params, direction, fault);
-      for (const part of fillGaps(span, phases ?? [], regularStates)) {
-        builder.addPhase(part);
-        if (part.row !== undefined) builder.addTraceRow(part.fromNs, step.id, index, part.row);
+      for (const phase of fillGaps(span, phases ?? [], regularStates)) {
+        builder.addPhase(phase);
+        if (phase.row !== undefined) builder.addTraceRow(phase.fromNs, step.id, index, phase.row);
       }
     }
   }
@@ -111,65 +111,67 @@ function getFaultKind(planned: PlannedFault): FaultKind<unknown> {
 function fillGaps(
   span: FaultSpan,
   phases: readonly FaultPhase[],
-  between: readonly DesiredEffect[],
+  gapStates: readonly DesiredEffect[],
 ): readonly FaultPhase[] {
   const parts: FaultPhase[] = [];
   let cursorNs = span.fromNs;
   for (const phase of phases) {
     if (phase.fromNs > cursorNs)
-      parts.push({ fromNs: cursorNs, toNs: phase.fromNs, wants: between });
+      parts.push({ fromNs: cursorNs, toNs: phase.fromNs, wants: gapStates });
     parts.push(phase);
     cursorNs = phase.toNs;
   }
-  if (cursorNs < span.toNs) parts.push({ fromNs: cursorNs, toNs: span.toNs, wants: between });
+  if (cursorNs < span.toNs) parts.push({ fromNs: cursorNs, toNs: span.toNs, wants: gapStates });
   return parts;
 }
 
 interface BoundaryDraft {
-  readonly changes: StepChange[];
+  readonly stepChanges: StepChange[];
   readonly nodeChanges: NodeChange[];
   /** The phases that start and end at this time. */
-  readonly starting: FaultPhase[];
-  readonly ending: FaultPhase[];
+  readonly startingPhases: FaultPhase[];
+  readonly endingPhases: FaultPhase[];
 }
 
-const ORDER: readonly StepChange['edge'][] = ['off', 'end', 'start', 'on', 'row'];
+const CHANGE_ORDER: readonly StepChange['edge'][] = ['off', 'end', 'start', 'on', 'row'];
 
 /** Collects changes by time, and builds the boundaries from them. */
 class BoundaryBuilder {
-  readonly #byNs = new Map<number, BoundaryDraft>();
+  readonly #draftsByTime = new Map<number, BoundaryDraft>();
 
   addStepChange(ns: number, change: StepChange): void {
-    this.#getDraft(ns).changes.push(change);
+    this.#getDraft(ns).stepChanges.push(change);
   }
 
   /** The same row in several directions counts as one change. */
   addTraceRow(ns: number, step: string, fault: number, row: number): void {
-    const { changes } = this.#getDraft(ns);
-    const isDuplicate = changes.some((each) => each.step === step && each.fault === fault);
-    if (!isDuplicate) changes.push({ step, edge: 'row', row, fault });
+    const { stepChanges } = this.#getDraft(ns);
+    const isDuplicate = stepChanges.some((each) => each.step === step && each.fault === fault);
+    if (!isDuplicate) stepChanges.push({ step, edge: 'row', row, fault });
   }
 
   addNodeChange(ns: number, change: NodeChange): void {
     this.#getDraft(ns).nodeChanges.push(change);
   }
 
-  addPhase(part: FaultPhase): void {
-    this.#getDraft(part.fromNs).starting.push(part);
-    this.#getDraft(part.toNs).ending.push(part);
+  addPhase(phase: FaultPhase): void {
+    this.#getDraft(phase.fromNs).startingPhases.push(phase);
+    this.#getDraft(phase.toNs).endingPhases.push(phase);
   }
 
   build(): readonly TimelineBoundary[] {
     const activePhases = new Set<FaultPhase>();
     const boundaries: TimelineBoundary[] = [];
-    for (const atNs of [...this.#byNs.keys()].sort((a, b) => a - b)) {
-      const { changes, nodeChanges, starting, ending } = this.#getDraft(atNs);
-      for (const part of ending) activePhases.delete(part);
-      for (const part of starting) activePhases.add(part);
+    for (const atNs of [...this.#draftsByTime.keys()].sort((a, b) => a - b)) {
+      const { stepChanges, nodeChanges, startingPhases, endingPhases } = this.#getDraft(atNs);
+      for (const phase of endingPhases) activePhases.delete(phase);
+      for (const phase of startingPhases) activePhases.add(phase);
       boundaries.push({
         atNs,
-        effects: [...activePhases].flatMap((part) => part.wants),
-        changes: changes.sort((a, b) => ORDER.indexOf(a.edge) - ORDER.indexOf(b.edge)),
+        effects: [...activePhases].flatMap((phase) => phase.wants),
+        stepChanges: stepChanges.sort(
+          (a, b) => CHANGE_ORDER.indexOf(a.edge) - CHANGE_ORDER.indexOf(b.edge),
+        ),
         nodeChanges: nodeChanges.sort((a, b) => Number(a.on) - Number(b.on)),
       });
     }
@@ -177,10 +179,10 @@ class BoundaryBuilder {
   }
 
   #getDraft(ns: number): BoundaryDraft {
-    let draft = this.#byNs.get(ns);
+    let draft = this.#draftsByTime.get(ns);
     if (draft === undefined) {
-      draft = { changes: [], nodeChanges: [], starting: [], ending: [] };
-      this.#byNs.set(ns, draft);
+      draft = { stepChanges: [], nodeChanges: [], startingPhases: [], endingPhases: [] };
+      this.#draftsByTime.set(ns, draft);
     }
     return draft;
   }

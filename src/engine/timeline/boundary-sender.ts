@@ -25,11 +25,11 @@ export class BoundarySender {
   readonly #originNs: number;
   readonly #appliedKeys = new Set<string>();
   /** All boundaries that the link namespace may report, by ID. */
-  readonly #sent = new Map<string, KeyedBoundary>();
+  readonly #sentById = new Map<string, KeyedBoundary>();
   /** The keys of the current list that have not been applied. */
   #pendingKeys = new Set<string>();
   #unsent: readonly KeyedBoundary[] = [];
-  #serial = 0;
+  #lastId = 0;
 
   constructor(linkNamespace: LinkNamespace, originNs: number) {
     this.#linkNamespace = linkNamespace;
@@ -44,11 +44,11 @@ export class BoundarySender {
   /** Replaces the list of boundaries, which must be sorted by time. */
   replace(boundaries: readonly TimelineBoundary[]): void {
     const keyed = boundaries.map((boundary) => ({ boundary, key: getBoundaryKey(boundary) }));
-    const lastDone = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
+    const lastAppliedIndex = keyed.findLastIndex(({ key }) => this.#appliedKeys.has(key));
     const pending = keyed.filter(({ key }) => !this.#appliedKeys.has(key));
     this.#pendingKeys = new Set(pending.map(({ key }) => key));
     // Resend the last applied boundary. In the new list, it defines the current desired state, including new faults.
-    const last = lastDone < 0 ? [] : keyed.slice(lastDone, lastDone + 1);
+    const last = lastAppliedIndex < 0 ? [] : keyed.slice(lastAppliedIndex, lastAppliedIndex + 1);
     const inOrder = [...last, ...pending].sort((a, b) => a.boundary.atNs - b.boundary.atNs);
     this.#unsent = inOrder.slice(MAX_SCHEDULED_AHEAD);
     this.#linkNamespace.replaceBoundaries(
@@ -57,12 +57,12 @@ export class BoundarySender {
   }
 
   /** Returns the applied boundary and whether it is in the current list, or undefined if it was already reported. */
-  report(
+  markApplied(
     report: BoundaryReport,
   ): { readonly boundary: TimelineBoundary; readonly isExpected: boolean } | undefined {
-    const found = this.#sent.get(report.id);
+    const found = this.#sentById.get(report.id);
     if (found === undefined || this.#appliedKeys.has(found.key)) return undefined;
-    this.#sent.delete(report.id);
+    this.#sentById.delete(report.id);
     this.#appliedKeys.add(found.key);
     const isExpected = this.#pendingKeys.delete(found.key);
     this.#sendMore();
@@ -70,23 +70,23 @@ export class BoundarySender {
   }
 
   #sendMore(): void {
-    const ahead = this.#pendingKeys.size - this.#unsent.length;
-    if (this.#unsent.length === 0 || ahead > MAX_SCHEDULED_AHEAD / 2) return;
+    const scheduledCount = this.#pendingKeys.size - this.#unsent.length;
+    if (this.#unsent.length === 0 || scheduledCount > MAX_SCHEDULED_AHEAD / 2) return;
     for (const each of this.#unsent.slice(0, MAX_SCHEDULED_AHEAD / 2))
       this.#linkNamespace.schedule(this.#toScheduledBoundary(each));
     this.#unsent = this.#unsent.slice(MAX_SCHEDULED_AHEAD / 2);
   }
 
   #toScheduledBoundary({ boundary, key }: KeyedBoundary): ScheduledBoundary {
-    const id = String(++this.#serial);
-    this.#sent.set(id, { boundary, key });
+    const id = String(++this.#lastId);
+    this.#sentById.set(id, { boundary, key });
     return { id, key, atNs: this.#originNs + boundary.atNs, effects: boundary.effects };
   }
 }
 
 /** Identifies a boundary by its time and its step changes. */
-function getBoundaryKey({ atNs, changes }: TimelineBoundary): string {
-  return `${String(atNs)} ${changes.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
+function getBoundaryKey({ atNs, stepChanges }: TimelineBoundary): string {
+  return `${String(atNs)} ${stepChanges.map(({ step, edge }) => `${step} ${edge}`).join(', ')}`;
 }
 
 /**

@@ -4,28 +4,28 @@
  */
 export class ConditionWatch {
   readonly #holdNs: number;
-  readonly #leftoverNs: number;
+  readonly #minHoldIfAlreadyTrueNs: number;
   #trueSinceNs: number | null = null;
   /** The time from which the hold counts, or null before the first query. */
-  #fromNs: number | null = null;
+  #armedAtNs: number | null = null;
   #firedNs: number | null = null;
   /** Maps a firing time to the start of its hold, for a condition that was already true when counting began. */
-  readonly #sinceNs = new Map<number, number>();
+  readonly #holdStartByFireTime = new Map<number, number>();
 
   /** @param leftoverNs the minimum hold for a condition that is already true when counting begins */
-  constructor(holdNs: number, leftoverNs = 0) {
+  constructor(holdNs: number, minHoldIfAlreadyTrueNs = 0) {
     this.#holdNs = holdNs;
-    this.#leftoverNs = leftoverNs;
+    this.#minHoldIfAlreadyTrueNs = minHoldIfAlreadyTrueNs;
   }
 
   /** Sets the condition's value from `atNs` on. Returns whether it changed. */
-  settle(holds: boolean, atNs: number): boolean {
-    if (holds === (this.#trueSinceNs !== null)) return false;
-    if (holds) this.#trueSinceNs = atNs;
+  update(isTrue: boolean, atNs: number): boolean {
+    if (isTrue === (this.#trueSinceNs !== null)) return false;
+    if (isTrue) this.#trueSinceNs = atNs;
     else {
       const firesNs = this.#computeFireNs();
       if (firesNs !== null && firesNs <= atNs) this.#firedNs ??= firesNs;
-      else this.#sinceNs.clear();
+      else this.#holdStartByFireTime.clear();
       this.#trueSinceNs = null;
     }
     return true;
@@ -35,23 +35,23 @@ export class ConditionWatch {
    * Returns when the condition fires if nothing changes, counting from `fromNs`. A firing for another `fromNs`, such as
    * that of a step that was then rescheduled, is discarded.
    */
-  firesNs(fromNs: number): number | undefined {
-    if (fromNs !== this.#fromNs) this.#firedNs = null;
-    this.#fromNs = fromNs;
+  getFireTimeNs(fromNs: number): number | undefined {
+    if (fromNs !== this.#armedAtNs) this.#firedNs = null;
+    this.#armedAtNs = fromNs;
     if (this.#firedNs !== null) return this.#firedNs;
     return this.#computeFireNs() ?? undefined;
   }
 
   /** Returns the start of the hold for a time that `firesNs` returned. */
-  heldSinceNs(firesNs: number): number {
-    return this.#sinceNs.get(firesNs) ?? firesNs - this.#holdNs;
+  getHoldStartNs(firesNs: number): number {
+    return this.#holdStartByFireTime.get(firesNs) ?? firesNs - this.#holdNs;
   }
 
   #computeFireNs(): number | null {
-    if (this.#trueSinceNs === null || this.#fromNs === null) return null;
-    if (this.#trueSinceNs >= this.#fromNs) return this.#trueSinceNs + this.#holdNs;
-    const firesNs = this.#fromNs + Math.max(this.#holdNs, this.#leftoverNs);
-    this.#sinceNs.set(firesNs, this.#fromNs);
+    if (this.#trueSinceNs === null || this.#armedAtNs === null) return null;
+    if (this.#trueSinceNs >= this.#armedAtNs) return this.#trueSinceNs + this.#holdNs;
+    const firesNs = this.#armedAtNs + Math.max(this.#holdNs, this.#minHoldIfAlreadyTrueNs);
+    this.#holdStartByFireTime.set(firesNs, this.#armedAtNs);
     return firesNs;
   }
 }

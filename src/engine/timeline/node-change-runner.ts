@@ -7,18 +7,18 @@ import type { NodeFaultInjector } from '../node-fault-injector.ts';
  * Changes to different nodes do not wait for each other.
  */
 export class NodeChangeRunner {
-  readonly #faults: NodeFaultInjector;
+  readonly #injector: NodeFaultInjector;
   readonly #running = new Set<Promise<void>>();
-  #lab: { readonly lab: StartedLab; readonly signal: AbortSignal } | null = null;
+  #runContext: { readonly runContext: StartedLab; readonly signal: AbortSignal } | null = null;
   #fail: ((error: unknown) => void) | undefined;
 
-  constructor(faults: NodeFaultInjector) {
-    this.#faults = faults;
+  constructor(injector: NodeFaultInjector) {
+    this.#injector = injector;
   }
 
   /** Starts accepting changes. The promise rejects on an unexpected error, and never resolves. */
   run(lab: StartedLab, signal: AbortSignal): Promise<never> {
-    this.#lab = { lab, signal };
+    this.#runContext = { runContext: lab, signal };
     return new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -26,10 +26,10 @@ export class NodeChangeRunner {
 
   /** @param labNs the scheduled time of the boundary */
   apply(changes: readonly NodeChange[], labNs: number): void {
-    if (this.#lab === null || changes.length === 0) return;
-    const { lab, signal } = this.#lab;
-    const running = this.#faults
-      .apply(changes, labNs, lab, signal)
+    if (this.#runContext === null || changes.length === 0) return;
+    const { runContext, signal } = this.#runContext;
+    const running = this.#injector
+      .apply(changes, labNs, runContext, signal)
       .catch((error: unknown) => this.#fail?.(error))
       .finally(() => this.#running.delete(running));
     this.#running.add(running);

@@ -1,7 +1,7 @@
 /** A pause that delays all planned times from `fromNs` on. `byNs` is null until the run resumes. */
 export interface TimelinePause {
   readonly fromNs: number;
-  readonly byNs: number | null;
+  readonly durationNs: number | null;
 }
 
 /**
@@ -12,17 +12,17 @@ export function shiftByPause<T extends { readonly atNs: number }>(
   item: T,
   pause: TimelinePause | null,
 ): readonly T[] {
-  if (pause?.byNs === null && item.atNs >= pause.fromNs) return [];
+  if (pause?.durationNs === null && item.atNs >= pause.fromNs) return [];
   return [{ ...item, atNs: toActualNs(item.atNs, pause) }];
 }
 
 /** Converts a planned time to the actual time, as far as the length of the pause is known. */
 export function toActualNs(atNs: number, pause: TimelinePause | null): number {
-  return pause === null || atNs < pause.fromNs ? atNs : atNs + (pause.byNs ?? 0);
+  return pause === null || atNs < pause.fromNs ? atNs : atNs + (pause.durationNs ?? 0);
 }
 
 /** Converts an actual time to the planned time. */
 export function toPlannedNs(actualNs: number, pause: TimelinePause | null): number {
   if (pause === null || actualNs < pause.fromNs) return actualNs;
-  return pause.byNs === null ? pause.fromNs : actualNs - pause.byNs;
+  return pause.durationNs === null ? pause.fromNs : actualNs - pause.durationNs;
 }

@@ -6,18 +6,18 @@ import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
 export interface StepPlacementInputs {
   readonly nowNs: number;
   /** Returns when a step's trigger fires if nothing changes, or undefined if it does not. */
-  triggerNs(step: PlannedStep, armedNs: number): number | undefined;
+  getTriggerTimeNs(step: PlannedStep, armedNs: number): number | undefined;
   /**
    * Returns when a condition or guard ends a step if nothing changes. This is at least `MIN_STEP_NS` after `startNs`.
    */
-  earlyEndNs(step: PlannedStep, startNs: number): number | undefined;
+  getEarlyEndNs(step: PlannedStep, startNs: number): number | undefined;
   /** From this time on, no step starts or continues. */
   readonly stop: GuardStop | null;
   /** Returns a step's faults with their current targets, or the reason why they have none. */
   faults(step: PlannedStep): Pick<PlacedStep, 'faults' | 'skipReason'>;
   /** The final outcomes of steps so far. */
-  readonly started: ReadonlyMap<string, number>;
-  readonly ended: ReadonlyMap<string, number>;
+  readonly startTimesNs: ReadonlyMap<string, number>;
+  readonly endTimesNs: ReadonlyMap<string, number>;
   readonly skipped: ReadonlyMap<string, SkippedStepInfo>;
 }
 
@@ -78,7 +78,7 @@ type ResolvedStepTime =
 class StepPlacer {
   readonly #steps: ReadonlyMap<string, PlannedStep>;
   readonly #inputs: StepPlacementInputs;
-  readonly #placed = new Map<string, StepPlacement>();
+  readonly #placements = new Map<string, StepPlacement>();
 
   constructor(steps: readonly PlannedStep[], inputs: StepPlacementInputs) {
     this.#steps = new Map(steps.map((step) => [step.id, step]));
@@ -91,18 +91,18 @@ class StepPlacer {
   }
 
   #place(step: PlannedStep): StepPlacement {
-    const existing = this.#placed.get(step.id);
+    const existing = this.#placements.get(step.id);
     if (existing !== undefined) return existing;
     const placed = this.#placeNew(step);
-    this.#placed.set(step.id, placed);
+    this.#placements.set(step.id, placed);
     return placed;
   }
 
   #placeNew(step: PlannedStep): StepPlacement {
-    const { started, skipped, stop } = this.#inputs;
+    const { startTimesNs, skipped, stop } = this.#inputs;
     const existing = skipped.get(step.id);
     if (existing !== undefined) return { type: 'skipped', ...existing };
-    const startedNs = started.get(step.id);
+    const startedNs = startTimesNs.get(step.id);
     const start: ResolvedStepTime =
       startedNs === undefined ? this.#findStart(step) : { type: 'at', ns: startedNs };
     if (startedNs === undefined && stop !== null) {
@@ -138,7 +138,7 @@ class StepPlacer {
     const armed = this.#resolveBoundary(starts.armed);
     if (armed.type !== 'at') return armed;
     const deadlineNs = armed.ns + starts.atMostNs;
-    const firesNs = this.#inputs.triggerNs(step, armed.ns);
+    const firesNs = this.#inputs.getTriggerTimeNs(step, armed.ns);
     if (firesNs !== undefined && firesNs <= deadlineNs)
       return { type: 'at', ns: firesNs + startNs };
     if (this.#inputs.nowNs <= deadlineNs) return { type: 'waiting', untilNs: deadlineNs };
@@ -146,11 +146,11 @@ class StepPlacer {
   }
 
   #findEnd(step: PlannedStep, startNs: number): number {
-    const { ended, stop } = this.#inputs;
-    const endedNs = ended.get(step.id);
+    const { endTimesNs, stop } = this.#inputs;
+    const endedNs = endTimesNs.get(step.id);
     if (endedNs !== undefined) return endedNs;
     const lengthNs = step.endNs - step.startNs;
-    const ends = [startNs + lengthNs, this.#inputs.earlyEndNs(step, startNs)];
+    const ends = [startNs + lengthNs, this.#inputs.getEarlyEndNs(step, startNs)];
     if (step.ends?.type === 'edge') ends.push(this.#resolveEndBoundary(step.ends));
     if (stop !== null) ends.push(stop.atNs);
     const endNs = Math.min(...ends.map((ns) => ns ?? Infinity));
@@ -168,10 +168,10 @@ class StepPlacer {
     return { type: 'skipped', reason, atNs: this.#inputs.nowNs };
   }
 
-  #resolveBoundary({ of, edge, offsetNs }: WindowBoundary): ResolvedStepTime {
-    if (of === 'ready') return { type: 'at', ns: offsetNs };
-    const step = this.#steps.get(of);
-    if (step === undefined) throw new Error(`no step '${of}' in the plan`);
+  #resolveBoundary({ of: stepId, edge, offsetNs }: WindowBoundary): ResolvedStepTime {
+    if (stepId === 'ready') return { type: 'at', ns: offsetNs };
+    const step = this.#steps.get(stepId);
+    if (step === undefined) throw new Error(`no step '${stepId}' in the plan`);
     const placed = this.#place(step);
     switch (placed.type) {
       case 'placed': {
@@ -181,7 +181,7 @@ class StepPlacer {
       case 'waiting':
         return placed;
       case 'skipped':
-        return { ...placed, reason: `it follows '${of}', which was not injected` };
+        return { ...placed, reason: `it follows '${stepId}', which was not injected` };
       default:
         return placed satisfies never;
     }

@@ -26,21 +26,22 @@ export class ReactionMonitor {
   /** Call this before the lab starts, so that the listeners also see the startup traffic. */
   async prepare({ steps, topology }: Pick<Plan, 'steps' | 'topology'>): Promise<void> {
     const getListener: GetReactionListener = <L extends ReactionListener>(
-      Class: new (topology: Topology) => L,
+      ListenerClass: new (topology: Topology) => L,
     ): L => {
-      const listener = (this.#listeners.get(Class) as L | undefined) ?? new Class(topology);
-      this.#listeners.set(Class, listener);
+      const listener =
+        (this.#listeners.get(ListenerClass) as L | undefined) ?? new ListenerClass(topology);
+      this.#listeners.set(ListenerClass, listener);
       return listener;
     };
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
         const kind = faultKinds[fault.kind];
         if (kind?.acts !== 'wire' || kind.heeded === undefined) continue;
-        const start = await kind.heeded.load();
+        const startCheck = await kind.heeded.load();
         for (const target of getPossibleTargets(fault).flatMap(({ directions }) => directions)) {
           this.#checks.set(
             getCheckKey(formatFaultName(step, index), target),
-            start(fault.params, target, getListener),
+            startCheck(fault.params, target, getListener),
           );
         }
       }

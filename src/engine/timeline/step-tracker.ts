@@ -59,15 +59,15 @@ interface WatchedConditions {
 export class StepTracker {
   readonly #steps: readonly PlannedStep[];
   readonly #board: SignalBoard;
-  readonly #starts = new Map<string, WatchedConditions>();
-  readonly #ends = new Map<string, WatchedConditions>();
+  readonly #startTriggers = new Map<string, WatchedConditions>();
+  readonly #endTriggers = new Map<string, WatchedConditions>();
   readonly #guards = new Map<string, WatchedConditions & { readonly guard: PlannedGuard }>();
-  readonly #started = new Map<string, number>();
-  readonly #ended = new Map<string, number>();
+  readonly #startTimesNs = new Map<string, number>();
+  readonly #endTimesNs = new Map<string, number>();
   readonly #skipped = new Map<string, SkippedStepInfo>();
   /** The faults of started steps, with the targets that were used. */
-  readonly #injected = new Map<string, ResolvedFaults>();
-  #stop: GuardStop | null = null;
+  readonly #injectedFaults = new Map<string, ResolvedFaults>();
+  #guardStop: GuardStop | null = null;
   readonly #liveTargetSteps: readonly PlannedStep[];
   #lastTargetValues = '';
 
@@ -79,10 +79,13 @@ export class StepTracker {
       if (guard)
         this.#guards.set(id, { ...watchConditions(guard.conditions, guard.holdNs), guard });
       if (starts?.type === 'when') {
-        this.#starts.set(id, watchConditions(starts.conditions, starts.holdNs, starts.leftoverNs));
+        this.#startTriggers.set(
+          id,
+          watchConditions(starts.conditions, starts.holdNs, starts.leftoverNs),
+        );
       }
       if (ends?.type === 'condition') {
-        this.#ends.set(id, watchConditions(ends.conditions, ends.holdNs, ends.leftoverNs));
+        this.#endTriggers.set(id, watchConditions(ends.conditions, ends.holdNs, ends.leftoverNs));
       }
     }
   }
@@ -93,7 +96,7 @@ export class StepTracker {
   }
 
   /** Reads the signal values that apply from `atNs` on. Returns whether a trigger or a target has changed. */
-  settle(atNs: number): boolean {
+  updateFromSignals(atNs: number): boolean {
     const signals = this.#liveTargetSteps.flatMap(({ faults }) =>
       faults.map(({ live }) => live?.signal ?? ''),
     );
@@ -101,16 +104,16 @@ export class StepTracker {
     let hasChanged = targetValues !== this.#lastTargetValues;
     this.#lastTargetValues = targetValues;
     for (const { watch, conditions } of this.#allWatches()) {
-      if (watch.settle(areAllConditionsTrue(conditions, this.#board), atNs)) hasChanged = true;
+      if (watch.update(areAllConditionsTrue(conditions, this.#board), atNs)) hasChanged = true;
     }
     return hasChanged;
   }
 
   /** Returns the current placement of all steps. Skips are final. */
   place(nowNs: number): TimelinePlacement {
-    let placement = this.#place(nowNs, this.#stop);
-    const stop = this.#stop ?? this.#predictStop(placement);
-    if (stop !== this.#stop) placement = this.#place(nowNs, stop);
+    let placement = this.#place(nowNs, this.#guardStop);
+    const stop = this.#guardStop ?? this.#predictStop(placement);
+    if (stop !== this.#guardStop) placement = this.#place(nowNs, stop);
     for (const [id, placed] of placement) {
       if (placed.type === 'skipped') this.#skipped.set(id, placed);
     }
@@ -123,34 +126,43 @@ export class StepTracker {
       this.#skipped.set(id, { reason: skipReason, atNs: startNs, hasFired: true });
       return false;
     }
-    this.#started.set(id, startNs);
-    this.#injected.set(id, { faults });
+    this.#startTimesNs.set(id, startNs);
+    this.#injectedFaults.set(id, { faults });
     return true;
   }
 
   /** Records that a step has ended at its placed time. */
   markEnded(step: string, atNs: number): void {
-    this.#ended.set(step, atNs);
+    this.#endTimesNs.set(step, atNs);
   }
 
   /** Returns the guard that ends a step at this time, if there is one. */
-  trippedAt(step: string, atNs: number): GuardTrip | undefined {
+  checkGuardTrip(step: string, atNs: number): GuardTrip | undefined {
     const entry = this.#guards.get(step);
-    if (entry === undefined || getConditionEndNs(entry, this.#started.get(step) ?? 0) !== atNs) {
+    if (
+      entry === undefined ||
+      getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs
+    ) {
       return undefined;
     }
     const { guard, watch, conditions } = entry;
-    if (guard.then === 'stop') this.#stop ??= { atNs, guard: guard.name, hasTripped: true };
-    return { guard, sinceNs: watch.heldSinceNs(atNs), text: joinConditionTexts(conditions) };
+    if (guard.then === 'stop') this.#guardStop ??= { atNs, guard: guard.name, hasTripped: true };
+    return {
+      guard,
+      sinceNs: watch.getHoldStartNs(atNs),
+      conditionText: joinConditionTexts(conditions),
+    };
   }
 
   isInjected(step: string): boolean {
-    return this.#started.has(step);
+    return this.#startTimesNs.has(step);
   }
 
   /** Returns a boundary's node changes, without the injections of steps that were skipped for lack of a target. */
   selectNodeChanges({ nodeChanges }: TimelineBoundary): readonly NodeChange[] {
-    return nodeChanges.filter(({ id, on }) => !on || this.isInjected(parseFaultName(id).step));
+    return nodeChanges.filter(
+      ({ faultName, on }) => !on || this.isInjected(parseFaultName(faultName).step),
+    );
   }
 
   /** Returns the condition that starts or ends a step at this time, or undefined if it is a fixed time. */
@@ -159,34 +171,38 @@ export class StepTracker {
     edge: 'start' | 'end',
     atNs: number,
   ): { readonly text: string; readonly sinceNs: number } | undefined {
-    const entry = (edge === 'start' ? this.#starts : this.#ends).get(step);
+    const entry = (edge === 'start' ? this.#startTriggers : this.#endTriggers).get(step);
     if (entry === undefined) return undefined;
-    if (edge === 'end' && getConditionEndNs(entry, this.#started.get(step) ?? 0) !== atNs)
+    if (edge === 'end' && getConditionEndNs(entry, this.#startTimesNs.get(step) ?? 0) !== atNs)
       return undefined;
-    return { text: joinConditionTexts(entry.conditions), sinceNs: entry.watch.heldSinceNs(atNs) };
+    return {
+      text: joinConditionTexts(entry.conditions),
+      sinceNs: entry.watch.getHoldStartNs(atNs),
+    };
   }
 
   /** Returns the states of the conditions that a step was waiting for. */
   getTriggerConditions(step: string): readonly ConditionState[] | undefined {
-    const entry = this.#starts.get(step);
+    const entry = this.#startTriggers.get(step);
     return entry && getConditionStates(entry.conditions, this.#board);
   }
 
   #place(nowNs: number, stop: GuardStop | null): TimelinePlacement {
     return placeSteps(this.#steps, {
       nowNs,
-      triggerNs: ({ id }, armedNs) => this.#starts.get(id)?.watch.firesNs(armedNs),
-      earlyEndNs: ({ id }, startNs) => {
-        const ends = [this.#ends, this.#guards].map((all) =>
+      getTriggerTimeNs: ({ id }, armedNs) =>
+        this.#startTriggers.get(id)?.watch.getFireTimeNs(armedNs),
+      getEarlyEndNs: ({ id }, startNs) => {
+        const ends = [this.#endTriggers, this.#guards].map((all) =>
           getConditionEndNs(all.get(id), startNs),
         );
         const known = ends.filter((ns) => ns !== undefined);
         return known.length === 0 ? undefined : Math.min(...known);
       },
-      faults: (step) => this.#injected.get(step.id) ?? resolveFaults(step, this.#board),
+      faults: (step) => this.#injectedFaults.get(step.id) ?? resolveFaults(step, this.#board),
       stop,
-      started: this.#started,
-      ended: this.#ended,
+      startTimesNs: this.#startTimesNs,
+      endTimesNs: this.#endTimesNs,
       skipped: this.#skipped,
     });
   }
@@ -197,7 +213,7 @@ export class StepTracker {
     for (const [id, entry] of this.#guards) {
       const { guard } = entry;
       const placed = placement.get(id);
-      if (guard.then !== 'stop' || placed?.type !== 'placed' || this.#ended.has(id)) continue;
+      if (guard.then !== 'stop' || placed?.type !== 'placed' || this.#endTimesNs.has(id)) continue;
       const atNs = getConditionEndNs(entry, placed.step.startNs);
       if (atNs === undefined || atNs > placed.step.endNs) continue;
       if (first === null || atNs < first.atNs)
@@ -207,14 +223,18 @@ export class StepTracker {
   }
 
   #allWatches(): readonly WatchedConditions[] {
-    return [...this.#starts.values(), ...this.#ends.values(), ...this.#guards.values()];
+    return [
+      ...this.#startTriggers.values(),
+      ...this.#endTriggers.values(),
+      ...this.#guards.values(),
+    ];
   }
 }
 
 export interface GuardTrip {
   readonly guard: PlannedGuard;
   readonly sinceNs: number;
-  readonly text: string;
+  readonly conditionText: string;
 }
 
 function joinConditionTexts(conditions: readonly PlannedCondition[]): string {
@@ -226,7 +246,7 @@ function getConditionEndNs(
   entry: WatchedConditions | undefined,
   startNs: number,
 ): number | undefined {
-  const firesNs = entry?.watch.firesNs(startNs);
+  const firesNs = entry?.watch.getFireTimeNs(startNs);
   return firesNs === undefined ? undefined : Math.max(firesNs, startNs + MIN_STEP_NS);
 }
 

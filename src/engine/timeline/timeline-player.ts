@@ -10,7 +10,7 @@ import { VerificationCollector } from './verification-collector.ts';
 import { BoundarySender, warmUpDesiredStates } from './boundary-sender.ts';
 import type { EventLog } from '../event-log.ts';
 import { ReactionMonitor } from './reaction-monitor.ts';
-import { guardSignals } from '../../observe/signals.ts';
+import { buildGuardSignals } from '../../observe/signals.ts';
 import { StepTracker } from './step-tracker.ts';
 import { NodeChangeRunner } from './node-change-runner.ts';
 import type { NodeFaultInjector } from '../node-fault-injector.ts';
@@ -49,10 +49,10 @@ export class TimelinePlayer {
   readonly #context: TimelinePlayerContext;
   readonly #steps: readonly PlannedStep[];
   readonly #tracker: StepTracker;
-  readonly #reactions = new ReactionMonitor();
+  readonly #reactionMonitor = new ReactionMonitor();
   readonly #recorder: TimelineRecorder;
-  readonly #nodeChanges: NodeChangeRunner;
-  readonly #actions: ActionRunner;
+  readonly #nodeChangeRunner: NodeChangeRunner;
+  readonly #actionRunner: ActionRunner;
   #sender: BoundarySender | null = null;
   #placement: TimelinePlacement = new Map();
   #pause: TimelinePause | null = null;
@@ -69,10 +69,10 @@ export class TimelinePlayer {
     this.#recorder = new TimelineRecorder(
       context.log,
       this.#tracker,
-      new VerificationCollector(plan, this.#reactions),
+      new VerificationCollector(plan, this.#reactionMonitor),
     );
-    this.#nodeChanges = new NodeChangeRunner(context.nodeFaults);
-    this.#actions = new ActionRunner({
+    this.#nodeChangeRunner = new NodeChangeRunner(context.nodeFaults);
+    this.#actionRunner = new ActionRunner({
       ...{ steps: this.#steps, linkNamespace: context.linkNamespace, log: context.log },
       sleepUntil: (atNs, signal) => this.sleepUntil(atNs, signal),
       toLabNs: (atNs) => (this.#originNs ?? 0) + atNs,
@@ -82,7 +82,7 @@ export class TimelinePlayer {
       },
       onStepEnd: (id, labNs) => {
         const node = this.#steps.find((step) => step.id === id)?.act?.node;
-        if (node !== undefined) context.nodeFaults.commandEnded(node);
+        if (node !== undefined) context.nodeFaults.onCommandEnded(node);
         this.#tracker.markEnded(id, toPlannedNs(labNs - (this.#originNs ?? 0), this.#pause));
         this.#refresh();
       },
@@ -91,14 +91,14 @@ export class TimelinePlayer {
     if (!this.#tracker.dependsOnSignals) return;
     context.board.onSettled((labNs) => {
       if (this.#sender === null) return;
-      if (this.#tracker.settle(labNs - (this.#originNs ?? 0))) this.#refresh();
+      if (this.#tracker.updateFromSignals(labNs - (this.#originNs ?? 0))) this.#refresh();
     });
   }
 
   /** Call this before the lab starts. */
   async prepare(): Promise<void> {
     const { topology } = this.#context.file.plan;
-    await this.#reactions.prepare({ steps: this.#steps, topology });
+    await this.#reactionMonitor.prepare({ steps: this.#steps, topology });
   }
 
   /** Starts the timeline, with `originNs` as t = 0. */
@@ -112,14 +112,14 @@ export class TimelinePlayer {
       linkNamespace,
       computeBoundaries(this.#steps, this.#context.file.plan.seed),
     );
-    for (const { path } of guardSignals(this.#context.file.plan.steps)) {
+    for (const { path } of buildGuardSignals(this.#context.file.plan.steps)) {
       this.#context.board.set(path, false, originNs);
     }
-    this.#tracker.settle(0);
+    this.#tracker.updateFromSignals(0);
   }
 
   /** Returns the time for the live display: since ready, or the raw lab time before that. */
-  labMs(): number {
+  getDisplayTimeMs(): number {
     const nowNs = this.#context.linkNamespace.now();
     return Math.round((this.#originNs === null ? nowNs : nowNs - this.#originNs) / 1e6);
   }
@@ -131,18 +131,18 @@ export class TimelinePlayer {
   async play(lab: StartedLab, signal: AbortSignal, pause: () => Promise<void>): Promise<void> {
     const { pauseAt, plan } = this.#context.file;
     const pauseNs = pauseAt === null ? undefined : getPauseTimeNs(plan.steps, pauseAt);
-    if (pauseNs !== undefined) this.#pause = { fromNs: pauseNs, byNs: null };
-    this.#reactions.onReady(lab, () => this.#context.linkNamespace.now());
-    const nodeFailure = this.#nodeChanges.run(lab, signal);
-    const actionsDone = this.#actions.run(lab, signal);
+    if (pauseNs !== undefined) this.#pause = { fromNs: pauseNs, durationNs: null };
+    this.#reactionMonitor.onReady(lab, () => this.#context.linkNamespace.now());
+    const nodeFailure = this.#nodeChangeRunner.run(lab, signal);
+    const actionsDone = this.#actionRunner.run(lab, signal);
     // Avoid unhandled rejections. Both promises are awaited below.
     for (const each of [nodeFailure, actionsDone]) each.catch(() => undefined);
     this.#refresh();
     if (pauseNs !== undefined) await this.#pauseAt(pauseNs, pause, signal);
     await Promise.race([this.#waitUntilAllApplied(signal), actionsDone, nodeFailure]);
-    this.#actions.finish();
+    this.#actionRunner.finish();
     await Promise.race([
-      Promise.all([actionsDone, this.#nodeChanges.waitForPending()]),
+      Promise.all([actionsDone, this.#nodeChangeRunner.waitForPending()]),
       nodeFailure,
     ]);
     await this.sleepUntil(this.#lastEndNs(), signal);
@@ -152,29 +152,33 @@ export class TimelinePlayer {
   freeze(): void {
     this.#isFrozen = true;
     this.#sender?.replace([]);
-    this.#actions.plan(new Map());
+    this.#actionRunner.schedule(new Map());
   }
 
   /** Handles a control frame from any link. */
   onFrame(frame: ControlFrame): void {
-    this.#reactions.onFrame(frame);
+    this.#reactionMonitor.onFrame(frame);
   }
 
-  report(report: LinkNamespaceReport): void {
-    this.#reactions.onReport(report);
-    if (report.type === 'dose') this.#recorder.verifications.add(report);
+  onReport(report: LinkNamespaceReport): void {
+    this.#reactionMonitor.onReport(report);
+    if (report.type === 'dose') this.#recorder.verificationCollector.add(report);
     if (report.type === 'storm-aborted') this.#recorder.logStormAborted(report);
     if (report.type !== 'boundary') return;
-    const applied = this.#sender?.report(report);
+    const applied = this.#sender?.markApplied(report);
     if (applied === undefined) return;
-    let isAsPlaced = applied.isExpected;
+    let matchesSchedule = applied.isExpected;
     const atNs = toPlannedNs(applied.boundary.atNs, this.#pause);
-    for (const { step, edge, placed } of applied.boundary.changes) {
-      if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs)) isAsPlaced = false;
+    for (const { step, edge, placed } of applied.boundary.stepChanges) {
+      if (edge === 'end' && this.#handleGuardTrip(step, atNs, report.fromNs))
+        matchesSchedule = false;
       if (edge === 'end') this.#tracker.markEnded(step, atNs);
-      if (placed !== undefined && !this.#tracker.markStarted(placed)) isAsPlaced = false;
+      if (placed !== undefined && !this.#tracker.markStarted(placed)) matchesSchedule = false;
     }
-    this.#nodeChanges.apply(this.#tracker.selectNodeChanges(applied.boundary), report.scheduledNs);
+    this.#nodeChangeRunner.apply(
+      this.#tracker.selectNodeChanges(applied.boundary),
+      report.scheduledNs,
+    );
     this.#recorder.logBoundary(applied.boundary, report, (step) =>
       (this.#getPlacedStep(step)?.active ?? []).map(({ fromNs, toNs }) => ({
         fromNs: toActualNs(fromNs, this.#pause),
@@ -183,7 +187,7 @@ export class TimelinePlayer {
     );
     // Reschedule if a guard tripped, there was nothing to inject, or the boundary was applied before its cancellation
     // arrived.
-    if (!isAsPlaced) this.#refresh();
+    if (!matchesSchedule) this.#refresh();
     this.#onChange?.();
   }
 
@@ -199,7 +203,7 @@ export class TimelinePlayer {
     await wait(Math.ceil(Math.min(forNs, MAX_SLEEP_NS) / 1e6), undefined, { signal });
   }
 
-  recoverFrom(labNs: number): void {
+  startRecovery(labNs: number): void {
     this.#context.log.add(labNs, { type: 'phase', phase: 'recovery' });
     this.#recoveryFromNs = labNs - (this.#originNs ?? 0);
   }
@@ -210,10 +214,10 @@ export class TimelinePlayer {
     await this.sleepUntil(untilNs, signal);
   }
 
-  #boundaryNs({ of, edge, offsetNs }: WindowBoundary): number | undefined {
-    if (of === 'ready' || (of === 'run' && edge === 'start')) return offsetNs;
-    if (of === 'recovery' && edge === 'start') return (this.#recoveryFromNs ?? 0) + offsetNs;
-    const step = this.#getPlacedStep(of);
+  #boundaryNs({ of: stepId, edge, offsetNs }: WindowBoundary): number | undefined {
+    if (stepId === 'ready' || (stepId === 'run' && edge === 'start')) return offsetNs;
+    if (stepId === 'recovery' && edge === 'start') return (this.#recoveryFromNs ?? 0) + offsetNs;
+    const step = this.#getPlacedStep(stepId);
     return step && toActualNs(step[`${edge}Ns` as const], this.#pause) + offsetNs;
   }
 
@@ -235,7 +239,7 @@ export class TimelinePlayer {
     this.#placement = this.#tracker.place(this.#nowNs());
     if (this.#isFrozen) return;
     this.#recorder.logSkipped(this.#placement);
-    this.#actions.plan(this.#placement, this.#pause);
+    this.#actionRunner.schedule(this.#placement, this.#pause);
     const withFaults = this.#steps.filter(({ act }) => act === undefined);
     const placed = withFaults.flatMap(({ id }) => {
       const each = this.#placement.get(id);
@@ -250,7 +254,7 @@ export class TimelinePlayer {
 
   /** Returns whether a guard ended the step. If so, logs the trip and sets the guard's signal. */
   #handleGuardTrip(step: string, atNs: number, labNs: number): boolean {
-    const trip = this.#tracker.trippedAt(step, atNs);
+    const trip = this.#tracker.checkGuardTrip(step, atNs);
     if (trip === undefined) return false;
     this.#recorder.logGuardTrip(step, trip, labNs);
     this.#context.board.set(`guard.${trip.guard.name}`, true, labNs, (this.#originNs ?? 0) + atNs);
@@ -265,7 +269,7 @@ export class TimelinePlayer {
     for (;;) {
       signal.throwIfAborted();
       const waiting = [...this.#placement.values()].filter(({ type }) => type === 'waiting');
-      const isDone = this.#sender?.isDone === true && this.#actions.isDone;
+      const isDone = this.#sender?.isDone === true && this.#actionRunner.isDone;
       if (waiting.length === 0 && isDone) return;
       const untilNs = Math.min(
         ...waiting.map((each) => (each.type === 'waiting' ? each.untilNs : Infinity)),
@@ -300,7 +304,10 @@ export class TimelinePlayer {
     await this.sleepUntil(pauseNs, signal);
     await pause();
     signal.throwIfAborted();
-    this.#pause = { fromNs: pauseNs, byNs: Math.round(this.#nowNs() - pauseNs) + RESUME_LEAD_NS };
+    this.#pause = {
+      fromNs: pauseNs,
+      durationNs: Math.round(this.#nowNs() - pauseNs) + RESUME_LEAD_NS,
+    };
     this.#refresh();
   }
 

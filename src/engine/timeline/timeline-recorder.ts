@@ -9,17 +9,17 @@ import type { PlacedStep, TimelinePlacement } from './place-steps.ts';
 
 /** Logs the progress of the timeline as events. */
 export class TimelineRecorder {
-  readonly verifications: VerificationCollector;
+  readonly verificationCollector: VerificationCollector;
   /** The lab time of t = 0, in ns. */
   originNs = 0;
   readonly #log: EventLog;
   readonly #tracker: StepTracker;
-  readonly #skipped = new Set<string>();
+  readonly #loggedSkippedSteps = new Set<string>();
 
   constructor(log: EventLog, tracker: StepTracker, verifications: VerificationCollector) {
     this.#log = log;
     this.#tracker = tracker;
-    this.verifications = verifications;
+    this.verificationCollector = verifications;
   }
 
   /** @param getActivePeriods returns the periods in which a step's faults were active */
@@ -29,7 +29,7 @@ export class TimelineRecorder {
     getActivePeriods: (step: string) => readonly FaultSpan[],
   ): void {
     const { fromNs, toNs, scheduledNs: scheduled } = report;
-    for (const { step, edge: kind, placed, row, fault } of boundary.changes) {
+    for (const { step, edge: kind, placed, row, fault } of boundary.stepChanges) {
       if (!this.#tracker.isInjected(step)) continue;
       if (placed !== undefined) this.#logTargets(placed, fromNs);
       if (kind === 'start' || kind === 'end') this.#logTrigger(boundary.atNs, step, kind, fromNs);
@@ -44,11 +44,11 @@ export class TimelineRecorder {
         fromNs: this.originNs + span.fromNs,
         toNs: this.originNs + span.toNs,
       }));
-      for (const verification of this.verifications.getStepEvents(step, active))
+      for (const verification of this.verificationCollector.getStepEvents(step, active))
         this.#log.add(toNs, verification);
     }
     // A burst fault changes links hundreds of times, so the read-back is logged only when a step changes.
-    const changed = boundary.changes.filter((change) => this.#tracker.isInjected(change.step));
+    const changed = boundary.stepChanges.filter((change) => this.#tracker.isInjected(change.step));
     const step = [...new Set(changed.map((change) => change.step))].join(' ');
     if (step === '') return;
     for (const { link, direction, readBack } of report.readBacks) {
@@ -57,18 +57,23 @@ export class TimelineRecorder {
   }
 
   logStormAborted(report: Extract<LinkNamespaceReport, { type: 'storm-aborted' }>): void {
-    const { tNs, fault, link, direction, segment, amplification, most } = report;
+    const { tNs, fault, link, direction, segment, amplification, most: maxAmplification } = report;
     const { step, index } = parseFaultName(fault);
     const location = { step, fault: index, link, direction, segment };
-    this.#log.add(tNs, { type: 'storm-aborted', ...location, amplification, most });
+    this.#log.add(tNs, {
+      type: 'storm-aborted',
+      ...location,
+      amplification,
+      most: maxAmplification,
+    });
   }
 
   #logTargets({ id, faults }: PlacedStep, labNs: number): void {
     for (const [fault, { target, live, picked = [] }] of faults.entries()) {
       const base = { type: 'target', step: id, fault, ...target } as const;
-      for (const { key, names, of } of picked) {
-        const by = `${key}: pick ${String(names.length)} of ${String(of)}`;
-        this.#log.add(labNs, { ...base, by, names });
+      for (const { key, names, of: candidateCount } of picked) {
+        const selectionLabel = `${key}: pick ${String(names.length)} of ${String(candidateCount)}`;
+        this.#log.add(labNs, { ...base, by: selectionLabel, names });
       }
       if (live === undefined) continue;
       const found = Object.entries(live.choices).find(([, choice]) => choice === target);
@@ -80,17 +85,17 @@ export class TimelineRecorder {
     }
   }
 
-  logGuardTrip(step: string, { guard, text, sinceNs }: GuardTrip, labNs: number): void {
+  logGuardTrip(step: string, { guard, conditionText, sinceNs }: GuardTrip, labNs: number): void {
     const { name, then } = guard;
     const since = this.originNs + sinceNs;
-    this.#log.add(labNs, { type: 'guard', guard: name, step, then, text, since });
+    this.#log.add(labNs, { type: 'guard', guard: name, step, then, text: conditionText, since });
   }
 
   /** Logs each skipped step once. */
   logSkipped(placement: TimelinePlacement): void {
     for (const [step, placed] of placement) {
-      if (placed.type !== 'skipped' || this.#skipped.has(step)) continue;
-      this.#skipped.add(step);
+      if (placed.type !== 'skipped' || this.#loggedSkippedSteps.has(step)) continue;
+      this.#loggedSkippedSteps.add(step);
       const { reason, atNs, hasFired, guard } = placed;
       const conditions = hasFired === true ? undefined : this.#tracker.getTriggerConditions(step);
       const details = {

@@ -31,14 +31,17 @@ export class VerificationCollector {
   }
 
   /** @param active the periods in which the step's faults were active, in lab ns */
-  getStepEvents(step: string, active: readonly FaultSpan[]): readonly FaultVerificationEvent[] {
-    const activeNs = active.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
-    const last = active.at(-1);
+  getStepEvents(
+    step: string,
+    activePeriods: readonly FaultSpan[],
+  ): readonly FaultVerificationEvent[] {
+    const activeNs = activePeriods.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
+    const lastPeriod = activePeriods.at(-1);
     return [...this.#reports.values()]
       .filter((report) => parseFaultName(report.fault).step === step)
       .flatMap((report) => {
         const verification = this.#toVerificationEvent(report, activeNs);
-        const reaction = last && this.#toReactionEvent(report, verification, last);
+        const reaction = lastPeriod && this.#toReactionEvent(report, verification, lastPeriod);
         return reaction === undefined ? [verification] : [verification, reaction];
       });
   }
@@ -61,12 +64,24 @@ export class VerificationCollector {
   }
 
   #toVerificationEvent(report: VerificationReport, activeNs: number): FaultVerificationEvent {
-    const { fault, link, direction, quantity, seen, hit, near } = report;
+    const {
+      fault,
+      link,
+      direction,
+      quantity,
+      seen: seenCount,
+      hit: affectedCount,
+      near: nearLimitCount,
+    } = report;
     const { step, index } = parseFaultName(fault);
     const expectedEffect = this.#expectedEffects
       .get(fault)
       ?.find((effect) => effect.quantity === quantity);
-    const estimate = computeMeasuredEffect(expectedEffect, { seen, hit }, activeNs);
+    const estimate = computeMeasuredEffect(
+      expectedEffect,
+      { seen: seenCount, hit: affectedCount },
+      activeNs,
+    );
     const measured = report.measured === undefined ? estimate.measured : report.measured;
     const interval = report.interval ?? estimate.interval;
     return {
@@ -79,9 +94,9 @@ export class VerificationCollector {
       asked: report.asked ?? estimate.asked,
       measured,
       ...(interval !== null && { interval }),
-      seen,
-      hit,
-      ...(near !== undefined && { near }),
+      seen: seenCount,
+      hit: affectedCount,
+      ...(nearLimitCount !== undefined && { near: nearLimitCount }),
       ...(expectedEffect !== undefined &&
         'dependence' in expectedEffect && { dependence: expectedEffect.dependence }),
     };

@@ -40,9 +40,9 @@ export const injectAdminDown: InjectNodeFault = async ({ fault, lab, undo, verif
         : undefined,
     );
   }
-  const wasAlreadyDown = (endpoint: string): boolean =>
+  const wasEndpointOrPeerDown = (endpoint: string): boolean =>
     alreadyDown.some((down) => down === endpoint || areLinked(lab, down, endpoint));
-  if (alreadyDown.length > 0 && endpoints.every(wasAlreadyDown)) {
+  if (alreadyDown.length > 0 && endpoints.every(wasEndpointOrPeerDown)) {
     verifyEffect(
       () => `${alreadyDown.join(', ')} ${alreadyDown.length > 1 ? 'were' : 'was'} already down`,
     );

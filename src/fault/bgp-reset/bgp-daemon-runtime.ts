@@ -14,14 +14,14 @@ export interface DaemonBgpSession {
   readonly address: string;
   readonly isEstablished: boolean;
   /** Changes when the session goes down and comes back. */
-  readonly incarnation: string;
+  readonly connectionId: string;
 }
 
 export interface BgpDaemon {
   /** Returns the sessions of all VRFs. */
   listSessions(): Promise<readonly DaemonBgpSession[]>;
-  reset(sessions: readonly DaemonBgpSession[], isAll: boolean): Promise<void>;
-  isSameIncarnation(a: string, b: string): boolean;
+  reset(sessions: readonly DaemonBgpSession[], resetAllNeighbors: boolean): Promise<void>;
+  isSameConnection(a: string, b: string): boolean;
 }
 
 /** @throws if the node runs neither FRR's bgpd nor BIRD */
@@ -62,21 +62,21 @@ function createFrrDaemon(node: StartedNode): BgpDaemon {
             ...{ name, vrf, isEstablished: bgpState === 'Established' },
             address: hostForeign === 'Unknown' ? name : hostForeign,
             // bgpd deletes a dynamic neighbor together with its counter, so the ports are included too.
-            incarnation: [each.connectionsDropped, portLocal, portForeign].join(),
+            connectionId: [each.connectionsDropped, portLocal, portForeign].join(),
           };
         }),
       );
     },
-    async reset(sessions, isAll) {
+    async reset(sessions, resetAllNeighbors) {
       const commands = sessions.map(
-        ({ vrf, name }) => `clear bgp vrf ${vrf} ${isAll ? '*' : name}`,
+        ({ vrf, name }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : name}`,
       );
       await execOrThrow(node, [
         ...VTYSH,
         ...[...new Set(commands)].flatMap((each) => ['-c', each]),
       ]);
     },
-    isSameIncarnation: (a, b) => a === b,
+    isSameConnection: (a, b) => a === b,
   };
 }
 
@@ -90,13 +90,13 @@ function createBirdDaemon(node: StartedNode): BgpDaemon {
         return {
           ...{ name, address, vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_VRF_NAME },
           isEstablished: /^\s+BGP state:\s+Established/mu.test(text),
-          incarnation: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
+          connectionId: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
         };
       });
     },
     async reset(sessions) {
       for (const { name } of sessions) await queryBirdOrThrow(node, `restart '${name}'`);
     },
-    isSameIncarnation: isSameSinceTime,
+    isSameConnection: isSameSinceTime,
   };
 }

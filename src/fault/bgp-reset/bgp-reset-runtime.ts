@@ -13,20 +13,20 @@ const POLL_MS = 50;
 export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { neighbor } = context.fault.params as BgpResetParams;
   const daemon = getBgpDaemon(node);
-  const isAll = neighbor === '*';
+  const resetAllNeighbors = neighbor === '*';
   const neighborAddress = isIP(neighbor) === 0 ? neighbor : canonicalAddress(neighbor);
   const matching = (await daemon.listSessions()).filter(
-    ({ address }) => isAll || address === neighborAddress,
+    ({ address }) => resetAllNeighbors || address === neighborAddress,
   );
   if (matching.length === 0) {
-    throw new Error(`${node.name} has no BGP neighbor${isAll ? '' : ` ${neighbor}`}`);
+    throw new Error(`${node.name} has no BGP neighbor${resetAllNeighbors ? '' : ` ${neighbor}`}`);
   }
   const sessions = matching.filter(({ isEstablished }) => isEstablished);
   if (sessions.length === 0)
     throw new Error(`${node.name} has no established BGP session to reset`);
   await context.undo.step({
     about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
-    apply: () => daemon.reset(sessions, isAll),
+    apply: () => daemon.reset(sessions, resetAllNeighbors),
     undo: { do: 'nothing' },
   });
   const survivors = await findSurvivingSessions(daemon, sessions, context.signal);
@@ -47,9 +47,9 @@ async function findSurvivingSessions(
   let survivors = sessions;
   for (let poll = 1; ; poll++) {
     const established = (await daemon.listSessions()).filter(({ isEstablished }) => isEstablished);
-    survivors = survivors.filter(({ name, vrf, incarnation }) => {
+    survivors = survivors.filter(({ name, vrf, connectionId }) => {
       const current = established.find((each) => each.name === name && each.vrf === vrf);
-      return current !== undefined && daemon.isSameIncarnation(current.incarnation, incarnation);
+      return current !== undefined && daemon.isSameConnection(current.connectionId, connectionId);
     });
     if (survivors.length === 0 || poll === MAX_POLLS) return survivors;
     await wait(POLL_MS, undefined, { signal });

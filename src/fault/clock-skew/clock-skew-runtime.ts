@@ -19,18 +19,20 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
   const { service, ahead, behind } = fault.params as ClockSkewParams;
   const [process] = findMainProcesses(node, { service });
   if (process === undefined) throw new Error(`${node.name}: ${service} is not running`);
-  const loaded = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(faketimeLibraryPath());
-  if (!loaded) throw new Error(`${node.name}: ${service} was started without libfaketime`);
+  const hasLibfaketime = readFileSync(`/proc/${process.pid}/maps`, 'utf8').includes(
+    faketimeLibraryPath(),
+  );
+  if (!hasLibfaketime) throw new Error(`${node.name}: ${service} was started without libfaketime`);
   const path = resolveNodePath(node, skewFilePath(service));
-  let wasRead: (() => boolean) | undefined;
-  const seconds = ((ahead ?? 0) - (behind ?? 0)) / 1e9;
+  let wasOffsetFileRead: (() => boolean) | undefined;
+  const offsetSeconds = ((ahead ?? 0) - (behind ?? 0)) / 1e9;
   await undo.step({
     about: `${node.name}: restore the clock of ${service}`,
     apply: async () => {
-      writeFileSync(path, `${seconds < 0 ? '' : '+'}${seconds}`);
+      writeFileSync(path, `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds}`);
       // The daemon may run as any user.
       chmodSync(path, 0o644);
-      wasRead = watchReads(path);
+      wasOffsetFileRead = watchReads(path);
       await wait(SKEW_CACHE_MS, undefined, { signal });
     },
     undo: {
@@ -45,9 +47,9 @@ export const injectClockSkew: InjectNodeFault = injectInEachNode(async (node, co
     },
   });
   verifyEffect(() =>
-    wasRead?.() === false
+    wasOffsetFileRead?.() === false
       ? `${service} on ${node.name} did not read the clock during the fault`
       : undefined,
   );
-  return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${seconds < 0 ? '' : '+'}${seconds} s`;
+  return `${node.name}: libfaketime shifts the clock of ${formatProcessName(process)} by ${offsetSeconds < 0 ? '' : '+'}${offsetSeconds} s`;
 });

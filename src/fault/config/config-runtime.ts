@@ -20,9 +20,9 @@ export const injectConfig: InjectNodeFault = injectInEachNode(async (node, conte
   if (vtysh === undefined) return replaceFile(node, context);
   // Apply nothing if FRR does not recognize one of the commands or undo commands.
   for (const lines of [vtysh, undo]) await validateFrrCommands(node, lines);
-  if (vtysh.some((line) => SAVES_CONFIG.test(line))) await backUpSavedConfig(node, context);
+  if (vtysh.some((line) => SAVE_CONFIG_COMMAND.test(line))) await backUpSavedConfig(node, context);
   const change = await changeFrrConfig(node, context, vtysh, undo);
-  checkInterfaces(node, vtysh, context);
+  verifyInterfacesExist(node, vtysh, context);
   return change;
 });
 
@@ -30,7 +30,7 @@ export const injectConfig: InjectNodeFault = injectInEachNode(async (node, conte
 const INTERFACE_LINE = /^\s*int(?:e|er|erf|erfa|erfac|erface)?[ \t]+(\S+)/gmu;
 
 /** FRR accepts lines for a missing interface. They have an effect only if the interface appears during the fault. */
-function checkInterfaces(
+function verifyInterfacesExist(
   node: StartedNode,
   lines: readonly string[],
   { verifyEffect }: NodeFaultContext,
@@ -48,7 +48,7 @@ function checkInterfaces(
 }
 
 /** Matches `write memory`, `copy running-config startup-config` and their abbreviations. */
-const SAVES_CONFIG = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
+const SAVE_CONFIG_COMMAND = /^\s*(?:do\s+)?(?:wr\w*|copy?)(?:\s|$)/mu;
 const FRR_DIRECTORY = '/etc/frr';
 
 /**
@@ -75,11 +75,11 @@ async function backUpSavedConfig(node: StartedNode, { undo }: NodeFaultContext):
 async function replaceFile(node: StartedNode, context: NodeFaultContext): Promise<string> {
   const { file = '', text = '', reload } = context.fault.params as ConfigParams;
   const path = resolveNodePath(node, file);
-  const before = readFileOrNull(path);
+  const originalContent = readFileOrNull(path);
   let wasRead: (() => boolean) | undefined;
   let newChecksum = '';
   await context.undo.step({
-    about: `${node.name}: ${before === null ? 'remove' : 'restore'} ${file}`,
+    about: `${node.name}: ${originalContent === null ? 'remove' : 'restore'} ${file}`,
     apply: () => {
       mkdirSync(dirname(path), { recursive: true });
       // An existing file keeps its owner and mode.
@@ -93,7 +93,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       do: 'file',
       node: toNodeRef(node),
       path: file,
-      base64: before === null ? null : before.toString('base64'),
+      base64: originalContent === null ? null : originalContent.toString('base64'),
       made: findMissingDirectories(node, file),
       ...(reload !== undefined && { reload: getReloadTarget(node, reload) }),
     },
@@ -108,7 +108,7 @@ async function replaceFile(node: StartedNode, context: NodeFaultContext): Promis
       return `no process in ${node.name} read ${file} during the fault (${hint})`;
     });
   }
-  return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(before)}`;
+  return `${node.name}: ${file} ${newChecksum}, was ${formatFileChecksum(originalContent)}`;
 }
 
 /** Returns whether the node runs any process besides init. If it does not, no process is expected to read the file. */

@@ -25,9 +25,9 @@ interface ResizableTmpfs {
 export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { fault, undo }) => {
   const { path, free } = fault.params as DiskFullParams;
   const volume = findVolume(node, path);
-  const before = statfsSync(volume.enginePath);
-  const usedBytes = (before.blocks - before.bfree) * before.bsize;
-  const totalBytes = before.blocks * before.bsize;
+  const originalStats = statfsSync(volume.enginePath);
+  const usedBytes = (originalStats.blocks - originalStats.bfree) * originalStats.bsize;
+  const totalBytes = originalStats.blocks * originalStats.bsize;
   const bytes = usedBytes + Math.ceil(free / PAGE_BYTES) * PAGE_BYTES;
   await undo.step({
     about: `${node.name}: restore the size of ${path} to ${totalBytes} bytes`,
@@ -36,7 +36,7 @@ export const injectDiskFull: InjectNodeFault = injectInEachNode(async (node, { f
   });
   // An empty tmpfs cannot have size 0, so it gets one page and a file that fills the page.
   if (bytes === 0) await fillPage(node, path, undo);
-  return `${node.name}: ${path}: ${formatFreeSpace(volume)}, was ${before.bfree * before.bsize} bytes`;
+  return `${node.name}: ${path}: ${formatFreeSpace(volume)}, was ${originalStats.bfree * originalStats.bsize} bytes`;
 });
 
 async function fillPage(node: StartedNode, path: string, undo: UndoScope): Promise<void> {
@@ -68,18 +68,18 @@ function findVolume(node: StartedNode, path: string): ResizableTmpfs {
       },
     };
   }
-  if (mount.type !== 'overlay' || typeof node.memoryFd !== 'number') {
+  if (mount.type !== 'overlay' || typeof node.tmpfsRootFd !== 'number') {
     const hint = `add tmpfs: { ${path}: size=64m } to the node in the lab file`;
     throw new Error(
       `${node.name}: cannot fill ${path}, because its filesystem (${mount.type}) is shared with other nodes; ${hint}`,
     );
   }
-  const at = `/proc/self/fd/${node.memoryFd}`;
+  const fdPath = `/proc/self/fd/${node.tmpfsRootFd}`;
   return {
-    enginePath: at,
-    location: { at, in: 'engine' },
+    enginePath: fdPath,
+    location: { at: fdPath, in: 'engine' },
     resize: (bytes) => {
-      resizeTmpfs(at, bytes);
+      resizeTmpfs(fdPath, bytes);
       return Promise.resolve();
     },
   };

@@ -25,10 +25,10 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
     },
     undo: { do: 'untrace', processes: processes.map(toProcessRef) },
     release: () => tracer?.stop(),
-    describeUndo: () => `${node.name}: ${tracer?.calls ?? 0} sync calls were delayed`,
+    describeUndo: () => `${node.name}: ${tracer?.delayedCallCount ?? 0} sync calls were delayed`,
   });
   context.verifyEffect(() => {
-    if (tracer?.calls !== 0) return undefined;
+    if (tracer?.delayedCallCount !== 0) return undefined;
     return `${formatProcessTarget(target)} on ${node.name} made no sync call (${TRACED_CALLS.replaceAll(',', ', ')})`;
   });
   return `${node.name}: strace delays the sync calls of ${processes.map(formatProcessName).join(', ')}`;
@@ -36,14 +36,14 @@ export const injectDiskSlow: InjectNodeFault = injectInEachNode(async (node, con
 
 /** Runs strace(1) in the engine's PID namespace, so that it does not appear as a process of the node. */
 class SyncDelayTracer {
-  readonly #child: ChildProcess;
-  readonly #traced: readonly ProcessInfo[];
+  readonly #straceProcess: ChildProcess;
+  readonly #tracedProcesses: readonly ProcessInfo[];
   readonly #exited: Promise<unknown>;
   #stderrTail = '';
-  calls = 0;
+  delayedCallCount = 0;
 
   constructor(processes: readonly ProcessInfo[], delayUs: number) {
-    this.#traced = processes;
+    this.#tracedProcesses = processes;
     const pidArguments = processes.flatMap(({ pid }) => ['-p', pid.toString()]);
     const expressions = [
       `trace=${TRACED_CALLS}`,
@@ -59,14 +59,14 @@ class SyncDelayTracer {
     ];
     // strace exits and detaches when the engine dies.
     const [program, ...argv] = dieWithParent(strace);
-    this.#child = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#straceProcess = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#exited = new Promise((resolve) => {
-      this.#child.once('exit', resolve);
-      this.#child.once('error', resolve);
+      this.#straceProcess.once('exit', resolve);
+      this.#straceProcess.once('error', resolve);
     });
-    this.#child.stderr?.on('data', (data: Buffer) => {
+    this.#straceProcess.stderr?.on('data', (data: Buffer) => {
       const text = data.toString('utf8');
-      this.calls += text.split('(DELAYED)').length - 1;
+      this.delayedCallCount += text.split('(DELAYED)').length - 1;
       this.#stderrTail = (this.#stderrTail + text).slice(-500);
     });
   }
@@ -74,10 +74,10 @@ class SyncDelayTracer {
   async waitUntilAttached(signal: AbortSignal): Promise<void> {
     for (
       let waitedMs = 0;
-      this.#traced.some((traced) => readTracerPid(traced) === 0);
+      this.#tracedProcesses.some((traced) => readTracerPid(traced) === 0);
       waitedMs += POLL_INTERVAL_MS
     ) {
-      const { exitCode } = this.#child;
+      const { exitCode } = this.#straceProcess;
       if (exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
         throw new Error(`strace failed to attach: ${this.#stderrTail.trim()}`);
       }
@@ -87,7 +87,7 @@ class SyncDelayTracer {
 
   async stop(): Promise<void> {
     // strace detaches from its tracees on SIGTERM.
-    this.#child.kill('SIGTERM');
+    this.#straceProcess.kill('SIGTERM');
     await this.#exited;
   }
 }

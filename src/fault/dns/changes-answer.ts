@@ -29,10 +29,10 @@ export function changesAnswer(
       // A truncated reply does not show the real addresses.
       if (header.isTruncated) return false;
       const question = readQuestion(reply);
-      const real = question === undefined ? undefined : readAddress(reply, question);
-      if (question === undefined || real === undefined) return true;
+      const realAnswer = question === undefined ? undefined : readAddress(reply, question);
+      if (question === undefined || realAnswer === undefined) return true;
       // The default TTL is not part of the requested fault, so only an explicit TTL counts.
-      if (ttlS !== undefined && ttlS !== real.ttlS) return true;
+      if (ttlS !== undefined && ttlS !== realAnswer.ttlS) return true;
       return readAnswerData(reply, question).some((data) => !data.equals(addressBytes(address)));
     }
     default:

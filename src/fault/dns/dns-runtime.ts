@@ -24,14 +24,14 @@ import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 
 const DNS_PORT = 53;
 /** The proxy uses the first free port, starting with this one. */
-const FIRST_PORT = 53_053;
+const FIRST_PROXY_PORT = 53_053;
 const PORT_RANGE = 100;
 const DEFAULT_TTL_S = 60;
 /** How long the end of the fault waits for the daemon to answer pending queries. */
-const DRAIN_MS = 1000;
+const DRAIN_TIMEOUT_MS = 1000;
 const DRAIN_POLL_MS = 5;
 /** How long the verification waits for a query in flight, if nothing has shown an effect yet. */
-const VERIFY_MS = 100;
+const VERIFY_TIMEOUT_MS = 100;
 
 export const injectDns: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo, verifyEffect, notice }) => {
@@ -71,15 +71,16 @@ export const injectDns: InjectNodeFault = injectInEachNode(
         }
       },
       describeUndo: () =>
-        `${node.name}: the fault changed the answer to ${proxy.changed} of ${proxy.queries} queries`,
+        `${node.name}: the fault changed the answer to ${proxy.changedAnswerCount} of ${proxy.queryCount} queries`,
     });
     verifyEffect(async () => {
-      if (proxy.changed === 0) await proxy.awaitReplies(VERIFY_MS);
-      if (proxy.changed > 0) return undefined;
-      if (proxy.queries > 0 && proxy.replies === 0) {
+      if (proxy.changedAnswerCount === 0) await proxy.awaitReplies(VERIFY_TIMEOUT_MS);
+      if (proxy.changedAnswerCount > 0) return undefined;
+      if (proxy.queryCount > 0 && proxy.daemonReplyCount === 0) {
         return `the name server of ${node.name} did not answer at ${params.resolver}:${DNS_PORT}; set 'resolver' to an address that it listens on`;
       }
-      if (proxy.hits > 0) return `no answer from ${node.name} differed from the real answer`;
+      if (proxy.affectedQueryCount > 0)
+        return `no answer from ${node.name} differed from the real answer`;
       return `no other node sent ${node.name} a UDP query for ${params.name ?? 'any name'}`;
     });
     return `${node.name}: queries are redirected to a proxy on port ${port}, which forwards them to ${params.resolver}`;
@@ -105,7 +106,7 @@ function bindProxySockets(node: StartedNode): {
 function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port: number } {
   return node.inNet(() => {
     const fd = libc.socket(AF.INET6, SOCK.DGRAM | SOCK.CLOEXEC, 0);
-    for (let port = FIRST_PORT; ; port++) {
+    for (let port = FIRST_PROXY_PORT; ; port++) {
       const address = Buffer.alloc(28); // struct sockaddr_in6, any address
       address.writeUInt16LE(AF.INET6, 0);
       address.writeUInt16BE(port, 2);
@@ -114,7 +115,7 @@ function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port:
         return { fd, port };
       } catch (error) {
         const isInUse = error instanceof SystemCallError && error.code === 'EADDRINUSE';
-        if (isInUse && port < FIRST_PORT + PORT_RANGE) continue;
+        if (isInUse && port < FIRST_PROXY_PORT + PORT_RANGE) continue;
         libc.close(fd);
         throw error;
       }
@@ -123,9 +124,9 @@ function bindUdpInNode(node: StartedNode): { readonly fd: number; readonly port:
 }
 
 interface PendingDnsQuery {
-  readonly from: RemoteInfo;
+  readonly client: RemoteInfo;
   readonly question: DnsQuestion;
-  readonly isHit: boolean;
+  readonly isAffected: boolean;
   /** The client already has the fault's answer. The daemon's reply is only compared with it. */
   readonly isAnswered: boolean;
 }
@@ -133,20 +134,20 @@ interface PendingDnsQuery {
 /** Forwards queries to the DNS daemon and alters the answers. */
 class DnsFaultProxy {
   readonly #params: DnsFaultParams;
-  readonly #clients: Socket;
-  readonly #daemon: Socket;
-  readonly #pending = new Map<number, PendingDnsQuery>();
+  readonly #clientSocket: Socket;
+  readonly #daemonSocket: Socket;
+  readonly #pendingQueries = new Map<number, PendingDnsQuery>();
   /** Maps the timer of each delayed answer to the function that sends it. */
-  readonly #delayed = new Map<NodeJS.Timeout, () => void>();
+  readonly #delayedAnswers = new Map<NodeJS.Timeout, () => void>();
   #isDraining = false;
   #lastId = 0;
   /** Called before the first reply of the daemon is passed on to a client. */
   #onFirstRelay: (() => void) | undefined;
-  queries = 0;
+  queryCount = 0;
   /** The number of queries that the fault applies to. */
-  hits = 0;
-  replies = 0;
-  changed = 0;
+  affectedQueryCount = 0;
+  daemonReplyCount = 0;
+  changedAnswerCount = 0;
 
   constructor(
     params: DnsFaultParams,
@@ -156,12 +157,12 @@ class DnsFaultProxy {
   ) {
     this.#onFirstRelay = onFirstRelay;
     this.#params = params;
-    this.#clients = createUdpSocket(clientsFd);
-    this.#daemon = createUdpSocket(daemonFd);
-    this.#clients.on('message', (query, from) => {
+    this.#clientSocket = createUdpSocket(clientsFd);
+    this.#daemonSocket = createUdpSocket(daemonFd);
+    this.#clientSocket.on('message', (query, from) => {
       this.#handleQuery(query, from);
     });
-    this.#daemon.on('message', (reply) => {
+    this.#daemonSocket.on('message', (reply) => {
       this.#handleReply(reply);
     });
   }
@@ -169,18 +170,18 @@ class DnsFaultProxy {
   /** Sends the delayed answers immediately, and waits for the daemon's outstanding replies. */
   async drain(): Promise<void> {
     this.#isDraining = true;
-    for (const send of this.#delayed.values()) send();
+    for (const send of this.#delayedAnswers.values()) send();
     // Wait at least once, because sending is asynchronous and queries may be waiting in the socket.
-    for (let waitedMs = 0; waitedMs < DRAIN_MS; waitedMs += DRAIN_POLL_MS) {
+    for (let waitedMs = 0; waitedMs < DRAIN_TIMEOUT_MS; waitedMs += DRAIN_POLL_MS) {
       await wait(DRAIN_POLL_MS);
-      if ([...this.#pending.values()].every(({ isAnswered }) => isAnswered)) return;
+      if ([...this.#pendingQueries.values()].every(({ isAnswered }) => isAnswered)) return;
     }
   }
 
   async awaitReplies(timeoutMs: number): Promise<void> {
     for (
       let waitedMs = 0;
-      waitedMs < timeoutMs && this.#pending.size > 0;
+      waitedMs < timeoutMs && this.#pendingQueries.size > 0;
       waitedMs += DRAIN_POLL_MS
     ) {
       await wait(DRAIN_POLL_MS);
@@ -188,8 +189,8 @@ class DnsFaultProxy {
   }
 
   close(): void {
-    for (const timer of this.#delayed.keys()) clearTimeout(timer);
-    for (const socket of [this.#clients, this.#daemon]) {
+    for (const timer of this.#delayedAnswers.keys()) clearTimeout(timer);
+    for (const socket of [this.#clientSocket, this.#daemonSocket]) {
       try {
         socket.close();
       } catch {
@@ -201,20 +202,25 @@ class DnsFaultProxy {
   #handleQuery(query: Buffer, from: RemoteInfo): void {
     const question = readQuestion(query);
     if (question === undefined) return;
-    this.queries++;
+    this.queryCount++;
     const { name, answer: kind } = this.#params;
-    const isHit = name === undefined || isInDnsZone(question.name, name);
-    const response = isHit ? this.#forgeAnswer(query, question) : undefined;
+    const matchesName = name === undefined || isInDnsZone(question.name, name);
+    const response = matchesName ? this.#forgeAnswer(query, question) : undefined;
     const isAnswered = response !== undefined;
-    const applies = isAnswered || (isHit && (kind === 'slow' || kind === 'ttl'));
-    if (applies) this.hits++;
-    if (isAnswered) this.#clients.send(response, from.port, from.address);
+    const applies = isAnswered || (matchesName && (kind === 'slow' || kind === 'ttl'));
+    if (applies) this.affectedQueryCount++;
+    if (isAnswered) this.#clientSocket.send(response, from.port, from.address);
     // Use a new ID, because different clients may use the same one.
     this.#lastId = (this.#lastId + 1) & 0xffff;
-    this.#pending.set(this.#lastId, { from, question, isHit: applies, isAnswered });
+    this.#pendingQueries.set(this.#lastId, {
+      client: from,
+      question,
+      isAffected: applies,
+      isAnswered,
+    });
     const forwarded = Buffer.from(query);
     forwarded.writeUInt16BE(this.#lastId, 0);
-    this.#daemon.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);
+    this.#daemonSocket.send(forwarded, DNS_PORT, `::ffff:${this.#params.resolver}`);
   }
 
   /** Returns the fault's answer, or undefined if it depends on the daemon's reply. */
@@ -237,31 +243,31 @@ class DnsFaultProxy {
 
   #handleReply(message: Buffer): void {
     if (message.length < 2) return;
-    const pending = this.#pending.get(message.readUInt16BE(0));
+    const pending = this.#pendingQueries.get(message.readUInt16BE(0));
     if (pending === undefined) return;
-    this.#pending.delete(message.readUInt16BE(0));
-    this.replies++;
-    if (pending.isHit && changesAnswer(this.#params, message)) this.changed++;
+    this.#pendingQueries.delete(message.readUInt16BE(0));
+    this.daemonReplyCount++;
+    if (pending.isAffected && changesAnswer(this.#params, message)) this.changedAnswerCount++;
     if (pending.isAnswered) return;
     this.#onFirstRelay?.();
     this.#onFirstRelay = undefined;
     const { answer: kind, delay = 0, ttl = 0 } = this.#params;
     const reply =
-      pending.isHit && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
+      pending.isAffected && kind === 'ttl' ? withTtl(message, Math.round(ttl / 1e9)) : message;
     const response = Buffer.from(reply);
     response.writeUInt16BE(pending.question.id, 0);
-    const { port, address } = pending.from;
-    if (!pending.isHit || kind !== 'slow' || this.#isDraining) {
-      this.#clients.send(response, port, address);
+    const { port, address } = pending.client;
+    if (!pending.isAffected || kind !== 'slow' || this.#isDraining) {
+      this.#clientSocket.send(response, port, address);
       return;
     }
     const send = (): void => {
       clearTimeout(timer);
-      this.#delayed.delete(timer);
-      this.#clients.send(response, port, address);
+      this.#delayedAnswers.delete(timer);
+      this.#clientSocket.send(response, port, address);
     };
     const timer = setTimeout(send, delay / 1e6);
-    this.#delayed.set(timer, send);
+    this.#delayedAnswers.set(timer, send);
   }
 }
 

@@ -47,10 +47,10 @@ export const drop: WireFaultKind<DropParams> = {
   knownBy:
     'chaos counts the dropped packets. If no packet matched, the run is inconclusive, unless the senders reduced their packet size to fit `larger-than`',
   describe({ match, ratio: dropRatio }) {
-    const part =
+    const ratioPrefix =
       dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
     const packets = describeFrameClass(match).replace(/^larger than/u, 'packets larger than');
-    return `drop ${part}${packets}`;
+    return `drop ${ratioPrefix}${packets}`;
   },
   refuse: validateParams,
   asks: ({ ratio: dropRatio }) => [{ quantity: 'loss', ratio: dropRatio }],

@@ -53,9 +53,11 @@ export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
     load: async () => (await import('./duplicate-ip-runtime.ts')).verifyDuplicateIp,
   },
   asks: (params) => expectedSendRate(params.everyNs / buildFrames(params).length),
-  wants: (params, at, fault) => {
+  wants: (params, direction, fault) => {
     const frames = buildFrames(params);
-    return [toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, at, fault)];
+    return [
+      toSendDesiredState({ frames, everyNs: params.everyNs / frames.length }, direction, fault),
+    ];
   },
 };
 

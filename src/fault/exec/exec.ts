@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { commandLine, commandWords, count } from '../../scenario/units.ts';
+import { commandLine, commandArgvSchema, count } from '../../scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
 
 const schema = z.strictObject({
   argv: commandLine().describe('command and arguments, run without a shell'),
-  undo: commandWords.describe(
+  undo: commandArgvSchema.describe(
     'command to run when the fault ends; use `[]` if there is nothing to undo',
   ),
   rc: count({ min: 0, max: 255 })

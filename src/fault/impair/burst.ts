@@ -16,22 +16,22 @@ export function generateBursts(
   { fromNs, toNs }: FaultSpan,
   random: RandomGenerator,
 ): readonly FaultSpan[] {
-  const { mean, lengthNs } = model;
-  if (mean <= 0) return [];
-  if (mean >= 1) return [{ fromNs, toNs }];
-  const gapNs = (lengthNs * (1 - mean)) / mean;
+  const { mean: meanLossRatio, lengthNs } = model;
+  if (meanLossRatio <= 0) return [];
+  if (meanLossRatio >= 1) return [{ fromNs, toNs }];
+  const gapNs = (lengthNs * (1 - meanLossRatio)) / meanLossRatio;
   const bursts: FaultSpan[] = [];
   let startNs = fromNs;
-  let lost = uniform(random) < mean;
+  let isInBurst = uniform(random) < meanLossRatio;
   while (startNs < toNs) {
     const length = Math.max(
       MIN_LENGTH_NS,
-      Math.round(exponential(random, lost ? lengthNs : gapNs)),
+      Math.round(exponential(random, isInBurst ? lengthNs : gapNs)),
     );
     const end = Math.min(toNs, startNs + length);
-    if (lost) bursts.push({ fromNs: startNs, toNs: end });
+    if (isInBurst) bursts.push({ fromNs: startNs, toNs: end });
     startNs = end;
-    lost = !lost;
+    isInBurst = !isInBurst;
   }
   return bursts;
 }

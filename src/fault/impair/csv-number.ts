@@ -8,7 +8,7 @@ interface CsvNumberParts {
   readonly digits: string;
   readonly exponent: string;
   /** The text after the number: a unit, or an empty string. */
-  readonly rest: string;
+  readonly suffix: string;
 }
 
 /** Digits may be grouped: 1,234.5, 1.234,5, 1 234,5 or 1'234.5. */
@@ -18,7 +18,7 @@ const NUMBER_PATTERN =
 function splitNumber(text: string): CsvNumberParts | undefined {
   const match = NUMBER_PATTERN.exec(text);
   if (match?.[1] === undefined) return undefined;
-  return { digits: match[1], exponent: match[2] ?? '0', rest: match[3] ?? '' };
+  return { digits: match[1], exponent: match[2] ?? '0', suffix: match[3] ?? '' };
 }
 
 /** Infers the decimal mark from one number. Returns undefined for an ambiguous number such as 1,234. */
@@ -30,8 +30,8 @@ function inferDecimalMark(digits: string): DecimalMark {
   const other = mark === ',' ? '.' : ',';
   if (marks.some(([each]) => each !== mark)) return mark;
   if (marks.length > 1) return other;
-  const [whole = '', fraction = ''] = digits.split(mark);
-  return fraction.length !== 3 || !/^[1-9]\d{0,2}$/u.test(whole) ? mark : undefined;
+  const [integerPart = '', fraction = ''] = digits.split(mark);
+  return fraction.length !== 3 || !/^[1-9]\d{0,2}$/u.test(integerPart) ? mark : undefined;
 }
 
 /**
@@ -58,7 +58,7 @@ export function detectDecimalMark(cells: Iterable<string>, separator: string): D
 
 export interface CsvNumber {
   /** A plain decimal number, in the syntax of quantities. */
-  readonly number: string;
+  readonly decimalText: string;
   readonly unit: string;
 }
 
@@ -72,16 +72,16 @@ export function parseCsvNumber(
 ): CsvNumber | 'ambiguous' | undefined {
   const found = splitNumber(text);
   if (found === undefined) return undefined;
-  const { digits, exponent, rest: unit } = found;
+  const { digits, exponent, suffix: unit } = found;
   const decimalMark = mark ?? inferDecimalMark(digits);
   if (decimalMark === undefined && /[.,]/u.test(digits)) return 'ambiguous';
   const parts = digits.split(decimalMark ?? '.');
-  const [whole = '', fraction = ''] = parts;
-  const isGrouped = /^\d{1,3}(?:([.,'’\s])\d{3})(?:\1\d{3})*$/u.test(whole);
+  const [integerPart = '', fraction = ''] = parts;
+  const isGrouped = /^\d{1,3}(?:([.,'’\s])\d{3})(?:\1\d{3})*$/u.test(integerPart);
   if (parts.length > 2 || !/^\d*$/u.test(fraction)) return undefined;
-  if (!/^\d*$/u.test(whole) && !isGrouped) return undefined;
-  const plain = `${whole.replaceAll(/\D/gu, '') || '0'}${fraction === '' ? '' : `.${fraction}`}`;
-  if (Number(exponent) === 0) return { number: plain, unit };
+  if (!/^\d*$/u.test(integerPart) && !isGrouped) return undefined;
+  const plain = `${integerPart.replaceAll(/\D/gu, '') || '0'}${fraction === '' ? '' : `.${fraction}`}`;
+  if (Number(exponent) === 0) return { decimalText: plain, unit };
   const value = Number(`${plain}e${exponent}`);
-  return { number: formatQuantity({ dimension: 'count', value }), unit };
+  return { decimalText: formatQuantity({ dimension: 'count', value }), unit };
 }

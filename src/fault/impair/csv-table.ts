@@ -23,7 +23,7 @@ const SEPARATORS = ['\t', ';', '|', ','];
  * Matches a formula error in the first cell of a row: `#N/A`, `#REF!`, `#WERT!`, or `####` in a narrow column. If it
  * were read as a comment, the row would be dropped silently. So a placeholder replaces its # while the CSV parser runs.
  */
-const FAILED_FORMULA = /^#(?=(?:[\p{Lu}\d/¡¿]+[!?]|\p{Lu}\/\p{Lu}|NV|#+)\s*[\t;|,])/gmu;
+const FORMULA_ERROR_HASH = /^#(?=(?:[\p{Lu}\d/¡¿]+[!?]|\p{Lu}\/\p{Lu}|NV|#+)\s*[\t;|,])/gmu;
 const HASH_PLACEHOLDER = '\uE023';
 
 /**
@@ -35,7 +35,7 @@ export function parseCsvTable(source: string): CsvTable {
   const text = source
     .replace(/^\uFEFF/u, '')
     .replace(/\r\n?/gu, '\n')
-    .replace(FAILED_FORMULA, HASH_PLACEHOLDER);
+    .replace(FORMULA_ERROR_HASH, HASH_PLACEHOLDER);
   // Excel declares the separator in the first line.
   const separatorLine = /^"?sep=(.)"?[^\n]*(?:\n|$)/iu.exec(text);
   const separator = separatorLine?.[1] ?? detectSeparator(text);
@@ -72,17 +72,17 @@ function parseRows(
     ...{ relax_column_count: true, skip_empty_lines: true, trim: true, info: true, raw: true },
   };
   const records = parse(text.slice(start), options) as unknown as readonly ParsedCsvRecord[];
-  const width = Math.max(0, ...records.map(({ record }) => filledLength(record)));
+  const width = Math.max(0, ...records.map(({ record }) => lengthWithoutEmptyTail(record)));
   const locator = new CsvCellLocator(text, start);
   return records.flatMap(({ record, raw }) => {
     const cells = locator.locateCells(record, raw, separator);
-    return filledLength(record) === 0
+    return lengthWithoutEmptyTail(record) === 0
       ? []
-      : [cells.slice(0, Math.max(width, filledLength(record)))];
+      : [cells.slice(0, Math.max(width, lengthWithoutEmptyTail(record)))];
   });
 }
 
-function filledLength(record: readonly string[]): number {
+function lengthWithoutEmptyTail(record: readonly string[]): number {
   return record.findLastIndex((cell) => cell !== '') + 1;
 }
 
@@ -100,31 +100,35 @@ class CsvCellLocator {
 
   locateCells(record: readonly string[], raw: string, separator: string): readonly CsvCell[] {
     const end = this.#offset + raw.length;
-    const before = /^(?:#[^\n]*\n|[^\S\n]*\n)*/u.exec(raw)?.[0] ?? '';
-    this.#line += before.split('\n').length - 1;
-    let at = this.#offset + before.length;
-    let lineStart = at;
+    const skippedLines = /^(?:#[^\n]*\n|[^\S\n]*\n)*/u.exec(raw)?.[0] ?? '';
+    this.#line += skippedLines.split('\n').length - 1;
+    let offset = this.#offset + skippedLines.length;
+    let lineStart = offset;
     let line = this.#line;
     const cells = record.map((source): CsvCell => {
       const text = source.replace(HASH_PLACEHOLDER, '#');
-      while (at < end && this.#text[at] !== separator && /[^\S\n]/u.test(this.#text[at] ?? '')) {
-        at += 1;
+      while (
+        offset < end &&
+        this.#text[offset] !== separator &&
+        /[^\S\n]/u.test(this.#text[offset] ?? '')
+      ) {
+        offset += 1;
       }
-      const isQuoted = this.#text[at] === '"';
-      const cell = { text, line, column: at - lineStart + 1 + (isQuoted ? 1 : 0) };
-      for (let quoted = false; at < end; at++) {
-        const character = this.#text[at];
+      const isQuoted = this.#text[offset] === '"';
+      const cell = { text, line, column: offset - lineStart + 1 + (isQuoted ? 1 : 0) };
+      for (let quoted = false; offset < end; offset++) {
+        const character = this.#text[offset];
         if (character === '"') quoted = !quoted;
         else if (!quoted && (character === separator || character === '\n')) break;
         else if (character === '\n') {
           line += 1;
-          lineStart = at + 1;
+          lineStart = offset + 1;
         }
       }
-      at += 1;
+      offset += 1;
       return cell;
     });
-    this.#line += raw.slice(before.length).split('\n').length - 1;
+    this.#line += raw.slice(skippedLines.length).split('\n').length - 1;
     this.#offset = end;
     return cells;
   }

@@ -26,11 +26,11 @@ export function loadTrace(
   params: ImpairParams,
   trace: ImpairTrace,
   lab: FaultResolveContext,
-  at: readonly string[],
+  yamlPath: readonly string[],
 ): ResolvedFaultParams<ImpairParams> | ParamRejection | undefined {
-  const source = lab.read(trace.file, at);
+  const source = lab.read(trace.file, yamlPath);
   if (source === undefined) return undefined;
-  const { rows, problems, unused } = readTraceCsv(source.text);
+  const { rows, problems, ignoredColumns } = readTraceCsv(source.text);
   for (const { line, column, ...problem } of problems) source.refuse({ line, column }, problem);
   if (problems.length > 0) return undefined;
   if (params.impairment.distribution !== undefined && rows[0]?.jitterNs === undefined) {
@@ -38,7 +38,7 @@ export function loadTrace(
     return { message, path: ['distribution'] };
   }
   const file = trace.file.split('/').at(-1) ?? trace.file;
-  const unusedField = unused.length > 0 && { unused };
+  const unusedField = ignoredColumns.length > 0 && { unused: ignoredColumns };
   return { params: { ...params, trace: { ...trace, file, rows, ...unusedField } } };
 }
 
@@ -49,26 +49,28 @@ export function loadTrace(
 export function traceDesiredStates(
   params: ImpairParams,
   trace: ImpairTrace,
-  at: WireDirection,
+  direction: WireDirection,
   fault: string,
 ): readonly DesiredEffect[] {
-  const worst = getTraceColumns(trace).map((column): [TraceColumn, number] => {
+  const worstValues = getTraceColumns(trace).map((column): [TraceColumn, number] => {
     const values = trace.rows.map((row) => row[column] ?? 0);
     return [column, column === 'rateBitPerSec' ? Math.min(...values) : Math.max(...values)];
   });
-  return [rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worst) }, at, fault)];
+  return [
+    rowDesiredState(params, { atNs: 0, ...Object.fromEntries(worstValues) }, direction, fault),
+  ];
 }
 
 export function tracePhases(
   params: ImpairParams,
   trace: ImpairTrace,
-  at: WireDirection,
+  direction: WireDirection,
   fault: string,
   span: FaultSpan,
 ): readonly FaultPhase[] {
-  return getTraceSegments(trace, span).map(({ fromNs, toNs, row, number }) => ({
-    ...{ fromNs, toNs, row: number },
-    wants: [rowDesiredState(params, row, at, fault)],
+  return getTraceSegments(trace, span).map(({ fromNs, toNs, row, rowNumber }) => ({
+    ...{ fromNs, toNs, row: rowNumber },
+    wants: [rowDesiredState(params, row, direction, fault)],
   }));
 }
 

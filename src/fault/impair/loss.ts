@@ -76,8 +76,10 @@ const models = z
     }
   })
   .transform((input, context): ImpairLoss => {
-    const chosen = [input.burst, input.gemodel, input.state].filter((each) => each !== undefined);
-    if (chosen.length !== 1) {
+    const selectedModels = [input.burst, input.gemodel, input.state].filter(
+      (each) => each !== undefined,
+    );
+    if (selectedModels.length !== 1) {
       context.addIssue({
         code: 'custom',
         message: "'loss' needs exactly one of 'burst', 'gemodel' and 'state'",
@@ -115,10 +117,11 @@ export function meanLoss(loss: ImpairLoss): number {
       // Stationary probabilities relative to state 1. States: 1 = good, 2 = good in a burst, 3 = lost in a burst, 4 =
       // isolated loss.
       const isolated = p14;
-      const inBurst = p13 === 0 ? 0 : p31 > 0 ? p13 / p31 : Infinity;
-      const between = p32 === 0 || inBurst === 0 ? 0 : p23 > 0 ? (inBurst * p32) / p23 : Infinity;
-      if (inBurst === Infinity) return p23 / (p23 + p32);
-      return (isolated + inBurst) / (1 + isolated + inBurst + between);
+      const lostInBurst = p13 === 0 ? 0 : p31 > 0 ? p13 / p31 : Infinity;
+      const goodInBurst =
+        p32 === 0 || lostInBurst === 0 ? 0 : p23 > 0 ? (lostInBurst * p32) / p23 : Infinity;
+      if (lostInBurst === Infinity) return p23 / (p23 + p32);
+      return (isolated + lostInBurst) / (1 + isolated + lostInBurst + goodInBurst);
     }
     default:
       return loss satisfies never;
@@ -146,8 +149,8 @@ export function lossDependence(loss: ImpairLoss): LossDependence | undefined {
  * state 3.
  */
 function stateCorrelation({ p13, p31, p32, p23 }: FourStateLoss): number {
-  const within = p32 + p23 === 0 ? 1 : p23 / (p32 + p23);
-  return Math.max(0, 1 - p13 - p31 * within);
+  const lostFractionInBurst = p32 + p23 === 0 ? 1 : p23 / (p32 + p23);
+  return Math.max(0, 1 - p13 - p31 * lostFractionInBurst);
 }
 
 export function describeLoss(loss: ImpairLoss): string {

@@ -47,7 +47,7 @@ const MAX_ROWS = 10_000;
 /** Large enough for `MAX_ROWS` rows with ignored columns. */
 const MAX_CHARACTERS = 4_000_000;
 /** The minimum time between rows. Applying a row takes about a tenth of it. */
-const MIN_ROW_NS = 1e6;
+const MIN_ROW_INTERVAL_NS = 1e6;
 /** With this many problems, it is probably the wrong file. */
 const MAX_PROBLEMS = 10;
 /** Title rows may precede the header. */
@@ -67,7 +67,7 @@ export interface TraceCsv {
   readonly rows: readonly TraceRow[];
   readonly problems: readonly CsvProblem[];
   /** The headers of the ignored columns. */
-  readonly unused: readonly string[];
+  readonly ignoredColumns: readonly string[];
 }
 
 /**
@@ -78,22 +78,22 @@ export function readTraceCsv(text: string): TraceCsv {
   if (text.length > MAX_CHARACTERS) {
     const message = `the trace has ${String(text.length)} characters`;
     const expected = `at most ${String(MAX_CHARACTERS)}`;
-    return { rows: [], problems: [{ line: 1, column: 1, message, expected }], unused: [] };
+    return { rows: [], problems: [{ line: 1, column: 1, message, expected }], ignoredColumns: [] };
   }
   const reader = new TraceReader(parseCsvTable(text));
   reader.read();
-  const { rows, problems, unused } = reader;
-  return { rows, problems: problems.slice(0, MAX_PROBLEMS), unused };
+  const { rows, problems, ignoredColumns } = reader;
+  return { rows, problems: problems.slice(0, MAX_PROBLEMS), ignoredColumns };
 }
 
 class TraceReader {
   readonly rows: TraceRow[] = [];
   readonly problems: CsvProblem[] = [];
-  readonly unused: string[] = [];
+  readonly ignoredColumns: string[] = [];
   readonly #table: CsvTable;
   #decimalMark: DecimalMark;
   /** The time of the previous row, even if that row had other problems. */
-  #lastNs: number | undefined;
+  #previousRowNs: number | undefined;
 
   constructor(table: CsvTable) {
     this.#table = table;
@@ -137,8 +137,8 @@ class TraceReader {
     }
   }
 
-  #report(at: CsvCell, message: string, extra: Partial<CsvProblem> = {}): void {
-    this.problems.push({ ...extra, line: at.line, column: at.column, message });
+  #report(errorCell: CsvCell, message: string, extra: Partial<CsvProblem> = {}): void {
+    this.problems.push({ ...extra, line: errorCell.line, column: errorCell.column, message });
   }
 
   #readHeader(
@@ -151,12 +151,12 @@ class TraceReader {
       const name = parseColumnName(cell.text);
       if (name === undefined) {
         if (!this.#isIgnorable(cell)) return undefined;
-        if (cell.text !== '') this.unused.push(cell.text);
+        if (cell.text !== '') this.ignoredColumns.push(cell.text);
         continue;
       }
       const column = this.#readHeaderCell(cell, name, index, units[index], body);
       if (column === undefined) return undefined;
-      if (columns.some((before) => before.name === column.name)) {
+      if (columns.some((previous) => previous.name === column.name)) {
         this.#report(cell, `duplicate column '${column.name}'`);
         return undefined;
       }
@@ -181,10 +181,10 @@ class TraceReader {
    */
   #isIgnorable(cell: CsvCell): boolean {
     const [word = ''] = /^[a-z]+/iu.exec(cell.text) ?? [];
-    const near = suggestName(word, Object.keys(COLUMNS));
+    const suggestion = suggestName(word, Object.keys(COLUMNS));
     const similar = Object.hasOwn(SIMILAR_COLUMN_NAMES, word.toLowerCase())
       ? SIMILAR_COLUMN_NAMES[word.toLowerCase()]
-      : near;
+      : suggestion;
     if (similar === undefined) return true;
     const message = `unknown trace column '${cell.text}'`;
     this.#report(cell, message, { near: similar, expected: HEADER_HINT });
@@ -200,11 +200,11 @@ class TraceReader {
   ): TraceHeaderColumn | undefined {
     const column = COLUMNS[name];
     if (column === undefined) return undefined;
-    const report = (at: CsvCell, message: string): undefined => {
-      this.#report(at, message, { expected: column.example });
+    const report = (errorCell: CsvCell, message: string): undefined => {
+      this.#report(errorCell, message, { expected: column.example });
     };
     const explicitUnit = parseHeaderUnit(cell.text, name);
-    const [at, text] =
+    const [errorCell, text] =
       explicitUnit === '' && unitCell !== undefined
         ? ([unitCell, unitCell.text] as const)
         : [cell, explicitUnit];
@@ -214,9 +214,9 @@ class TraceReader {
       return { ...column, name, unit: undefined, index };
     }
     const unit = findCanonicalUnit(text);
-    if (unit === undefined) return report(at, `unknown unit '${text}'`);
+    if (unit === undefined) return report(errorCell, `unknown unit '${text}'`);
     if (parseQuantity(`1${unit}`).dimension !== column.dimension)
-      return report(at, `'${text}' is not a valid unit for '${name}'`);
+      return report(errorCell, `'${text}' is not a valid unit for '${name}'`);
     return { ...column, name, unit, index };
   }
 
@@ -226,26 +226,26 @@ class TraceReader {
     const minWidth = Math.max(...columns.map(({ index }) => index)) + 1;
     if (cells.length > width || cells.length < minWidth) {
       const expected = columns.map(({ name }) => name).join(', ');
-      const at = cells[width] ?? first;
-      const decimal = this.#table.separator === ',' && cells.length > width;
+      const errorCell = cells[width] ?? first;
+      const mayHaveDecimalComma = this.#table.separator === ',' && cells.length > width;
       const count = cells.length === 1 ? 'one cell' : `${String(cells.length)} cells`;
-      this.#report(at, `the row has ${count}`, {
+      this.#report(errorCell, `the row has ${count}`, {
         expected,
-        ...(decimal && {
+        ...(mayHaveDecimalComma && {
           hint: "put numbers with a decimal comma in quotes, or separate the cells with ';'",
         }),
       });
       return;
     }
-    const before = this.problems.length;
+    const previous = this.problems.length;
     const row: Partial<Record<keyof TraceRow, number>> = {};
     for (const column of columns) {
       const value = this.#readValue(column, cells[column.index] ?? first);
       if (value !== undefined) row[column.member] = value;
     }
-    const lastNs = this.#lastNs;
-    this.#lastNs = row.atNs ?? this.#lastNs;
-    if (this.problems.length > before) return;
+    const lastNs = this.#previousRowNs;
+    this.#previousRowNs = row.atNs ?? this.#previousRowNs;
+    if (this.problems.length > previous) return;
     const findCell = (name: string): CsvCell =>
       cells[columns.find((column) => column.name === name)?.index ?? 0] ?? first;
     this.#checkTime(row.atNs ?? 0, lastNs, findCell('time'));
@@ -272,8 +272,8 @@ class TraceReader {
       this.#report(cell, `the first row is at ${formatDuration(atNs)}`, {
         expected: 'a first row at time 0',
       });
-    } else if (lastNs !== undefined && atNs < lastNs + MIN_ROW_NS) {
-      const expected = `${formatDuration(lastNs + MIN_ROW_NS)} or later (rows must be at least ${formatDuration(MIN_ROW_NS)} apart)`;
+    } else if (lastNs !== undefined && atNs < lastNs + MIN_ROW_INTERVAL_NS) {
+      const expected = `${formatDuration(lastNs + MIN_ROW_INTERVAL_NS)} or later (rows must be at least ${formatDuration(MIN_ROW_INTERVAL_NS)} apart)`;
       this.#report(
         cell,
         `this row is at ${formatDuration(atNs)}, but the previous row is at ${formatDuration(lastNs)}`,
@@ -290,8 +290,8 @@ class TraceReader {
     const report = (message: string, extra: Partial<CsvProblem> = { expected }): undefined => {
       this.#report(cell, message, extra);
     };
-    const clock = dimension === 'duration' ? parseClockDuration(cell.text) : undefined;
-    const parsed = clock ?? parseCsvNumber(cell.text, this.#decimalMark);
+    const clockDuration = dimension === 'duration' ? parseClockDuration(cell.text) : undefined;
+    const parsed = clockDuration ?? parseCsvNumber(cell.text, this.#decimalMark);
     if (parsed === undefined) {
       return report(
         cell.text === '' ? `'${name}' is empty` : `'${cell.text}' is not a valid number`,
@@ -310,15 +310,18 @@ class TraceReader {
     if (explicitUnit === undefined)
       return report(`unknown unit '${parsed.unit}' in '${cell.text}'`);
     try {
-      const { value, dimension: found } = parseQuantity(parsed.number + explicitUnit);
+      const { value, dimension: found } = parseQuantity(parsed.decimalText + explicitUnit);
       if (found !== dimension) return report(`'${parsed.unit}' is not a valid unit for '${name}'`);
       if (value >= min && value <= max) return value;
       const format = (bound: number): string => formatQuantity({ dimension, value: bound });
-      return report(`${parsed.number + explicitUnit} is too ${value < min ? 'small' : 'large'}`, {
-        expected: value < min ? `at least ${format(min)}` : `at most ${format(max)}`,
-        ...(name === 'rate' &&
-          value < min && { hint: 'to block all traffic, set the loss to 100%' }),
-      });
+      return report(
+        `${parsed.decimalText + explicitUnit} is too ${value < min ? 'small' : 'large'}`,
+        {
+          expected: value < min ? `at least ${format(min)}` : `at most ${format(max)}`,
+          ...(name === 'rate' &&
+            value < min && { hint: 'to block all traffic, set the loss to 100%' }),
+        },
+      );
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
       return report(error.message, {});
@@ -378,5 +381,8 @@ function parseClockDuration(text: string): CsvNumber | undefined {
   if (match === null) return undefined;
   const [, hours, minutes, seconds, fraction] = match;
   const whole = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
-  return { number: `${String(whole)}${fraction === undefined ? '' : `.${fraction}`}`, unit: 's' };
+  return {
+    decimalText: `${String(whole)}${fraction === undefined ? '' : `.${fraction}`}`,
+    unit: 's',
+  };
 }

@@ -54,9 +54,9 @@ export const traceSchema: z.ZodType<ImpairTrace> = textOrMap(
 
 /** Returns the length of a trace. The last row lasts as long as the previous one, and a single row has length 0. */
 export function traceLengthNs({ rows }: ImpairTrace): number {
-  const [last, before] = [rows.at(-1), rows.at(-2)];
-  if (last === undefined || before === undefined) return 0;
-  return 2 * last.atNs - before.atNs;
+  const [last, secondLast] = [rows.at(-1), rows.at(-2)];
+  if (last === undefined || secondLast === undefined) return 0;
+  return 2 * last.atNs - secondLast.atNs;
 }
 
 /** Returns the maximum time for which a fault can follow the trace. */
@@ -71,7 +71,7 @@ export function maxTraceDurationNs(trace: ImpairTrace): number {
 export interface TraceSegment extends FaultSpan {
   readonly row: TraceRow;
   /** The 1-based row number. */
-  readonly number: number;
+  readonly rowNumber: number;
 }
 
 /** Lays out the rows over a fault's active period. The first row starts when the fault starts. */
@@ -80,13 +80,13 @@ export function getTraceSegments(
   { fromNs, toNs }: FaultSpan,
 ): readonly TraceSegment[] {
   const { rows, atEnd } = trace;
-  const roundNs = atEnd === 'loop' ? traceLengthNs(trace) : Infinity;
+  const loopLengthNs = atEnd === 'loop' ? traceLengthNs(trace) : Infinity;
   const segments: TraceSegment[] = [];
-  for (let beginNs = fromNs; beginNs < toNs; beginNs += roundNs) {
+  for (let loopStartNs = fromNs; loopStartNs < toNs; loopStartNs += loopLengthNs) {
     for (const [index, row] of rows.entries()) {
-      const next = rows[index + 1]?.atNs ?? roundNs;
-      const segment = { fromNs: beginNs + row.atNs, toNs: Math.min(toNs, beginNs + next) };
-      if (segment.fromNs < segment.toNs) segments.push({ ...segment, row, number: index + 1 });
+      const next = rows[index + 1]?.atNs ?? loopLengthNs;
+      const segment = { fromNs: loopStartNs + row.atNs, toNs: Math.min(toNs, loopStartNs + next) };
+      if (segment.fromNs < segment.toNs) segments.push({ ...segment, row, rowNumber: index + 1 });
     }
   }
   return segments;

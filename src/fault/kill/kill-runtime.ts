@@ -7,7 +7,7 @@ import type { KillParams } from './kill.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import {
-  expectExit,
+  markExpectedExits,
   findMainProcesses,
   findProcessTrees,
   getNodeService,
@@ -33,17 +33,21 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
   const service = params.service === undefined ? undefined : getNodeService(node, params.service);
   // SIGKILL includes the children. Otherwise they would notice the parent's exit and notify their neighbors.
   const processes = (params.signal === 'KILL' ? findProcessTrees : findMainProcesses)(node, params);
-  const terminating = findTerminating(node, processes, params);
+  const terminating = findProcessesThatWillExit(node, processes, params);
   const terminates = terminating.length > 0;
   const shouldRestart = params.restart && terminates;
   const programName = service?.name ?? params.process ?? '';
   const actions = shouldRestart ? buildUndoActions(node, service, params) : [];
-  const [undo = { do: 'nothing', ended: listTerminated(node, terminating) }, ...more] = actions;
+  const [
+    undo = { do: 'nothing', ended: listTerminatedPrograms(node, terminating) },
+    ...otherActions
+  ] = actions;
   const about = shouldRestart
     ? `${node.name}: start ${programName}`
     : `${node.name}: nothing to undo`;
   // Each restart is in the journal before the first signal is sent.
-  for (const each of more) await context.undo.step({ about, apply: () => undefined, undo: each });
+  for (const each of otherActions)
+    await context.undo.step({ about, apply: () => undefined, undo: each });
   await context.undo.step({
     about,
     apply: () => signalProcesses(node, processes, terminating, params, context),
@@ -60,7 +64,7 @@ export const injectKill: InjectNodeFault = injectInEachNode(async (node, context
  * Returns the processes that the signal will terminate.
  * @throws if a process ignores the signal, because nothing would be tested
  */
-function findTerminating(
+function findProcessesThatWillExit(
   node: StartedNode,
   processes: readonly ProcessInfo[],
   { signal }: KillParams,
@@ -75,7 +79,7 @@ function findTerminating(
 }
 
 /** Returns the command names of the processes, and the service names of those that are daemons. */
-function listTerminated(
+function listTerminatedPrograms(
   node: StartedNode,
   processes: readonly ProcessInfo[],
 ): readonly TerminatedProgram[] {
@@ -105,7 +109,7 @@ async function signalProcesses(
   const services = node.services.filter((service) =>
     terminating.some(({ pid }) => pid === service.pid),
   );
-  expectExit(node, terminating, `SIG${name}`);
+  markExpectedExits(node, terminating, `SIG${name}`);
   // Stop all processes first, so that none can react to the exit of another.
   if (processes.length > 1) for (const target of processes) sendSignal(target, 'SIGSTOP');
   for (const target of processes) sendSignal(target, `SIG${name}`);

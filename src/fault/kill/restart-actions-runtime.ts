@@ -37,8 +37,8 @@ export function buildRestartActions(
       ...saveProgram(target, node.initPid),
       attributes: readProcessAttributes(target.pid),
     };
-    const line = service === undefined ? findExecLine(node, program) : undefined;
-    if (line === undefined)
+    const execCommand = service === undefined ? findExecCommand(node, program) : undefined;
+    if (execCommand === undefined)
       programs.push({
         ...program,
         ...(service !== undefined && {
@@ -50,7 +50,7 @@ export function buildRestartActions(
       actions.push({
         do: 'run',
         node: toNodeRef(node),
-        argv: line,
+        argv: execCommand,
         rc: 0,
         starts: program.command,
       });
@@ -61,10 +61,12 @@ export function buildRestartActions(
 }
 
 /** Returns the descendants of a service, and the orphans that are still in its session. */
-function listServiceProcesses({ pid: main }: NodeService): NonNullable<SavedProgram['siblings']> {
+function listServiceProcesses({
+  pid: mainPid,
+}: NodeService): NonNullable<SavedProgram['siblings']> {
   const all = listProcesses();
   const members = all
-    .filter(({ pid, session }) => pid === main || session === main)
+    .filter(({ pid, sessionId }) => pid === mainPid || sessionId === mainPid)
     .flatMap(({ pid }) => descendants(pid, all));
   return [...new Set(members)].map(({ pid, startTicks }) => ({ pid, startTicks }));
 }
@@ -83,7 +85,7 @@ function findServiceAmong(
  * Returns the `exec` line that started a daemon with a changed process title, such as `nginx`, if exactly one line runs
  * that program.
  */
-function findExecLine(
+function findExecCommand(
   { topology }: StartedNode,
   { command, unknown }: SavedProgram,
 ): readonly string[] | undefined {

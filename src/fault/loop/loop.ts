@@ -70,12 +70,12 @@ export const loop: WireFaultKind<LoopParams> = {
   inLab: (params, { topology }) => resolveLoop(params, topology),
   asks: ({ join }) =>
     join === undefined ? [{ quantity: 'loss', ratio: 1 }] : [{ quantity: 'joined' }],
-  wants({ inLab: found }, at, fault) {
-    const { link, direction } = at;
-    if (found?.type === 'deaf') {
+  wants({ inLab: resolvedLoop }, wireDirection, fault) {
+    const { link, direction } = wireDirection;
+    if (resolvedLoop?.type === 'deaf') {
       return [{ kind: 'drop', link, direction, fault, match: { protocol: 'bpdu' }, ratio: 1 }];
     }
-    const connection = found?.cable.find(
+    const connection = resolvedLoop?.cable.find(
       ([from]) => from.link === link && from.direction === direction,
     );
     return connection === undefined
@@ -87,9 +87,9 @@ export const loop: WireFaultKind<LoopParams> = {
 interface LoopPort {
   readonly link: TopologyLink;
   /** The direction in which the port sends. */
-  readonly out: WireDirection;
+  readonly sendDirection: WireDirection;
   /** The direction in which the port receives. */
-  readonly into: WireDirection;
+  readonly receiveDirection: WireDirection;
 }
 
 function resolveLoop(
@@ -102,7 +102,10 @@ function resolveLoop(
     if ('message' in deafPort) return deafPort;
     const rejection = validateLoopRates(findRingLinks(topology));
     if (rejection !== undefined) return rejection;
-    return { params: { ...params, inLab: { type: 'deaf' } }, directions: [deafPort.into] };
+    return {
+      params: { ...params, inLab: { type: 'deaf' } },
+      directions: [deafPort.receiveDirection],
+    };
   }
   const first = resolvePort(join[0], ['join', 0], topology);
   if ('message' in first) return first;
@@ -115,12 +118,12 @@ function resolveLoop(
   const rejection = validateLoopRates([first.link, second.link, ...findRingLinks(topology)]);
   if (rejection !== undefined) return rejection;
   const cable = [
-    [first.out, second.into],
-    [second.out, first.into],
+    [first.sendDirection, second.receiveDirection],
+    [second.sendDirection, first.receiveDirection],
   ] as const;
   return {
     params: { ...params, inLab: { type: 'join', cable } },
-    directions: [first.out, second.out],
+    directions: [first.sendDirection, second.sendDirection],
   };
 }
 
@@ -143,5 +146,9 @@ function resolvePort(
     link: link.id,
     direction,
   });
-  return { link, out: toDirection(isA ? 'a>b' : 'b>a'), into: toDirection(isA ? 'b>a' : 'a>b') };
+  return {
+    link,
+    sendDirection: toDirection(isA ? 'a>b' : 'b>a'),
+    receiveDirection: toDirection(isA ? 'b>a' : 'a>b'),
+  };
 }

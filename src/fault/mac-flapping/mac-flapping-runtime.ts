@@ -22,7 +22,7 @@ export const verifyMacFlapping: StartReactionCheck<MacFlappingParams> = (
       const isElsewhere = present.some((each) => isSpoofedEntry(each) && !isOnPort(each));
       return learned.some((each) => {
         if (!isSpoofedEntry(each) || !each.present || !isOnPort(each)) return false;
-        return each.before === undefined ? !isElsewhere : !isOnPort(each.before);
+        return each.previousEntry === undefined ? !isElsewhere : !isOnPort(each.previousEntry);
       });
     });
   };

@@ -49,9 +49,9 @@ export const macFlapping: WireFaultKind<MacFlappingParams> = {
     load: async () => (await import('./mac-flapping-runtime.ts')).verifyMacFlapping,
   },
   asks: ({ everyNs }) => expectedSendRate(everyNs),
-  wants: ({ of, everyNs }, at, fault) => {
+  wants: ({ of, everyNs }, direction, fault) => {
     const payload = Buffer.alloc(46);
     const frame = buildEthernetFrame('ff:ff:ff:ff:ff:ff', of, ETHER_TYPE.experimental, payload);
-    return [toSendDesiredState({ frames: [frame], everyNs }, at, fault)];
+    return [toSendDesiredState({ frames: [frame], everyNs }, direction, fault)];
   },
 };

@@ -11,23 +11,23 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(
   async (node, { fault, undo }) => {
     const { headroom, ...target } = fault.params as MemoryPressureParams;
     const messages: string[] = [];
-    for (const member of findProcessTrees(node, target)) {
-      const before = readSoftLimit(member);
-      const usedBytes = readVirtualSizeBytes(member);
+    for (const targetProcess of findProcessTrees(node, target)) {
+      const originalLimit = readSoftLimit(targetProcess);
+      const usedBytes = readVirtualSizeBytes(targetProcess);
       await undo.step({
-        about: `${node.name}: restore the address space limit of ${formatProcessName(member)} to ${before}`,
+        about: `${node.name}: restore the address space limit of ${formatProcessName(targetProcess)} to ${originalLimit}`,
         apply: () => {
-          setSoftLimit(member, (usedBytes + headroom).toString());
+          setSoftLimit(targetProcess, (usedBytes + headroom).toString());
         },
         undo: {
           do: 'address-space',
           node: node.name,
-          process: toProcessRef(member),
-          limit: before,
+          process: toProcessRef(targetProcess),
+          limit: originalLimit,
         },
       });
       messages.push(
-        `${formatProcessName(member)}: uses ${usedBytes} bytes, limit ${readSoftLimit(member)}`,
+        `${formatProcessName(targetProcess)}: uses ${usedBytes} bytes, limit ${readSoftLimit(targetProcess)}`,
       );
     }
     return `${node.name}: ${messages.join(', ')}`;

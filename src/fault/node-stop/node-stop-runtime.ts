@@ -5,11 +5,11 @@ import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 export const injectNodeStop: InjectNodeFault = injectInEachNode(async (node, { undo }) => {
   const { name, power, netnsFd } = node;
   if (power === null) throw new Error(`${name}: this driver cannot power off nodes`);
-  const before = processesInNetns(netnsFd).length;
+  const processCountBefore = processesInNetns(netnsFd).length;
   await undo.step({
     about: `${name}: power on`,
     apply: () => power.turnOff(),
     undo: { do: 'turn-on', node: name },
   });
-  return `${name}: powered off (${before} processes before, ${processesInNetns(node.netnsFd).length} now)`;
+  return `${name}: powered off (${processCountBefore} processes before, ${processesInNetns(node.netnsFd).length} now)`;
 });

@@ -17,7 +17,7 @@ export interface Freezer {
   /** Either 'cgroup freezer' or 'SIGSTOP'. */
   readonly method: string;
   /** The action that thaws the processes permanently. */
-  readonly undo: UndoActionOf<'go-on'>;
+  readonly undoAction: UndoActionOf<'go-on'>;
   /** Resolves when all processes are frozen. */
   freeze(): Promise<void>;
   /** Thaws (false) or refreezes (true) the processes, between `freeze` and the undo. */
@@ -48,7 +48,7 @@ export async function freezeProcesses(
       await freezer.freeze();
       fromNs = now();
     },
-    undo: freezer.undo,
+    undo: freezer.undoAction,
     describeUndo: () => `${node.name}: resumed after ${((now() - fromNs) / 1e9).toFixed(3)} s`,
   });
   return `${node.name}: ${processes.map(formatProcessName).join(', ')} paused (${freezer.method})`;
@@ -65,19 +65,19 @@ export function runsInEmbeddedKernel(): boolean {
 
 class CgroupFreezer implements Freezer {
   readonly method = 'cgroup freezer';
-  readonly undo: UndoActionOf<'go-on'>;
-  readonly #group: FrozenCgroup;
+  readonly undoAction: UndoActionOf<'go-on'>;
+  readonly #cgroup: FrozenCgroup;
 
   constructor(name: string, processes: readonly ProcessInfo[]) {
     const directory = join(CGROUP_ROOT, `chaos-${name.replaceAll(/[^\w-]/gu, '_')}`);
     // Each process must return to its cgroup afterwards, or its container's limits would no longer apply.
     const originalCgroups = processes.map(({ pid }) => [pid, readCgroupDirectory(pid)] as const);
-    this.#group = { directory, homes: originalCgroups };
-    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: this.#group };
+    this.#cgroup = { directory, homes: originalCgroups };
+    this.undoAction = { do: 'go-on', processes: processes.map(toProcessRef), group: this.#cgroup };
   }
 
   async freeze(): Promise<void> {
-    const { directory, homes: originalCgroups } = this.#group;
+    const { directory, homes: originalCgroups } = this.#cgroup;
     mkdirSync(directory, { recursive: true });
     for (const [pid] of originalCgroups) moveToCgroup(directory, pid);
     this.setFrozen(true);
@@ -89,11 +89,11 @@ class CgroupFreezer implements Freezer {
   }
 
   setFrozen(frozen: boolean): void {
-    writeFileSync(join(this.#group.directory, 'cgroup.freeze'), frozen ? '1' : '0');
+    writeFileSync(join(this.#cgroup.directory, 'cgroup.freeze'), frozen ? '1' : '0');
   }
 
   #isFrozen(): boolean {
-    const events = readFileSync(join(this.#group.directory, 'cgroup.events'), 'utf8');
+    const events = readFileSync(join(this.#cgroup.directory, 'cgroup.events'), 'utf8');
     return /^frozen 1$/mu.test(events);
   }
 }
@@ -111,12 +111,12 @@ function readCgroupDirectory(pid: number): string {
 
 class SigstopFreezer implements Freezer {
   readonly method = 'SIGSTOP';
-  readonly undo: UndoActionOf<'go-on'>;
+  readonly undoAction: UndoActionOf<'go-on'>;
   readonly #processes: readonly ProcessInfo[];
 
   constructor(processes: readonly ProcessInfo[]) {
     this.#processes = processes;
-    this.undo = { do: 'go-on', processes: processes.map(toProcessRef), group: null };
+    this.undoAction = { do: 'go-on', processes: processes.map(toProcessRef), group: null };
   }
 
   async freeze(): Promise<void> {

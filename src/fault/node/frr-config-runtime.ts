@@ -5,7 +5,7 @@ import type { NodeFaultContext } from '../inject.ts';
 
 /** A line of FRR's configuration with its enclosing blocks, such as ['router bgp 1', 'address-family ipv4 unicast']. */
 export interface FrrConfigLine {
-  readonly blocks: readonly string[];
+  readonly parentBlocks: readonly string[];
   readonly text: string;
 }
 
@@ -34,20 +34,20 @@ export function parseFrrConfig(text: string): readonly FrrConfigLine[] {
     const line = raw.trim();
     if (line === '' || /^(!|exit|end$|Building|Current)/u.test(line)) continue;
     openBlocks.length = Math.min(openBlocks.length, raw.length - raw.trimStart().length);
-    lines.push({ blocks: [...openBlocks], text: line });
+    lines.push({ parentBlocks: [...openBlocks], text: line });
     openBlocks.push(line);
   }
   return lines;
 }
 
 /** Returns the vtysh commands that enter a line's blocks, apply the line, and return to the top level. */
-export function toVtyshCommands({ blocks, text }: FrrConfigLine): readonly string[] {
-  return [...blocks, text, ...blocks.map(() => 'exit')];
+export function toVtyshCommands({ parentBlocks, text }: FrrConfigLine): readonly string[] {
+  return [...parentBlocks, text, ...parentBlocks.map(() => 'exit')];
 }
 
 /** Returns the line that reverts `line`, by adding or removing `no`. */
-export function negateConfigLine({ blocks, text }: FrrConfigLine): FrrConfigLine {
-  return { blocks, text: text.startsWith('no ') ? text.slice(3) : `no ${text}` };
+export function negateConfigLine({ parentBlocks, text }: FrrConfigLine): FrrConfigLine {
+  return { parentBlocks, text: text.startsWith('no ') ? text.slice(3) : `no ${text}` };
 }
 
 /**
@@ -60,7 +60,7 @@ export async function changeFrrConfig(
   { undo }: NodeFaultContext,
   lines: readonly string[],
   undoLines: readonly string[],
-  only?: readonly string[],
+  compareKeywords?: readonly string[],
 ): Promise<string> {
   const originalText = await showConfig(node);
   const before = parseFrrConfig(originalText);
@@ -83,7 +83,7 @@ export async function changeFrrConfig(
         argv: SHOW_CONFIG,
         said: originalText,
         of: 'the FRR configuration',
-        ...(only !== undefined && { only }),
+        ...(compareKeywords !== undefined && { only: compareKeywords }),
       },
     },
   });
@@ -157,7 +157,8 @@ function buildVtyshArgv(
 
 /** Returns the added and removed lines, such as '+ router bgp 1 > network 10.9.0.0/24'. */
 function diffConfig(before: readonly FrrConfigLine[], after: readonly FrrConfigLine[]): string {
-  const formatLine = ({ blocks, text }: FrrConfigLine): string => [...blocks, text].join(' > ');
+  const formatLine = ({ parentBlocks, text }: FrrConfigLine): string =>
+    [...parentBlocks, text].join(' > ');
   const [oldLines, newLines] = [before.map(formatLine), after.map(formatLine)];
   return [
     ...newLines.filter((line) => !oldLines.includes(line)).map((line) => `+ ${line}`),

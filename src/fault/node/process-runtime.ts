@@ -79,7 +79,7 @@ export function findProcessTrees(node: StartedNode, target: ProcessTarget): read
 const WRAPPERS = /^(?:tini|dumb-init|docker-init|timeout|time|flock|su|sudo|runuser|npm\b.*)$/u;
 
 /** Records that a fault is about to end these processes. Their descendants and their wrappers may exit with them. */
-export function expectExit(
+export function markExpectedExits(
   node: StartedNode,
   targets: readonly ProcessInfo[],
   signal: string,
@@ -114,7 +114,7 @@ export async function waitForProcessExit(
 
 /** Returns the undo action that restarts a killed daemon. */
 export function buildServiceRestartAction({ name }: StartedNode, service: NodeService): UndoAction {
-  return service.restartAction?.() ?? { do: 'start-service', node: name, service: service.name };
+  return service.getRestartAction?.() ?? { do: 'start-service', node: name, service: service.name };
 }
 
 /**

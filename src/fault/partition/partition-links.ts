@@ -30,13 +30,14 @@ export function findPartitionCuts(
   const cuts: PartitionCut[] = [];
   for (const [receiver, blockedSenders] of blocked) {
     if (blockedSenders.size === 0) continue;
-    for (const { link, peer, direction } of getTopologyIndex(topology).ports.get(receiver) ?? []) {
+    for (const { link, peer, direction } of getTopologyIndex(topology).portsByNode.get(receiver) ??
+      []) {
       if (blockedSenders.has(peer)) {
         cuts.push({ link: link.id, direction, from: null });
         continue;
       }
       if (members.includes(peer)) continue;
-      const from: string[] = [];
+      const sourceMacs: string[] = [];
       for (const reached of findMembersBehind(
         receiver,
         { node: peer, viaLink: link },
@@ -47,10 +48,10 @@ export function findPartitionCuts(
         if (reached.router !== null) {
           return { receiver, sender: reached.node, router: reached.router };
         }
-        from.push(reached.mac);
+        sourceMacs.push(reached.mac);
       }
-      if (from.length > 0) {
-        cuts.push({ link: link.id, direction, from: [...new Set(from)].sort() });
+      if (sourceMacs.length > 0) {
+        cuts.push({ link: link.id, direction, from: [...new Set(sourceMacs)].sort() });
       }
     }
   }
@@ -67,19 +68,19 @@ interface PeerPort {
 
 /** Caches frequent lookups, because a lab can have thousands of nodes and links. */
 interface PartitionTopologyIndex {
-  readonly ports: ReadonlyMap<string, readonly PeerPort[]>;
+  readonly portsByNode: ReadonlyMap<string, readonly PeerPort[]>;
   readonly switches: ReadonlySet<string>;
   /** Maps each link to its network number. Links joined by switches share a network. */
-  readonly networks: ReadonlyMap<string, number>;
+  readonly networkByLink: ReadonlyMap<string, number>;
 }
 
 const topologyIndexes = new WeakMap<Topology, PartitionTopologyIndex>();
 
 function getTopologyIndex(topology: Topology): PartitionTopologyIndex {
   const index = topologyIndexes.get(topology) ?? {
-    ports: indexPorts(topology),
+    portsByNode: indexPorts(topology),
     switches: new Set(getBridgeNames(topology)),
-    networks: getLanIndexByLink(topology),
+    networkByLink: getLanIndexByLink(topology),
   };
   topologyIndexes.set(topology, index);
   return index;
@@ -122,22 +123,22 @@ function findMembersBehind(
   members: readonly string[],
   topology: Topology,
 ): readonly ReachedMember[] {
-  const { ports, switches, networks } = getTopologyIndex(topology);
+  const { portsByNode, switches, networkByLink } = getTopologyIndex(topology);
   const found: ReachedMember[] = [];
   const visited = new Set<string>();
   const queue: (SearchHop & { readonly router: string | null })[] = [{ ...start, router: null }];
   for (let hop = queue.shift(); hop !== undefined; hop = queue.shift()) {
     const isSwitch = switches.has(hop.node);
     const router = hop.router ?? (isSwitch ? null : hop.node);
-    const from = networks.get(hop.viaLink.id);
-    const key = `${hop.node} ${String(from)} ${String(router !== null)}`;
+    const ingressNetwork = networkByLink.get(hop.viaLink.id);
+    const key = `${hop.node} ${String(ingressNetwork)} ${String(router !== null)}`;
     if (visited.has(key)) continue;
     visited.add(key);
     const forwardsInNetwork = isSwitch || isRouterOnAStick(hop.node, topology);
-    for (const { link, peer, peerMac } of ports.get(hop.node) ?? []) {
+    for (const { link, peer, peerMac } of portsByNode.get(hop.node) ?? []) {
       if (peer === receiver) continue;
       // A host does not forward traffic back into the network that it came from.
-      if (!forwardsInNetwork && networks.get(link.id) === from) continue;
+      if (!forwardsInNetwork && networkByLink.get(link.id) === ingressNetwork) continue;
       if (members.includes(peer)) found.push({ node: peer, mac: peerMac, router });
       else queue.push({ node: peer, viaLink: link, router });
     }

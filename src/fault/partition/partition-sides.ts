@@ -43,11 +43,11 @@ export function restrictToReceivers(
  */
 export function divideNodes(
   nodes: readonly string[],
-  into: PartitionShape,
+  shape: PartitionShape,
   middle?: string,
 ): BlockedSenders {
   const n = nodes.length;
-  switch (into) {
+  switch (shape) {
     case 'halves':
       return isolateSides(splitAt(nodes, Math.ceil(n / 2)));
     case 'majority':
@@ -60,16 +60,16 @@ export function divideNodes(
     }
     case 'ring': {
       // A majority is floor(n / 2) + 1 nodes, including the node itself. Half of the others are on each side.
-      const reach = Math.ceil(Math.floor(n / 2) / 2);
+      const maxDistance = Math.ceil(Math.floor(n / 2) / 2);
       return buildBlockedSenders(nodes, (receiver, sender) => {
         const distance = Math.abs(nodes.indexOf(receiver) - nodes.indexOf(sender));
-        return Math.min(distance, n - distance) > reach;
+        return Math.min(distance, n - distance) > maxDistance;
       });
     }
     case 'singles':
       return isolateSides(nodes.map((node) => [node]));
     default:
-      return into satisfies never;
+      return shape satisfies never;
   }
 }
 
@@ -83,8 +83,8 @@ export function shuffleNodes(nodes: readonly string[], random: RandomGenerator):
   return order;
 }
 
-function splitAt(nodes: readonly string[], at: number): readonly (readonly string[])[] {
-  return [nodes.slice(0, at), nodes.slice(at)];
+function splitAt(nodes: readonly string[], index: number): readonly (readonly string[])[] {
+  return [nodes.slice(0, index), nodes.slice(index)];
 }
 
 function buildBlockedSenders(

@@ -106,8 +106,8 @@ export const partition: WireFaultKind<PartitionParams> = {
   describe,
   inLab: resolvePartition,
   asks: getExpectedEffects,
-  wants: ({ inLab: found }, { link, direction }, fault) => {
-    const cut = found?.silences.find(
+  wants: ({ inLab: resolved }, { link, direction }, fault) => {
+    const cut = resolved?.silences.find(
       (candidate) => candidate.link === link && candidate.direction === direction,
     );
     return cut === undefined ? [] : [toDesiredState(cut, fault)];
@@ -120,10 +120,10 @@ function toDesiredState({ link, direction, from }: PartitionCut, fault: string):
 }
 
 function getExpectedEffects({ inLab: resolved }: PartitionParams): readonly ExpectedEffect[] {
-  const all = resolved?.silences ?? [{ from: null }, { from: [] }];
+  const cuts = resolved?.silences ?? [{ from: null }, { from: [] }];
   return [
-    ...(all.some(({ from }) => from === null) ? [{ quantity: 'cut' } as const] : []),
-    ...(all.some(({ from }) => from !== null) ? [{ quantity: 'loss', ratio: 1 } as const] : []),
+    ...(cuts.some(({ from }) => from === null) ? [{ quantity: 'cut' } as const] : []),
+    ...(cuts.some(({ from }) => from !== null) ? [{ quantity: 'loss', ratio: 1 } as const] : []),
   ];
 }
 
@@ -204,12 +204,12 @@ function resolveShape(
 
 function resolveMembers(
   list: readonly string[],
-  at: readonly (string | number)[],
+  yamlPath: readonly (string | number)[],
   lab: FaultResolveContext,
 ): readonly string[] | undefined {
-  const found = list.map((name, index) => lab.nodes(name, [...at, index]));
-  const nodes = found.filter((each) => each !== undefined).flat();
-  return found.includes(undefined) ? undefined : [...new Set(nodes)];
+  const nodeLists = list.map((name, index) => lab.nodes(name, [...yamlPath, index]));
+  const nodes = nodeLists.filter((each) => each !== undefined).flat();
+  return nodeLists.includes(undefined) ? undefined : [...new Set(nodes)];
 }
 
 function describe({ groups, of = [], into, toward, inLab: resolved }: PartitionParams): string {

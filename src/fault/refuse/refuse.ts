@@ -63,9 +63,9 @@ export const refuse: WireFaultKind<RefuseParams> = {
   knownBy:
     'chaos counts the rejected packets and the replies. If either count is zero, the run is inconclusive',
   describe({ match, ratio: dropRatio, answer }) {
-    const part =
+    const ratioPrefix =
       dropRatio === 1 ? '' : `${formatQuantity({ dimension: 'ratio', value: dropRatio })} of `;
-    return `refuse ${part}${describeFrameClass(match)} (${answer})`;
+    return `refuse ${ratioPrefix}${describeFrameClass(match)} (${answer})`;
   },
   refuse({ match }) {
     const { protocol } = match;

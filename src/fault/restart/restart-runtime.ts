@@ -5,7 +5,7 @@ import { formatProcessName } from '../../undo/processes.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import {
-  expectExit,
+  markExpectedExits,
   findMainProcesses,
   formatServicePid,
   getNodeService,
@@ -18,26 +18,26 @@ import type { RestartParams } from './restart.ts';
 export const injectRestart: InjectNodeFault = injectInEachNode(async (node, context) => {
   const { service: name } = context.fault.params as RestartParams;
   const service = getNodeService(node, name);
-  const before = findMainProcesses(node, { service: name });
+  const oldProcesses = findMainProcesses(node, { service: name });
   const startErrors: string[] = [];
   await context.undo.step({
     about: `${node.name}: start ${name} if it is not running`,
     apply: async () => {
-      expectExit(node, before, 'SIGTERM');
-      for (const target of before) {
+      markExpectedExits(node, oldProcesses, 'SIGTERM');
+      for (const target of oldProcesses) {
         sendSignal(target, 'SIGTERM');
         if (await waitForProcessExit(target, context.signal)) continue;
         sendSignal(target, 'SIGKILL');
         await waitForProcessExit(target, context.signal);
       }
-      await waitForServiceExit(service, before, context.signal);
+      await waitForServiceExit(service, oldProcesses, context.signal);
       startErrors.push(...(await tryStart(service)));
     },
     undo: buildServiceRestartAction(node, service),
     // There is nothing to report, because the fault itself has restarted the daemon.
     describeUndo: () => '',
   });
-  const label = `${node.name}: ${before.map(formatProcessName).join(', ')}`;
+  const label = `${node.name}: ${oldProcesses.map(formatProcessName).join(', ')}`;
   const [startError] = startErrors;
   if (startError === undefined) return `${label} restarted ${formatServicePid(service)}`;
   context.reportNotRecovered(

@@ -19,13 +19,13 @@ type VirtualAddressChanges = {
 }[];
 
 /** Tracks the routers of the VRRP groups that rogue advertisements target. */
-class VrrpRouters implements ReactionListener {
+class VrrpRouterTracker implements ReactionListener {
   readonly #groups = new Map<
     string,
-    { readonly reducer: VrrpReducer; readonly trackHolders: VirtualAddressChanges }
+    { readonly reducer: VrrpReducer; readonly addressChanges: VirtualAddressChanges }
   >();
   /** The last advertised priority of each router, by LAN, VRID and IP version. */
-  readonly #getPriorities = new Map<string, Map<string, number>>();
+  readonly #prioritiesByGroup = new Map<string, Map<string, number>>();
   readonly #lans: ReadonlyMap<string, number>;
   readonly #topology: Topology;
 
@@ -37,7 +37,7 @@ class VrrpRouters implements ReactionListener {
   /**
    * Whether all routers were observed since the lab started. In an existing lab, a silent router may have been missed.
    */
-  get isComplete(): boolean {
+  get hasObservedAllRouters(): boolean {
     return this.#topology.attached === undefined;
   }
 
@@ -57,8 +57,8 @@ class VrrpRouters implements ReactionListener {
 
   getPriorities(group: number, source: string, link: string): Map<string, number> {
     const key = `${String(this.#lans.get(link))} ${String(group)} ${getIpFamily(source)}`;
-    const routers = this.#getPriorities.get(key) ?? new Map<string, number>();
-    this.#getPriorities.set(key, routers);
+    const routers = this.#prioritiesByGroup.get(key) ?? new Map<string, number>();
+    this.#prioritiesByGroup.set(key, routers);
     return routers;
   }
 
@@ -66,16 +66,16 @@ class VrrpRouters implements ReactionListener {
     const family = getIpFamily(source);
     const key = `${link} ${String(group)} ${family}`;
     const existing = this.#groups.get(key);
-    if (existing !== undefined) return existing.trackHolders;
-    const holders: VirtualAddressChanges = [];
-    const set: SetSignal = (path, value, tNs) => {
+    if (existing !== undefined) return existing.addressChanges;
+    const addressChanges: VirtualAddressChanges = [];
+    const recordChange: SetSignal = (path, value, tNs) => {
       const [, node] = /^x\.holds\["(.*)"\]$/.exec(path) ?? [];
       if (node !== undefined && typeof value === 'boolean')
-        holders.push({ tNs, node, holds: value });
+        addressChanges.push({ tNs, node, holds: value });
     };
-    const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, set);
-    this.#groups.set(key, { reducer, trackHolders: holders });
-    return holders;
+    const reducer = new VrrpReducer('x', { group, family, on: link }, this.#topology, recordChange);
+    this.#groups.set(key, { reducer, addressChanges });
+    return addressChanges;
   }
 }
 
@@ -87,23 +87,23 @@ class VrrpRouters implements ReactionListener {
  * discards. So the check is whether the master released the address.
  */
 export const verifyRogueVrrp: StartReactionCheck<VrrpAdvert> = (advert, { link }, getListener) => {
-  const vrrpRouters = getListener(VrrpRouters);
-  const holders = vrrpRouters.trackHolders(advert, link);
+  const vrrpRouters = getListener(VrrpRouterTracker);
+  const addressChanges = vrrpRouters.trackHolders(advert, link);
   return ({ fromNs, toNs }) => {
     if (toNs - fromNs < REACTION_TIME_NS) return null;
     const routers = vrrpRouters.getPriorities(advert.group, advert.source, link);
     const others = [...routers].filter(([router]) => router !== advert.source);
-    if (others.length === 0) return vrrpRouters.isComplete ? { seen: 0, hit: 0 } : null;
+    if (others.length === 0) return vrrpRouters.hasObservedAllRouters ? { seen: 0, hit: 0 } : null;
     if (others.some(([, priority]) => priority >= advert.priority)) return null;
     const masters = new Set<string>();
-    const deposed = new Set<string>();
-    for (const { tNs, node, holds } of holders) {
+    const formerMasters = new Set<string>();
+    for (const { tNs, node, holds } of addressChanges) {
       if (tNs > toNs) break;
       if (tNs > fromNs) {
-        if (!holds && masters.has(node)) deposed.add(node);
+        if (!holds && masters.has(node)) formerMasters.add(node);
       } else if (holds) masters.add(node);
       else masters.delete(node);
     }
-    return masters.size === 0 ? null : { seen: masters.size, hit: deposed.size };
+    return masters.size === 0 ? null : { seen: masters.size, hit: formerMasters.size };
   };
 };

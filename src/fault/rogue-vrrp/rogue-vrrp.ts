@@ -6,7 +6,7 @@ import { PASSWORD_BYTES, buildVrrpAdvert, type VrrpAdvert } from '../wire/frames
 import { formatSendInterval, toSendDesiredState, expectedSendRate } from '../wire/sent-frames.ts';
 
 /** Higher than any AH sequence number that the routers have reached since they started. */
-const FIRST_SEQUENCE = 2 ** 30;
+const FIRST_AH_SEQUENCE = 2 ** 30;
 /** The limit per step, because all signed advertisements are built before the step starts. */
 const MAX_SIGNED_ADVERTS = 10_000;
 
@@ -102,21 +102,26 @@ export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
     load: async () => (await import('./rogue-vrrp-runtime.ts')).verifyRogueVrrp,
   },
   asks: ({ intervalNs }) => expectedSendRate(intervalNs),
-  wants: (params, at, fault) => [
+  wants: (params, direction, fault) => [
     toSendDesiredState(
       { frames: [buildVrrpAdvert(params)], everyNs: params.intervalNs },
-      at,
+      direction,
       fault,
     ),
   ],
-  phases(params, at, fault, span) {
+  phases(params, direction, fault, span) {
     if (params.isSigned !== true) return undefined;
     // Each advertisement has a new sequence number. A later step starts above all numbers of an earlier step.
-    const first = FIRST_SEQUENCE + Math.floor(span.fromNs / 1e6);
+    const firstSequence = FIRST_AH_SEQUENCE + Math.floor(span.fromNs / 1e6);
     const count = Math.ceil((span.toNs - span.fromNs) / params.intervalNs) + 1;
-    const frames = Array.from({ length: count }, (_, k) => buildVrrpAdvert(params, first + k));
+    const frames = Array.from({ length: count }, (_, k) =>
+      buildVrrpAdvert(params, firstSequence + k),
+    );
     return [
-      { ...span, wants: [toSendDesiredState({ frames, everyNs: params.intervalNs }, at, fault)] },
+      {
+        ...span,
+        wants: [toSendDesiredState({ frames, everyNs: params.intervalNs }, direction, fault)],
+      },
     ];
   },
   longest: (params) => ({

@@ -33,26 +33,26 @@ export function inlineIncludes(config: string, read: (pattern: string) => string
 export function prependExportRules(config: string, rules: string): string {
   const tokens = tokenize(config);
   const blocks = splitStatements(tokens);
-  const source = (part: readonly BirdConfigToken[]): string =>
+  const getSourceText = (part: readonly BirdConfigToken[]): string =>
     config.slice(part[0]?.start ?? 0, part.at(-1)?.end ?? 0);
   /** `body` consists of optional variable declarations, followed by a block. */
   const withRules = (body: readonly BirdConfigToken[]): string => {
     const open = body.findIndex(({ text }) => text === '{') + 1;
-    return `filter ${source(body.slice(0, open))}\n${rules}\n${source(body.slice(open))}`;
+    return `filter ${getSourceText(body.slice(0, open))}\n${rules}\n${getSourceText(body.slice(open))}`;
   };
   const rewrite = (filter: readonly BirdConfigToken[]): string | undefined => {
     const [keyword, ...rest] = filter;
     if (keyword?.text === 'all') return `filter {\n${rules}\naccept; }`;
     if (keyword?.text === 'where') {
-      return `filter {\n${rules}\nif (${source(rest)}) then accept; reject; }`;
+      return `filter {\n${rules}\nif (${getSourceText(rest)}) then accept; reject; }`;
     }
     if (keyword?.text !== 'filter') return undefined;
     if (rest.length > 1) return withRules(rest);
     // One filter cannot call another, so a named filter is copied.
-    const named = blocks.find(
+    const namedFilter = blocks.find(
       ([word, name]) => word?.text === 'filter' && name?.text === rest[0]?.text,
     );
-    return named && withRules(named.slice(2));
+    return namedFilter && withRules(namedFilter.slice(2));
   };
   const edits = blocks.filter(isAnnouncingProtocol).flatMap((block) =>
     block.flatMap(({ text, end }, position): readonly BirdConfigEdit[] => {

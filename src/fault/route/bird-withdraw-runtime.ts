@@ -14,24 +14,24 @@ import { ANNOUNCING_PROTOCOLS, inlineIncludes, prependExportRules } from './bird
  * BIRD has no command that withdraws one prefix. It loads a copy of its configuration from this directory, whose export
  * filters include a rule file for each withdrawn prefix. So faults can overlap and end in any order.
  */
-const DIRECTORY = '/run/chaos-withdraw';
+const WITHDRAW_DIRECTORY = '/run/chaos-withdraw';
 
 /**
  * Loads the copy, or the original configuration when no rule is left. Arguments: the control socket, and a rule file to
  * remove first. A reconfiguration enables protocols that an operator has disabled, so they are disabled again.
  */
 const RECONFIGURE_SCRIPT = `socket=$1
-[ -d ${DIRECTORY} ] || exit 0
-[ -z "$2" ] || rm -f "${DIRECTORY}/$2"
-set -- ${DIRECTORY}/*.rule
-if [ -e "$1" ]; then copy='"${DIRECTORY}/bird.conf"'; else copy=; fi
+[ -d ${WITHDRAW_DIRECTORY} ] || exit 0
+[ -z "$2" ] || rm -f "${WITHDRAW_DIRECTORY}/$2"
+set -- ${WITHDRAW_DIRECTORY}/*.rule
+if [ -e "$1" ]; then copy='"${WITHDRAW_DIRECTORY}/bird.conf"'; else copy=; fi
 protocols=$(birdc -s "$socket" show protocols 2>&1)
 answer=$(birdc -s "$socket" configure $copy 2>&1)
 case $answer in *Reconfigur* | *'Unable to connect'*) ;; *) echo "$answer"; exit 1 ;; esac
 echo "$protocols" | while read -r name _ _ state _; do
   [ "$state" != down ] || birdc -s "$socket" disable "'$name'" >/dev/null
 done
-[ -n "$copy" ] || rm -r ${DIRECTORY}`;
+[ -n "$copy" ] || rm -r ${WITHDRAW_DIRECTORY}`;
 
 /** Returns the names of the protocols to which BIRD exports the prefix, in any table or VRF. */
 export async function listBirdExports(
@@ -59,19 +59,20 @@ export async function withdrawFromBird(
   { undo }: NodeFaultContext,
 ): Promise<void> {
   const config = readConfig(node, await findConfigPath(node));
-  const rule = `${prefix.replaceAll(/[:/]/gu, '_')}.rule`;
+  const ruleFileName = `${prefix.replaceAll(/[:/]/gu, '_')}.rule`;
   const reconfigure = ['sh', '-c', RECONFIGURE_SCRIPT, 'sh', socket];
   await undo.step({
     about: `${node.name}: let BIRD export ${prefix} again`,
     apply: async () => {
-      const directory = resolveNodePath(node, DIRECTORY);
+      const directory = resolveNodePath(node, WITHDRAW_DIRECTORY);
       // The copy may contain passwords, so only BIRD's user can read it.
       const { uid, gid } = statSync(hostPath(node, socket));
       mkdirSync(directory, { recursive: true, mode: 0o700 });
-      const copy = prependExportRules(config, `include "${DIRECTORY}/*.rule";`);
-      writeFileSync(`${directory}/bird.conf`, copy);
-      writeFileSync(`${directory}/${rule}`, `if net = ${prefix} then reject;\n`);
-      for (const name of ['.', 'bird.conf', rule]) chownSync(`${directory}/${name}`, uid, gid);
+      const modifiedConfig = prependExportRules(config, `include "${WITHDRAW_DIRECTORY}/*.rule";`);
+      writeFileSync(`${directory}/bird.conf`, modifiedConfig);
+      writeFileSync(`${directory}/${ruleFileName}`, `if net = ${prefix} then reject;\n`);
+      for (const name of ['.', 'bird.conf', ruleFileName])
+        chownSync(`${directory}/${name}`, uid, gid);
       const result = await node.exec(reconfigure, { timeoutMs: NODE_COMMAND_TIMEOUT_MS });
       if (result.code === 0) return;
       throw new Error(
@@ -79,7 +80,7 @@ export async function withdrawFromBird(
       );
     },
     undo: {
-      ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, rule], rc: 0 },
+      ...{ do: 'run', node: toNodeRef(node), argv: [...reconfigure, ruleFileName], rc: 0 },
       shown: `${node.name}: BIRD no longer filters ${prefix}`,
     },
   });

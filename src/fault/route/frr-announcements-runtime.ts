@@ -7,9 +7,9 @@ import { VTYSH, type FrrConfigLine } from '../node/frr-config-runtime.ts';
 /** The state of a prefix in one BGP instance of FRR. */
 export interface BgpAnnouncement {
   /** The configuration block: 'router bgp 65001 vrf red'. */
-  readonly router: string;
+  readonly routerBlock: string;
   /** The neighbors that it advertises the prefix to. */
-  readonly neighbors: readonly string[];
+  readonly advertisedTo: readonly string[];
   /** The best path was originated here. */
   readonly isLocallyOriginated: boolean;
   readonly isRedistributed: boolean;
@@ -52,7 +52,7 @@ export async function queryBgpAnnouncements(
     const localPaths = answer.paths.filter(({ sourced, local }) => sourced || local);
     const neighbors = [answer, ...answer.paths].flatMap((each) => Object.keys(each.advertisedTo));
     announcements.push({
-      ...{ router, neighbors: [...new Set(neighbors)] },
+      ...{ routerBlock: router, advertisedTo: [...new Set(neighbors)] },
       isLocallyOriginated: localPaths.some(({ bestpath }) => bestpath?.overall === true),
       isRedistributed: localPaths.some(
         ({ local, importedFrom }) => !local && importedFrom === undefined,
@@ -89,14 +89,15 @@ export function findDefaultOriginateLines(
   if (!prefix.endsWith('/0')) return [];
   const family = `address-family ${getIpFamily(prefix)} unicast`;
   return config.filter(
-    ({ blocks, text }) => blocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
+    ({ parentBlocks, text }) =>
+      parentBlocks[1] === family && /^neighbor \S+ default-originate\b/u.test(text),
   );
 }
 
 /** Returns whether a static route for the prefix may cause an announcement that the BGP table does not show. */
 export function mayAnnounceStaticRoute(config: readonly FrrConfigLine[], prefix: string): boolean {
-  const announces = ({ blocks, text }: FrrConfigLine): boolean =>
-    blocks[0]?.startsWith('router bgp ') === false &&
+  const announces = ({ parentBlocks, text }: FrrConfigLine): boolean =>
+    parentBlocks[0]?.startsWith('router bgp ') === false &&
     (/^redistribute (?:ipv[46] )?static\b/u.test(text) ||
       (prefix.endsWith('/0') && text.startsWith('default-information originate')));
   return config.some(announces) || findDefaultOriginateLines(config, prefix).length > 0;

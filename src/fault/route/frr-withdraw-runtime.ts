@@ -20,25 +20,29 @@ export function withdrawFromFrr(
   { lines, redistributing }: { lines: readonly FrrConfigLine[]; redistributing: readonly string[] },
   context: NodeFaultContext,
 ): Promise<string> {
-  const name = `chaos-withdraw-${prefix.replaceAll(/[:/]/gu, '_')}`;
-  const hiding = redistributing.map((router): FrrConfigLine => ({
-    blocks: [router, `address-family ${getIpFamily(prefix)} unicast`],
-    text: `network ${prefix} route-map ${name}`,
+  const routeMapName = `chaos-withdraw-${prefix.replaceAll(/[:/]/gu, '_')}`;
+  const suppressLines = redistributing.map((router): FrrConfigLine => ({
+    parentBlocks: [router, `address-family ${getIpFamily(prefix)} unicast`],
+    text: `network ${prefix} route-map ${routeMapName}`,
   }));
-  const ifHiding = (...commands: readonly string[]): readonly string[] =>
-    hiding.length === 0 ? [] : commands;
-  const routeMap = [`route-map ${name} permit 1`, 'set community no-advertise', 'set weight 65535'];
+  const ifSuppressing = (...commands: readonly string[]): readonly string[] =>
+    suppressLines.length === 0 ? [] : commands;
+  const routeMap = [
+    `route-map ${routeMapName} permit 1`,
+    'set community no-advertise',
+    'set weight 65535',
+  ];
   return changeFrrConfig(
     node,
     context,
     [
-      ...ifHiding(...routeMap, 'exit'),
-      ...[...lines.map(negateConfigLine), ...hiding].flatMap(toVtyshCommands),
+      ...ifSuppressing(...routeMap, 'exit'),
+      ...[...lines.map(negateConfigLine), ...suppressLines].flatMap(toVtyshCommands),
     ],
     [
-      ...[...hiding.map(negateConfigLine), ...lines].flatMap(toVtyshCommands),
-      ...ifHiding(`no route-map ${name}`),
+      ...[...suppressLines.map(negateConfigLine), ...lines].flatMap(toVtyshCommands),
+      ...ifSuppressing(`no route-map ${routeMapName}`),
     ],
-    [prefix, name],
+    [prefix, routeMapName],
   );
 }

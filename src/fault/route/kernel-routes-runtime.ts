@@ -1,4 +1,4 @@
-import { decodeAddress, dumpAddresses } from '../../linux/rtnetlink/address.ts';
+import { decodeAddress, dumpAddressesRequest } from '../../linux/rtnetlink/address.ts';
 import { decodeLink, dumpLinks } from '../../linux/rtnetlink/link.ts';
 import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { coveringPrefixes, toHostAddress } from '../../net/ip-prefix.ts';
@@ -26,17 +26,18 @@ const LOOPBACK_INDEX = 1;
  */
 export function findLocalOnlyAddresses(node: StartedNode, prefix: string): readonly string[] {
   const routes = withNodeNetlink(node, listRoutes);
-  const local = routes
+  const localPrefixes = routes
     .filter(({ type, table }) => type === RTN.LOCAL && table === LOCAL_TABLE)
     .map((route) => route.prefix);
-  if (coveringPrefixes(prefix).some((each) => local.includes(each))) return [toHostAddress(prefix)];
+  if (coveringPrefixes(prefix).some((each) => localPrefixes.includes(each)))
+    return [toHostAddress(prefix)];
   const isInside = (other: string): boolean => coveringPrefixes(other).includes(prefix);
   const forwards = (route: RouteMessage): boolean =>
     route.type === RTN.UNICAST &&
-    route.hops.some(({ index }) => index !== LOOPBACK_INDEX) &&
-    !local.includes(route.prefix) &&
+    route.hops.some(({ interfaceIndex }) => interfaceIndex !== LOOPBACK_INDEX) &&
+    !localPrefixes.includes(route.prefix) &&
     isInside(route.prefix);
-  return routes.some(forwards) ? [] : local.filter(isInside).map(toHostAddress);
+  return routes.some(forwards) ? [] : localPrefixes.filter(isInside).map(toHostAddress);
 }
 
 /** Returns the node's routes for exactly this prefix, in all tables. */
@@ -57,7 +58,11 @@ export async function deleteRoutes(
   { undo }: NodeFaultContext,
 ): Promise<string> {
   const requests = routes.map((route) => ({
-    ...{ about: `${node.name}: delete the route to ${prefix}`, type: RTM_ROUTE.DEL, flags: 0 },
+    ...{
+      description: `${node.name}: delete the route to ${prefix}`,
+      type: RTM_ROUTE.DEL,
+      flags: 0,
+    },
     body: encodeRoute({ ...route, expiresS: null }),
   }));
   await undo.step({
@@ -79,7 +84,9 @@ export function findNeighborsRoutingVia(
   node: StartedNode,
   prefix: string,
 ): readonly string[] {
-  const addresses = withNodeNetlink(node, (socket) => socket.dump(dumpAddresses(), decodeAddress));
+  const addresses = withNodeNetlink(node, (socket) =>
+    socket.dump(dumpAddressesRequest(), decodeAddress),
+  );
   const nodeAddresses = new Set(addresses.map(({ address }) => address.split('/')[0]));
   const isViaNode = (route: RouteMessage): boolean =>
     isLearnedRoute(route) &&
@@ -103,8 +110,8 @@ function findNeighborNodes(lab: StartedLab, start: string): readonly string[] {
       if (end.node === start || isPoweredOff(peer)) continue;
       found.add(end.node);
       const links = withNodeNetlink(peer, (socket) => socket.dump(dumpLinks(), decodeLink));
-      const isPort = links.some((link) => link.name === end.interface && link.master !== 0);
-      if (isPort) searched.add(end.node);
+      const isSwitchPort = links.some((link) => link.name === end.interface && link.master !== 0);
+      if (isSwitchPort) searched.add(end.node);
     }
   }
   return [...found];

@@ -38,8 +38,9 @@ async function blackHolePrefix(
   { undo, verifyEffect }: NodeFaultContext,
 ): Promise<string> {
   const rule = ['pref', RULE_PREFERENCE, 'to', prefix, 'blackhole'];
-  const show = [...ipCommand(prefix), 'rule', 'show', 'to', prefix];
-  const showRules = async (): Promise<string> => summarizeOutput(await execOrThrow(node, show));
+  const showRulesArgv = [...ipCommand(prefix), 'rule', 'show', 'to', prefix];
+  const showRules = async (): Promise<string> =>
+    summarizeOutput(await execOrThrow(node, showRulesArgv));
   if ((await showRules()) !== '')
     throw new Error(`${node.name} already has an ip rule for ${prefix}: ${await showRules()}`);
   await undo.step({
@@ -52,7 +53,7 @@ async function blackHolePrefix(
       argv: [...ipCommand(prefix), 'rule', 'del', ...rule],
       rc: 0,
       shown: `${node.name}: the ip rule for ${prefix} is removed`,
-      look: { argv: show, said: '' },
+      look: { argv: showRulesArgv, said: '' },
     },
   });
   const reason = await explainIneffectiveBlackHole(node, canonicalPrefix(prefix));
@@ -82,24 +83,24 @@ async function leakPrefix(
   const router = routers.find((each) => !/ (?:vrf|view) /u.test(each)) ?? routers[0];
   if (router === undefined) throw new Error(`${node.name}: bgpd has no 'router bgp'`);
   const family = `address-family ${getIpFamily(prefix)} unicast`;
-  const network: FrrConfigLine = { blocks: [router, family], text: `network ${prefix}` };
+  const network: FrrConfigLine = { parentBlocks: [router, family], text: `network ${prefix}` };
   const isAnnounced = async (): Promise<boolean> => {
     const announcements = runsFrrDaemon(node, 'bgpd')
       ? await queryBgpAnnouncements(node, [router], prefix)
       : [];
     return announcements.some(
-      ({ isLocallyOriginated, neighbors }) => isLocallyOriginated && neighbors.length > 0,
+      ({ isLocallyOriginated, advertisedTo }) => isLocallyOriginated && advertisedTo.length > 0,
     );
   };
   if (findOriginatingLines(config, prefix).length > 0 || (await isAnnounced()))
     throw new Error(`${node.name} already announces ${prefix}`);
   // With the import check, bgpd announces only prefixes that are in the routing table.
   const disableImportCheck: FrrConfigLine = {
-    blocks: [router],
+    parentBlocks: [router],
     text: 'no bgp network import-check',
   };
   const hasImportCheck = !config.some(
-    ({ blocks, text }) => blocks[0] === router && text === disableImportCheck.text,
+    ({ parentBlocks, text }) => parentBlocks[0] === router && text === disableImportCheck.text,
   );
   const lines = [...(hasImportCheck ? [disableImportCheck] : []), network];
   context.verifyEffect(async () =>

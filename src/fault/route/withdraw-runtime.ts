@@ -30,7 +30,7 @@ const BGP_CONNECTION = /^ *\d+: (?:\w+:00B3 \w+:\w+|\w+:\w+ \w+:00B3) 01 /mu;
 /** The node's routes and announcements for the prefix when the fault started. */
 interface PrefixSnapshot {
   readonly routes: readonly RouteMessage[];
-  readonly bgp: readonly BgpAnnouncement[];
+  readonly bgpAnnouncements: readonly BgpAnnouncement[];
 }
 
 /** Withdraws the prefix in every VRF, at its source: BIRD's export filters, FRR's configuration, or the kernel's tables. */
@@ -49,39 +49,42 @@ export async function withdrawPrefix(
       `${node.name} cannot withdraw ${prefix}, because '${unconditionalDefault.text}' always announces it. Remove that line with a config fault`,
     );
   }
-  const before: PrefixSnapshot = {
+  const snapshot: PrefixSnapshot = {
     routes: listRoutesTo(node, prefix),
-    bgp: await queryFrrAnnouncements(node, listBgpRouters(config), prefix),
+    bgpAnnouncements: await queryFrrAnnouncements(node, listBgpRouters(config), prefix),
   };
-  context.verifyEffect(() => explainFailedWithdrawal(node, prefix, before, context));
+  context.verifyEffect(() => explainFailedWithdrawal(node, prefix, snapshot, context));
 
   const socket = findBirdSocket(node);
-  const exports = socket === undefined ? [] : await listBirdExports(node, prefix);
-  if (socket !== undefined && exports.length > 0) {
+  const exportProtocols = socket === undefined ? [] : await listBirdExports(node, prefix);
+  if (socket !== undefined && exportProtocols.length > 0) {
     await withdrawFromBird(node, socket, prefix, context);
-    return `${node.name}: BIRD filters ${prefix} toward ${exports.join(', ')}`;
+    return `${node.name}: BIRD filters ${prefix} toward ${exportProtocols.join(', ')}`;
   }
 
   const lines = findOriginatingLines(config, prefix);
   // A redistributed static route is withdrawn by removing the route itself.
   const hasStaticSource =
     lines.some(isStaticRoute) ||
-    (lines.length === 0 && before.routes.some(({ protocol }) => isStaticProtocol(protocol)));
-  const redistributing = before.bgp
+    (lines.length === 0 && snapshot.routes.some(({ protocol }) => isStaticProtocol(protocol)));
+  const redistributing = snapshot.bgpAnnouncements
     .filter(({ isRedistributed }) => isRedistributed && !hasStaticSource)
-    .map(({ router }) => router);
+    .map(({ routerBlock }) => routerBlock);
   if (lines.length + redistributing.length > 0) {
     const isBgpOnly = (line: FrrConfigLine): boolean =>
       isStaticRoute(line)
-        ? before.bgp.length > 0 && !mayAnnounceStaticRoute(config, prefix)
-        : line.blocks[0]?.startsWith('router bgp ') === true;
-    if (lines.every(isBgpOnly) && before.bgp.every(({ neighbors }) => neighbors.length === 0)) {
+        ? snapshot.bgpAnnouncements.length > 0 && !mayAnnounceStaticRoute(config, prefix)
+        : line.parentBlocks[0]?.startsWith('router bgp ') === true;
+    if (
+      lines.every(isBgpOnly) &&
+      snapshot.bgpAnnouncements.every(({ advertisedTo }) => advertisedTo.length === 0)
+    ) {
       context.verifyEffect(() => `${node.name} was not announcing ${prefix} to any BGP neighbor`);
     }
     return withdrawFromFrr(node, prefix, { lines, redistributing }, context);
   }
 
-  if (before.routes.length === 0) {
+  if (snapshot.routes.length === 0) {
     if (socket !== undefined) {
       throw new Error(`${node.name}: BIRD does not export ${prefix} to any neighbor`);
     }
@@ -89,11 +92,11 @@ export async function withdrawPrefix(
   }
   context.verifyEffect(() => {
     const hasReappeared = (route: RouteMessage): boolean =>
-      before.routes.some((each) => isSameRoute(each, route));
+      snapshot.routes.some((each) => isSameRoute(each, route));
     if (isPoweredOff(node) || !listRoutesTo(node, prefix).some(hasReappeared)) return undefined;
     return `the route to ${prefix} reappeared in ${node.name} before the fault ended`;
   });
-  return deleteRoutes(node, prefix, before.routes, context);
+  return deleteRoutes(node, prefix, snapshot.routes, context);
 }
 
 async function queryFrrAnnouncements(
@@ -111,40 +114,41 @@ async function queryFrrAnnouncements(
 async function explainFailedWithdrawal(
   node: StartedNode,
   prefix: string,
-  before: PrefixSnapshot,
+  snapshot: PrefixSnapshot,
   { lab }: NodeFaultContext,
 ): Promise<string | undefined> {
   if (isPoweredOff(node)) return undefined;
   const formatStillAnnounced = (to: readonly string[]): string =>
     `${node.name} kept announcing ${prefix} to ${to.join(', ')}`;
   const runsBird = findBirdSocket(node) !== undefined;
-  const exports = runsBird ? await listBirdExports(node, prefix) : [];
-  if (exports.length > 0) return formatStillAnnounced(exports);
+  const exportProtocols = runsBird ? await listBirdExports(node, prefix) : [];
+  if (exportProtocols.length > 0) return formatStillAnnounced(exportProtocols);
   if (!runsBird && !runsFrrDaemon(node, 'bgpd') && hasBgpConnection(node)) {
     return `${node.name} runs a BGP daemon other than FRR or BIRD, which may still announce ${prefix}`;
   }
 
-  const routers = before.bgp.map(({ router }) => router);
+  const routers = snapshot.bgpAnnouncements.map(({ routerBlock }) => routerBlock);
   const advertised = (await queryFrrAnnouncements(node, routers, prefix)).filter(
-    ({ neighbors }) => neighbors.length > 0,
+    ({ advertisedTo }) => advertisedTo.length > 0,
   );
-  const neighbors = advertised.flatMap((each) => each.neighbors);
+  const advertisedTo = advertised.flatMap((each) => each.advertisedTo);
   if (advertised.some(({ isLocallyOriginated }) => isLocallyOriginated))
-    return `${formatStillAnnounced(neighbors)} from another source`;
+    return `${formatStillAnnounced(advertisedTo)} from another source`;
   if (advertised.length > 0) {
     // With anycast, a router that has withdrawn its own path passes on the path of another site.
-    if (before.bgp.some(({ isLocallyOriginated }) => isLocallyOriginated)) return undefined;
-    return `${formatStillAnnounced(neighbors)}: it learned the prefix by BGP. Withdraw it where it originates`;
+    if (snapshot.bgpAnnouncements.some(({ isLocallyOriginated }) => isLocallyOriginated))
+      return undefined;
+    return `${formatStillAnnounced(advertisedTo)}: it learned the prefix by BGP. Withdraw it where it originates`;
   }
 
   const isNewPath = (route: RouteMessage): boolean =>
     isLearnedRoute(route) &&
     route.hops.some(({ gateway }) => gateway !== null) &&
-    !before.routes.some(({ key, protocol }) => key === route.key && protocol === route.protocol);
+    !snapshot.routes.some(({ key, protocol }) => key === route.key && protocol === route.protocol);
   if (listRoutesTo(node, prefix).some(isNewPath)) return undefined;
-  const via = findNeighborsRoutingVia(lab, node, prefix);
-  if (via.length === 0) return undefined;
-  return `${via.join(', ')} still routed ${prefix} via ${node.name} when the fault ended`;
+  const neighborsViaNode = findNeighborsRoutingVia(lab, node, prefix);
+  if (neighborsViaNode.length === 0) return undefined;
+  return `${neighborsViaNode.join(', ')} still routed ${prefix} via ${node.name} when the fault ended`;
 }
 
 function hasBgpConnection(node: StartedNode): boolean {

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { count, duration, formatQuantity, rate, size } from '../../scenario/units.ts';
-import { STORM_SOURCE, type CraftedFrame } from '../../desired-state/desired-effect.ts';
+import { STORM_MAC_PREFIX, type CraftedFrame } from '../../desired-state/desired-effect.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../wire/frames/arp.ts';
 import {
@@ -90,7 +90,7 @@ export const storm: WireFaultKind<StormParams> = {
   ],
 };
 
-const SOURCE = `${STORM_SOURCE}:00:00:01`;
+const SOURCE = `${STORM_MAC_PREFIX}:00:00:01`;
 /** The offset of the target IP address, which is incremented so that each request is for another host. */
 const ARP_TARGET_OFFSET = ETHERNET_HEADER_BYTES + 24;
 

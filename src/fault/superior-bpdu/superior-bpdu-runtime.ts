@@ -22,14 +22,14 @@ export const verifySuperiorBpdu: StartReactionCheck<ConfigBpdu> = (
   getListener,
 ) => {
   const switches = getListener(SwitchTracker);
-  const root = `${priority.toString(16).padStart(4, '0')}.${mac.replaceAll(':', '')}`;
+  const rogueRootId = `${priority.toString(16).padStart(4, '0')}.${mac.replaceAll(':', '')}`;
   return ({ fromNs, toNs }) => {
-    if (switches.hasNoSpanningTree(root)) return NO_STP_SWITCH;
+    if (switches.hasNoSpanningTree(rogueRootId)) return NO_STP_SWITCH;
     const bridge = switches.findReceivingBridge(direction);
-    if (bridge === undefined || bridge.last.rootId === root) return null;
-    const silenceNs = SILENT_INTERVALS * bridge.last.helloTimeMs * 1e6;
+    if (bridge === undefined || bridge.lastBpdu.rootId === rogueRootId) return null;
+    const silenceNs = SILENT_INTERVALS * bridge.lastBpdu.helloTimeMs * 1e6;
     const isLongEnough = toNs - fromNs > REACTION_TIME_NS + MAX_REPORT_DELAY_NS + silenceNs;
-    if (bridge.lastNs <= fromNs - silenceNs || !isLongEnough) return null;
-    return { seen: 1, hit: bridge.lastNs < toNs - MAX_REPORT_DELAY_NS - silenceNs ? 1 : 0 };
+    if (bridge.lastSentNs <= fromNs - silenceNs || !isLongEnough) return null;
+    return { seen: 1, hit: bridge.lastSentNs < toNs - MAX_REPORT_DELAY_NS - silenceNs ? 1 : 0 };
   };
 };

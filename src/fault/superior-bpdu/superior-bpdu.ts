@@ -92,7 +92,11 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
     load: async () => (await import('./superior-bpdu-runtime.ts')).verifySuperiorBpdu,
   },
   asks: ({ helloNs }) => expectedSendRate(helloNs),
-  wants: (params, at, fault) => [
-    toSendDesiredState({ frames: [buildConfigBpdu(params)], everyNs: params.helloNs }, at, fault),
+  wants: (params, direction, fault) => [
+    toSendDesiredState(
+      { frames: [buildConfigBpdu(params)], everyNs: params.helloNs },
+      direction,
+      fault,
+    ),
   ],
 };

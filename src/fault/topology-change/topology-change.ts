@@ -36,7 +36,7 @@ export const topologyChange: WireFaultKind<TopologyChangeParams> = {
     load: async () => (await import('./topology-change-runtime.ts')).verifyTopologyChange,
   },
   asks: ({ everyNs }) => expectedSendRate(everyNs),
-  wants: ({ everyNs }, at, fault) => [
-    toSendDesiredState({ frames: [buildTopologyChangeBpdu(ROGUE_MAC)], everyNs }, at, fault),
+  wants: ({ everyNs }, direction, fault) => [
+    toSendDesiredState({ frames: [buildTopologyChangeBpdu(ROGUE_MAC)], everyNs }, direction, fault),
   ],
 };

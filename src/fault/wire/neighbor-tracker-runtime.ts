@@ -11,9 +11,9 @@ export interface NodeNeighborEntry extends NeighborMessage {
 
 interface NeighborChange extends NodeNeighborEntry {
   /** When the change was read, in lab ns. It happened no later than this. */
-  readonly readNs: number;
+  readonly readAtNs: number;
   /** The previous entry, if there was one. */
-  readonly before: NodeNeighborEntry | undefined;
+  readonly previousEntry: NodeNeighborEntry | undefined;
 }
 
 /** The kernel does not timestamp its updates, so they are read at this interval whenever another report arrives. */
@@ -25,13 +25,13 @@ const READ_INTERVAL_NS = 50e6;
  */
 export class NeighborTracker implements ReactionListener {
   readonly #listeners = new Map<string, NeighborListener>();
-  readonly #learned: NeighborChange[] = [];
+  readonly #changes: NeighborChange[] = [];
   /** The current entries, by node and address. */
-  readonly #present = new Map<string, NodeNeighborEntry>();
+  readonly #currentEntries = new Map<string, NodeNeighborEntry>();
   /** The current lab time. Report timestamps cannot be used, because reports arrive late. */
   #now = (): number => 0;
-  #isComplete = true;
-  #readNs = 0;
+  #hasAllUpdates = true;
+  #lastReadNs = 0;
 
   onReady(lab: StartedLab, now: () => number): void {
     this.#now = now;
@@ -50,7 +50,7 @@ export class NeighborTracker implements ReactionListener {
   }
 
   onReport({ type }: LinkNamespaceReport): void {
-    const isDue = this.#listeners.size > 0 && this.#now() >= this.#readNs + READ_INTERVAL_NS;
+    const isDue = this.#listeners.size > 0 && this.#now() >= this.#lastReadNs + READ_INTERVAL_NS;
     if (isDue || type === 'boundary') this.#read();
   }
 
@@ -61,32 +61,32 @@ export class NeighborTracker implements ReactionListener {
   measureReaction(
     fromNs: number,
     hasReacted: (
-      learned: readonly NeighborChange[],
+      changes: readonly NeighborChange[],
       present: readonly NodeNeighborEntry[],
     ) => boolean,
   ): ReactionCounts | null {
     if (this.#listeners.size === 0) return null;
     this.#read();
-    const learned = this.#learned.filter(({ readNs }) => readNs >= fromNs);
-    const hasAccepted = hasReacted(learned, [...this.#present.values()]);
+    const changes = this.#changes.filter(({ readAtNs }) => readAtNs >= fromNs);
+    const hasAccepted = hasReacted(changes, [...this.#currentEntries.values()]);
     // If updates were lost, the reaction may have been among them.
-    return hasAccepted || this.#isComplete ? { seen: 1, hit: hasAccepted ? 1 : 0 } : null;
+    return hasAccepted || this.#hasAllUpdates ? { seen: 1, hit: hasAccepted ? 1 : 0 } : null;
   }
 
   #read(): void {
-    this.#readNs = this.#now();
+    this.#lastReadNs = this.#now();
     for (const [node, listener] of this.#listeners) {
       const { updates, isComplete } = listener.read();
-      this.#isComplete &&= isComplete;
+      this.#hasAllUpdates &&= isComplete;
       for (const each of updates) {
         const { address, mac, vlan, index } = each;
         const key = `${node} ${String(vlan)} ${address === null ? mac : `${String(index)} ${address}`}`;
-        const before = this.#present.get(key);
-        if (each.present) this.#present.set(key, { ...each, node });
-        else this.#present.delete(key);
+        const before = this.#currentEntries.get(key);
+        if (each.present) this.#currentEntries.set(key, { ...each, node });
+        else this.#currentEntries.delete(key);
         // A refreshed entry is not a change.
         if (before?.index === index && before.mac === mac && each.present) continue;
-        this.#learned.push({ ...each, node, before, readNs: this.#readNs });
+        this.#changes.push({ ...each, node, previousEntry: before, readAtNs: this.#lastReadNs });
       }
     }
   }

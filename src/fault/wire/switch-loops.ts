@@ -30,11 +30,11 @@ export function findRingLinks(topology: Topology): readonly TopologyLink[] {
 
 /** Rejects links that are too fast to carry a loop. */
 export function validateLoopRates(links: readonly TopologyLink[]): ParamRejection | undefined {
-  const fast = links.find(({ rateBitPerSec }) => rateBitPerSec > MAX_LOOP_BIT_PER_SEC);
-  if (fast === undefined) return undefined;
+  const tooFastLink = links.find(({ rateBitPerSec }) => rateBitPerSec > MAX_LOOP_BIT_PER_SEC);
+  if (tooFastLink === undefined) return undefined;
   const maxRate = formatQuantity({ dimension: 'bit-rate', value: MAX_LOOP_BIT_PER_SEC });
-  const actualRate = formatQuantity({ dimension: 'bit-rate', value: fast.rateBitPerSec });
+  const actualRate = formatQuantity({ dimension: 'bit-rate', value: tooFastLink.rateBitPerSec });
   return {
-    message: `frames may loop on link ${fast.id}, and its rate of ${actualRate} is too high for that; set a rate of at most ${maxRate} in the lab file (vars: {chaos: {rate: 2mbit}})`,
+    message: `frames may loop on link ${tooFastLink.id}, and its rate of ${actualRate} is too high for that; set a rate of at most ${maxRate} in the lab file (vars: {chaos: {rate: 2mbit}})`,
   };
 }

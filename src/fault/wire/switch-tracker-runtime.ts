@@ -13,8 +13,8 @@ export const NO_STP_SWITCH: ReactionCounts = { seen: 0, hit: 0 };
 
 /** The BPDUs that a switch has sent into one link direction. */
 interface BpduSenderState {
-  readonly lastNs: number;
-  readonly last: Extract<ControlFrame['body'], { readonly protocol: 'bpdu' }>;
+  readonly lastSentNs: number;
+  readonly lastBpdu: Extract<ControlFrame['body'], { readonly protocol: 'bpdu' }>;
   /** When the switch last acknowledged a topology change. */
   readonly acknowledgedNs: number;
 }
@@ -28,7 +28,7 @@ type SwitchPortState = Extract<LinkNamespaceReport, { readonly type: 'link' }> &
 export class SwitchTracker implements ReactionListener {
   readonly #topology: Topology;
   readonly #findLinkEnds: ReturnType<typeof createLinkEndsLookup>;
-  readonly #bridges = new Map<string, BpduSenderState>();
+  readonly #bpduSenders = new Map<string, BpduSenderState>();
   readonly #ports = new Map<string, SwitchPortState>();
 
   constructor(topology: Topology) {
@@ -50,8 +50,8 @@ export class SwitchTracker implements ReactionListener {
     const key = `${link} ${direction}`;
     const acknowledgedNs = body.topologyChangeAck
       ? tNs
-      : (this.#bridges.get(key)?.acknowledgedNs ?? -Infinity);
-    this.#bridges.set(key, { lastNs: tNs, last: body, acknowledgedNs });
+      : (this.#bpduSenders.get(key)?.acknowledgedNs ?? -Infinity);
+    this.#bpduSenders.set(key, { lastSentNs: tNs, lastBpdu: body, acknowledgedNs });
   }
 
   /** Returns the port that receives the frames of a link direction. */
@@ -69,7 +69,7 @@ export class SwitchTracker implements ReactionListener {
 
   /** Returns the switch that receives a fault's frames. Its BPDUs travel in the opposite direction. */
   findReceivingBridge({ link, direction }: WireDirection): BpduSenderState | undefined {
-    return this.#bridges.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
+    return this.#bpduSenders.get(`${link} ${direction === 'a>b' ? 'b>a' : 'a>b'}`);
   }
 
   /**
@@ -77,8 +77,8 @@ export class SwitchTracker implements ReactionListener {
    * starts.
    */
   hasNoSpanningTree(rogueBridgeId = ''): boolean {
-    const realBridges = [...this.#bridges.values()].filter(
-      ({ last }) => last.bridgeId !== rogueBridgeId,
+    const realBridges = [...this.#bpduSenders.values()].filter(
+      ({ lastBpdu }) => lastBpdu.bridgeId !== rogueBridgeId,
     );
     return realBridges.length === 0 && this.#topology.attached === undefined;
   }

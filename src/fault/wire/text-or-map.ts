@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { isMap } from '../../scenario/is-map.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 import { toJsonSchema } from '../../scenario/json-schema.ts';
 
 /**
@@ -19,8 +19,8 @@ export function textOrMap<T, M>(text: z.ZodType<T>, map: z.ZodType<M>): z.ZodTyp
     .meta(meta)
     .transform((input, context): T | M => {
       const result = isYamlMap(input)
-        ? map.safeParse(input, PLAIN_MESSAGES)
-        : text.safeParse(input, PLAIN_MESSAGES);
+        ? map.safeParse(input, USER_ERROR_MESSAGES)
+        : text.safeParse(input, USER_ERROR_MESSAGES);
       if (result.success) return result.data;
       for (const issue of result.error.issues) {
         context.issues.push({ ...issue, input } as (typeof context.issues)[number]);

@@ -28,7 +28,7 @@ import {
 } from '../comparison-summary.ts';
 import { renderDotPlot } from './dot-plot.ts';
 import { GENERATOR_META } from '../../report/html/dashboard-link.ts';
-import { cspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
+import { computeCspHash, renderHtmlDocument } from '../../report/html/html-page.ts';
 
 /** One side of a comparison: its display name, and the path to its runs relative to the page, such as '../monday'. */
 export interface ComparedLocation {
@@ -54,12 +54,14 @@ export function renderComparisonHtml(page: ComparisonPage): string {
   const countRegressions = ({ classified }: (typeof all)[number]): number =>
     [...classified.checks, ...classified.measures].filter(({ direction }) => direction === 'worse')
       .length;
-  const shown = all
+  const changedScenarios = all
     .filter(({ compared, classified }) => !hasNothingToReport(compared, classified))
     .sort((a, b) => countRegressions(b) - countRegressions(a));
-  const quiet = all.filter(({ compared, classified }) => hasNothingToReport(compared, classified));
+  const unchangedScenarios = all.filter(({ compared, classified }) =>
+    hasNothingToReport(compared, classified),
+  );
   const title = formatComparisonHeadline(comparison);
-  const rest = [
+  const footerSections = [
     [
       'No result',
       absent.map(({ scenario, what, why }) => `${scenario === '' ? what : scenario}: ${why}`),
@@ -72,13 +74,19 @@ export function renderComparisonHtml(page: ComparisonPage): string {
 <h1>${text(title)}</h1>
 <p class="lead">Before: ${text(page.before.name)}. After: ${text(page.after.name)}. A measure counts as changed if the difference is statistically significant and larger than ${formatPercent(tolerance)}.</p>
 <p class="lead legend">Each dot is a run, and the vertical line is the mean:<span><i></i>before</span><span><i class="after"></i>after</span></p>
-${shown.map(({ compared, classified }) => renderScenario(compared, classified, page)).join('\n')}
-${quiet.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(quiet.length, 'scenario'))} with no significant change</h2>${quiet.map(({ compared, classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
-<dl class="rest">${rest.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
+${changedScenarios.map(({ compared, classified }) => renderScenario(compared, classified, page)).join('\n')}
+${unchangedScenarios.length === 0 ? '' : `<section aria-label="No significant change"><h2 class="rest">${text(formatCount(unchangedScenarios.length, 'scenario'))} with no significant change</h2>${unchangedScenarios.map(({ compared, classified }) => renderUnchangedScenario(compared, classified, page)).join('\n')}</section>`}
+<dl class="rest">${footerSections.map(([name, names]) => (names.length === 0 ? '' : `<dt>${name}</dt><dd>${text(names.join(', '))}</dd>`)).join('')}</dl>
 </main>`.replace('<dl class="rest"></dl>\n', '');
   const { style } = page;
-  const policy = `default-src 'none'; style-src '${cspHash(style)}'; base-uri 'none'; form-action 'none'`;
-  return renderHtmlDocument({ title, policy, meta: GENERATOR_META, style, body });
+  const policy = `default-src 'none'; style-src '${computeCspHash(style)}'; base-uri 'none'; form-action 'none'`;
+  return renderHtmlDocument({
+    title,
+    contentSecurityPolicy: policy,
+    meta: GENERATOR_META,
+    style,
+    body,
+  });
 }
 
 function renderUnchangedScenario(
@@ -106,25 +114,33 @@ function renderScenario(
     compared.variant.length === 0
       ? ''
       : ` <span class="variant">${text(compared.variant.join(', '))}</span>`;
-  const item = (direction: ChangeDirection, label: string, what: string, details: string): string =>
+  const renderItem = (
+    direction: ChangeDirection,
+    label: string,
+    what: string,
+    details: string,
+  ): string =>
     `<li><span class="direction ${direction}">${label}</span>${text(what)} <span class="counts">${text(details)}</span></li>`;
   const checks = [
     ...classified.checks.map(({ check, direction }) =>
-      item(direction, DIRECTION_LABELS[direction], check.name, formatCheckChange(check)),
+      renderItem(direction, DIRECTION_LABELS[direction], check.name, formatCheckChange(check)),
     ),
-    ...classified.suspect.map((check) =>
-      item(
+    ...classified.possiblyWorseChecks.map((check) =>
+      renderItem(
         'moved',
         'unknown',
         check.name,
         `${formatCheckChange(check)}; ${formatSeedsNeeded(check)}`,
       ),
     ),
-    ...compared.missing.map(({ what, why }) => item('moved', 'unknown', what, why)),
+    ...compared.missing.map(({ what, why }) => renderItem('moved', 'unknown', what, why)),
   ];
-  const first = [...classified.measures.map(({ measure }) => measure), ...classified.differing];
-  const others = compared.measures.filter((measure) => !first.includes(measure));
-  const table = (measures: readonly ComparedMeasure[], label: string): string =>
+  const changedMeasures = [
+    ...classified.measures.map(({ measure }) => measure),
+    ...classified.possiblyChangedMeasures,
+  ];
+  const others = compared.measures.filter((measure) => !changedMeasures.includes(measure));
+  const renderTable = (measures: readonly ComparedMeasure[], label: string): string =>
     measures.length === 0 ? '' : renderMeasureTable(measures, `${label} of ${name}`, tolerance);
   const { unrepeatable } = compared;
   return `<section class="scenario" aria-label="${name}">
@@ -136,8 +152,8 @@ function renderScenario(
 </dl>
 ${unrepeatable.length === 0 ? '' : `<p class="fault">${formatUnrepeatable(unrepeatable.length)}</p>`}
 ${checks.length === 0 ? '' : `<ul class="checks">${checks.join('')}</ul>`}
-${table(first, 'Changed measures')}
-${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'other measure')}</summary>${table(others, 'Other measures')}</details>`}
+${renderTable(changedMeasures, 'Changed measures')}
+${others.length === 0 ? '' : `<details><summary>${formatCount(others.length, 'other measure')}</summary>${renderTable(others, 'Other measures')}</details>`}
 </section>`;
 }
 

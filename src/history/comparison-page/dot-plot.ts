@@ -10,33 +10,33 @@ const MAX_DOTS = 120;
  * Returns '' for non-numeric values.
  */
 export function renderDotPlot({ before, after }: ComparedMeasure): string {
-  const sides = [before, after].map((values) =>
+  const samples = [before, after].map((values) =>
     values.filter((value) => typeof value === 'number'),
   );
-  const all = sides.flat();
+  const all = samples.flat();
   if (all.length === 0 || all.length < before.length + after.length) return '';
   const [low, high] = [min(all), max(all)];
   const x = (value: number): string => {
     const fraction = high === low ? 0.5 : (value - low) / (high - low);
     return (PADDING + fraction * (WIDTH - 2 * PADDING)).toFixed(1);
   };
-  const rows = sides.map((values, i) => {
+  const rows = samples.map((values, i) => {
     const y = i === 0 ? HEIGHT / 4 : (3 * HEIGHT) / 4;
     const dots = downsample(values).map(
       (value) => `<circle cx="${x(value)}" cy="${String(y)}" r="3.5"/>`,
     );
-    const at = values.length === 0 ? undefined : x(mean(values));
+    const meanX = values.length === 0 ? undefined : x(mean(values));
     const [top, bottom] = [String(y - 8), String(y + 8)];
-    const stroke =
-      at === undefined
+    const meanLine =
+      meanX === undefined
         ? ''
-        : `<line class="mean" x1="${at}" x2="${at}" y1="${top}" y2="${bottom}"/>`;
+        : `<line class="mean" x1="${meanX}" x2="${meanX}" y1="${top}" y2="${bottom}"/>`;
     const axis = `<line x1="0" x2="${String(WIDTH)}" y1="${String(y)}" y2="${String(y)}"/>`;
-    return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${stroke}</g>`;
+    return `<g class="${i === 0 ? 'before' : 'after'}">${axis}${dots.join('')}${meanLine}</g>`;
   });
-  const box = `0 0 ${String(WIDTH)} ${String(HEIGHT)}`;
+  const viewBox = `0 0 ${String(WIDTH)} ${String(HEIGHT)}`;
   // The table cells next to the plot contain its values.
-  return `<svg class="spread" viewBox="${box}" aria-hidden="true">${rows.join('')}</svg>`;
+  return `<svg class="spread" viewBox="${viewBox}" aria-hidden="true">${rows.join('')}</svg>`;
 }
 
 /** Picks evenly from the sorted values, always including the minimum and the maximum. */

@@ -1,18 +1,18 @@
 import { signal, type Signal } from '@preact/signals';
 import { formatCount } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
-import { getRunState, type BoardCell } from '../board.ts';
+import { getRunState, type DashboardCell } from '../board.ts';
 import { currentFilter, formatFilterHash } from './filter-state.ts';
 import { dashboard, presentStates } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
-import { describeBoardCell, rowHref } from './summary.tsx';
+import { describeDashboardCell, getRowHref } from './summary.tsx';
 import { formatBatchName, formatBatchDay, STATE_LABELS } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
 
 /** The number of rows that are shown until the reader expands the list. */
 const INITIAL_ROWS = 60;
-const shownRows: Signal<number> = signal(INITIAL_ROWS);
+const rowLimit: Signal<number> = signal(INITIAL_ROWS);
 /** The number of batches that fit into the window. */
 const maxColumns: Signal<number> = signal(computeMaxColumns());
 window.addEventListener('resize', () => {
@@ -26,43 +26,43 @@ function computeMaxColumns(): number {
 }
 
 /** Shows each scenario across the batches, with the failing ones first. */
-export function ScenarioBoard() {
-  const all = visibleRows.value;
+export function ScenarioGrid() {
+  const rows = visibleRows.value;
   const columns = visibleBatches.value.slice(-maxColumns.value);
   if (dashboard.value.rows.length === 0) return null;
   // The page header already describes a single row.
-  const isSingleRow = currentFilter.value.scenario !== '' && all.length === 1;
+  const isSingleRow = currentFilter.value.scenario !== '' && rows.length === 1;
   return (
     <section aria-labelledby="scenarios">
       <h2 id="scenarios">{isSingleRow ? 'Batches' : 'Scenarios'}</h2>
-      {all.length === 0 && <p class="lead">No scenario matches the filters.</p>}
-      {all.length > 0 && <BoardLegend />}
-      {all.length > 0 && (
+      {rows.length === 0 && <p class="lead">No scenario matches the filters.</p>}
+      {rows.length > 0 && <GridLegend />}
+      {rows.length > 0 && (
         <div class={`board ${isSingleRow ? 'one' : ''}`} onKeyDown={moveFocus}>
           {columns.length > 2 && <DayLabels columns={columns} />}
           <ul>
-            {all.slice(0, shownRows.value).map((row) => (
-              <BoardRow key={row.index} row={row} columns={columns} />
+            {rows.slice(0, rowLimit.value).map((row) => (
+              <GridRow key={row.index} row={row} columns={columns} />
             ))}
           </ul>
         </div>
       )}
-      {all.length > shownRows.value && (
+      {rows.length > rowLimit.value && (
         <button
           type="button"
           class="more"
           onClick={() => {
-            shownRows.value += 200;
+            rowLimit.value += 200;
           }}
         >
-          Show more ({formatCount(all.length - shownRows.value, 'row')} hidden)
+          Show more ({formatCount(rows.length - rowLimit.value, 'row')} hidden)
         </button>
       )}
     </section>
   );
 }
 
-function BoardLegend() {
+function GridLegend() {
   const items = presentStates.value.map((state) => [`part ${state}`, STATE_LABELS[state]] as const);
   return (
     <DashboardLegend items={[...items, ['absent', 'Not in this batch']]}>
@@ -90,30 +90,30 @@ function DayLabels({ columns }: { readonly columns: readonly number[] }) {
   );
 }
 
-interface BoardRowProps {
+interface GridRowProps {
   readonly row: VisibleRow;
   readonly columns: readonly number[];
 }
 
-function BoardRow({ row, columns }: BoardRowProps) {
+function GridRow({ row, columns }: GridRowProps) {
   const { newest } = row;
   const byBatch = new Map(row.cells.map((cell) => [cell.batch, cell]));
   const last = columns.findLast((batch) => byBatch.has(batch));
   return (
     <li class="board-row">
       <h3>
-        <a href={rowHref(row)}>{formatScenarioName(row)}</a>
+        <a href={getRowHref(row)}>{formatScenarioName(row)}</a>
       </h3>
       <div class="strip">
         {columns.map((batch) => {
           const cell = byBatch.get(batch);
           if (cell === undefined) return <span key={batch} class="cell none" />;
-          return <BatchTile key={batch} cell={cell} row={row} isFirstStop={batch === last} />;
+          return <BatchTile key={batch} cell={cell} row={row} isTabStop={batch === last} />;
         })}
       </div>
       <p class="now">
         <span class={`badge ${newest.state}`}>{STATE_LABELS[newest.state]}</span>
-        {describeBoardCell(newest)}
+        {describeDashboardCell(newest)}
         {newest.batch !== visibleBatches.value.at(-1) && (
           <span class="dim"> Last result: {formatBatchName(newest.batch)}.</span>
         )}
@@ -123,24 +123,24 @@ function BoardRow({ row, columns }: BoardRowProps) {
 }
 
 interface BatchTileProps {
-  readonly cell: BoardCell;
+  readonly cell: DashboardCell;
   readonly row: VisibleRow;
   /** Tab stops once in each row, and the arrow keys move on from there. */
-  readonly isFirstStop: boolean;
+  readonly isTabStop: boolean;
 }
 
 /** Shows one batch of a row. It links to the report of a single run, or to the list of several runs. */
-function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
+function BatchTile({ cell, row, isTabStop }: BatchTileProps) {
   const { batch, runs, notRun } = cell;
-  const [only] = runs;
-  const at = dashboard.value.batches[batch] ?? '';
+  const [firstRun] = runs;
+  const batchStart = dashboard.value.batches[batch] ?? '';
   const { scenario, variant } = { ...currentFilter.value, scenario: row.scenario };
-  const list = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, batchStart: at }); // prettier-ignore
+  const runListHref = formatFilterHash({ scenario, variant: variant === '' ? (row.variant[0] ?? '') : variant, batchStart }); // prettier-ignore
   const counts = [...groupBy(runs, getRunState)].map(
     ([state, { length }]) => [state, length] as const,
   );
-  const all = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
-  const labels = all.map(([state, n]) => {
+  const stateCounts = notRun.length > 0 ? [...counts, ['not-run', notRun.length] as const] : counts;
+  const labels = stateCounts.map(([state, n]) => {
     const stateLabel = STATE_LABELS[state].toLowerCase();
     return runs.length + notRun.length === 1 ? stateLabel : `${String(n)} ${stateLabel}`;
   });
@@ -148,13 +148,13 @@ function BatchTile({ cell, row, isFirstStop }: BatchTileProps) {
   return (
     <a
       class="cell"
-      href={runs.length === 1 ? (only?.href ?? list) : list}
+      href={runs.length === 1 ? (firstRun?.href ?? runListHref) : runListHref}
       title={label}
       aria-label={`${formatScenarioName(row)}, ${label}`}
-      tabIndex={isFirstStop ? 0 : -1}
+      tabIndex={isTabStop ? 0 : -1}
       data-batch={batch}
     >
-      {all.map(([state, n]) => (
+      {stateCounts.map(([state, n]) => (
         <span key={state} class={`part ${state}`} style={{ flexGrow: n }} />
       ))}
     </a>
@@ -171,15 +171,15 @@ const ARROW_STEPS: Readonly<Record<string, readonly [rows: number, batches: numb
 function moveFocus(event: KeyboardEvent & { readonly currentTarget: HTMLElement }): void {
   const step = ARROW_STEPS[event.key];
   const cell = document.activeElement?.closest<HTMLElement>('a.cell');
-  const strip = cell?.closest('.board-row');
-  if (step === undefined || cell == null || strip == null) return;
+  const currentRow = cell?.closest('.board-row');
+  if (step === undefined || cell == null || currentRow == null) return;
   event.preventDefault();
-  const [down, right] = step;
-  const strips = [...event.currentTarget.querySelectorAll('.board-row')];
-  const next = strips[strips.indexOf(strip) + down];
+  const [rowDelta, columnDelta] = step;
+  const rowElements = [...event.currentTarget.querySelectorAll('.board-row')];
+  const next = rowElements[rowElements.indexOf(currentRow) + rowDelta];
   const cells = [...(next?.querySelectorAll<HTMLElement>('a.cell') ?? [])];
   const batch = Number(cell.dataset['batch']);
-  if (right !== 0) cells[cells.indexOf(cell) + right]?.focus();
+  if (columnDelta !== 0) cells[cells.indexOf(cell) + columnDelta]?.focus();
   else
     (
       cells.find((candidate) => Number(candidate.dataset['batch']) >= batch) ?? cells.at(-1)

@@ -1,5 +1,5 @@
 import { signal, type Signal } from '@preact/signals';
-import { BOARD_STATES, type BoardState } from '../board.ts';
+import { CELL_STATES_BY_SEVERITY, type DashboardCellState } from '../board.ts';
 
 /** The dashboard's filter. It is stored in the URL, so that links and the Back and Forward buttons work. */
 export interface DashboardFilter {
@@ -10,7 +10,7 @@ export interface DashboardFilter {
    */
   readonly variant: string;
   /** An empty list selects all states. */
-  readonly states: readonly BoardState[];
+  readonly states: readonly DashboardCellState[];
   readonly text: string;
   /** The start time of a batch, exactly as stored in the data. An empty string selects all. Its URL key is `night`. */
   readonly batchStart: string;
@@ -41,7 +41,7 @@ export function parseFilterHash(hash: string): DashboardFilter {
       text: getParam('text'),
       batchStart: getParam('night'),
     },
-    states: BOARD_STATES.filter((state) => outcomes.includes(state)),
+    states: CELL_STATES_BY_SEVERITY.filter((state) => outcomes.includes(state)),
     last: Number.isSafeInteger(last) && last > 0 ? last : 0,
   };
 }

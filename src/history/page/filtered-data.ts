@@ -1,8 +1,8 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import { bySeverity, getRunState, type BoardCell } from '../board.ts';
+import { compareBySeverity, getRunState, type DashboardCell } from '../board.ts';
 import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, NO_PARAMETERS, type DashboardFilter } from './filter-state.ts';
-import { boardCells, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
+import { cellsByRow, dashboard, latestCellByRow, dashboardRuns } from './data.ts';
 
 /** The batches that match the filter, oldest first. */
 export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => {
@@ -15,39 +15,39 @@ export const visibleBatches: ReadonlySignal<readonly number[]> = computed(() => 
 
 export interface VisibleRow extends DashboardRow {
   readonly index: number;
-  readonly cells: readonly BoardCell[];
-  readonly newest: BoardCell;
+  readonly cells: readonly DashboardCell[];
+  readonly newest: DashboardCell;
 }
 
 /** The rows that match the filter, most severe first. */
 export const visibleRows: ReadonlySignal<readonly VisibleRow[]> = computed(() => {
-  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
-  const found = dashboard.value.rows.flatMap((row, index) => {
+  const [firstBatch = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const matching = dashboard.value.rows.flatMap((row, index) => {
     if (!rowMatchesFilter(row, currentFilter.value)) return [];
-    const rowCells = boardCells.value.get(index) ?? [];
-    const cells = rowCells.filter(({ batch }) => batch >= first && batch <= last);
+    const rowCells = cellsByRow.value.get(index) ?? [];
+    const cells = rowCells.filter(({ batch }) => batch >= firstBatch && batch <= last);
     const current =
       currentFilter.value.batchStart === '' ? latestCellByRow.value.get(index) : undefined;
     const newest = current ?? cells.at(-1);
     if (cells.length === 0 || newest === undefined || !cellMatchesFilter(newest, row)) return [];
     return [{ ...row, index, cells, newest }];
   });
-  return found.sort(
+  return matching.sort(
     (a, b) =>
-      bySeverity(a.newest.state, b.newest.state) ||
+      compareBySeverity(a.newest.state, b.newest.state) ||
       a.scenario.localeCompare(b.scenario) ||
       a.variant.join().localeCompare(b.variant.join(), 'en', { numeric: true }),
   );
 });
 
-function rowMatchesFilter({ scenario, variant }: DashboardRow, selected: DashboardFilter): boolean {
-  if (selected.scenario !== '' && selected.scenario !== scenario) return false;
-  if (selected.variant === NO_PARAMETERS) return variant.length === 0;
-  return selected.variant === '' || variant.includes(selected.variant);
+function rowMatchesFilter({ scenario, variant }: DashboardRow, filter: DashboardFilter): boolean {
+  if (filter.scenario !== '' && filter.scenario !== scenario) return false;
+  if (filter.variant === NO_PARAMETERS) return variant.length === 0;
+  return filter.variant === '' || variant.includes(filter.variant);
 }
 
 function cellMatchesFilter(
-  { state, runs: cellRuns, notRun }: BoardCell,
+  { state, runs: cellRuns, notRun }: DashboardCell,
   row: DashboardRow,
 ): boolean {
   const { states, text } = currentFilter.value;
@@ -81,20 +81,20 @@ function runMatchesSearch(
 
 /** The runs that match the filter, sorted by newest batch and then by severity. */
 export const visibleRuns: ReadonlySignal<readonly DashboardRun[]> = computed(() => {
-  const [first = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
+  const [firstBatch = 0, last = -1] = [visibleBatches.value[0], visibleBatches.value.at(-1)];
   const { states, text } = currentFilter.value;
   const isShown = dashboard.value.rows.map((row) => rowMatchesFilter(row, currentFilter.value));
-  const found = dashboardRuns.value.filter((run) => {
+  const matching = dashboardRuns.value.filter((run) => {
     const row = dashboard.value.rows[run.row];
     if (row === undefined || isShown[run.row] !== true) return false;
-    if (run.batch < first || run.batch > last) return false;
+    if (run.batch < firstBatch || run.batch > last) return false;
     if (states.length > 0 && !states.includes(getRunState(run))) return false;
     return text === '' || runMatchesSearch(run, row);
   });
-  return found.sort(
+  return matching.sort(
     (a, b) =>
       b.batch - a.batch ||
-      bySeverity(getRunState(a), getRunState(b)) ||
+      compareBySeverity(getRunState(a), getRunState(b)) ||
       a.row - b.row ||
       a.seed - b.seed,
   );

@@ -9,15 +9,15 @@ import {
 import { dashboard, presentStates } from './data.ts';
 import { formatBatchName, STATE_LABELS } from './labels.ts';
 
-const RANGES = [7, 30, 100];
+const BATCH_COUNT_OPTIONS = [7, 30, 100];
 
 /** Shows the filter controls. Their state is stored in the URL. */
 export function FilterBar() {
-  const selected = currentFilter.value;
+  const filter = currentFilter.value;
   const { rows, batches, runs, notRun } = dashboard.value;
   const scenarios = [...new Set(rows.map(({ scenario }) => scenario))].sort();
   const variants = [...new Set(rows.flatMap(({ variant }) => variant))].sort();
-  const chosen = batches.indexOf(selected.batchStart);
+  const selectedBatch = batches.indexOf(filter.batchStart);
   if (runs.length + notRun.length === 0) return null;
   return (
     <form
@@ -31,62 +31,62 @@ export function FilterBar() {
         type="search"
         aria-label="Search"
         placeholder="Search names and results"
-        value={selected.text}
+        value={filter.text}
         onInput={(event) => {
           replaceFilter({ text: event.currentTarget.value });
         }}
       />
       <FilterSelect
         name="Scenario"
-        value={selected.scenario}
+        value={filter.scenario}
         options={[['', 'All scenarios'], ...scenarios.map((name) => [name, name] as const)]}
-        onChoice={(scenario) => {
+        onSelect={(scenario) => {
           applyFilter({ scenario });
         }}
       />
       {variants.length > 0 && (
         <FilterSelect
           name="Parameters"
-          value={selected.variant}
+          value={filter.variant}
           options={[
             ['', 'Any parameters'],
             [NO_PARAMETERS, 'Default parameters'],
             ...variants.map((name) => [name, name] as const),
           ]}
-          onChoice={(variant) => {
+          onSelect={(variant) => {
             applyFilter({ variant });
           }}
         />
       )}
       <FilterSelect
         name="Time"
-        value={selected.batchStart === '' ? String(selected.last) : selected.batchStart}
+        value={filter.batchStart === '' ? String(filter.last) : filter.batchStart}
         options={[
           ['0', 'All batches'],
           ['1', 'Latest batch'],
-          ...RANGES.filter((last) => last < batches.length).map(
+          ...BATCH_COUNT_OPTIONS.filter((last) => last < batches.length).map(
             (last) => [String(last), `Last ${String(last)} batches`] as const,
           ),
-          ...(chosen < 0
+          ...(selectedBatch < 0
             ? []
-            : [[selected.batchStart, `Batch of ${formatBatchName(chosen)}`] as const]),
+            : [[filter.batchStart, `Batch of ${formatBatchName(selectedBatch)}`] as const]),
         ]}
-        onChoice={(last) => {
+        onSelect={(last) => {
           applyFilter({ last: Number(last), batchStart: '' });
         }}
       />
       <span class="states" role="group" aria-label="Result">
         {presentStates.value.map((state) => {
-          const isOn = selected.states.includes(state);
-          const others = selected.states.filter((other) => other !== state);
+          const isSelected = filter.states.includes(state);
+          const others = filter.states.filter((other) => other !== state);
           return (
             <button
               key={state}
               type="button"
               class={`state ${state}`}
-              aria-pressed={isOn}
+              aria-pressed={isSelected}
               onClick={() => {
-                applyFilter({ states: isOn ? others : [...others, state] });
+                applyFilter({ states: isSelected ? others : [...others, state] });
               }}
             >
               <i class={`part ${state}`} aria-hidden="true" /> {STATE_LABELS[state]}
@@ -94,7 +94,7 @@ export function FilterBar() {
           );
         })}
       </span>
-      {formatFilterHash(selected) !== formatFilterHash(NO_FILTER) && (
+      {formatFilterHash(filter) !== formatFilterHash(NO_FILTER) && (
         <a class="reset" href="#">
           Clear filters
         </a>
@@ -107,16 +107,16 @@ interface FilterSelectProps {
   readonly name: string;
   readonly value: string;
   readonly options: readonly (readonly [value: string, text: string])[];
-  readonly onChoice: (value: string) => void;
+  readonly onSelect: (value: string) => void;
 }
 
-function FilterSelect({ name, value, options, onChoice }: FilterSelectProps) {
+function FilterSelect({ name, value, options, onSelect }: FilterSelectProps) {
   return (
     <select
       aria-label={name}
       value={value}
       onChange={(event) => {
-        onChoice(event.currentTarget.value);
+        onSelect(event.currentTarget.value);
       }}
     >
       {options.map(([key, text]) => (

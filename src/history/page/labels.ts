@@ -1,7 +1,7 @@
-import type { BoardState } from '../board.ts';
+import type { DashboardCellState } from '../board.ts';
 import { dashboard } from './data.ts';
 
-export const STATE_LABELS: Readonly<Record<BoardState, string>> = {
+export const STATE_LABELS: Readonly<Record<DashboardCellState, string>> = {
   fail: 'Fail',
   'not-clean': 'Cleanup failed',
   'not-repeatable': 'Not repeatable',
@@ -29,10 +29,10 @@ export function formatBatchDay(batch: number): string {
 export function formatBatchName(batch: number): string {
   const { batches } = dashboard.value;
   const day = formatBatchDay(batch);
-  const isShared = [batch - 1, batch + 1].some(
+  const isSameDayAsNeighbor = [batch - 1, batch + 1].some(
     (other) => other in batches && formatBatchDay(other) === day,
   );
-  return isShared ? formatDate(SHORT_DATE_TIME_FORMAT, batches[batch]) : day;
+  return isSameDayAsNeighbor ? formatDate(SHORT_DATE_TIME_FORMAT, batches[batch]) : day;
 }
 
 /** Returns, for example, 'Monday, 21 December 2026 at 02:00'. */
@@ -46,7 +46,7 @@ export function formatShortDateTime(ms: number): string {
 }
 
 /** Tolerates an invalid date, so that a hand-edited file does not break the page. */
-function formatDate(format: Intl.DateTimeFormat, at: string | number | undefined): string {
-  const date = new Date(at ?? NaN);
+function formatDate(format: Intl.DateTimeFormat, time: string | number | undefined): string {
+  const date = new Date(time ?? NaN);
   return Number.isNaN(date.getTime()) ? 'unknown date' : format.format(date);
 }

@@ -1,5 +1,5 @@
 import { render } from 'preact';
-import { ScenarioBoard } from './board.tsx';
+import { ScenarioGrid } from './board.tsx';
 import { FilterBar } from './filters.tsx';
 import { TrendsSection } from './measures.tsx';
 import { RunList } from './run-list.tsx';
@@ -11,7 +11,7 @@ function DashboardPage() {
       <DashboardSummary />
       <main>
         <FilterBar />
-        <ScenarioBoard />
+        <ScenarioGrid />
         <TrendsSection />
         <RunList />
       </main>

@@ -2,14 +2,19 @@ import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount, formatList } from '../../check/format.ts';
 import { formatMeasure } from '../../report/format-values.ts';
 import type { TrendChange } from '../trends.ts';
-import { formatInputChange, inputLabel } from '../input-changes.ts';
+import { formatInputChange, getInputLabel } from '../input-changes.ts';
 import { currentFilter } from './filter-state.ts';
 import { dashboard } from './data.ts';
 import { DashboardLegend } from './legend.tsx';
 import { visibleBatches, visibleRows, type VisibleRow } from './filtered-data.ts';
-import { rowHref } from './summary.tsx';
+import { getRowHref } from './summary.tsx';
 import { SeedSpread, TrendChart } from './trend-chart.tsx';
-import { detectedChanges, trendKey, buildRowTrends, type MeasureTrend } from './visible-trends.ts';
+import {
+  detectedChanges,
+  getTrendKey,
+  buildRowTrends,
+  type MeasureTrend,
+} from './visible-trends.ts';
 import { formatBatchName } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
 
@@ -57,7 +62,7 @@ function TrendTable({ trend: { unit, points } }: { readonly trend: MeasureTrend 
 
 /** The number of parameter combinations whose measures are shown at a time. */
 const ROWS_PER_PAGE = 3;
-const shownRows: Signal<number> = signal(ROWS_PER_PAGE);
+const rowLimit: Signal<number> = signal(ROWS_PER_PAGE);
 
 function TrendLegend() {
   return (
@@ -83,19 +88,19 @@ export function TrendsSection() {
     <section aria-labelledby="measures">
       <h2 id="measures">Measures</h2>
       <TrendLegend />
-      {rowsWithMeasures.slice(0, shownRows.value).map((row) => (
+      {rowsWithMeasures.slice(0, rowLimit.value).map((row) => (
         <RowMeasures key={row.index} row={row} isNamed={rowsWithMeasures.length > 1} />
       ))}
-      {rowsWithMeasures.length > shownRows.value && (
+      {rowsWithMeasures.length > rowLimit.value && (
         <button
           type="button"
           class="more"
           onClick={() => {
-            shownRows.value += ROWS_PER_PAGE;
+            rowLimit.value += ROWS_PER_PAGE;
           }}
         >
           Show more (
-          {formatCount(rowsWithMeasures.length - shownRows.value, 'parameter combination')} hidden)
+          {formatCount(rowsWithMeasures.length - rowLimit.value, 'parameter combination')} hidden)
         </button>
       )}
     </section>
@@ -107,31 +112,34 @@ const MAX_RECENT_CHANGES = 8;
 const RECENT_BATCHES = 14;
 
 function RecentChanges() {
-  const since = (visibleBatches.value.at(-1) ?? 0) - RECENT_BATCHES;
-  const shown = new Set(visibleRows.value.map(({ index }) => index));
+  const recentAfterBatch = (visibleBatches.value.at(-1) ?? 0) - RECENT_BATCHES;
+  const visibleRowIndexes = new Set(visibleRows.value.map(({ index }) => index));
   const recent = [...detectedChanges.value.values()]
     .map(({ trend, changes }) => {
       return { trend, batch: trend.points[changes.at(-1)?.index ?? -1]?.batch ?? -1 };
     })
-    .filter(({ trend, batch }) => batch >= 0 && batch > since && shown.has(trend.row.index))
+    .filter(
+      ({ trend, batch }) =>
+        batch >= 0 && batch > recentAfterBatch && visibleRowIndexes.has(trend.row.index),
+    )
     .sort((a, b) => b.batch - a.batch);
-  const last = new Map(
+  const changeByMeasure = new Map(
     recent.map((item) => [`${String(item.trend.row.index)} ${item.trend.name}`, item]),
   );
-  if (last.size === 0) return null;
+  if (changeByMeasure.size === 0) return null;
   return (
     <section aria-labelledby="moved">
       <h2 id="moved">Measures that changed recently</h2>
       <TrendLegend />
       <ul class="measures">
-        {[...last.values()].slice(0, MAX_RECENT_CHANGES).map(({ trend }) => (
-          <TrendCard key={trendKey(trend)} trend={trend} isNamed />
+        {[...changeByMeasure.values()].slice(0, MAX_RECENT_CHANGES).map(({ trend }) => (
+          <TrendCard key={getTrendKey(trend)} trend={trend} showScenarioName />
         ))}
       </ul>
-      {last.size > MAX_RECENT_CHANGES && (
+      {changeByMeasure.size > MAX_RECENT_CHANGES && (
         <p class="hint">
-          {formatCount(last.size - MAX_RECENT_CHANGES, 'more measure')} changed. Choose a scenario
-          to see all of its measures.
+          {formatCount(changeByMeasure.size - MAX_RECENT_CHANGES, 'more measure')} changed. Choose a
+          scenario to see all of its measures.
         </p>
       )}
     </section>
@@ -139,14 +147,14 @@ function RecentChanges() {
 }
 
 function RowMeasures({ row, isNamed }: { readonly row: VisibleRow; readonly isNamed: boolean }) {
-  const all = buildRowTrends(row);
+  const trends = buildRowTrends(row);
   const isConstant = ({ points }: MeasureTrend): boolean => {
     const first = points[0]?.min;
     return points.length > 1 && points.every(({ min, max }) => min === first && max === first);
   };
-  const varying = all.filter((trend) => trend.points.length > 0 && !isConstant(trend));
-  const constant = all.filter(isConstant);
-  const unknown = all.filter(({ points }) => points.length === 0);
+  const varying = trends.filter((trend) => trend.points.length > 0 && !isConstant(trend));
+  const constant = trends.filter(isConstant);
+  const unknown = trends.filter(({ points }) => points.length === 0);
   return (
     <>
       {isNamed && <h3>{formatScenarioName(row)}</h3>}
@@ -182,23 +190,23 @@ function formatValue(value: number | undefined, unit: string): string {
 interface TrendCardProps {
   readonly trend: MeasureTrend;
   /** True to show the scenario name too. */
-  readonly isNamed?: boolean;
+  readonly showScenarioName?: boolean;
 }
 
 /** Only the newest changes are listed. */
 const MAX_CHANGES = 3;
 
-function TrendCard({ trend, isNamed = false }: TrendCardProps) {
+function TrendCard({ trend, showScenarioName = false }: TrendCardProps) {
   const { row, name, unit, points } = trend;
-  const changes = detectedChanges.value.get(trendKey(trend))?.changes ?? [];
+  const changes = detectedChanges.value.get(getTrendKey(trend))?.changes ?? [];
   const [previous, newest] = [points.at(-2), points.at(-1)];
   if (newest === undefined) return null;
-  const marked = changes.map((change, i) => ({ change, mark: i + 1 }));
+  const numberedChanges = changes.map((change, i) => ({ change, mark: i + 1 }));
   return (
     <li class="measure">
       <h3>
-        {isNamed && (
-          <a class="owner" href={rowHref(dashboard.value.rows[row.index] ?? row)}>
+        {showScenarioName && (
+          <a class="owner" href={getRowHref(dashboard.value.rows[row.index] ?? row)}>
             {formatScenarioName(row)}
           </a>
         )}
@@ -220,9 +228,9 @@ function TrendCard({ trend, isNamed = false }: TrendCardProps) {
       </p>
       <TrendChart trend={trend} changes={changes} />
       <SeedSpread point={newest} points={points} />
-      {marked.length > 0 && (
+      {numberedChanges.length > 0 && (
         <ol class="changes">
-          {marked
+          {numberedChanges
             .slice(-MAX_CHANGES)
             .reverse()
             .map(({ change, mark }) => (
@@ -247,5 +255,5 @@ function describeChangedInputs({ changes, unknown }: TrendChange['inputs']): str
       : `Changed at the same time: ${formatList(changes.map(formatInputChange))}.`;
   return unknown.length === 0
     ? changed
-    : `${changed} Not recorded: ${formatList(unknown.map(inputLabel))}.`;
+    : `${changed} Not recorded: ${formatList(unknown.map(getInputLabel))}.`;
 }

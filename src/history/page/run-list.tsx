@@ -18,17 +18,17 @@ const INITIAL_SEEDS = 12;
 
 /** Lists the runs that match the filter, with links to their reports. */
 export function RunList() {
-  const all = visibleRuns.value;
+  const runs = visibleRuns.value;
   if (dashboardRuns.value.length === 0) return null;
-  const groups = groupRuns(all);
-  const hidden = groups.slice(rowLimit.value).reduce((sum, group) => sum + group.length, 0);
+  const groups = groupRuns(runs);
+  const hiddenRunCount = groups.slice(rowLimit.value).reduce((sum, group) => sum + group.length, 0);
   return (
     <section aria-labelledby="runs">
       <h2 id="runs">
-        Runs <span class="count">{all.length.toLocaleString('en-GB')}</span>
+        Runs <span class="count">{runs.length.toLocaleString('en-GB')}</span>
       </h2>
       <RunTableLink />
-      {all.length > 0 && (
+      {runs.length > 0 && (
         <div class="scroll" tabIndex={0} role="group" aria-label="List of runs">
           <table class="runs">
             <thead>
@@ -52,7 +52,7 @@ export function RunList() {
           </table>
         </div>
       )}
-      {hidden > 0 && (
+      {hiddenRunCount > 0 && (
         <button
           type="button"
           class="more"
@@ -60,7 +60,7 @@ export function RunList() {
             rowLimit.value += 200;
           }}
         >
-          Show more ({formatCount(hidden, 'run')} hidden)
+          Show more ({formatCount(hiddenRunCount, 'run')} hidden)
         </button>
       )}
       {dashboard.value.leftOut > 0 && (
@@ -172,12 +172,12 @@ function GroupSummary({ group }: RunGroupProps) {
 function UnrepeatableNote({ index }: { readonly index: number }) {
   const original = dashboardRuns.value[index];
   if (original === undefined) return null;
-  const when = formatBatchName(original.batch);
+  const batchName = formatBatchName(original.batch);
   return (
     <span class="differs">
       This run differs from the run of{' '}
-      {original.href === null ? when : <a href={original.href}>{when}</a>}, which had the same seed
-      and build. This is a bug in chaos.
+      {original.href === null ? batchName : <a href={original.href}>{batchName}</a>}, which had the
+      same seed and build. This is a bug in chaos.
     </span>
   );
 }
@@ -186,23 +186,23 @@ function UnrepeatableNote({ index }: { readonly index: number }) {
 function RunTableLink() {
   const { scenario } = currentFilter.value;
   if (scenario === '') return null;
-  const last = visibleBatches.value.at(-1);
+  const newestBatch = visibleBatches.value.at(-1);
   const directories = new Set(
     dashboardRuns.value.flatMap(({ href, batch }) => {
-      return href === null || batch !== last ? [] : [href.split('/').slice(0, -2).join('/')];
+      return href === null || batch !== newestBatch ? [] : [href.split('/').slice(0, -2).join('/')];
     }),
   );
-  const found = dashboard.value.tables.find((table) => {
+  const tablePath = dashboard.value.tables.find((table) => {
     const path = encodePathAsUrl(table).split('/');
     return (
       directories.has(path.slice(0, -1).join('/')) &&
       path.at(-1) === encodePathAsUrl(`table-${scenario}.html`)
     );
   });
-  if (found === undefined) return null;
+  if (tablePath === undefined) return null;
   return (
     <p class="lead">
-      <a href={encodePathAsUrl(found)}>Compare these runs side by side</a>
+      <a href={encodePathAsUrl(tablePath)}>Compare these runs side by side</a>
     </p>
   );
 }

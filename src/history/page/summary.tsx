@@ -2,14 +2,14 @@ import { formatCount, formatList, toSentence } from '../../check/format.ts';
 import {
   getRowStatus,
   getRunState,
-  type BoardCell,
+  type DashboardCell,
   type RowStatus,
   type RowStatusKind,
 } from '../board.ts';
 import { buildDashboardHeadline } from '../headline.ts';
 import type { DashboardRun, DashboardRow } from '../packed-history.ts';
 import { currentFilter, formatFilterHash, NO_PARAMETERS } from './filter-state.ts';
-import { boardCells, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
+import { cellsByRow, dashboard, latestCellByRow, dashboardRuns as allRuns } from './data.ts';
 import { visibleBatches, visibleRows } from './filtered-data.ts';
 import { formatBatchName, formatBatchDateTime, STATE_LABELS } from './labels.ts';
 import { formatScenarioName } from '../comparison.ts';
@@ -49,13 +49,13 @@ function BatchSummary() {
     );
   }
   const isSingleBatch = currentFilter.value.batchStart !== '';
-  const all = isSingleBatch ? statusesInBatch(batch) : latestStatuses(batch);
-  const runs = all.flatMap(({ cell }) => cell.runs);
+  const statuses = isSingleBatch ? getStatusesInBatch(batch) : getLatestStatuses(batch);
+  const runs = statuses.flatMap(({ cell }) => cell.runs);
   const running = dashboard.value.latest.running
     .flatMap((index) => allRuns.value[index] ?? [])
     .filter((run) => !isSingleBatch || run.batch === batch);
   const { text, outcome } = buildDashboardHeadline(
-    all.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
+    statuses.map(({ cell }) => ({ scenario: getScenarioName(cell), state: cell.state })),
     running.map(getScenarioName),
   );
   return (
@@ -78,7 +78,7 @@ function BatchSummary() {
             key={kind}
             title={title}
             // Unrepeatable runs have a separate section.
-            statuses={all.filter(
+            statuses={statuses.filter(
               (status) => status.kind === kind && status.cell.state !== 'not-repeatable',
             )}
           />
@@ -100,13 +100,13 @@ function getScenarioName({ row }: { readonly row: number }): string {
   return dashboard.value.rows[row]?.scenario ?? '';
 }
 
-function statusesInBatch(batch: number): readonly RowStatus[] {
-  return [...boardCells.value.values()].flatMap((cells) => getRowStatus(cells, batch) ?? []);
+function getStatusesInBatch(batch: number): readonly RowStatus[] {
+  return [...cellsByRow.value.values()].flatMap((cells) => getRowStatus(cells, batch) ?? []);
 }
 
-function latestStatuses(newestBatch: number): readonly RowStatus[] {
+function getLatestStatuses(newestBatch: number): readonly RowStatus[] {
   return [...latestCellByRow.value].flatMap(([row, cell]) => {
-    const earlier = (boardCells.value.get(row) ?? []).filter(({ batch }) => batch < cell.batch);
+    const earlier = (cellsByRow.value.get(row) ?? []).filter(({ batch }) => batch < cell.batch);
     const status = getRowStatus([...earlier, cell], cell.batch);
     if (status === undefined) return [];
     // A fix is listed only until the next batch.
@@ -127,7 +127,7 @@ function StatusList({
   readonly statuses: readonly RowStatus[];
 }) {
   if (statuses.length === 0) return null;
-  const more = statuses.length - MAX_STATUS_ITEMS;
+  const omittedCount = statuses.length - MAX_STATUS_ITEMS;
   return (
     <section class="status-list" aria-label={title}>
       <h2>{title}</h2>
@@ -135,42 +135,42 @@ function StatusList({
         {statuses.slice(0, MAX_STATUS_ITEMS).map((status) => (
           <StatusItem key={status.cell.row} status={status} />
         ))}
-        {more > 0 && <li class="dim">and {more} more</li>}
+        {omittedCount > 0 && <li class="dim">and {omittedCount} more</li>}
       </ul>
     </section>
   );
 }
 
-function StatusItem({ status: { kind, cell, since } }: { readonly status: RowStatus }) {
+function StatusItem({ status: { kind, cell, sinceBatch } }: { readonly status: RowStatus }) {
   const row = dashboard.value.rows[cell.row];
   if (row === undefined) return null;
   return (
     <li>
-      <a class="name" href={rowHref(row)}>
+      <a class="name" href={getRowHref(row)}>
         {formatScenarioName(row)}
       </a>{' '}
       <span>
-        {kind === 'fixed' ? `Last failed on ${formatBatchName(since)}. ` : ''}
-        {describeBoardCell(cell)}
+        {kind === 'fixed' ? `Last failed on ${formatBatchName(sinceBatch)}. ` : ''}
+        {describeDashboardCell(cell)}
       </span>{' '}
-      {kind === 'still' && <span class="dim">Failing since {formatBatchName(since)}. </span>}
+      {kind === 'still' && <span class="dim">Failing since {formatBatchName(sinceBatch)}. </span>}
       <CellLinks cell={cell} />
     </li>
   );
 }
 
 /** Returns the link that filters for the row's scenario and parameters. */
-export function rowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
+export function getRowHref({ scenario, variant: [first = NO_PARAMETERS] }: DashboardRow): string {
   const hasVariants = dashboard.value.rows.filter((row) => row.scenario === scenario).length > 1;
   return formatFilterHash({ scenario, ...(hasVariants && { variant: first }) });
 }
 
 /** Describes the most severe run of a cell, and counts the runs with the same state. */
-export function describeBoardCell({ state, runs, notRun }: BoardCell): string {
+export function describeDashboardCell({ state, runs, notRun }: DashboardCell): string {
   const [first] = runs;
   if (state === 'not-run' || first === undefined) return toSentence(notRun[0] ?? '');
-  const same = runs.filter((run) => getRunState(run) === state).length;
-  const seedCount = state !== 'pass' && runs.length > 1 ? `(${String(same)} of ${String(runs.length)} seeds) ` : ''; // prettier-ignore
+  const sameStateCount = runs.filter((run) => getRunState(run) === state).length;
+  const seedCount = state !== 'pass' && runs.length > 1 ? `(${String(sameStateCount)} of ${String(runs.length)} seeds) ` : ''; // prettier-ignore
   return seedCount + describeDashboardRun(first);
 }
 
@@ -180,7 +180,7 @@ export function describeDashboardRun({ answer, judgement, outcome }: DashboardRu
   return outcome === 'pass' ? toSentence(answer) : `${toSentence(judgement)} ${toSentence(answer)}`;
 }
 
-function CellLinks({ cell: { state, runs } }: { readonly cell: BoardCell }) {
+function CellLinks({ cell: { state, runs } }: { readonly cell: DashboardCell }) {
   if (state === 'pass') return null;
   return <RunLinks runs={runs.filter((run) => getRunState(run) === state)} />;
 }
@@ -203,15 +203,15 @@ function RunLinks({ runs }: { readonly runs: readonly DashboardRun[] }) {
 
 /** Lists unrepeatable runs separately, because they are a bug in chaos that users can only report. */
 function UnrepeatableRuns({ runs }: { readonly runs: readonly DashboardRun[] }) {
-  const found = runs.filter(({ differsFrom }) => differsFrom >= 0);
-  if (found.length === 0) return null;
-  const names = [...new Set(found.map(getScenarioName))];
+  const unrepeatable = runs.filter(({ differsFrom }) => differsFrom >= 0);
+  if (unrepeatable.length === 0) return null;
+  const names = [...new Set(unrepeatable.map(getScenarioName))];
   return (
     <section class="unrepeatable-runs" aria-label="Not repeatable">
       <h2>Not repeatable</h2>
       <p>
-        {formatCount(found.length, 'run')} of {formatList(names)} differed from an earlier run with
-        the same seed, scenario and build (<RunLinks runs={found} />
+        {formatCount(unrepeatable.length, 'run')} of {formatList(names)} differed from an earlier
+        run with the same seed, scenario and build (<RunLinks runs={unrepeatable} />
         ). This is a bug in chaos, not a problem in your scenario or network. Run{' '}
         <code>chaos replay</code> to find the first difference.
       </p>
@@ -238,7 +238,7 @@ function ScenarioSummary({ name }: { readonly name: string }) {
           <p class="when">No run of this scenario matches the filters.</p>
         ) : (
           <>
-            <p class="verdict">{describeBoardCell(newest)}</p>
+            <p class="verdict">{describeDashboardCell(newest)}</p>
             <p class="when">
               {formatBatchDateTime(newest.batch)} <CellLinks cell={newest} />
             </p>

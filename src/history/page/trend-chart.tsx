@@ -1,5 +1,5 @@
 import { formatMeasure } from '../../report/format-values.ts';
-import { axisTicks } from '../trend-axis.ts';
+import { computeAxisTicks } from '../trend-axis.ts';
 import type { TrendChange, TrendPoint } from '../trends.ts';
 import type { MeasureTrend } from './visible-trends.ts';
 import { formatBatchName } from './labels.ts';
@@ -16,7 +16,7 @@ interface TrendAxis {
 }
 
 function createAxis(points: readonly TrendPoint[]): TrendAxis {
-  const ticks = axisTicks(
+  const ticks = computeAxisTicks(
     Math.min(...points.map(({ min }) => min)),
     Math.max(...points.map(({ max }) => max)),
   );
@@ -36,9 +36,10 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
   if (points.length < 2) return <p class="no-trend dim">A trend needs at least two batches.</p>;
   const { ticks, y } = createAxis(points);
   const x = (i: number): number => PADDING + (i / (points.length - 1)) * (WIDTH - 2 * PADDING);
-  const at = (i: number, value: number): string => `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
-  const upper = points.map(({ max }, i) => at(i, max));
-  const lower = points.map(({ min }, i) => at(i, min)).reverse();
+  const formatPoint = (i: number, value: number): string =>
+    `${x(i).toFixed(1)},${y(value).toFixed(1)}`;
+  const upper = points.map(({ max }, i) => formatPoint(i, max));
+  const lower = points.map(({ min }, i) => formatPoint(i, min)).reverse();
   const formatValue = (value: number | undefined): string =>
     formatMeasure({ value: value ?? null, unit });
   const describePoint = (point: TrendPoint | undefined): string =>
@@ -77,12 +78,12 @@ export function TrendChart({ trend, changes }: TrendChartProps) {
           ))}
           <polyline
             class="median"
-            points={points.map(({ median }, i) => at(i, median)).join(' ')}
+            points={points.map(({ median }, i) => formatPoint(i, median)).join(' ')}
           />
           {points.length <= MAX_DOTS &&
             points.map((point, i) => (
               // A line of length 0 with round caps stays a circle when the chart is stretched.
-              <path key={point.batch} class="dot" d={`M${at(i, point.median)}h0`}>
+              <path key={point.batch} class="dot" d={`M${formatPoint(i, point.median)}h0`}>
                 <title>{describePoint(point)}</title>
               </path>
             ))}

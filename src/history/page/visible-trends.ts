@@ -15,11 +15,15 @@ export interface MeasureTrend {
 
 /** Returns the trend of each measure of a row, over the visible batches. */
 export function buildRowTrends(row: VisibleRow): readonly MeasureTrend[] {
-  const shown = visibleBatches.value.slice(-MAX_BATCHES);
-  const [first = 0, last = -1] = [shown[0], shown.at(-1)];
+  const batches = visibleBatches.value.slice(-MAX_BATCHES);
+  const [first = 0, last = -1] = [batches[0], batches.at(-1)];
   const runs = runsByRow.value.get(row.index) ?? [];
-  const visible = runs.filter(({ batch }) => batch >= first && batch <= last);
-  return row.measures.map((measure, i) => ({ row, ...measure, points: buildTrend(visible, i) }));
+  const visibleRuns = runs.filter(({ batch }) => batch >= first && batch <= last);
+  return row.measures.map((measure, i) => ({
+    row,
+    ...measure,
+    points: buildTrend(visibleRuns, i),
+  }));
 }
 
 export interface DetectedTrendChanges {
@@ -30,7 +34,7 @@ export interface DetectedTrendChanges {
 /** The step changes by `trendKey`. They are detected in the background after the page has rendered. */
 export const detectedChanges: Signal<ReadonlyMap<string, DetectedTrendChanges>> = signal(new Map());
 
-export function trendKey({ row, name, points }: MeasureTrend): string {
+export function getTrendKey({ row, name, points }: MeasureTrend): string {
   return [row.index, name, points[0]?.batch, points.at(-1)?.batch].join('\0');
 }
 
@@ -42,7 +46,7 @@ effect(() => {
   // Depend on both signals, because different runs may have the same rows.
   const pendingRows = runsByRow.value.size === 0 ? [].values() : visibleRows.value.values();
   clearTimeout(timer);
-  const known = new Map(detectedChanges.peek());
+  const changesByTrend = new Map(detectedChanges.peek());
   let trends: MeasureTrend[] = [];
   const detectNextSlice = (): void => {
     const untilMs = performance.now() + SLICE_MS;
@@ -51,12 +55,15 @@ effect(() => {
       if (trend === undefined) {
         const next = pendingRows.next();
         if (next.done === true) {
-          detectedChanges.value = known;
+          detectedChanges.value = changesByTrend;
           return;
         }
         trends = [...buildRowTrends(next.value)].reverse();
-      } else if (!known.has(trendKey(trend))) {
-        known.set(trendKey(trend), { trend, changes: detectTrendChanges(trend.points) });
+      } else if (!changesByTrend.has(getTrendKey(trend))) {
+        changesByTrend.set(getTrendKey(trend), {
+          trend,
+          changes: detectTrendChanges(trend.points),
+        });
       }
     }
     timer = window.setTimeout(detectNextSlice);

@@ -58,15 +58,15 @@ export async function attachToLab(topology: Topology, context: LabContext): Prom
  * Journals the removal of the qdiscs that faults may add to a node's interfaces, before any fault runs. The nftables
  * rules need no entry, because the kernel removes them when their owner process exits.
  */
-async function journalFaultQdiscs(
+async function journalQdiscRemoval(
   node: ContainerNode,
   interfaces: readonly string[],
   context: LabContext,
 ): Promise<void> {
-  const ends = withNodeNetlink(node, (socket) =>
+  const interfaceInfos = withNodeNetlink(node, (socket) =>
     interfaces.map((name) => requireInterface(socket, name, node.name)),
   );
-  for (const { name, queueLength } of ends) {
+  for (const { name, queueLength } of interfaceInfos) {
     await context.journal?.(`${node.name}:${name}: remove the fault qdisc`, {
       do: 'remove-qdisc',
       node: toNodeRef(node),
@@ -101,22 +101,29 @@ async function connectAttachedNodes(
     events.onLifecycle(node.container.id, {
       died: (end) => {
         if (context.signal.aborted) return;
-        node.leave();
+        node.detachFromContainer();
         context.linkNamespace.setNodeAlive(node.name, false);
         context.onEvent({ type: 'node-down', node: node.name, end });
       },
       // A restarted container has lost its containerlab links, so it counts as down for the rest of the run.
-      started: () => undefined,
+      onStart: () => undefined,
     });
   }
-  const blockedEnds = new Set(limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])));
+  const blockedEndpoints = new Set(
+    limits.flatMap(({ end, bars }) => (bars === 'all' ? [end] : [])),
+  );
   const links = topology.links
-    .filter(({ a, b }) => !blockedEnds.has(endpointName(a)) && !blockedEnds.has(endpointName(b)))
+    .filter(
+      ({ a, b }) =>
+        !blockedEndpoints.has(endpointName(a)) && !blockedEndpoints.has(endpointName(b)),
+    )
     .map((link) => ({ ...link, rateBitPerSec: UNLIMITED_BIT_PER_SEC }));
   for (const node of nodes.values()) {
-    const nodeEnds = links.flatMap(({ a, b }) => [a, b]).filter((end) => end.node === node.name);
-    const interfaces = nodeEnds.map((end) => end.interface);
-    await journalFaultQdiscs(node, interfaces, context);
+    const nodeEndpoints = links
+      .flatMap(({ a, b }) => [a, b])
+      .filter((end) => end.node === node.name);
+    const interfaces = nodeEndpoints.map((end) => end.interface);
+    await journalQdiscRemoval(node, interfaces, context);
   }
   const netnsFds = new Map([...nodes.values()].map((node) => [node.name, node.netnsFd]));
   await context.linkNamespace.addWires(

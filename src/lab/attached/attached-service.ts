@@ -48,10 +48,17 @@ export class AttachedService implements NodeService {
     return found?.pid ?? null;
   }
 
-  restartAction(): UndoAction {
-    const shown = `${this.#node.name}: ${this.name} is running`;
+  getRestartAction(): UndoAction {
+    const successMessage = `${this.#node.name}: ${this.name} is running`;
     const node = toNodeRef(this.#node);
-    return { do: 'run', node, argv: this.#restartCommand, rc: 0, shown, starts: this.name };
+    return {
+      do: 'run',
+      node,
+      argv: this.#restartCommand,
+      rc: 0,
+      shown: successMessage,
+      starts: this.name,
+    };
   }
 
   get #restartCommand(): readonly string[] {

@@ -27,20 +27,20 @@ type ListedContainer = Pick<Docker.ContainerInfo, 'Id' | 'Names' | 'Labels' | 'S
 export async function findLabContainers(
   docker: Docker,
   lab: string,
-  heldLabFile: string | undefined,
+  backgroundLabFile: string | undefined,
 ): Promise<readonly LabContainer[]> {
   const all = await docker.listContainers({ all: true, filters: { label: [LABEL.lab] } });
-  return selectLabContainers(all, lab, heldLabFile);
+  return selectLabContainers(all, lab, backgroundLabFile);
 }
 
 /** Does the work of `findLabContainers` on a given container list. */
 export function selectLabContainers(
   all: readonly ListedContainer[],
   lab: string,
-  heldLabFile: string | undefined,
+  backgroundLabFile: string | undefined,
 ): readonly LabContainer[] {
-  const external = all.filter(({ Labels }) => Labels[RUN_LABEL] === undefined);
-  const found = external
+  const externalContainers = all.filter(({ Labels }) => Labels[RUN_LABEL] === undefined);
+  const found = externalContainers
     .filter(({ Labels }) => Labels[LABEL.lab] === lab)
     .map(({ Id, Names, Labels, State }) => ({
       id: Id,
@@ -51,21 +51,26 @@ export function selectLabContainers(
     }))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
   if (found.length === 0) {
-    if (heldLabFile !== undefined || all.some((container) => isStartedByChaos(container, lab)))
-      throw labStartedByChaosError(lab, heldLabFile);
+    if (
+      backgroundLabFile !== undefined ||
+      all.some((container) => isStartedByChaos(container, lab))
+    )
+      throw labStartedByChaosError(lab, backgroundLabFile);
     throw labNotFoundError(
       lab,
-      [...new Set(external.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort(),
+      [...new Set(externalContainers.map(({ Labels }) => Labels[LABEL.lab] ?? ''))].sort(),
     );
   }
-  const down = found.filter(({ state }) => state !== 'running');
-  if (down.length === 0) return found;
-  const list = down.map(({ name, state }) => `${name} (${state})`).join(', ');
+  const stoppedContainers = found.filter(({ state }) => state !== 'running');
+  if (stoppedContainers.length === 0) return found;
+  const list = stoppedContainers.map(({ name, state }) => `${name} (${state})`).join(', ');
   throw new ChaosError(
     'cannot-run-here',
     `some containers of lab '${lab}' are not running: ${list}`,
     {
-      hint: down.map(({ name, state }) => restartHint(name, state)).join('\n  or: '),
+      hint: stoppedContainers
+        .map(({ name, state }) => formatRestartHint(name, state))
+        .join('\n  or: '),
     },
   );
 }
@@ -85,7 +90,7 @@ export function labStartedByChaosError(lab: string, file = 'LAB.clab.yml'): Chao
 }
 
 /** Suggests a redeployment instead of a restart, because a restarted containerlab container loses its links. */
-function restartHint(container: string, state: string): string {
+function formatRestartHint(container: string, state: string): string {
   return state === 'paused'
     ? `docker unpause ${container}`
     : 'containerlab deploy --reconfigure --topo LAB.clab.yml';

@@ -6,7 +6,12 @@ import { TC_ROOT, decodeQdisc, dumpQdiscs, type QdiscState } from '../../linux/r
 import { decodeVeth, dumpLinks, type VethInfo } from '../../linux/rtnetlink/link.ts';
 import { lookUpNsid } from '../../linux/rtnetlink/nsid.ts';
 import { NODE_RULES } from '../../wire/rules/rule-location.ts';
-import { endpointName, type EndLimit, type Topology, type TopologyLink } from '../topology.ts';
+import {
+  endpointName,
+  type EndpointFaultRestriction,
+  type Topology,
+  type TopologyLink,
+} from '../topology.ts';
 
 /** The init process of each container node. Other nodes, such as host bridges, are not included. */
 export type NodePids = ReadonlyMap<string, number>;
@@ -22,31 +27,34 @@ interface NetworkSnapshot {
  * Checks that each link is a veth pair between its two nodes, and returns the ends on which faults are restricted. It
  * changes nothing. It needs CAP_SYS_ADMIN over the containers.
  */
-export function inspectLinks({ links }: Topology, pids: NodePids): readonly EndLimit[] {
+export function inspectLinks(
+  { links }: Topology,
+  pids: NodePids,
+): readonly EndpointFaultRestriction[] {
   const nodes = new Map([...pids].map(([name, pid]) => [name, new ContainerNetwork(pid)]));
   try {
-    return links.flatMap((link) => findEndLimits(link, nodes));
+    return links.flatMap((link) => findEndpointRestrictions(link, nodes));
   } finally {
     for (const node of nodes.values()) node.close();
   }
 }
 
-function findEndLimits(
+function findEndpointRestrictions(
   link: TopologyLink,
   nodes: ReadonlyMap<string, ContainerNetwork>,
-): EndLimit[] {
+): EndpointFaultRestriction[] {
   const [a, b] = [nodes.get(link.a.node), nodes.get(link.b.node)];
-  const ends = [endpointName(link.a), endpointName(link.b)] as const;
+  const endpointNames = [endpointName(link.a), endpointName(link.b)] as const;
   const why = findVethPairProblem(link, a, b);
-  if (why !== undefined) return ends.map((end) => ({ end, bars: 'all', why }));
-  return [link.a, link.b].flatMap((end): EndLimit[] => {
+  if (why !== undefined) return endpointNames.map((end) => ({ end, bars: 'all', why }));
+  return [link.a, link.b].flatMap((end): EndpointFaultRestriction[] => {
     const node = nodes.get(end.node);
     if (node === undefined) return [];
     if (node.snapshot.hasAttachedRun) {
       const why = `another run is attached to ${end.node} (it has the nftables table '${NODE_RULES.table}')`;
       return [{ end: endpointName(end), bars: 'all', why }];
     }
-    const root = node.rootQdisc(end.interface);
+    const root = node.findRootQdisc(end.interface);
     if (root === undefined) return [];
     const handle = (root.location.handle >>> 16).toString(16);
     const reason = `${endpointName(end)} already has a root qdisc (${root.kind} ${handle}:), which chaos does not replace`;
@@ -64,11 +72,11 @@ function findVethPairProblem(
     [b, nodeB],
   ] as const) {
     if (node === undefined) return `${end.node} is not a container in the lab`;
-    const veth = node.link(end.interface);
+    const veth = node.findInterface(end.interface);
     if (veth === undefined) return `interface ${endpointName(end)} does not exist`;
     if (!veth.isVeth) return `${endpointName(end)} is not a veth interface`;
   }
-  const [endA, endB] = [nodeA?.link(a.interface), nodeB?.link(b.interface)];
+  const [endA, endB] = [nodeA?.findInterface(a.interface), nodeB?.findInterface(b.interface)];
   const isPair =
     nodeA !== undefined &&
     nodeB !== undefined &&
@@ -102,22 +110,22 @@ class ContainerNetwork {
     nft.close();
   }
 
-  link(name: string): VethInfo | undefined {
+  findInterface(name: string): VethInfo | undefined {
     return this.snapshot.links.find((each) => each.name === name);
   }
 
   /** Checks whether the veth peer of interface `name` is in the `other` node. */
   isConnectedTo(name: string, other: ContainerNetwork): boolean {
-    const nsid = this.link(name)?.peerNsid;
+    const nsid = this.findInterface(name)?.peerNsid;
     return nsid !== undefined && nsid === lookUpNsid(this.#socket, other.#netnsFd);
   }
 
   /** Returns the configured root qdisc, if any. The kernel's default qdisc has no handle. */
-  rootQdisc(name: string): QdiscState | undefined {
-    const index = this.link(name)?.index;
+  findRootQdisc(name: string): QdiscState | undefined {
+    const index = this.findInterface(name)?.index;
     return this.snapshot.qdiscs.find(
       ({ location }) =>
-        location.device === index && location.parent === TC_ROOT && location.handle !== 0,
+        location.ifindex === index && location.parent === TC_ROOT && location.handle !== 0,
     );
   }
 

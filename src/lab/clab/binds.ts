@@ -8,7 +8,7 @@ export interface BindContext {
   readonly directory: string;
   /** The expansion of `~`, or undefined if HOME is not set. */
   readonly home: string | undefined;
-  readonly exists: ((path: string) => boolean) | undefined;
+  readonly pathExists: ((path: string) => boolean) | undefined;
   readonly expand: (text: string) => string;
 }
 
@@ -29,43 +29,43 @@ const HOST_SYSTEM_PATHS = [
  */
 export function readNodeBinds(
   file: LabFile,
-  written: readonly LocatedString[],
+  bindEntries: readonly LocatedString[],
   context: BindContext,
   reportIgnored: (bind: LocatedString, message: string) => void,
 ): readonly TopologyBind[] {
   const binds = new Map<string, { bind: TopologyBind; from: LocatedString }>();
-  for (const from of written) {
-    const bind = readBind(file, from, context);
-    if (bind !== undefined) binds.set(bind.target, { bind, from });
+  for (const entry of bindEntries) {
+    const bind = readBind(file, entry, context);
+    if (bind !== undefined) binds.set(bind.target, { bind, from: entry });
   }
-  const kept: TopologyBind[] = [];
-  for (const [, { bind, from }] of [...binds].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  const validBinds: TopologyBind[] = [];
+  for (const [, { bind, from: entry }] of [...binds].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const systemPath = HOST_SYSTEM_PATHS.find(
       (path) => bind.source === path || bind.source.startsWith(`${path}/`),
     );
     if (systemPath !== undefined) {
       reportIgnored(
-        from,
+        entry,
         `'${bind.source}' is a system path of the host and is not bound; the node gets the kernel's version, if any`,
       );
       continue;
     }
-    if (context.exists?.(bind.source) === false && isGenerated(bind.source, context)) {
+    if (context.pathExists?.(bind.source) === false && isGenerated(bind.source, context)) {
       const message = `containerlab generates '${basename(bind.source)}' when it deploys a lab, but chaos does not`;
-      reportIgnored(from, `${message}, so the node has no '${bind.target}'`);
+      reportIgnored(entry, `${message}, so the node has no '${bind.target}'`);
       continue;
     }
-    if (context.exists?.(bind.source) === false) {
+    if (context.pathExists?.(bind.source) === false) {
       const message = `'${bind.source}' does not exist`;
-      file.report(from.path, {
+      file.reportProblem(entry.path, {
         message,
         expected: 'a file or directory, relative to the lab file',
       });
       continue;
     }
-    kept.push(bind);
+    validBinds.push(bind);
   }
-  return kept;
+  return validBinds;
 }
 
 /** Files that a lab may bind before they exist. containerlab generates them in the lab directory (core/config.go). */
@@ -77,20 +77,20 @@ function isGenerated(source: string, { expand }: BindContext): boolean {
 
 function readBind(
   file: LabFile,
-  from: LocatedString,
+  entry: LocatedString,
   context: BindContext,
 ): TopologyBind | undefined {
-  const [written = '', target, options, ...rest] = from.text.split(':');
-  const source = context.expand(written);
+  const [rawSource = '', target, options, ...rest] = entry.text.split(':');
+  const source = context.expand(rawSource);
   const reject = (message: string): undefined => {
-    file.report(from.path, {
+    file.reportProblem(entry.path, {
       message,
       expected: 'source:target[:ro], where target is an absolute path',
     });
     return undefined;
   };
   if (target === undefined || source === '' || rest.length > 0) {
-    return reject(`'${from.text}' is not a valid bind`);
+    return reject(`'${entry.text}' is not a valid bind`);
   }
   if (!target.startsWith('/')) return reject(`the target '${target}' is not an absolute path`);
   const normalized = posix.normalize(target).replace(/(?<=.)\/$/, '');

@@ -17,12 +17,15 @@ export function createEnvironmentBuilder(
     interfaceCounts.set(node, (interfaceCounts.get(node) ?? 0) + 1);
   }
   return ({ name, kind, env, labels }) => {
-    const configured = env['no_proxy'] ?? env['NO_PROXY'];
-    const direct =
-      configured === undefined
+    const configuredNoProxy = env['no_proxy'] ?? env['NO_PROXY'];
+    const noProxyHosts =
+      configuredNoProxy === undefined
         ? NO_PROXY_HOSTS
-        : [configured, ...NO_PROXY_HOSTS.filter((host) => !configured.includes(host))];
-    const noProxy = [...direct, allNodeNames].join(',');
+        : [
+            configuredNoProxy,
+            ...NO_PROXY_HOSTS.filter((host) => !configuredNoProxy.includes(host)),
+          ];
+    const noProxy = [...noProxyHosts, allNodeNames].join(',');
     const allLabels = {
       ...labels,
       containerlab: topology.name,

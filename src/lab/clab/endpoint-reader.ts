@@ -12,7 +12,7 @@ export interface LinkNodes {
   /** All nodes in the file, including invalid ones. */
   readonly names: readonly string[];
   /** The nodes that may use eth0 as a link endpoint. */
-  readonly withoutManagement: ReadonlySet<string>;
+  readonly nodesWithoutManagement: ReadonlySet<string>;
 }
 
 /** Reads link endpoints and checks that each interface is used only once. */
@@ -21,7 +21,7 @@ export class EndpointReader {
   readonly #nodes: LinkNodes;
   readonly #names: ReadonlySet<string>;
   /** The line on which each `node:interface` was first used. */
-  readonly #used = new Map<string, number>();
+  readonly #firstUseLines = new Map<string, number>();
 
   constructor(file: LabFile, nodes: LinkNodes) {
     this.#file = file;
@@ -37,7 +37,7 @@ export class EndpointReader {
     }
     const colon = text.indexOf(':');
     if (colon <= 0 || colon === text.length - 1) {
-      this.#file.report(path, {
+      this.#file.reportProblem(path, {
         message: `'${text}' is not a valid endpoint`,
         expected: "'node:interface'",
       });
@@ -49,7 +49,7 @@ export class EndpointReader {
 
   readExtended(path: YamlPath): TopologyEndpoint | undefined {
     if (!isMap(this.#file.valueAt(path))) {
-      this.#file.report(path, {
+      this.#file.reportProblem(path, {
         message: "in a link with 'type', each endpoint must be a map",
         expected: '{node: a, interface: eth1}',
       });
@@ -62,7 +62,7 @@ export class EndpointReader {
       ['node', node],
       ['interface', name],
     ] as const) {
-      if (text === '') this.#file.report(path, { message: `the endpoint has no ${key}` });
+      if (text === '') this.#file.reportProblem(path, { message: `the endpoint has no ${key}` });
     }
     if (node === '' || name === '') return undefined;
     return this.#readEndpoint(
@@ -86,23 +86,23 @@ export class EndpointReader {
       if (this.#names.size === 0) return undefined;
       const near = suggestName(node, this.#nodes.names);
       const message = `the link refers to the unknown node '${node}'`;
-      this.#file.report(nodePath, { message, ...(near !== undefined && { near }) });
+      this.#file.reportProblem(nodePath, { message, ...(near !== undefined && { near }) });
       return undefined;
     }
     const problem = this.#validateInterface(node, name);
     if (problem !== undefined) {
-      this.#file.report(interfacePath, problem);
+      this.#file.reportProblem(interfacePath, problem);
       return undefined;
     }
     const id = `${node}:${name}`;
-    const firstLine = this.#used.get(id);
+    const firstLine = this.#firstUseLines.get(id);
     if (firstLine !== undefined) {
-      this.#file.report(interfacePath, {
+      this.#file.reportProblem(interfacePath, {
         message: `endpoint '${id}' is used by two links (first on line ${String(firstLine)})`,
       });
       return undefined;
     }
-    this.#used.set(id, this.#file.positionOf(interfacePath).line);
+    this.#firstUseLines.set(id, this.#file.positionOf(interfacePath).line);
     return { node, ...resolveInterfaceName(node, name), mac: mac ?? deriveMac(node, name) };
   }
 
@@ -112,7 +112,7 @@ export class EndpointReader {
     if (['lo', 'br0', 'all', 'default'].includes(name)) {
       return { message: `the interface name '${name}' is reserved` };
     }
-    if (name === 'eth0' && !this.#nodes.withoutManagement.has(node)) {
+    if (name === 'eth0' && !this.#nodes.nodesWithoutManagement.has(node)) {
       const hint = `rename the interface, or set network-mode: none on '${node}'`;
       return { message: "'eth0' is the management interface in containerlab", hint };
     }
@@ -124,7 +124,7 @@ export class EndpointReader {
     if (text === undefined || text === '') return undefined;
     const isUnicast = /^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/.test(text);
     if (isUnicast && text !== '00:00:00:00:00:00') return text;
-    this.#file.report(path, {
+    this.#file.reportProblem(path, {
       message: `'${text}' is not a unicast MAC address`,
       expected: 'an address such as aa:c1:ab:00:00:01',
     });

@@ -12,13 +12,13 @@ export interface EnvFileProblem {
 }
 
 /** Whitespace within a line. A line feed ends a statement. */
-const BLANK = '[\\t\\v\\f \\u0085\\u00A0]';
-const IS_BLANK = new RegExp(BLANK, 'u');
+const INLINE_SPACE = '[\\t\\v\\f \\u0085\\u00A0]';
+const INLINE_SPACE_PATTERN = new RegExp(INLINE_SPACE, 'u');
 const STATEMENT = new RegExp(
-  `(?:export${BLANK}+)?([\\p{L}\\p{N}_.]+(?:${BLANK}+[\\p{L}\\p{N}_.]+)*)${BLANK}*[=:]${BLANK}*`,
+  `(?:export${INLINE_SPACE}+)?([\\p{L}\\p{N}_.]+(?:${INLINE_SPACE}+[\\p{L}\\p{N}_.]+)*)${INLINE_SPACE}*[=:]${INLINE_SPACE}*`,
   'uy',
 );
-const IGNORED = /(?:\s|#[^\n]*(?:\n|$))*/uy;
+const WHITESPACE_AND_COMMENTS = /(?:\s|#[^\n]*(?:\n|$))*/uy;
 const TO_END_OF_LINE = /[^\n]*/uy;
 
 /**
@@ -36,7 +36,7 @@ export function parseEnvFile(source: string): EnvFile {
     return { variables: Object.fromEntries(variables), problems: [problem] };
   };
   for (let offset = 0; ;) {
-    offset += matchAt(IGNORED, text, offset).length;
+    offset += matchAt(WHITESPACE_AND_COMMENTS, text, offset).length;
     if (offset >= text.length) return { variables: Object.fromEntries(variables), problems: [] };
     STATEMENT.lastIndex = offset;
     const statement = STATEMENT.exec(text);
@@ -77,11 +77,11 @@ function findClosingQuote(text: string, from: number): number | undefined {
 
 /** The last `#` that follows whitespace starts a comment. A `#` at the start of the value does not. */
 function stripComment(line: string): string {
-  const found = new RegExp(`^(.*${BLANK})#.*$`, 'su').exec(line)?.[1] ?? line;
-  let [start, end] = [0, found.length];
-  while (start < end && IS_BLANK.test(found[start] ?? '')) start += 1;
-  while (start < end && IS_BLANK.test(found[end - 1] ?? '')) end -= 1;
-  return found.slice(start, end);
+  const value = new RegExp(`^(.*${INLINE_SPACE})#.*$`, 'su').exec(line)?.[1] ?? line;
+  let [start, end] = [0, value.length];
+  while (start < end && INLINE_SPACE_PATTERN.test(value[start] ?? '')) start += 1;
+  while (start < end && INLINE_SPACE_PATTERN.test(value[end - 1] ?? '')) end -= 1;
+  return value.slice(start, end);
 }
 
 /** @param text The value, including its opening quote. */

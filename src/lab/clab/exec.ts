@@ -3,7 +3,7 @@ import type { InheritedNode } from './inherited-node.ts';
 import type { LabFile } from './lab-file.ts';
 import { UnclosedQuoteError, splitCommand } from './shlex.ts';
 
-type ReportIgnoredKey = (key: string, written: LocatedString, message: string) => void;
+type ReportIgnoredKey = (key: string, entry: LocatedString, message: string) => void;
 
 /** The stages in containerlab's order (core/clab.go). The node's `exec` runs after `configure`. */
 const STAGES_BEFORE_EXEC = [
@@ -32,7 +32,7 @@ export function readExec(
   expand: (text: string) => string,
   reportIgnored: ReportIgnoredKey,
 ): readonly (readonly string[])[] {
-  const split = (line: LocatedString): readonly (readonly string[])[] => {
+  const splitLine = (line: LocatedString): readonly (readonly string[])[] => {
     try {
       const words = splitCommand(expand(line.text));
       const operator = words.find((word) => SHELL_OPERATORS.includes(word));
@@ -56,9 +56,9 @@ export function readExec(
   reportUnsupportedStages(file, node, reportIgnored);
   return [
     ...stageCommands(STAGES_BEFORE_EXEC),
-    ...node.list('exec'),
+    ...node.getList('exec'),
     ...stageCommands(STAGES_AFTER_EXEC),
-  ].flatMap(split);
+  ].flatMap(splitLine);
 }
 
 function readStageCommands(

@@ -7,24 +7,24 @@ import { hasVendorConfig } from './packages.ts';
 /** Returns the node's keys that a driver ignores. A key that all drivers ignore is reported once. */
 export function findIgnoredKeys(file: LabFile, node: InheritedNode): readonly IgnoredSetting[] {
   return node.keys().flatMap((key) => {
-    const known = nodeKeys[key];
+    const keySupport = nodeKeys[key];
     const definition = node.findDefinition(key);
-    if (known === undefined || definition === undefined) return [];
+    if (keySupport === undefined || definition === undefined) return [];
     // chaos does use its own settings under `config`.
     if (key === 'config' && !hasVendorConfig(file, node)) return [];
-    const losses = LAB_FILE_DRIVERS.flatMap((driver) => {
-      const support = known[driver];
+    const driverNotes = LAB_FILE_DRIVERS.flatMap((driver) => {
+      const support = keySupport[driver];
       if (!('ignoredNote' in support)) return [];
       const isSupportedValue =
         support.supportedValue !== undefined &&
-        support.supportedValue === definition.text(key)?.text;
+        support.supportedValue === definition.getString(key)?.text;
       return isSupportedValue ? [] : [{ driver, message: support.ignoredNote }];
     });
     const position = file.positionOf([...definition.path, key], 'key');
-    const [first] = losses;
-    if (first !== undefined && losses.length === LAB_FILE_DRIVERS.length) {
+    const [first] = driverNotes;
+    if (first !== undefined && driverNotes.length === LAB_FILE_DRIVERS.length) {
       return [{ node: node.name, key, message: first.message, position }];
     }
-    return losses.map((loss) => ({ node: node.name, key, ...loss, position }));
+    return driverNotes.map((driverNote) => ({ node: node.name, key, ...driverNote, position }));
   });
 }

@@ -24,58 +24,58 @@ export class InheritedNode {
     this.#isEmpty = file.valueAt(node.path) === null;
     const defaults = definitionAt('defaults');
     const kindOfGroup = (group: LocatedString | undefined): LocatedString | undefined =>
-      group && definitionAt('groups', group.text).text('kind');
+      group && definitionAt('groups', group.text).getString('kind');
     this.kind =
-      node.text('kind') ??
-      kindOfGroup(node.text('group')) ??
-      kindOfGroup(defaults.text('group')) ??
-      defaults.text('kind');
+      node.getString('kind') ??
+      kindOfGroup(node.getString('group')) ??
+      kindOfGroup(defaults.getString('group')) ??
+      defaults.getString('kind');
     const kind = this.kind && definitionAt('kinds', this.kind.text);
-    const groupOfKind = this.#isEmpty ? undefined : kind?.text('group');
-    this.group = node.text('group') ?? groupOfKind ?? defaults.text('group');
+    const groupOfKind = this.#isEmpty ? undefined : kind?.getString('group');
+    this.group = node.getString('group') ?? groupOfKind ?? defaults.getString('group');
     const levels = [node, this.group && definitionAt('groups', this.group.text), kind, defaults];
     this.levels = levels.filter((level) => level !== undefined);
   }
 
   /** Returns the scalar of the most specific level. */
-  text(key: string): LocatedString | undefined {
+  getString(key: string): LocatedString | undefined {
     return this.#findFirst(key, () => true);
   }
 
   /** Returns a number. As in Go, 0 counts as unset. */
-  number(key: string): number | undefined {
+  getNumber(key: string): number | undefined {
     const found = this.#findFirst(key, ({ text }) => parseGoNumber(text) !== 0);
     return found && parseGoNumber(found.text);
   }
 
   /** Returns a boolean. A node without keys inherits booleans only from `defaults`. */
-  flag(key: string): boolean | undefined {
-    const found = this.#isEmpty ? this.levels.at(-1)?.text(key) : this.text(key);
+  getBoolean(key: string): boolean | undefined {
+    const found = this.#isEmpty ? this.levels.at(-1)?.getString(key) : this.getString(key);
     return found && parseGoBoolean(found.text);
   }
 
-  #findFirst(key: string, isSet: (written: LocatedString) => boolean): LocatedString | undefined {
+  #findFirst(key: string, isSet: (entry: LocatedString) => boolean): LocatedString | undefined {
     for (const level of this.levels) {
-      const found = level.text(key);
+      const found = level.getString(key);
       if (found !== undefined && isSet(found)) return found;
     }
     return undefined;
   }
 
   /** Concatenates the lists of all levels, most general first, and removes later duplicates. */
-  list(key: string): readonly LocatedString[] {
+  getList(key: string): readonly LocatedString[] {
     const entries = new Map<string, LocatedString>();
-    for (const written of this.levels.toReversed().flatMap((level) => level.list(key))) {
-      if (!entries.has(written.text)) entries.set(written.text, written);
+    for (const entry of this.levels.toReversed().flatMap((level) => level.getList(key))) {
+      if (!entries.has(entry.text)) entries.set(entry.text, entry);
     }
     return [...entries.values()];
   }
 
   /** Merges the maps of all levels in the order defaults, kind, group, node. The most specific value wins. */
-  map(key: string): ReadonlyMap<string, LocatedString> {
+  getMap(key: string): ReadonlyMap<string, LocatedString> {
     const merged = new Map<string, LocatedString>();
     for (const level of this.levels.toReversed()) {
-      for (const [name, value] of level.map(key)) merged.set(name, value);
+      for (const [name, value] of level.getMap(key)) merged.set(name, value);
     }
     return merged;
   }

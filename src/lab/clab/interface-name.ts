@@ -55,7 +55,7 @@ export function resolveInterfaceName(
 }
 
 /** Returns the commands that set an interface's alternative name. */
-export function altNameCommands({
+export function buildAltNameCommands({
   interface: device,
   altName,
 }: TopologyEndpoint): readonly (readonly string[])[] {

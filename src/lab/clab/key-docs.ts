@@ -61,10 +61,10 @@ export function renderLabKeyDocs(): string {
 
 function formatKeySupport(support: KeySupport): string {
   if ('behavior' in support) return support.behavior;
-  const unless =
+  const supportedValueNote =
     support.supportedValue === undefined
       ? ''
       : ` (\`${support.supportedValue}\` works as expected)`;
   const exception = support.exception === undefined ? '' : `. Exception: ${support.exception}`;
-  return `**ignored**: ${support.ignoredNote}${unless}${exception}`;
+  return `**ignored**: ${support.ignoredNote}${supportedValueNote}${exception}`;
 }

@@ -69,21 +69,21 @@ export class LabFile {
         yaml11Booleans: true,
         merge: (root) => resolveMergeKeys(root, { fields: labFields }),
       });
-      const dropped = substituted.dropped.map(({ offset, text }) => ({
+      const droppedTextWarnings = substituted.droppedOperators.map(({ offset, text }) => ({
         position: positionInFile(offset),
         message: `containerlab uses only the variable name in '${text}' and drops the rest`,
         hint: 'write $$ to pass a dollar sign to a shell',
       }));
       const scalars =
-        substituted.unset.length === 0 ? [] : findScalarsOutsideCommands(document.root);
-      const unset = substituted.unset
+        substituted.unsetVariables.length === 0 ? [] : findScalarsOutsideCommands(document.root);
+      const unsetVariableWarnings = substituted.unsetVariables
         .filter(({ offset }) => scalars.some(({ start, end }) => start <= offset && offset < end))
         .map(({ offset, name }) => ({
           position: positionFromYaml(offset),
           message: `the variable ${name} is not set, so '$${name}' is left unchanged`,
           hint: `set ${name} in the environment or under lab.env in the scenario, or write $$ for a literal dollar sign`,
         }));
-      const warnings = [...dropped, ...unset];
+      const warnings = [...droppedTextWarnings, ...unsetVariableWarnings];
       const toSourcePosition = (position: SourcePosition): SourcePosition =>
         positionFromYaml(lines.offsetOf(position));
       return new LabFile({ document, toSourcePosition, warnings });
@@ -128,14 +128,17 @@ export class LabFile {
     return this.#toSourcePosition(this.#document.positionOf(path, part));
   }
 
-  report(path: YamlPath, problem: LabFileProblem, part: 'key' | 'value' = 'value'): void {
+  reportProblem(path: YamlPath, problem: LabFileProblem, part: 'key' | 'value' = 'value'): void {
     const hint = problem.hint ?? this.#document.hintFor(path, part);
-    this.#add(this.positionOf(path, part), hint === undefined ? problem : { ...problem, hint });
+    this.#addProblem(
+      this.positionOf(path, part),
+      hint === undefined ? problem : { ...problem, hint },
+    );
   }
 
   /** Reports a problem at character `index` of the string at `path`. */
   reportInside(path: YamlPath, index: number, problem: LabFileProblem): void {
-    this.#add(this.#toSourcePosition(this.#document.positionInside(path, index)), problem);
+    this.#addProblem(this.#toSourcePosition(this.#document.positionInside(path, index)), problem);
   }
 
   /**
@@ -147,27 +150,27 @@ export class LabFile {
       return read() ?? null;
     } catch (error) {
       if (!(error instanceof ChaosError)) throw error;
-      for (const { position, ...problem } of error.problems) this.#add(position, problem);
-      if (error.problems.length === 0) this.report(path, { message: error.message });
+      for (const { position, ...problem } of error.problems) this.#addProblem(position, problem);
+      if (error.problems.length === 0) this.reportProblem(path, { message: error.message });
       return undefined;
     }
   }
 
   /** Reports a problem in another file that the lab file refers to. */
   reportAt(position: SourcePosition, problem: LabFileProblem): void {
-    this.#add(position, problem);
+    this.#addProblem(position, problem);
   }
 
   reportUnknownKey(path: YamlPath, known: readonly string[], context: string): void {
     const key = String(path.at(-1));
-    this.report(
+    this.reportProblem(
       path,
       { message: `unknown key '${key}' in ${context}`, ...suggestKey(key, known) },
       'key',
     );
   }
 
-  #add(position: SourcePosition, problem: LabFileProblem): void {
+  #addProblem(position: SourcePosition, problem: LabFileProblem): void {
     this.#problems.push({ position, ...problem });
   }
 

@@ -9,11 +9,11 @@ import type { ExternalLan } from './one-ended-link.ts';
 export function createLanSwitch(
   file: LabFile,
   { name: preferredName, ends }: ExternalLan,
-  names: readonly string[],
+  existingNodeNames: readonly string[],
 ): { readonly node: TopologyNode; readonly links: ParsedLinks['links'] } {
   // A node in the lab may already have this name.
   let name = preferredName;
-  while (names.includes(name)) name += '-lan';
+  while (existingNodeNames.includes(name)) name += '-lan';
   const position = file.positionOf(ends[0]?.path ?? ['topology', 'links']);
   const node: TopologyNode = {
     ...{ name, kind: 'bridge', image: '', mappedImage: 'bridge', binds: [], exec: [] },
@@ -21,11 +21,11 @@ export function createLanSwitch(
     sysctls: findBuiltInImage('bridge')?.image.sysctls ?? {},
   };
   const links = ends.map(
-    ({ end, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
+    ({ endpoint, path, mtu, rateBitPerSec, queueLimitPackets, name: linkName }, n) => {
       const port = `port${String(n + 1)}`;
       const b = { node: name, interface: port, mac: deriveMac(name, port) };
       const vars = { mtu, rateBitPerSec, queueLimitPackets };
-      return { ...vars, name: linkName, path, a: end, b, position: file.positionOf(path) };
+      return { ...vars, name: linkName, path, a: endpoint, b, position: file.positionOf(path) };
     },
   );
   return { node, links };

@@ -3,7 +3,7 @@ import { isMap } from '../../scenario/is-map.ts';
 import { bitRate, count } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { LabFile } from './lab-file.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 
 /** The settings in a link's `vars: {chaos: {…}}`. containerlab accepts `vars` and ignores them. */
 export interface ChaosVars {
@@ -14,8 +14,8 @@ export interface ChaosVars {
   readonly mtu: number | undefined;
 }
 
-const DEFAULT_RATE = 100_000_000;
-const DEFAULT_LIMIT = 1000;
+const DEFAULT_RATE_BIT_PER_SEC = 100_000_000;
+const DEFAULT_QUEUE_LIMIT_PACKETS = 1000;
 
 const schemas = {
   name: z
@@ -33,7 +33,7 @@ export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
   const chaosPath = [...path, 'chaos'];
   const value = file.valueAt(chaosPath);
   if (value !== undefined && value !== null && !isMap(value)) {
-    file.report(chaosPath, {
+    file.reportProblem(chaosPath, {
       message: "'chaos' must be a map",
       expected: '{name: wan, rate: 10mbit, limit: 1000, mtu: 1500}',
     });
@@ -47,16 +47,16 @@ export function readChaosVars(file: LabFile, path: YamlPath): ChaosVars {
     key: K,
   ): z.infer<(typeof schemas)[K]> | undefined => {
     if (!keys.includes(key)) return undefined;
-    const result = schemas[key].safeParse(file.valueAt([...chaosPath, key]), PLAIN_MESSAGES);
+    const result = schemas[key].safeParse(file.valueAt([...chaosPath, key]), USER_ERROR_MESSAGES);
     if (result.success) return result.data as z.infer<(typeof schemas)[K]>;
     const message = `'${key}': ${result.error.issues[0]?.message ?? 'wrong'}`;
-    file.report([...chaosPath, key], { message });
+    file.reportProblem([...chaosPath, key], { message });
     return undefined;
   };
   return {
     name: read('name'),
-    rateBitPerSec: read('rate') ?? DEFAULT_RATE,
-    queueLimitPackets: read('limit') ?? DEFAULT_LIMIT,
+    rateBitPerSec: read('rate') ?? DEFAULT_RATE_BIT_PER_SEC,
+    queueLimitPackets: read('limit') ?? DEFAULT_QUEUE_LIMIT_PACKETS,
     mtu: read('mtu'),
   };
 }

@@ -7,7 +7,7 @@ import { readChaosVars } from './link-vars.ts';
 import { EndpointReader } from './endpoint-reader.ts';
 import type { LinkNodes } from './endpoint-reader.ts';
 import { OneEndedLinks } from './one-ended-link.ts';
-import type { ExternalLan, ParsedLooseEnd, OneEndedLink } from './one-ended-link.ts';
+import type { ExternalLan, UnpairedEndpoint, OneEndedLink } from './one-ended-link.ts';
 import { parseLinkType, linkTypes } from './shape.ts';
 import { checkStrictly } from './strict-check.ts';
 
@@ -21,19 +21,19 @@ export interface ParsedLinks {
     readonly path: YamlPath;
   })[];
   /** Interfaces without a peer: dummies, and those whose other end is outside the lab. */
-  readonly looseEnds: readonly ParsedLooseEnd[];
+  readonly looseEnds: readonly UnpairedEndpoint[];
   /** External networks shared by several endpoints. A switch replaces each of them. */
-  readonly lans: readonly ExternalLan[];
-  readonly notHonoured: readonly IgnoredSetting[];
+  readonly externalLans: readonly ExternalLan[];
+  readonly ignoredSettings: readonly IgnoredSetting[];
 }
 
-const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], lans: [], notHonoured: [] };
+const NO_LINKS: ParsedLinks = { links: [], looseEnds: [], externalLans: [], ignoredSettings: [] };
 
 export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
   const links = file.valueAt(['topology', 'links']);
   if (links === undefined || links === null) return NO_LINKS;
   if (!Array.isArray(links)) {
-    file.report(['topology', 'links'], {
+    file.reportProblem(['topology', 'links'], {
       message: "'links' must be a list",
       expected: "- endpoints: ['a:eth1', 'b:eth1']",
     });
@@ -42,27 +42,27 @@ export function readLinks(file: LabFile, nodes: LinkNodes): ParsedLinks {
   const reader = new LinkReader(file, nodes);
   return {
     links: links.flatMap((_, index) => reader.read(['topology', 'links', index]) ?? []),
-    looseEnds: reader.oneEnded.looseEnds,
-    lans: reader.oneEnded.lans,
-    notHonoured: reader.oneEnded.notHonoured,
+    looseEnds: reader.oneEndedLinks.unpairedEndpoints,
+    externalLans: reader.oneEndedLinks.externalLans,
+    ignoredSettings: reader.oneEndedLinks.ignoredSettings,
   };
 }
 
 class LinkReader {
-  readonly oneEnded: OneEndedLinks;
+  readonly oneEndedLinks: OneEndedLinks;
   readonly #file: LabFile;
-  readonly #ends: EndpointReader;
+  readonly #endpointReader: EndpointReader;
 
   constructor(file: LabFile, nodes: LinkNodes) {
     this.#file = file;
-    this.#ends = new EndpointReader(file, nodes);
-    this.oneEnded = new OneEndedLinks(file, this.#ends);
+    this.#endpointReader = new EndpointReader(file, nodes);
+    this.oneEndedLinks = new OneEndedLinks(file, this.#endpointReader);
   }
 
   read(path: YamlPath): ParsedLinks['links'][number] | undefined {
     const value = this.#file.valueAt(path);
     if (!isMap(value)) {
-      this.#file.report(path, {
+      this.#file.reportProblem(path, {
         message: 'a link must be a map',
         expected: "endpoints: ['a:eth1', 'b:eth1']",
       });
@@ -72,7 +72,7 @@ class LinkReader {
     const type = parseLinkType(typeName);
     if (type === undefined) {
       const near = suggestName(typeName ?? '', Object.keys(linkTypes));
-      this.#file.report([...path, 'type'], {
+      this.#file.reportProblem([...path, 'type'], {
         message: `unknown link type '${typeName ?? ''}'`,
         expected: Object.keys(linkTypes).join(', '),
         ...(near !== undefined && { near }),
@@ -83,7 +83,7 @@ class LinkReader {
     const vars = readChaosVars(this.#file, [...path, 'vars']);
     const mtu = vars.mtu ?? this.#readMtu(path) ?? DEFAULT_MTU;
     if (type !== 'brief' && type !== 'veth' && type !== 'veth-stitch') {
-      this.oneEnded.read(path, type, { ...vars, mtu });
+      this.oneEndedLinks.read(path, type, { ...vars, mtu });
       return undefined;
     }
     if (type === 'brief') this.#checkAddresses(path);
@@ -104,7 +104,7 @@ class LinkReader {
 
   #readEndpoints(
     path: YamlPath,
-    brief: boolean,
+    isBriefFormat: boolean,
     link: OneEndedLink,
   ): readonly [TopologyEndpoint, TopologyEndpoint] | undefined {
     const endpointsPath = [...path, 'endpoints'];
@@ -112,20 +112,20 @@ class LinkReader {
     if (!Array.isArray(value) || value.length !== 2) {
       const count = Array.isArray(value) ? value.length : undefined;
       const found = count === undefined ? 'has no endpoint list' : `has ${String(count)}`;
-      const expected = brief
+      const expected = isBriefFormat
         ? "endpoints: ['a:eth1', 'b:eth1']"
         : 'two entries such as {node: a, interface: eth1}';
-      this.#file.report(Array.isArray(value) ? endpointsPath : path, {
+      this.#file.reportProblem(Array.isArray(value) ? endpointsPath : path, {
         message: `a link needs two endpoints, but this link ${found}`,
         expected,
       });
       return undefined;
     }
-    if (brief && this.oneEnded.readBrief(path, link)) return undefined;
+    if (isBriefFormat && this.oneEndedLinks.readBrief(path, link)) return undefined;
     const [a, b] = [0, 1].map((i) =>
-      brief
-        ? this.#ends.readBrief([...endpointsPath, i])
-        : this.#ends.readExtended([...endpointsPath, i]),
+      isBriefFormat
+        ? this.#endpointReader.readBrief([...endpointsPath, i])
+        : this.#endpointReader.readExtended([...endpointsPath, i]),
     );
     return a === undefined || b === undefined ? undefined : [a, b];
   }
@@ -141,7 +141,7 @@ class LinkReader {
       list.forEach((_, index) => {
         const text = (this.#file.textAt([...path, family, index]) ?? '').trim();
         if (index < 2 && (text === '' || isPrefix(text, family))) return;
-        this.#file.report([...path, family, index], {
+        this.#file.reportProblem([...path, family, index], {
           message:
             index < 2
               ? `'${text}' is not a valid endpoint address`
@@ -157,7 +157,7 @@ class LinkReader {
     if (mtu === undefined || mtu === null || mtu === 0) return undefined;
     if (typeof mtu !== 'number') return undefined;
     if (Number.isInteger(mtu) && mtu >= 68 && mtu <= 65535) return mtu;
-    this.#file.report([...path, 'mtu'], {
+    this.#file.reportProblem([...path, 'mtu'], {
       message: 'invalid MTU',
       expected: 'a number of bytes from 68 to 65535',
     });

@@ -10,7 +10,7 @@ const DEFAULT_SUBNET = '172.20.20.0/24';
  * Returns each node's management address. Nodes without `mgmt-ipv4` get addresses from `mgmt.ipv4-subnet` in file
  * order.
  */
-export function readManagement(
+export function assignManagementAddresses(
   lab: LabFile,
   nodes: readonly Pick<ParsedNode, 'node'>[],
   { isRunning }: { readonly isRunning: boolean },
@@ -20,27 +20,32 @@ export function readManagement(
   const subnet =
     isRunning || ['', 'auto'].includes(configuredSubnet) ? DEFAULT_SUBNET : configuredSubnet;
   const [base = '', prefix = ''] = subnet.split('/');
-  const first = parseIpv4(base);
-  const length = Number(prefix);
-  if (first === undefined || !Number.isInteger(length) || length < 1 || length > 30) {
+  const networkAddress = parseIpv4(base);
+  const prefixLength = Number(prefix);
+  if (
+    networkAddress === undefined ||
+    !Number.isInteger(prefixLength) ||
+    prefixLength < 1 ||
+    prefixLength > 30
+  ) {
     const message = `'${subnet}' is not a valid IPv4 subnet`;
-    lab.report(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
+    lab.reportProblem(['mgmt', 'ipv4-subnet'], { message, expected: DEFAULT_SUBNET });
     return new Map();
   }
   // containerlab fails if the subnet is full. chaos enlarges the subnet instead.
   const maxPrefixLength = 32 - Math.ceil(Math.log2(nodes.length + 3));
   const configured = isRunning ? new Map<string, string>() : readConfiguredAddresses(lab, nodes);
-  const taken = new Set(configured.values());
-  let next = first + 2;
+  const usedAddresses = new Set(configured.values());
+  let next = networkAddress + 2;
   return new Map(
     nodes.map(({ node: { name } }) => {
       let address = configured.get(name);
       if (address === undefined) {
-        while (taken.has(formatIpv4(next))) next++;
+        while (usedAddresses.has(formatIpv4(next))) next++;
         address = formatIpv4(next++);
       }
       const management = {
-        address: `${address}/${String(Math.min(length, maxPrefixLength))}`,
+        address: `${address}/${String(Math.min(prefixLength, maxPrefixLength))}`,
         mac: deriveMac(name, 'eth0'),
       };
       return [name, management] as const;
@@ -64,9 +69,9 @@ function readConfiguredAddresses(
     const owner = owners.get(address);
     if (parseIpv4(address) === undefined) {
       const expected = 'an address without a prefix length, such as 172.20.20.2';
-      lab.report(path, { message: `'${address}' is not a valid IPv4 address`, expected });
+      lab.reportProblem(path, { message: `'${address}' is not a valid IPv4 address`, expected });
     } else if (owner !== undefined) {
-      lab.report(path, { message: `'${address}' is already used by '${owner}'` });
+      lab.reportProblem(path, { message: `'${address}' is already used by '${owner}'` });
     } else owners.set(address, node.name);
   }
   return new Map([...owners].map(([address, name]) => [name, address]));

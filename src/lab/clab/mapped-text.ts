@@ -12,7 +12,7 @@ export interface MappedText {
 interface TextSegment {
   readonly start: number;
   readonly sourceStart: number;
-  readonly copied: boolean;
+  readonly isVerbatim: boolean;
 }
 
 /** Builds a `MappedText` from left to right. */
@@ -24,7 +24,7 @@ export class MappedTextBuilder {
   /** Appends text. `copied` means that it appears unchanged in the source at `sourceStart`. */
   add(text: string, sourceStart: number, copied: boolean): void {
     if (text === '') return;
-    this.#segments.push({ start: this.#length, sourceStart, copied });
+    this.#segments.push({ start: this.#length, sourceStart, isVerbatim: copied });
     this.#parts.push(text);
     this.#length += text.length;
   }
@@ -45,7 +45,7 @@ function originalOffset(segments: readonly TextSegment[], offset: number): numbe
   const segment =
     segments[Math.max(partitionPoint(segments, ({ start }) => start > offset) - 1, 0)];
   if (segment === undefined) return 0;
-  return segment.copied ? segment.sourceStart + offset - segment.start : segment.sourceStart;
+  return segment.isVerbatim ? segment.sourceStart + offset - segment.start : segment.sourceStart;
 }
 
 /** Converts between offsets and positions in a text, using YAML's line endings. */

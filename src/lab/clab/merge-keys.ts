@@ -16,7 +16,7 @@ export function resolveMergeKeys(root: YamlNodeRef, shape: ValueShape): YamlNode
 /** The fields of all link types combined. Only the shapes of their values matter here. */
 const allLinkFields: FieldShapes = Object.assign({}, ...Object.values(linkTypes)) as FieldShapes;
 
-function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): YamlNode {
+function decode(target: YamlNode | undefined, node: YamlNode, shape: ValueShape): YamlNode {
   switch (node.type) {
     case 'scalar':
       return node;
@@ -26,24 +26,24 @@ function decode(into: YamlNode | undefined, node: YamlNode, shape: ValueShape): 
       return { ...node, items };
     }
     case 'mapping':
-      return decodeMapping(into, node, shape);
+      return decodeMapping(target, node, shape);
     default:
       return node satisfies never;
   }
 }
 
-function decodeRef(into: YamlNode | undefined, ref: YamlNodeRef, shape: ValueShape): YamlNodeRef {
-  return { ...ref, node: decode(into, ref.node, shape) };
+function decodeRef(target: YamlNode | undefined, ref: YamlNodeRef, shape: ValueShape): YamlNodeRef {
+  return { ...ref, node: decode(target, ref.node, shape) };
 }
 
 function decodeMapping(
-  into: YamlNode | undefined,
+  target: YamlNode | undefined,
   node: YamlMapping,
   shape: ValueShape,
 ): YamlMapping {
   const fields = shape === 'link' ? allLinkFields : getShapeFields(shape);
   const element = getElementShape(shape);
-  let entries = new Map(into?.type === 'mapping' ? into.entries : []);
+  let entries = new Map(target?.type === 'mapping' ? target.entries : []);
   const merge = (after: number): void => {
     for (const { use } of (node.merges ?? []).filter((m) => m.after === after)) {
       // In a list of merges the first wins, so decode the last one first.

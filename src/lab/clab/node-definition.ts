@@ -25,26 +25,26 @@ export class NodeDefinition {
   }
 
   /** Returns undefined if the value is absent or empty. containerlab treats both the same. */
-  text(key: string): LocatedString | undefined {
+  getString(key: string): LocatedString | undefined {
     const path = [...this.path, key];
     const text = this.#file.textAt(path);
     return text === undefined || text === '' ? undefined : { text, path };
   }
 
-  list(key: string): readonly LocatedString[] {
+  getList(key: string): readonly LocatedString[] {
     const path = [...this.path, key];
     const items = this.#file.valueAt(path);
     if (!Array.isArray(items)) return [];
     return items.flatMap((_, index) => this.#locatedString([...path, index]) ?? []);
   }
 
-  map(key: string): ReadonlyMap<string, LocatedString> {
+  getMap(key: string): ReadonlyMap<string, LocatedString> {
     const path = [...this.path, key];
     const names = this.#file.keysAt(path);
     return new Map(
       names.flatMap((name) => {
-        const written = this.#locatedString([...path, name]);
-        return written === undefined ? [] : [[name, written]];
+        const entry = this.#locatedString([...path, name]);
+        return entry === undefined ? [] : [[name, entry]];
       }),
     );
   }

@@ -35,13 +35,13 @@ const perDriver = (shape: ValueShape, netns: KeySupport, containerlab: KeySuppor
   containerlab,
 });
 
-const NO_MANAGEMENT =
+const NO_MANAGEMENT_NETWORK_NOTE =
   'the management network is not connected, because traffic on it would bypass every fault; add links between nodes that need to communicate';
-const NO_LIMIT = {
+const RESOURCE_LIMIT_UNSUPPORTED = {
   ignoredNote:
     'the netns driver does not support per-node resource limits; use --driver containerlab',
 };
-const VENDOR_ONLY =
+const VENDOR_ONLY_NOTE =
   'this key applies only to vendor kinds; configure Linux nodes with binds and exec';
 const NO_EFFECT = 'no effect on a running lab';
 const SAME_AS_DOCKER = { behavior: 'same as in Docker' };
@@ -128,9 +128,9 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     'in-memory file systems; set `size=` so that the `disk-full` fault can fill one',
   ),
   'shm-size': supported('text', 'the size of /dev/shm'),
-  memory: perDriver('text', NO_LIMIT, SAME_AS_DOCKER),
-  cpu: perDriver('number', NO_LIMIT, SAME_AS_DOCKER),
-  'cpu-set': perDriver('text', NO_LIMIT, {
+  memory: perDriver('text', RESOURCE_LIMIT_UNSUPPORTED, SAME_AS_DOCKER),
+  cpu: perDriver('number', RESOURCE_LIMIT_UNSUPPORTED, SAME_AS_DOCKER),
+  'cpu-set': perDriver('text', RESOURCE_LIMIT_UNSUPPORTED, {
     behavior: 'same as in Docker; chaos prints a note if the kernel has only one CPU',
   }),
   'cap-add': perDriver(
@@ -179,9 +179,9 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
   credentials: supported(nestedShapes.credentials, 'no effect: chaos does not log in to nodes'),
   username: supported('text', 'no effect: chaos does not log in to nodes'),
   password: supported('text', 'no effect: chaos does not log in to nodes'),
-  aliases: ignored(textList, NO_MANAGEMENT),
+  aliases: ignored(textList, NO_MANAGEMENT_NETWORK_NOTE),
   'mgmt-ipv4': supported('text', 'the address of eth0, which is not connected to other nodes'),
-  'mgmt-ipv6': ignored('text', NO_MANAGEMENT),
+  'mgmt-ipv6': ignored('text', NO_MANAGEMENT_NETWORK_NOTE),
   ports: ignored(
     textList,
     'ports are not published, because traffic from outside the lab would bypass every fault; use `chaos lab exec` to reach a port from a node',
@@ -192,18 +192,18 @@ export const nodeKeys: Readonly<Record<string, NodeKey>> = {
     'nodes cannot share a PID namespace; move the exec lines to the other node',
   ),
   'cgroup-parent': ignored('text', 'each run creates and removes its own cgroups; remove this key'),
-  'startup-config': ignored('text', VENDOR_ONLY),
-  'enforce-startup-config': ignored('flag', VENDOR_ONLY),
-  'suppress-startup-config': ignored('flag', VENDOR_ONLY),
+  'startup-config': ignored('text', VENDOR_ONLY_NOTE),
+  'enforce-startup-config': ignored('flag', VENDOR_ONLY_NOTE),
+  'suppress-startup-config': ignored('flag', VENDOR_ONLY_NOTE),
   certificate: ignored(
     nestedShapes.certificate,
     'chaos does not issue certificates; bind the certificates that the lab needs, and set `date` in the scenario',
   ),
   config: ignored(
     nestedShapes.config,
-    VENDOR_ONLY,
+    VENDOR_ONLY_NOTE,
     '`vars.chaos.packages` adds packages to the image (netns only)',
   ),
-  extras: ignored(nestedShapes.extras, VENDOR_ONLY),
-  components: ignored(nestedShapes.components, VENDOR_ONLY),
+  extras: ignored(nestedShapes.extras, VENDOR_ONLY_NOTE),
+  components: ignored(nestedShapes.components, VENDOR_ONLY_NOTE),
 };

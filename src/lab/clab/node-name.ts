@@ -7,7 +7,11 @@ const MAX_NAME_LENGTH = 63;
 /** Checks that containerlab, the link syntax and the kernel all accept the name. */
 export function checkNodeName(file: LabFile, name: string): void {
   const reject = (message: string, expected?: string): void => {
-    file.report(['topology', 'nodes', name], { message, ...(expected && { expected }) }, 'key');
+    file.reportProblem(
+      ['topology', 'nodes', name],
+      { message, ...(expected && { expected }) },
+      'key',
+    );
   };
   if (RESERVED_NAMES.includes(name.toLowerCase())) {
     reject(`'${name}' is reserved for link endpoints and cannot be a node name`);

@@ -32,12 +32,12 @@ const WAITING_STAGES: readonly (readonly [stage: string, before: WaitFor['before
 export function readNodeSettings(
   file: LabFile,
   node: InheritedNode,
-  isForeign: boolean,
+  isThirdPartyImage: boolean,
 ): NodeSettings | undefined {
   const reader = new NodeSettingsReader(file, node);
   const { command, ...others } = reader.read();
   // For a foreign image, containerlab applies `entrypoint` and `cmd`.
-  const settings = command === undefined || isForeign ? others : { ...others, command };
+  const settings = command === undefined || isThirdPartyImage ? others : { ...others, command };
   return Object.keys(settings).length === 0 ? undefined : settings;
 }
 
@@ -51,24 +51,24 @@ class NodeSettingsReader {
   }
 
   /** Go truncates the fraction when it decodes an integer. */
-  #integer(key: string): number | undefined {
-    const value = this.#node.number(key);
+  #readInteger(key: string): number | undefined {
+    const value = this.#node.getNumber(key);
     return value === undefined ? undefined : Math.trunc(value);
   }
 
   read(): NodeSettings {
-    const hostname = this.#node.text('hostname')?.text;
-    const user = this.#node.text('user')?.text;
-    const delayS = this.#integer('startup-delay');
-    const command = [...this.#argv('entrypoint'), ...this.#argv('cmd')];
-    const healthcheck = this.#healthcheck();
-    const dns = this.#dns();
-    const tmpfs = this.#tmpfs();
-    const shmBytes = this.#bytes('shm-size');
+    const hostname = this.#node.getString('hostname')?.text;
+    const user = this.#node.getString('user')?.text;
+    const delayS = this.#readInteger('startup-delay');
+    const command = [...this.#readCommand('entrypoint'), ...this.#readCommand('cmd')];
+    const healthcheck = this.#readHealthCheck();
+    const dns = this.#readDns();
+    const tmpfs = this.#readTmpfs();
+    const shmBytes = this.#readByteSize('shm-size');
     // Read only for validation, so that an invalid size is rejected here and not by Docker.
-    this.#bytes('memory');
-    const container = this.#container();
-    const waitFor = this.#waitFor();
+    this.#readByteSize('memory');
+    const container = this.#readContainerOptions();
+    const waitFor = this.#readWaitFor();
     return {
       ...(hostname !== undefined && { hostname }),
       ...(user !== undefined && { user }),
@@ -83,42 +83,42 @@ class NodeSettingsReader {
     };
   }
 
-  #argv(key: string): readonly string[] {
-    const written = this.#node.text(key);
-    if (written === undefined) return [];
+  #readCommand(key: string): readonly string[] {
+    const entry = this.#node.getString(key);
+    if (entry === undefined) return [];
     try {
-      return splitCommand(written.text);
+      return splitCommand(entry.text);
     } catch (error) {
       if (!(error instanceof UnclosedQuoteError)) throw error;
-      this.#file.reportInside(written.path, error.index, { message: error.message });
+      this.#file.reportInside(entry.path, error.index, { message: error.message });
       return [];
     }
   }
 
   /** Reads a size as go-humanize does: '64mb', '1Gb', '512 KiB', '67108864'. */
-  #bytes(key: string): number | undefined {
-    const written = this.#node.text(key);
-    if (written === undefined) return undefined;
-    const bytes = parseByteSize(written.text);
+  #readByteSize(key: string): number | undefined {
+    const entry = this.#node.getString(key);
+    if (entry === undefined) return undefined;
+    const bytes = parseByteSize(entry.text);
     if (bytes === undefined) {
-      this.#file.report(written.path, {
-        message: `'${written.text}' is not a valid size`,
+      this.#file.reportProblem(entry.path, {
+        message: `'${entry.text}' is not a valid size`,
         expected: '64MB, 1GiB',
       });
     }
     return bytes;
   }
 
-  #healthcheck(): HealthCheck | undefined {
+  #readHealthCheck(): HealthCheck | undefined {
     const path = this.#node.findDefinition('healthcheck')?.path;
     if (path === undefined) return undefined;
     const keyPath = [...path, 'healthcheck'];
-    const test = this.#list([...keyPath, 'test']);
+    const test = this.#readStringList([...keyPath, 'test']);
     const [form, ...rest] = test;
     if (form === undefined || form === 'NONE') return undefined;
     const argv = form === 'CMD' ? rest : form === 'CMD-SHELL' ? toShellCommand(rest) : undefined;
     if (argv === undefined || argv.length === 0) {
-      this.#file.report([...keyPath, 'test'], {
+      this.#file.reportProblem([...keyPath, 'test'], {
         message: `a health check must start with CMD, CMD-SHELL or NONE, not '${form}'`,
         expected: "test: [CMD-SHELL, 'curl -f http://localhost/']",
       });
@@ -137,46 +137,52 @@ class NodeSettingsReader {
     };
   }
 
-  #dns(): DnsSettings | undefined {
+  #readDns(): DnsSettings | undefined {
     const path = this.#node.findDefinition('dns')?.path;
     if (path === undefined) return undefined;
-    const list = (key: string): readonly string[] => this.#list([...path, 'dns', key]);
+    const list = (key: string): readonly string[] => this.#readStringList([...path, 'dns', key]);
     return { servers: list('servers'), search: list('search'), options: list('options') };
   }
 
-  #list(path: YamlPath): readonly string[] {
+  #readStringList(path: YamlPath): readonly string[] {
     const value = this.#file.valueAt(path);
     if (!Array.isArray(value)) return [];
     return value.map((_, index) => this.#file.textAt([...path, index]) ?? '');
   }
 
-  #tmpfs(): Readonly<Record<string, string>> {
-    const mounts = [...this.#node.map('tmpfs')].flatMap(([path, written]) => {
-      if (/^\/./.test(path)) return [[path, written.text] as const];
+  #readTmpfs(): Readonly<Record<string, string>> {
+    const mounts = [...this.#node.getMap('tmpfs')].flatMap(([path, entry]) => {
+      if (/^\/./.test(path)) return [[path, entry.text] as const];
       const message = `the mount point '${path}' is not an absolute path`;
-      this.#file.report(written.path, { message, expected: 'tmpfs: { /data: size=64m }' }, 'key');
+      this.#file.reportProblem(
+        entry.path,
+        { message, expected: 'tmpfs: { /data: size=64m }' },
+        'key',
+      );
       return [];
     });
     return Object.fromEntries(mounts);
   }
 
-  #container(): NonNullable<NodeSettings['container']> {
-    const texts = CONTAINER_STRING_KEYS.map((key) => [key, this.#node.text(key)?.text] as const);
+  #readContainerOptions(): NonNullable<NodeSettings['container']> {
+    const texts = CONTAINER_STRING_KEYS.map(
+      (key) => [key, this.#node.getString(key)?.text] as const,
+    );
     const lists = CONTAINER_LIST_KEYS.map(
-      (key) => [key, this.#node.list(key).map(({ text }) => text)] as const,
+      (key) => [key, this.#node.getList(key).map(({ text }) => text)] as const,
     );
     const all = [
       ...texts,
       ...lists.filter(([, list]) => list.length > 0),
-      ['cpu', this.#node.number('cpu')] as const,
-      ['privileged', this.#node.flag('privileged')] as const,
+      ['cpu', this.#node.getNumber('cpu')] as const,
+      ['privileged', this.#node.getBoolean('privileged')] as const,
     ];
     return Object.fromEntries(
       all.flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const])),
     );
   }
 
-  #waitFor(): readonly WaitFor[] {
+  #readWaitFor(): readonly WaitFor[] {
     const waits = WAITING_STAGES.flatMap(([stage, before]) =>
       this.#node.levels.toReversed().flatMap(({ path }) => {
         const keyPath = [...path, 'stages', stage, 'wait-for'];
@@ -197,14 +203,14 @@ class NodeSettingsReader {
         this.#file.valueAt(['topology', 'nodes', node]) === undefined ||
         node === this.#node.name
       ) {
-        this.#file.report(keyPath, {
+        this.#file.reportProblem(keyPath, {
           message: `'${this.#node.name}' cannot wait for '${node}': wait-for must name another node in the lab`,
         });
         return [];
       }
       if (until === undefined) {
         const message = `cannot wait for the unknown stage '${stage}'`;
-        this.#file.report(keyPath, {
+        this.#file.reportProblem(keyPath, {
           message,
           expected: Object.keys(STATE_AFTER_STAGE).join(', '),
         });
@@ -219,7 +225,7 @@ function toShellCommand(words: readonly string[]): readonly string[] {
   return ['/bin/sh', '-c', words.join(' ')];
 }
 
-const UNITS: Readonly<Record<string, number>> = {
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 1,
   b: 1,
   k: 1e3,
@@ -243,7 +249,7 @@ const UNITS: Readonly<Record<string, number>> = {
 /** Implements go-humanize's `ParseBytes`. Units are decimal unless they contain an `i`. */
 export function parseByteSize(text: string): number | undefined {
   const [, digits, unit = ''] = /^([\d.,]+)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
-  const factor = UNITS[unit.toLowerCase()];
+  const factor = BYTES_PER_UNIT[unit.toLowerCase()];
   const number = Number(digits?.replaceAll(',', ''));
   return digits === undefined || factor === undefined || !Number.isFinite(number)
     ? undefined

@@ -7,8 +7,8 @@ import type { ChaosVars } from './link-vars.ts';
 import type { LinkType } from './shape.ts';
 
 /** A node interface that has no peer. */
-export interface ParsedLooseEnd {
-  readonly end: TopologyEndpoint;
+export interface UnpairedEndpoint {
+  readonly endpoint: TopologyEndpoint;
   /** In bytes. */
   readonly mtu: number;
 }
@@ -23,7 +23,7 @@ export interface ExternalLan {
   /** The name of the switch that replaces it, such as 'macvlan-eth0' or 'mgmt-lan'. */
   readonly name: string;
   readonly ends: readonly (OneEndedLink & {
-    readonly end: TopologyEndpoint;
+    readonly endpoint: TopologyEndpoint;
     readonly path: YamlPath;
   })[];
 }
@@ -54,28 +54,28 @@ const MACVLAN_MODES = ['private', 'vepa', 'bridge', 'passthru', 'source'];
  */
 export class OneEndedLinks {
   readonly #file: LabFile;
-  readonly #ends: EndpointReader;
+  readonly #endpointReader: EndpointReader;
   readonly #entries: OneEndedEntry[] = [];
 
   constructor(file: LabFile, ends: EndpointReader) {
     this.#file = file;
-    this.#ends = ends;
+    this.#endpointReader = ends;
   }
 
   /** Reads a link with an explicit type. */
   read(path: YamlPath, type: OneEndedType, link: OneEndedLink): void {
     const keyPath = [...path, 'endpoint'];
     if (!isMap(this.#file.valueAt(keyPath))) {
-      this.#file.report(path, {
+      this.#file.reportProblem(path, {
         message: `a link of type '${type}' needs a single 'endpoint'`,
         expected: 'endpoint: {node: a, interface: eth1}',
       });
       return;
     }
     this.#checkExternalKeys(path, type);
-    const end = this.#ends.readExtended(keyPath);
-    if (end !== undefined)
-      this.#entries.push({ ...link, path, type, end, lan: this.#readLanName(path, type) });
+    const endpoint = this.#endpointReader.readExtended(keyPath);
+    if (endpoint !== undefined)
+      this.#entries.push({ ...link, path, type, endpoint, lan: this.#readLanName(path, type) });
   }
 
   /**
@@ -89,58 +89,59 @@ export class OneEndedLinks {
       const type = EXTERNAL_LINK_TYPES[pseudoNode.trim().toLowerCase()];
       if (type === undefined) continue;
       if (hostInterface.join(':') === '') {
-        this.#file.report(keyPath, {
+        this.#file.reportProblem(keyPath, {
           message: `'${pseudoNode}' needs an interface name`,
           expected: `'${pseudoNode}:interface'`,
         });
         return true;
       }
-      const end = this.#ends.readBrief([...path, 'endpoints', 1 - index]);
-      const lan = lanName(type, hostInterface.join(':'), '');
-      if (end !== undefined) this.#entries.push({ ...link, path: keyPath, type, end, lan });
+      const endpoint = this.#endpointReader.readBrief([...path, 'endpoints', 1 - index]);
+      const lan = getSharedLanName(type, hostInterface.join(':'), '');
+      if (endpoint !== undefined)
+        this.#entries.push({ ...link, path: keyPath, type, endpoint, lan });
       return true;
     }
     return false;
   }
 
   /** The external networks that several endpoints share. */
-  get lans(): readonly ExternalLan[] {
+  get externalLans(): readonly ExternalLan[] {
     const names = new Set(this.#entries.flatMap(({ lan }) => lan ?? []));
     return [...names]
       .map((name) => ({ name, ends: this.#entries.filter(({ lan }) => lan === name) }))
       .filter(({ ends }) => ends.length > 1);
   }
 
-  get looseEnds(): readonly ParsedLooseEnd[] {
-    const shared = new Set(this.lans.map(({ name }) => name));
+  get unpairedEndpoints(): readonly UnpairedEndpoint[] {
+    const shared = new Set(this.externalLans.map(({ name }) => name));
     return this.#entries.filter(({ lan }) => lan === undefined || !shared.has(lan));
   }
 
-  get notHonoured(): readonly IgnoredSetting[] {
-    const shared = new Set(this.lans.map(({ name }) => name));
+  get ignoredSettings(): readonly IgnoredSetting[] {
+    const shared = new Set(this.externalLans.map(({ name }) => name));
     return this.#entries
       .filter(({ type }) => type !== 'dummy')
-      .map(({ end, type, lan, path }) => ({
-        node: end.node,
+      .map(({ endpoint, type, lan, path }) => ({
+        node: endpoint.node,
         key: 'links',
         message:
           lan !== undefined && shared.has(lan)
-            ? `'${end.interface}' is an external link (${type}): the nodes on it are connected through the switch '${lan}', but outside hosts are unreachable`
-            : `'${end.interface}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`,
+            ? `'${endpoint.interface}' is an external link (${type}): the nodes on it are connected through the switch '${lan}', but outside hosts are unreachable`
+            : `'${endpoint.interface}' is an external link (${type}): the interface exists but has no peer; add a node if it needs a neighbor`,
         position: this.#file.positionOf(path),
       }));
   }
 
   #readLanName(path: YamlPath, type: OneEndedType): string | undefined {
     const text = (key: string): string => this.#file.textAt([...path, key]) ?? '';
-    return lanName(type, text('host-interface'), text('mode'));
+    return getSharedLanName(type, text('host-interface'), text('mode'));
   }
 
   #checkExternalKeys(path: YamlPath, type: OneEndedType): void {
     const text = (key: string): string => this.#file.textAt([...path, key]) ?? '';
     const reject = (key: string, message: string, expected: string): void => {
       const keyPath = this.#file.valueAt([...path, key]) === undefined ? path : [...path, key];
-      this.#file.report(keyPath, { message, expected });
+      this.#file.reportProblem(keyPath, { message, expected });
     };
     if (['host', 'mgmt-net', 'macvlan'].includes(type) && text('host-interface') === '') {
       reject(
@@ -170,7 +171,11 @@ export class OneEndedLinks {
  * Bridge-mode macvlan interfaces with the same parent reach each other (ip-link(8)). So do interfaces on containerlab's
  * management bridge.
  */
-function lanName(type: OneEndedType, hostInterface: string, mode: string): string | undefined {
+function getSharedLanName(
+  type: OneEndedType,
+  hostInterface: string,
+  mode: string,
+): string | undefined {
   if (type === 'mgmt-net') return 'mgmt-lan';
   const isShared = type === 'macvlan' && (mode === '' || mode === 'bridge');
   return isShared ? `macvlan-${hostInterface.replaceAll(/[^\w.-]/g, '-')}` : undefined;

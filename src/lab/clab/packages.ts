@@ -10,7 +10,7 @@ export type PackageNames = ReadonlySet<string> | undefined;
 /** See deb-control(5). */
 const PACKAGE_NAME_PATTERN = /^[a-z\d][a-z\d+.-]+$/;
 const CHAOS_VAR_KEYS = ['packages'];
-const EXPECTED = 'config: {vars: {chaos: {packages: [haproxy]}}}';
+const PACKAGES_EXAMPLE = 'config: {vars: {chaos: {packages: [haproxy]}}}';
 
 /** Returns the path of `config: {vars: {chaos: {…}}}` at each level that defines it, most specific first. */
 function findChaosVarsPaths(file: LabFile, node: InheritedNode): readonly YamlPath[] {
@@ -46,14 +46,14 @@ export function readPackages(
   const list = file.valueAt(keyPath) ?? [];
   if (!Array.isArray(list)) {
     const message = "'packages' must be a list of Debian packages";
-    file.report(keyPath, { message, expected: EXPECTED });
+    file.reportProblem(keyPath, { message, expected: PACKAGES_EXAMPLE });
     return undefined;
   }
   const names = list.map((_, index) => {
     const name = file.textAt([...keyPath, index]) ?? '';
     if (!PACKAGE_NAME_PATTERN.test(name)) {
       const message = `'${name}' is not a valid Debian package name`;
-      file.report([...keyPath, index], { message, expected: EXPECTED });
+      file.reportProblem([...keyPath, index], { message, expected: PACKAGES_EXAMPLE });
     }
     return name;
   });
@@ -63,7 +63,7 @@ export function readPackages(
 function checkVars(file: LabFile, path: YamlPath): void {
   const value = file.valueAt(path);
   if (value !== null && !isMap(value)) {
-    file.report(path, { message: "'chaos' must be a map", expected: EXPECTED });
+    file.reportProblem(path, { message: "'chaos' must be a map", expected: PACKAGES_EXAMPLE });
   }
   for (const key of file.keysAt(path)) {
     if (!CHAOS_VAR_KEYS.includes(key))
@@ -72,14 +72,18 @@ function checkVars(file: LabFile, path: YamlPath): void {
 }
 
 /** Reports packages that are not in the Debian archive. */
-export function checkPackageNames(file: LabFile, keyPath: YamlPath, known: PackageNames): void {
+export function checkPackageNames(
+  file: LabFile,
+  keyPath: YamlPath,
+  knownPackages: PackageNames,
+): void {
   const list = file.valueAt(keyPath);
-  if (known === undefined || !Array.isArray(list)) return;
+  if (knownPackages === undefined || !Array.isArray(list)) return;
   list.forEach((_, index) => {
     const name = file.textAt([...keyPath, index]) ?? '';
-    if (known.has(name) || !PACKAGE_NAME_PATTERN.test(name)) return;
-    const near = suggestName(name, known);
+    if (knownPackages.has(name) || !PACKAGE_NAME_PATTERN.test(name)) return;
+    const near = suggestName(name, knownPackages);
     const message = `Debian has no package '${name}'`;
-    file.report([...keyPath, index], { message, ...(near !== undefined && { near }) });
+    file.reportProblem([...keyPath, index], { message, ...(near !== undefined && { near }) });
   });
 }

@@ -6,14 +6,14 @@ import { endpointName, isBridge } from '../topology.ts';
 import type { IgnoredSetting, Topology, TopologyLink, TopologyNode } from '../topology.ts';
 import type { LabDocument } from './document.ts';
 import { InheritedNode } from './inherited-node.ts';
-import { altNameCommands } from './interface-name.ts';
+import { buildAltNameCommands } from './interface-name.ts';
 import { LabFile } from './lab-file.ts';
 import { readLinks } from './links.ts';
 import type { ParsedLinks } from './links.ts';
 import { readNode } from './read-node.ts';
 import type { ParsedNode } from './read-node.ts';
 import type { PackageNames } from './packages.ts';
-import { readManagement } from './management.ts';
+import { assignManagementAddresses } from './management.ts';
 import { createLanSwitch } from './lan-switch.ts';
 import { checkLabShape, checkLinkShape } from './strict-check.ts';
 import type { Environment } from '../../linux/process/environment.ts';
@@ -52,34 +52,37 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
   const name = readName(lab);
   checkNodes(lab);
   const context = {
-    lab: name,
+    labName: name,
     directory: options.directory ?? resolve(dirname(file)),
     home: options.environment['HOME'],
-    exists: options.exists,
+    pathExists: options.exists,
     readFile: options.readFile,
-    envFiles: new Map(),
+    envFileCache: new Map(),
     isRunning: options.isRunning === true,
-    foreignImages: options.foreignImages === true,
+    allowsForeignImages: options.foreignImages === true,
     mapImage: options.mapImage ?? ((image: string) => image),
     isPulled: options.isPulled ?? (() => false),
-    packageNames: options.packageNames ?? (() => undefined),
-    unknownImages: new Set<string>(),
+    getAvailablePackages: options.packageNames ?? (() => undefined),
+    reportedUnknownImages: new Set<string>(),
   };
   const names = lab.keysAt(['topology', 'nodes']);
   const nodes = names.flatMap((node) => readNode(lab, node, context) ?? []);
   const withoutManagement = names.filter(
-    (node) => new InheritedNode(lab, node).text('network-mode')?.text === 'none',
+    (node) => new InheritedNode(lab, node).getString('network-mode')?.text === 'none',
   );
-  const parsedLinks = readLinks(lab, { names, withoutManagement: new Set(withoutManagement) });
+  const parsedLinks = readLinks(lab, { names, nodesWithoutManagement: new Set(withoutManagement) });
   const isRunning = options.isRunning === true;
-  const lans = isRunning ? [] : parsedLinks.lans;
+  const lans = isRunning ? [] : parsedLinks.externalLans;
   const switches = lans.map((lan) => createLanSwitch(lab, lan, names));
-  const links = nameLinks(lab, [...parsedLinks.links, ...switches.flatMap((each) => each.links)]);
+  const links = assignLinkIds(lab, [
+    ...parsedLinks.links,
+    ...switches.flatMap((each) => each.links),
+  ]);
   if (!isRunning) {
-    checkImages(lab, nodes, links);
-    checkWaits(lab, nodes);
+    checkImageEnvironments(lab, nodes, links);
+    checkWaitForDependencies(lab, nodes);
   }
-  const managementByNode = readManagement(
+  const managementByNode = assignManagementAddresses(
     lab,
     nodes.filter(({ node }) => !isBridge(node) && !withoutManagement.includes(node.name)),
     { isRunning },
@@ -92,21 +95,21 @@ export function readTopology(text: string, file: string, options: ReadTopologyOp
       position,
     })),
     ...findIgnoredLabKeys(lab),
-    ...nodes.flatMap((n) => n.notHonoured),
-    ...parsedLinks.notHonoured,
+    ...nodes.flatMap((n) => n.ignoredSettings),
+    ...parsedLinks.ignoredSettings,
   ];
   const linkEnds = isRunning ? [] : links.flatMap(({ a, b }) => [a, b]);
   // Group by node once, because a search per node is too slow for labs with thousands of nodes.
-  const ends = groupBy(
-    [...parsedLinks.looseEnds.map(({ end }) => end), ...linkEnds],
+  const endpointsByNode = groupBy(
+    [...parsedLinks.looseEnds.map(({ endpoint }) => endpoint), ...linkEnds],
     ({ node }) => node,
   );
-  const looseEnds = groupBy(parsedLinks.looseEnds, ({ end }) => end.node);
+  const looseEnds = groupBy(parsedLinks.looseEnds, ({ endpoint }) => endpoint.node);
   const topologyNodes = [
     ...nodes.map(({ node }) => ({
-      ...withLooseEnds(node, looseEnds.get(node.name) ?? [], managementByNode.get(node.name)),
+      ...withExtraInterfaces(node, looseEnds.get(node.name) ?? [], managementByNode.get(node.name)),
       // Set the alternative names first, because `exec` lines may use them.
-      exec: [...(ends.get(node.name) ?? []).flatMap(altNameCommands), ...node.exec],
+      exec: [...(endpointsByNode.get(node.name) ?? []).flatMap(buildAltNameCommands), ...node.exec],
     })),
     ...switches.map(({ node }) => node),
   ];
@@ -137,12 +140,15 @@ function openLabFile(
   rejectForeignFile(text, file);
   const lab = LabFile.read(text, file, options);
   if (!isMap(lab.valueAt([]))) {
-    lab.report([], { message: 'a lab file must be a map', expected: 'name: … and topology: …' });
+    lab.reportProblem([], {
+      message: 'a lab file must be a map',
+      expected: 'name: … and topology: …',
+    });
     lab.throwIfInvalid();
   }
   checkLabShape(lab);
   if (!isMap(lab.valueAt(['topology']))) {
-    lab.report(['topology'], {
+    lab.reportProblem(['topology'], {
       message: "a lab file needs a 'topology' map",
       expected: 'topology: {nodes: …, links: …}',
     });
@@ -152,14 +158,14 @@ function openLabFile(
 }
 
 /** Adds the management interface and the interfaces without a peer to a node. */
-function withLooseEnds(
+function withExtraInterfaces(
   node: TopologyNode,
   ends: ParsedLinks['looseEnds'],
   management: TopologyNode['management'],
 ): TopologyNode {
-  const looseEnds = ends.map(({ end, mtu }) => ({
-    interface: end.interface,
-    mac: end.mac,
+  const looseEnds = ends.map(({ endpoint, mtu }) => ({
+    interface: endpoint.interface,
+    mac: endpoint.mac,
     mtu,
   }));
   return {
@@ -173,13 +179,13 @@ function readName(lab: LabFile): string {
   const name = lab.textAt(['name']);
   const expected = "a name with only letters, digits, '.', '_' and '-'";
   if (name === undefined || name === '')
-    lab.report([], { message: 'the lab has no name', expected });
+    lab.reportProblem([], { message: 'the lab has no name', expected });
   else if (/__git(?:Branch|Hash)__/.test(name)) {
-    lab.report(['name'], {
+    lab.reportProblem(['name'], {
       message: "__gitBranch__ and __gitHash__ are not supported: a lab's name must not change",
     });
   } else if (!/^[a-zA-Z0-9][a-zA-Z0-9._-]*$/.test(name)) {
-    lab.report(['name'], { message: `'${name}' is not a valid lab name`, expected });
+    lab.reportProblem(['name'], { message: `'${name}' is not a valid lab name`, expected });
   }
   return name ?? '';
 }
@@ -187,7 +193,7 @@ function readName(lab: LabFile): string {
 function checkNodes(lab: LabFile): void {
   const nodes = lab.valueAt(['topology', 'nodes']) ?? {};
   if (isMap(nodes) && Object.keys(nodes).length === 0) {
-    lab.report(
+    lab.reportProblem(
       ['topology'],
       { message: 'the lab has no nodes', expected: 'nodes: {a: {kind: linux, image: linux}}' },
       'key',
@@ -198,19 +204,26 @@ function checkNodes(lab: LabFile): void {
 /**
  * Assigns link IDs: `vars.chaos.name` if set, `a~b` for the only link between two nodes, and otherwise `a:eth1~b:eth1`.
  */
-function nameLinks(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
-  const pairs = new Map<string, number>();
-  for (const link of links) pairs.set(nodePairKey(link), (pairs.get(nodePairKey(link)) ?? 0) + 1);
-  const lines = new Map<string, number>();
+function assignLinkIds(lab: LabFile, links: ParsedLinks['links']): readonly TopologyLink[] {
+  const linkCountByNodePair = new Map<string, number>();
+  for (const link of links)
+    linkCountByNodePair.set(
+      nodePairKey(link),
+      (linkCountByNodePair.get(nodePairKey(link)) ?? 0) + 1,
+    );
+  const firstLineByName = new Map<string, number>();
   return links.map(({ name, path, ...link }) => {
-    const firstLine = lines.get(name ?? '');
+    const firstLine = firstLineByName.get(name ?? '');
     if (name !== undefined && firstLine !== undefined) {
       const message = `duplicate link name '${name}' (first used on line ${String(firstLine)})`;
-      lab.report([...path, 'vars', 'chaos', 'name'], { message });
+      lab.reportProblem([...path, 'vars', 'chaos', 'name'], { message });
     }
-    if (name !== undefined && firstLine === undefined) lines.set(name, link.position.line);
-    const isOnly = pairs.get(nodePairKey(link)) === 1;
-    const ends = isOnly ? [link.a.node, link.b.node] : [endpointName(link.a), endpointName(link.b)];
+    if (name !== undefined && firstLine === undefined)
+      firstLineByName.set(name, link.position.line);
+    const isOnlyLinkBetweenNodes = linkCountByNodePair.get(nodePairKey(link)) === 1;
+    const ends = isOnlyLinkBetweenNodes
+      ? [link.a.node, link.b.node]
+      : [endpointName(link.a), endpointName(link.b)];
     return { id: name ?? ends.join('~'), ...link };
   });
 }
@@ -220,29 +233,29 @@ function nodePairKey(link: Pick<TopologyLink, 'a' | 'b'>): string {
 }
 
 /** Lets each node's image validate the node's environment variables. */
-function checkImages(
+function checkImageEnvironments(
   lab: LabFile,
   nodes: readonly ParsedNode[],
   links: readonly TopologyLink[],
 ): void {
-  const ends = groupBy(
+  const linksByNode = groupBy(
     links.flatMap((link) =>
       [...new Set([link.a.node, link.b.node])].map((node) => ({ node, link })),
     ),
     ({ node }) => node,
   );
   for (const { node, image } of nodes) {
-    const nodeLinks = (ends.get(node.name) ?? []).map(({ link }) => link);
+    const nodeLinks = (linksByNode.get(node.name) ?? []).map(({ link }) => link);
     for (const { variable, ...problem } of image.refuse?.(node, nodeLinks) ?? []) {
-      const written = new InheritedNode(lab, node.name).map('env').get(variable);
-      const path = written?.path ?? ['topology', 'nodes', node.name];
-      lab.report(path, problem, written === undefined ? 'key' : 'value');
+      const entry = new InheritedNode(lab, node.name).getMap('env').get(variable);
+      const path = entry?.path ?? ['topology', 'nodes', node.name];
+      lab.reportProblem(path, problem, entry === undefined ? 'key' : 'value');
     }
   }
 }
 
 /** Rejects `wait-for` entries that would block forever. */
-function checkWaits(lab: LabFile, nodes: readonly ParsedNode[]): void {
+function checkWaitForDependencies(lab: LabFile, nodes: readonly ParsedNode[]): void {
   const waits = new Map(nodes.map(({ node }) => [node.name, node.settings?.waitFor ?? []]));
   for (const [name] of waits) {
     const reached = new Set<string>();
@@ -256,15 +269,17 @@ function checkWaits(lab: LabFile, nodes: readonly ParsedNode[]): void {
     }
     if (!reached.has(name)) continue;
     const message = `circular wait-for: '${name}' waits for a node that waits for '${name}'`;
-    lab.report(['topology', 'nodes', name], { message }, 'key');
+    lab.reportProblem(['topology', 'nodes', name], { message }, 'key');
     return;
   }
-  const commands = new Set(nodes.flatMap(({ node }) => (node.settings?.command ? node.name : [])));
+  const nodesWithCommand = new Set(
+    nodes.flatMap(({ node }) => (node.settings?.command ? node.name : [])),
+  );
   for (const [name, list] of waits) {
     for (const { node, until } of list) {
-      if (until !== 'exited' || commands.has(node)) continue;
+      if (until !== 'exited' || nodesWithCommand.has(node)) continue;
       const message = `'${name}' waits for '${node}' to exit, but '${node}' has no cmd and never exits`;
-      lab.report(['topology', 'nodes', name], { message }, 'key');
+      lab.reportProblem(['topology', 'nodes', name], { message }, 'key');
     }
   }
 }

@@ -20,17 +20,18 @@ export function checkStrictly(
   const value = file.valueAt(path);
   if (value === null || value === undefined || shape === 'any') return;
   const reportWrongType = (expected: string): void => {
-    const isText = shape === 'text' && isMap(value) && Object.keys(value).length === 1;
+    const isLikelyUnquotedString =
+      shape === 'text' && isMap(value) && Object.keys(value).length === 1;
     const hint =
       "YAML reads a value with an unquoted ': ' as a map; quote the value, or remove the space after the colon";
     const message = `${subject} cannot be ${describeType(value)}`;
-    file.report(path, { message, expected, ...(isText && { hint }) });
+    file.reportProblem(path, { message, expected, ...(isLikelyUnquotedString && { hint }) });
   };
   const fields = getShapeFields(shape, file.textAt([...path, 'type']));
   if (fields !== undefined) {
     if (isMap(value))
       checkFields(file, path, fields, subject, shape === 'link' ? ENDPOINT_KEYS : []);
-    else file.report(path, { message: `${subject} must be a map`, expected: 'key: value' });
+    else file.reportProblem(path, { message: `${subject} must be a map`, expected: 'key: value' });
     return;
   }
   if (typeof shape !== 'string' && 'map' in shape) {
@@ -50,7 +51,10 @@ export function checkStrictly(
   if (typeof value === 'object') return reportWrongType(expectedScalar(shape));
   if (!isValidScalar(file.textAt(path) ?? '', file.isPlain(path), shape)) {
     const expected = expectedScalar(shape);
-    file.report(path, { message: `${subject} cannot be '${file.textAt(path) ?? ''}'`, expected });
+    file.reportProblem(path, {
+      message: `${subject} cannot be '${file.textAt(path) ?? ''}'`,
+      expected,
+    });
   }
 }
 
@@ -67,7 +71,7 @@ export function checkLabShape(file: LabFile): void {
   ] as const) {
     const value = file.valueAt(['topology', section]);
     if (value !== undefined && value !== null && !isMap(value)) {
-      file.report(['topology', section], {
+      file.reportProblem(['topology', section], {
         message: `'${section}' must be a map`,
         expected: `${section}: {name: {…}}`,
       });
@@ -83,7 +87,7 @@ export function checkLinkShape(file: LabFile, path: YamlPath): void {
   const type = file.textAt([...path, 'type']);
   const fields = parseLinkType(type) === undefined ? undefined : getShapeFields('link', type);
   if (fields !== undefined) checkStrictly(file, path, { fields }, 'a link');
-  else file.report([...path, 'type'], { message: `unknown link type '${type ?? ''}'` });
+  else file.reportProblem([...path, 'type'], { message: `unknown link type '${type ?? ''}'` });
 }
 
 function checkFields(
@@ -91,13 +95,14 @@ function checkFields(
   path: YamlPath,
   fields: FieldShapes,
   subject: string,
-  skipped: readonly string[] = [],
+  skippedKeys: readonly string[] = [],
 ): void {
   for (const key of file.keysAt(path)) {
     const field = Object.hasOwn(fields, key) ? fields[key] : undefined;
     const keyPath = [...path, key];
     if (field === undefined) file.reportUnknownKey(keyPath, Object.keys(fields), subject);
-    else if (!skipped.includes(key)) checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
+    else if (!skippedKeys.includes(key))
+      checkStrictly(file, keyPath, field, `'${key}' of ${subject}`);
   }
 }
 

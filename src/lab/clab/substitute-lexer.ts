@@ -25,9 +25,9 @@ class SubstitutionLexer {
   readonly #source: string;
   readonly #tokens: SubstitutionToken[] = [];
   #offset = 0;
-  #start = 0;
-  #lastStart = 0;
-  #depth = 0;
+  #tokenStart = 0;
+  #previousTokenStart = 0;
+  #braceDepth = 0;
 
   constructor(source: string) {
     this.#source = source;
@@ -38,10 +38,10 @@ class SubstitutionLexer {
     while (state !== 'done') {
       state =
         state === 'text'
-          ? this.#text()
+          ? this.#lexText()
           : state === 'variable'
-            ? this.#variable()
-            : this.#substitution();
+            ? this.#lexVariable()
+            : this.#lexSubstitution();
     }
     return this.#tokens;
   }
@@ -54,26 +54,26 @@ class SubstitutionLexer {
   #emit(type: SubstitutionTokenType): void {
     this.#tokens.push({
       type,
-      start: this.#start,
-      text: this.#source.slice(this.#start, this.#offset),
+      start: this.#tokenStart,
+      text: this.#source.slice(this.#tokenStart, this.#offset),
     });
-    this.#lastStart = this.#start;
-    this.#start = this.#offset;
+    this.#previousTokenStart = this.#tokenStart;
+    this.#tokenStart = this.#offset;
   }
 
-  #text(): SubstitutionLexerState {
+  #lexText(): SubstitutionLexerState {
     for (;;) {
       const dollar = this.#source.indexOf('$', this.#offset);
       if (dollar < 0) break;
       this.#offset = dollar;
-      if (this.#offset > this.#start) this.#emit('text');
+      if (this.#offset > this.#tokenStart) this.#emit('text');
       this.#offset += 1;
       const next = this.#peek();
       if (DIGIT.test(next)) {
         this.#offset += next.length;
         this.#emit('text');
       } else if (next === '$') {
-        this.#start = this.#offset;
+        this.#tokenStart = this.#offset;
         this.#offset += 1;
         this.#emit('text');
       } else if (next === '{') {
@@ -83,29 +83,29 @@ class SubstitutionLexer {
           this.#offset += second.length;
           this.#emit('text');
         } else {
-          this.#depth += 1;
+          this.#braceDepth += 1;
           this.#emit('left');
           return 'substitution';
         }
       } else if (NAME_CHARACTER.test(next)) return 'variable';
     }
     this.#offset = this.#source.length;
-    if (this.#offset > this.#start) this.#emit('text');
+    if (this.#offset > this.#tokenStart) this.#emit('text');
     this.#emit('end');
     return 'done';
   }
 
-  #variable(): SubstitutionLexerState {
+  #lexVariable(): SubstitutionLexerState {
     for (let next = this.#peek(); next !== '' && NAME_CHARACTER.test(next); next = this.#peek()) {
       this.#offset += next.length;
     }
-    const name = this.#source.slice(this.#start, this.#offset);
+    const name = this.#source.slice(this.#tokenStart, this.#offset);
     if (name === '_' || name === '$_') return 'text';
     this.#emit('variable');
-    return this.#depth > 0 ? 'substitution' : 'text';
+    return this.#braceDepth > 0 ? 'substitution' : 'text';
   }
 
-  #substitution(): SubstitutionLexerState {
+  #lexSubstitution(): SubstitutionLexerState {
     const next = this.#peek();
     if (next === '' || next === '\r' || next === '\n') {
       this.#emit('unclosed');
@@ -113,11 +113,11 @@ class SubstitutionLexer {
     }
     this.#offset += next.length;
     if (next === '}') {
-      this.#depth -= 1;
+      this.#braceDepth -= 1;
       this.#emit('right');
       return 'text';
     }
-    const afterBrace = this.#source.startsWith('${', this.#lastStart);
+    const afterBrace = this.#source.startsWith('${', this.#previousTokenStart);
     if (next === '$' || (NAME_CHARACTER.test(next) && afterBrace)) return 'variable';
     if (next === '+' || next === '-' || next === '=') this.#emit(next);
     else if (next === ':') {

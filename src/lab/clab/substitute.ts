@@ -9,9 +9,9 @@ import {
 
 export interface SubstitutedText extends MappedText {
   /** Shell operators that containerlab does not know and silently drops, such as `%.*` in `${x%.*}`. */
-  readonly dropped: readonly { readonly offset: number; readonly text: string }[];
+  readonly droppedOperators: readonly { readonly offset: number; readonly text: string }[];
   /** Unset variables that were left in the text. `offset` refers to the substituted text. */
-  readonly unset: readonly { readonly offset: number; readonly name: string }[];
+  readonly unsetVariables: readonly { readonly offset: number; readonly name: string }[];
 }
 
 /**
@@ -37,9 +37,9 @@ class SubstitutionParser {
   readonly #environment: Environment;
   readonly #positionAt: (offset: number) => SourcePosition;
   readonly #builder = new MappedTextBuilder();
-  readonly #dropped: { offset: number; text: string }[] = [];
-  readonly #unset: { offset: number; name: string }[] = [];
-  #next = 0;
+  readonly #droppedOperators: { offset: number; text: string }[] = [];
+  readonly #unsetVariables: { offset: number; name: string }[] = [];
+  #tokenIndex = 0;
 
   constructor(
     tokens: readonly SubstitutionToken[],
@@ -53,79 +53,83 @@ class SubstitutionParser {
 
   run(): SubstitutedText {
     for (;;) {
-      const token = this.#take();
+      const token = this.#nextToken();
       if (token === undefined || token.type === 'end') break;
       if (token.type === 'unclosed') throw this.#unclosedError(token);
       if (token.type === 'variable') {
         const name = token.text.replace(/^\$/, '');
-        const value = this.#variable(name);
-        this.#noteUnset(value);
+        const value = this.#resolveVariable(name);
+        this.#recordIfUnset(value);
         this.#builder.add(value, token.start, value === token.text);
-      } else if (token.type === 'left' && this.#tokens[this.#next]?.type === 'variable') {
+      } else if (token.type === 'left' && this.#tokens[this.#tokenIndex]?.type === 'variable') {
         const value = this.#parseBraced(token);
-        this.#noteUnset(value);
+        this.#recordIfUnset(value);
         this.#builder.add(value, token.start, false);
       } else this.#builder.add(token.text, token.start, true);
     }
-    return { ...this.#builder.build(), dropped: this.#dropped, unset: this.#unset };
+    return {
+      ...this.#builder.build(),
+      droppedOperators: this.#droppedOperators,
+      unsetVariables: this.#unsetVariables,
+    };
   }
 
-  #take(): SubstitutionToken | undefined {
-    const token = this.#tokens[this.#next];
-    this.#next += 1;
+  #nextToken(): SubstitutionToken | undefined {
+    const token = this.#tokens[this.#tokenIndex];
+    this.#tokenIndex += 1;
     return token;
   }
 
-  #noteUnset(value: string): void {
+  #recordIfUnset(value: string): void {
     const name = /^\$([\p{L}\p{Nd}_]+)$/u.exec(value)?.[1];
     if (name === undefined || (this.#lookUp(name) ?? '') !== '') return;
-    this.#unset.push({ offset: this.#builder.length, name });
+    this.#unsetVariables.push({ offset: this.#builder.length, name });
   }
 
   #lookUp(name: string): string | undefined {
     return Object.hasOwn(this.#environment, name) ? this.#environment[name] : undefined;
   }
 
-  #variable(name: string): string {
+  #resolveVariable(name: string): string {
     const value = this.#lookUp(name) ?? '';
     return value === '' ? `$${name}` : value;
   }
 
   /** Parses from the name after `${` to the closing brace. */
   #parseBraced(left: SubstitutionToken): string {
-    const name = this.#take()?.text ?? '';
+    const name = this.#nextToken()?.text ?? '';
     let operator: SubstitutionOperator | undefined;
     let operand: (() => string) | undefined;
     let operandText = '';
     for (;;) {
-      const token = this.#take();
+      const token = this.#nextToken();
       if (token === undefined || token.type === 'end' || token.type === 'unclosed') {
         throw this.#unclosedError(left);
       }
       if (token.type === 'right') break;
       if (token.type === 'variable') {
         const inner = token.text.replace(/^\$/, '');
-        operand = () => this.#variable(inner);
+        operand = () => this.#resolveVariable(inner);
       } else if (token.type === 'text') {
-        const text = token.text + this.#restOfText();
+        const text = token.text + this.#readTextUntilBrace();
         operandText = text;
         operand = () => text;
       } else if (token.type !== 'left') operator = token.type;
     }
     if (operator === undefined && operandText !== '') {
-      this.#dropped.push({ offset: left.start, text: `\${${name}${operandText}}` });
+      this.#droppedOperators.push({ offset: left.start, text: `\${${name}${operandText}}` });
     }
     return this.#applyOperator(name, operator, operand);
   }
 
   /** Text continues to the closing brace, regardless of the tokens in it. */
-  #restOfText(): string {
+  #readTextUntilBrace(): string {
     let text = '';
     for (;;) {
-      const token = this.#tokens[this.#next];
+      const token = this.#tokens[this.#tokenIndex];
       if (token === undefined || ['right', 'unclosed', 'end'].includes(token.type)) return text;
       text += token.text;
-      this.#next += 1;
+      this.#tokenIndex += 1;
     }
   }
 
@@ -134,7 +138,7 @@ class SubstitutionParser {
     operator: SubstitutionOperator | undefined,
     operand: (() => string) | undefined,
   ): string {
-    const value = this.#variable(name);
+    const value = this.#resolveVariable(name);
     if (operator === undefined || operand === undefined) return value;
     const isSet = this.#lookUp(name) !== undefined;
     switch (operator) {

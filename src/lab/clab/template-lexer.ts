@@ -19,16 +19,18 @@ export interface TemplateToken {
   /** Without the quotes of a string, the dot of a field, or the dollar sign of a variable. */
   readonly text: string;
   /** Whether whitespace precedes the token. `.a.b` is one value, but `.a .b` is two. */
-  readonly spaced: boolean;
+  readonly hasLeadingSpace: boolean;
 }
 
 export function lexTemplate(source: string): readonly TemplateChunk[] {
   const chunks: TemplateChunk[] = [];
   let position = 0;
-  let trim = false;
+  let trimsNextText = false;
   const addText = (end: number, trimEnd: boolean): void => {
     let text = source.slice(position, end);
-    const start = trim ? position + text.length - text.replace(/^[ \t\r\n]+/, '').length : position;
+    const start = trimsNextText
+      ? position + text.length - text.replace(/^[ \t\r\n]+/, '').length
+      : position;
     text = source.slice(start, end);
     if (trimEnd) text = text.replace(/[ \t\r\n]+$/, '');
     if (text !== '') chunks.push({ type: 'text', offset: start, text });
@@ -36,12 +38,14 @@ export function lexTemplate(source: string): readonly TemplateChunk[] {
   for (;;) {
     const open = source.indexOf('{{', position);
     if (open < 0) break;
-    const trims = /^-[ \t\r\n]/.test(source.slice(open + 2, open + 4));
-    addText(open, trims);
+    const trimsPreviousText = /^-[ \t\r\n]/.test(source.slice(open + 2, open + 4));
+    addText(open, trimsPreviousText);
     const comment = /^\{\{(?:-\s)?\s*\/\*[\s\S]*?\*\/(?:\s*\}\}|\s+-\}\})/.exec(source.slice(open));
     const end =
-      comment === null ? readAction(source, open, trims, chunks) : open + comment[0].length;
-    trim = /\s-$/.test(source.slice(open + 2, end - 2));
+      comment === null
+        ? readAction(source, open, trimsPreviousText, chunks)
+        : open + comment[0].length;
+    trimsNextText = /\s-$/.test(source.slice(open + 2, end - 2));
     position = end;
   }
   addText(source.length, false);
@@ -52,9 +56,14 @@ const TOKEN_PATTERN =
   /(?<variable>\$\w*)|(?<field>\.[\p{L}_][\p{L}\p{Nd}_]*)|(?<number>[-+]?(?:0[xXbBoO][\da-fA-F_]+|\d[\d_]*(?:\.\d*)?(?:[eE][-+]?\d+)?|\.\d+))|(?<name>[\p{L}_][\p{L}\p{Nd}_]*)|(?<quoted>"(?:[^"\\\n]|\\.)*")|(?<raw>`[^`]*`)|(?<mark>:=|[|(),=.])/uy;
 
 /** Reads one action and returns the offset after its `}}`. */
-function readAction(source: string, open: number, trims: boolean, chunks: TemplateChunk[]): number {
+function readAction(
+  source: string,
+  open: number,
+  trimsPreviousText: boolean,
+  chunks: TemplateChunk[],
+): number {
   const tokens: TemplateToken[] = [];
-  let position = open + (trims ? 3 : 2);
+  let position = open + (trimsPreviousText ? 3 : 2);
   for (;;) {
     const whitespace = /[ \t\r\n]*/y;
     whitespace.lastIndex = position;
@@ -83,13 +92,18 @@ function toToken(
   spaced: boolean,
 ): TemplateToken {
   const { variable, field, number, name, quoted, raw, mark = '' } = groups;
-  if (variable !== undefined) return { type: 'variable', offset, text: variable.slice(1), spaced };
-  if (field !== undefined) return { type: 'field', offset, text: field.slice(1), spaced };
-  if (number !== undefined) return { type: 'number', offset, text: number, spaced };
-  if (name !== undefined) return { type: 'name', offset, text: name, spaced };
-  if (quoted !== undefined) return { type: 'text', offset, text: unquote(quoted), spaced };
-  if (raw !== undefined) return { type: 'text', offset, text: raw.slice(1, -1), spaced };
-  return { type: 'punctuation', offset, text: mark, spaced };
+  if (variable !== undefined)
+    return { type: 'variable', offset, text: variable.slice(1), hasLeadingSpace: spaced };
+  if (field !== undefined)
+    return { type: 'field', offset, text: field.slice(1), hasLeadingSpace: spaced };
+  if (number !== undefined)
+    return { type: 'number', offset, text: number, hasLeadingSpace: spaced };
+  if (name !== undefined) return { type: 'name', offset, text: name, hasLeadingSpace: spaced };
+  if (quoted !== undefined)
+    return { type: 'text', offset, text: unquote(quoted), hasLeadingSpace: spaced };
+  if (raw !== undefined)
+    return { type: 'text', offset, text: raw.slice(1, -1), hasLeadingSpace: spaced };
+  return { type: 'punctuation', offset, text: mark, hasLeadingSpace: spaced };
 }
 
 function unquote(text: string): string {

@@ -18,7 +18,7 @@ export type TemplateNode =
 export interface TemplatePipeline {
   readonly offset: number;
   readonly variables: readonly string[];
-  readonly declares: boolean;
+  readonly isDeclaration: boolean;
   readonly commands: readonly TemplateCommand[];
 }
 
@@ -55,19 +55,19 @@ class TemplateParser {
   }
 
   run(): readonly TemplateNode[] {
-    const { nodes, end } = this.#nodes();
+    const { parseNodes, end } = this.#parseNodes();
     if (end !== undefined)
       throw new TemplateError(this.#offset, `'${end}' has no matching 'if', 'with' or 'range'`);
-    return nodes;
+    return parseNodes;
   }
 
   /** Parses nodes up to `end` or `else`, and consumes that keyword. */
-  #nodes(): { nodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
+  #parseNodes(): { parseNodes: readonly TemplateNode[]; end: 'end' | 'else' | undefined } {
     const nodes: TemplateNode[] = [];
     for (;;) {
       const chunk = this.#chunks[this.#chunkIndex];
       this.#chunkIndex += 1;
-      if (chunk === undefined) return { nodes, end: undefined };
+      if (chunk === undefined) return { parseNodes: nodes, end: undefined };
       if (chunk.type === 'text') {
         nodes.push(chunk);
         continue;
@@ -78,30 +78,30 @@ class TemplateParser {
       const keyword = this.#peek()?.type === 'name' ? this.#peek()?.text : undefined;
       if (keyword === 'end' || keyword === 'else') {
         this.#tokenIndex += 1;
-        return { nodes, end: keyword };
+        return { parseNodes: nodes, end: keyword };
       }
-      if (chunk.tokens.length > 0) nodes.push(this.#action(chunk.offset, keyword));
+      if (chunk.tokens.length > 0) nodes.push(this.#parseAction(chunk.offset, keyword));
     }
   }
 
-  #action(offset: number, keyword: string | undefined): TemplateNode {
+  #parseAction(offset: number, keyword: string | undefined): TemplateNode {
     if (keyword !== undefined && UNSUPPORTED_KEYWORDS.includes(keyword)) {
       throw new TemplateError(offset, `'${keyword}' is not supported in templates`);
     }
     if (keyword === 'break' || keyword === 'continue') return { type: keyword, offset };
     if (keyword !== 'if' && keyword !== 'with' && keyword !== 'range') {
-      const pipe = this.#pipe();
+      const pipe = this.#parsePipeline();
       this.#expectEnd();
       return { type: 'output', offset, pipe };
     }
     this.#tokenIndex += 1;
-    return this.#control(keyword, offset);
+    return this.#parseControl(keyword, offset);
   }
 
-  #control(type: 'if' | 'with' | 'range', offset: number): TemplateNode {
-    const pipe = this.#pipe();
+  #parseControl(type: 'if' | 'with' | 'range', offset: number): TemplateNode {
+    const pipe = this.#parsePipeline();
     this.#expectEnd();
-    const body = this.#nodes();
+    const body = this.#parseNodes();
     if (body.end === undefined) throw new TemplateError(offset, `'${type}' has no 'end'`);
     let otherwise: readonly TemplateNode[] = [];
     if (body.end === 'else') {
@@ -109,15 +109,15 @@ class TemplateParser {
       if (next?.type === 'name' && (next.text === 'if' || next.text === 'with')) {
         this.#tokenIndex += 1;
         // `else if` shares the `end` of the first `if`.
-        otherwise = [this.#control(next.text, this.#offset)];
+        otherwise = [this.#parseControl(next.text, this.#offset)];
       } else {
         this.#expectEnd();
-        const rest = this.#nodes();
+        const rest = this.#parseNodes();
         if (rest.end !== 'end') throw new TemplateError(offset, `'${type}' has no 'end'`);
-        otherwise = rest.nodes;
+        otherwise = rest.parseNodes;
       }
     }
-    return { type, offset, pipe, body: body.nodes, otherwise };
+    return { type, offset, pipe, body: body.parseNodes, otherwise };
   }
 
   #peek(ahead = 0): TemplateToken | undefined {
@@ -134,7 +134,7 @@ class TemplateParser {
     if (token !== undefined) throw new TemplateError(token.offset, `unexpected '${token.text}'`);
   }
 
-  #pipe(): TemplatePipeline {
+  #parsePipeline(): TemplatePipeline {
     const offset = this.#peek()?.offset ?? this.#offset;
     const variables: string[] = [];
     let declares = false;
@@ -147,37 +147,41 @@ class TemplateParser {
       declares = this.#isPunctuation(':=', ahead);
       this.#tokenIndex += ahead + 1;
     }
-    const commands: TemplateCommand[] = [this.#command()];
+    const commands: TemplateCommand[] = [this.#parseCommand()];
     while (this.#isPunctuation('|')) {
       this.#tokenIndex += 1;
-      commands.push(this.#command());
+      commands.push(this.#parseCommand());
     }
-    return { offset, variables, declares, commands };
+    return { offset, variables, isDeclaration: declares, commands };
   }
 
-  #command(): TemplateCommand {
+  #parseCommand(): TemplateCommand {
     const operands: TemplateOperand[] = [];
     for (;;) {
       const token = this.#peek();
       if (token === undefined || this.#isPunctuation('|') || this.#isPunctuation(')')) break;
-      operands.push(this.#operand(token));
+      operands.push(this.#parseOperand(token));
     }
     if (operands.length === 0) throw new TemplateError(this.#offset, 'a value is missing');
     return operands;
   }
 
-  #operand(token: TemplateToken): TemplateOperand {
+  #parseOperand(token: TemplateToken): TemplateOperand {
     this.#tokenIndex += 1;
     const fields: string[] = token.type === 'field' ? [token.text] : [];
-    const base = this.#base(token);
-    for (let next = this.#peek(); next?.type === 'field' && !next.spaced; next = this.#peek()) {
+    const base = this.#parseOperandBase(token);
+    for (
+      let next = this.#peek();
+      next?.type === 'field' && !next.hasLeadingSpace;
+      next = this.#peek()
+    ) {
       fields.push(next.text);
       this.#tokenIndex += 1;
     }
     return { offset: token.offset, base, fields };
   }
 
-  #base(token: TemplateToken): TemplateOperand['base'] {
+  #parseOperandBase(token: TemplateToken): TemplateOperand['base'] {
     switch (token.type) {
       case 'text':
         return { type: 'value', value: token.text };
@@ -197,7 +201,7 @@ class TemplateParser {
         if (token.text === '.') return { type: 'dot' };
         if (token.text !== '(')
           throw new TemplateError(token.offset, `'${token.text}' is not allowed here`);
-        const pipe = this.#pipe();
+        const pipe = this.#parsePipeline();
         if (!this.#isPunctuation(')')) throw new TemplateError(token.offset, "'(' is never closed");
         this.#tokenIndex += 1;
         return { type: 'pipe', pipe };

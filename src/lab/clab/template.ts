@@ -64,16 +64,16 @@ class TemplateRenderer {
   }
 
   run(nodes: readonly TemplateNode[]): void {
-    for (const node of nodes) this.#node(node);
+    for (const node of nodes) this.#renderNode(node);
   }
 
-  #node(node: TemplateNode): void {
+  #renderNode(node: TemplateNode): void {
     switch (node.type) {
       case 'text':
         this.builder.add(node.text, node.offset, true);
         return;
       case 'output': {
-        const value = this.#pipe(node.pipe);
+        const value = this.#evaluatePipeline(node.pipe);
         if (node.pipe.variables.length > 0) return;
         this.builder.add(
           withTemplateErrors(node.pipe.offset, () => formatTemplateValue(value)),
@@ -84,15 +84,15 @@ class TemplateRenderer {
       }
       case 'if':
       case 'with':
-        this.#scoped(() => {
-          const value = this.#pipe(node.pipe);
+        this.#withScope(() => {
+          const value = this.#evaluatePipeline(node.pipe);
           if (!isTruthy(value)) this.run(node.otherwise);
           else if (node.type === 'if') this.run(node.body);
           else this.#withDot(value, node.body);
         });
         return;
       case 'range':
-        this.#range(node);
+        this.#renderRange(node);
         return;
       case 'break':
       case 'continue':
@@ -102,14 +102,17 @@ class TemplateRenderer {
     }
   }
 
-  #range(node: Extract<TemplateNode, { pipe: TemplatePipeline; body: unknown }>): void {
-    this.#scoped(() => {
-      const items = toRangeEntries(this.#pipe({ ...node.pipe, variables: [] }), node.pipe.offset);
+  #renderRange(node: Extract<TemplateNode, { pipe: TemplatePipeline; body: unknown }>): void {
+    this.#withScope(() => {
+      const items = toRangeEntries(
+        this.#evaluatePipeline({ ...node.pipe, variables: [] }),
+        node.pipe.offset,
+      );
       if (items.length === 0) this.run(node.otherwise);
       const [first, second] = node.pipe.variables;
       for (const [key, value] of items) {
         try {
-          this.#scoped(() => {
+          this.#withScope(() => {
             if (second !== undefined) {
               this.#variables.push({ name: first ?? '', value: key }, { name: second, value });
             } else if (first !== undefined) this.#variables.push({ name: first, value });
@@ -123,7 +126,7 @@ class TemplateRenderer {
     });
   }
 
-  #scoped(body: () => void): void {
+  #withScope(body: () => void): void {
     const depth = this.#variables.length;
     try {
       body();
@@ -142,21 +145,26 @@ class TemplateRenderer {
     }
   }
 
-  #pipe({ offset, variables, declares, commands }: TemplatePipeline): TemplateValue {
+  #evaluatePipeline({
+    offset,
+    variables,
+    isDeclaration,
+    commands,
+  }: TemplatePipeline): TemplateValue {
     let value: TemplateValue;
     commands.forEach((command, index) => {
-      value = this.#command(command, index === 0 ? [] : [value]);
+      value = this.#evaluateCommand(command, index === 0 ? [] : [value]);
     });
     for (const name of variables.slice(0, 1)) {
       const variable = this.#variables.findLast((candidate) => candidate.name === name);
-      if (declares) this.#variables.push({ name, value });
+      if (isDeclaration) this.#variables.push({ name, value });
       else if (variable !== undefined) variable.value = value;
       else throw new TemplateError(offset, `'$${name}' is not declared`);
     }
     return value;
   }
 
-  #command(command: TemplateCommand, piped: readonly TemplateValue[]): TemplateValue {
+  #evaluateCommand(command: TemplateCommand, piped: readonly TemplateValue[]): TemplateValue {
     const [first, ...rest] = command;
     if (first?.base.type === 'function') {
       const { name } = first.base;
@@ -166,7 +174,7 @@ class TemplateRenderer {
       if (templateFunction === undefined || first.fields.length > 0) {
         throw new TemplateError(first.offset, `'${name}' is not supported in templates`);
       }
-      const values = [...rest.map((operand) => this.#operand(operand)), ...piped];
+      const values = [...rest.map((operand) => this.#evaluateOperand(operand)), ...piped];
       return withTemplateErrors(first.offset, () => templateFunction(...values));
     }
     const extra = rest[0] ?? (piped.length > 0 ? first : undefined);
@@ -176,11 +184,11 @@ class TemplateRenderer {
         'unexpected argument: only functions take arguments',
       );
     }
-    return this.#operand(first);
+    return this.#evaluateOperand(first);
   }
 
-  #operand({ offset, base, fields }: TemplateOperand): TemplateValue {
-    let value = this.#base(base, offset);
+  #evaluateOperand({ offset, base, fields }: TemplateOperand): TemplateValue {
+    let value = this.#evaluateOperandBase(base, offset);
     for (const field of fields) {
       // In Go, a field of nil is nil, so `if .a.b` is false without a variables file.
       if (value === undefined) return undefined;
@@ -194,7 +202,7 @@ class TemplateRenderer {
     return value;
   }
 
-  #base(base: TemplateOperand['base'], offset: number): TemplateValue {
+  #evaluateOperandBase(base: TemplateOperand['base'], offset: number): TemplateValue {
     switch (base.type) {
       case 'value':
         return base.value;
@@ -208,9 +216,9 @@ class TemplateRenderer {
         return found.value;
       }
       case 'function':
-        return this.#command([{ offset, base, fields: [] }], []);
+        return this.#evaluateCommand([{ offset, base, fields: [] }], []);
       case 'pipe':
-        return this.#pipe(base.pipe);
+        return this.#evaluatePipeline(base.pipe);
       default:
         return base satisfies never;
     }

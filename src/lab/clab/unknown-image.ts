@@ -23,7 +23,7 @@ export function unknownImageProblem(image: string, node: string): LabFileProblem
 /**
  * Returns the problem with a reference such as `frr@sid`, or undefined if it has a known release, a digest or neither.
  */
-export function findUnknownRelease(image: string): LabFileProblem | undefined {
+export function validateImageRelease(image: string): LabFileProblem | undefined {
   const [name = '', release, ...rest] = image.split('@');
   if (release === undefined || release.includes(':')) return undefined;
   if (rest.length === 0 && RELEASES.some((known) => known === release)) return undefined;

@@ -6,7 +6,7 @@ import type { DocumentValue, LabDocument } from './document.ts';
  * Returns a lab file that containerlab reads as exactly this document. It has no anchors, and `$` and `{{` are escaped
  * from substitution and template expansion.
  */
-export function writeDocument(document: LabDocument): string {
+export function serializeLabDocument(document: LabDocument): string {
   return formatMap(document, '')
     .map((line) => `${line}\n`)
     .join('');

@@ -53,7 +53,7 @@ function hasGo(env: Environment): boolean {
  */
 export async function buildContainerlab(
   environment: Environment,
-  progress: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<string> {
   const path = binaryPath(environment);
   if (existsSync(path)) return path;
@@ -68,7 +68,7 @@ export async function buildContainerlab(
   try {
     for (const file of MODULE_FILES)
       copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
-    await runGoBuild(workDirectory, environment, progress);
+    await runGoBuild(workDirectory, environment, onProgress);
     mkdirSync(dirname(path), { recursive: true });
     // The rename is atomic, so concurrent builds are safe.
     renameSync(join(workDirectory, 'containerlab'), path);
@@ -91,7 +91,7 @@ function cacheDirectory(environment: Environment): string {
 function runGoBuild(
   workDirectory: string,
   environment: Environment,
-  progress: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const argv = ['build', '-trimpath', '-mod=readonly', '-o', 'containerlab', PACKAGE];
   const child = spawn('go', argv, {
@@ -102,7 +102,7 @@ function runGoBuild(
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;
-    for (const line of text.split('\n')) if (line !== '') progress(line);
+    for (const line of text.split('\n')) if (line !== '') onProgress(line);
   });
   return new Promise((resolve, reject) => {
     child.once('error', reject);

@@ -41,14 +41,14 @@ async function main({ archive, disk, work, images }: ContainerImagesRequest): Pr
   // The cgroup is not in a namespace, so it would outlive the sandbox.
   await removeCgroup(cgroupParent);
   printProgress('disk');
-  await makeDisk(dataRoot, disk);
+  await createExt4Image(dataRoot, disk);
 }
 
 function printProgress(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-async function makeDisk(dataRoot: string, path: string): Promise<void> {
+async function createExt4Image(dataRoot: string, path: string): Promise<void> {
   for (const name of readdirSync(dataRoot)) {
     if (!IMAGE_DIRECTORIES.includes(name)) rmSync(join(dataRoot, name), { recursive: true });
   }

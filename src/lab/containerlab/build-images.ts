@@ -21,7 +21,7 @@ const SANDBOX_ARGS = [
 /** @throws ChaosError 'cannot-run-here' if the build fails */
 export async function buildImagesInSandbox(
   request: ContainerImagesRequest,
-  progress: (line: string) => void,
+  onProgress: (line: string) => void,
 ): Promise<void> {
   const program = join(dirname(fileURLToPath(import.meta.url)), 'build-images-main.js');
   const log = join(request.work, 'build.log');
@@ -30,7 +30,7 @@ export async function buildImagesInSandbox(
     ...{ stdin: 'ignore', reject: false, env: withSystemPath() },
     ...{ stdout: 'pipe', stderr: { file: log } },
   });
-  for await (const line of child) progress(line);
+  for await (const line of child) onProgress(line);
   if ((await child).exitCode === 0) return;
   const hint = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-12).join('\n');
   throw new ChaosError('cannot-run-here', 'the images could not be built', { hint });

@@ -10,7 +10,7 @@ import { dockerImageName } from './deploy-document.ts';
  * @throws ChaosError 'lab-failed' with every node whose image is missing
  */
 export async function checkDockerImages(
-  { docker, run }: LabDocker,
+  { docker, runId }: LabDocker,
   nodes: readonly TopologyNode[],
 ): Promise<void> {
   const missing: TopologyNode[] = [];
@@ -21,9 +21,9 @@ export async function checkDockerImages(
   const descriptions = missing.map((node) => `${dockerImageName(node)} (node '${node.name}')`);
   throw new ChaosError(
     'lab-failed',
-    `images are missing from ${describeDocker(run)}: ${descriptions.join(', ')}`,
+    `images are missing from ${describeDocker(runId)}: ${descriptions.join(', ')}`,
     {
-      hint: [...new Set(missing.map((node) => missingImageHint(node, nodes, run)))].join('\n'),
+      hint: [...new Set(missing.map((node) => missingImageHint(node, nodes, runId)))].join('\n'),
     },
   );
 }

@@ -1,4 +1,4 @@
-import { makeLooseEnds } from '../loose-end.ts';
+import { createUnconnectedInterfaces } from '../loose-end.ts';
 import { images } from '../../service/registry.ts';
 import type { WireSpec } from '../../wire/link-namespace.ts';
 import type { LabContext } from '../lab.ts';
@@ -6,7 +6,7 @@ import { startNodeServices } from '../start-node.ts';
 import {
   mergeSysctls,
   toSysctlNode,
-  hasSysctl,
+  hasSysctlValue,
   isNetworkSysctl,
   setSysctl,
 } from '../set-sysctl.ts';
@@ -15,7 +15,7 @@ import { toWireSpecs } from '../wire-specs.ts';
 import type { ContainerEvents } from './container-events.ts';
 import {
   copyBinds,
-  persistentDirectories,
+  getPersistentDirectories,
   containerLogPath,
   prepareContainerFiles,
 } from './container-files.ts';
@@ -45,13 +45,13 @@ export async function connectNodes(
   const netnsFds = new Map(nodes.map((node) => [node.name, node.netnsFd]));
   const wires = toWireSpecs(topology, {
     netnsFds,
-    hostEnd: (link, side) => ({ netnsFd: hostNetnsFd, device: hostDeviceName(link, side) }),
+    getHostEndpoint: (link, side) => ({ netnsFd: hostNetnsFd, device: hostDeviceName(link, side) }),
   });
   for (const node of nodes) {
     node.inNet(() => {
       correctSysctls(node, context);
     });
-    makeLooseEnds(node.topology, node.netnsFd);
+    createUnconnectedInterfaces(node.topology, node.netnsFd);
     await linkNamespace.watchNode(node.name, node.netnsFd);
   }
   await linkNamespace.addWires(wires);
@@ -71,21 +71,21 @@ function createPowerControl(
   const { name, level } = node;
   const { linkNamespace } = context;
   const ends = wires.flatMap(({ a, b }) => [a, b]);
-  return new ContainerPower(node, node.handle, events, {
-    wiredInterfaces: ends.filter((end) => end.node === name).map((end) => end.interface),
-    disks: persistentDirectories(node.topology),
-    setAlive: (alive) => {
+  return new ContainerPower(node, node.dockerContainer, events, {
+    linkInterfaces: ends.filter((end) => end.node === name).map((end) => end.interface),
+    persistentDirectories: getPersistentDirectories(node.topology),
+    setPeerCarrier: (alive) => {
       linkNamespace.setNodeAlive(name, alive);
     },
     restoreBinds: () => {
       copyBinds(node.topology, directory, context.runDirectory);
     },
-    prepare: () => {
+    prepareNetns: () => {
       correctSysctls(node, context);
-      makeLooseEnds(node.topology, node.netnsFd);
+      createUnconnectedInterfaces(node.topology, node.netnsFd);
     },
-    connect: async () => {
-      await streamContainerLog(node.handle, containerLogPath(node, context));
+    reconnectLinks: async () => {
+      await streamContainerLog(node.dockerContainer, containerLogPath(node, context));
       // Query all interfaces again, because earlier reports are lost. The new namespace gets the lowest free ID, which
       // is usually the ID of the old one.
       await linkNamespace.watchNode(name, node.netnsFd);
@@ -119,6 +119,7 @@ function correctSysctls(node: ContainerNode, context: LabContext): void {
   const image = images[node.topology.mappedImage];
   const configured = toSysctlNode(node.topology, image);
   for (const [key, value] of Object.entries(mergeSysctls(node.topology, image))) {
-    if (isNetworkSysctl(key) && !hasSysctl(key, value)) setSysctl(key, value, configured, context);
+    if (isNetworkSysctl(key) && !hasSysctlValue(key, value))
+      setSysctl(key, value, configured, context);
   }
 }

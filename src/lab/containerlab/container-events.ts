@@ -12,9 +12,9 @@ interface DockerEvent {
 
 export interface ContainerLifecycleListener {
   /** The container's init process exited, which ended all its processes. */
-  died(end: NodeInitExit): void;
+  died(exit: NodeInitExit): void;
   /** The container runs again, in a new network namespace. */
-  started(): void;
+  onStart(): void;
 }
 
 /** Dispatches the Docker events of all containers in a lab from a single stream. */
@@ -25,7 +25,7 @@ export class ContainerEvents {
   /** The exit codes of execs that ended before a listener was registered. */
   readonly #execExitCodes = new Map<string, number>();
   /** The containers in which the OOM killer has killed a process since they started. */
-  readonly #outOfMemory = new Set<string>();
+  readonly #oomKilledContainers = new Set<string>();
   #partialLine = '';
 
   private constructor(stream: EventStream) {
@@ -46,9 +46,9 @@ export class ContainerEvents {
   }
 
   /** Calls `listener` once with the exit code, immediately if the exec has already ended. */
-  onExecEnd(exec: string, listener: (code: number) => void): void {
-    const code = this.#execExitCodes.get(exec);
-    if (code === undefined) this.#execListeners.set(exec, listener);
+  onExecEnd(execId: string, listener: (code: number) => void): void {
+    const code = this.#execExitCodes.get(execId);
+    if (code === undefined) this.#execListeners.set(execId, listener);
     else listener(code);
   }
 
@@ -73,27 +73,27 @@ export class ContainerEvents {
     const { execID, exitCode } = Attributes;
     switch (Action) {
       case 'exec_die':
-        this.#execEnded(execID ?? '', Number(exitCode));
+        this.#handleExecExit(execID ?? '', Number(exitCode));
         return;
       case 'oom':
-        this.#outOfMemory.add(container);
+        this.#oomKilledContainers.add(container);
         return;
       case 'die': {
-        const outOfMemory = this.#outOfMemory.delete(container);
+        const outOfMemory = this.#oomKilledContainers.delete(container);
         this.#lifecycleListeners
           .get(container)
           ?.died({ ...decodeDockerExitCode(Number(exitCode)), outOfMemory });
         return;
       }
       case 'start':
-        this.#lifecycleListeners.get(container)?.started();
+        this.#lifecycleListeners.get(container)?.onStart();
     }
   }
 
-  #execEnded(exec: string, code: number): void {
-    const listener = this.#execListeners.get(exec);
-    this.#execListeners.delete(exec);
-    if (listener === undefined) this.#execExitCodes.set(exec, code);
+  #handleExecExit(execId: string, code: number): void {
+    const listener = this.#execListeners.get(execId);
+    this.#execListeners.delete(execId);
+    if (listener === undefined) this.#execExitCodes.set(execId, code);
     else listener(code);
   }
 }

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { BoundedOutput, killOnTimeoutOrAbort } from '../../linux/process/spawn.ts';
 import { killTree } from '../../linux/process/kill-tree.ts';
 import type { CommandResult, NodeExecOptions } from '../lab.ts';
-import type { DaemonProcess, DaemonEnd, DaemonOptions } from '../node-services.ts';
+import type { DaemonProcess, DaemonExit, DaemonOptions } from '../node-services.ts';
 import { decodeDockerExitCode, type ContainerEvents } from './container-events.ts';
 
 const POLL_MS = 20;
@@ -20,7 +20,7 @@ export async function execInContainer(
 ): Promise<CommandResult> {
   const hasInput = options.input !== undefined;
   const exec = await container.exec({
-    ...execOptions(argv, options.env, options.user),
+    ...toExecCreateOptions(argv, options.env, options.user),
     AttachStdin: hasInput,
   });
   const stream = await exec.start({ hijack: hasInput, stdin: hasInput });
@@ -47,9 +47,9 @@ export async function startInContainer(
   events: ContainerEvents,
   argv: readonly string[],
   { env, logPath, user }: DaemonOptions,
-  onEnd: (end: DaemonEnd) => void,
+  onEnd: (end: DaemonExit) => void,
 ): Promise<DaemonProcess> {
-  const exec = await container.exec(execOptions(argv, env, user));
+  const exec = await container.exec(toExecCreateOptions(argv, env, user));
   // A child process may keep the output open, so rely on Docker's event to detect the exit.
   events.onExecEnd(exec.id, (code) => {
     onEnd(decodeDockerExitCode(code));
@@ -74,7 +74,7 @@ function demux(
   modem.demuxStream(stream, stdout, stderr);
 }
 
-function execOptions(
+function toExecCreateOptions(
   argv: readonly string[],
   env: Readonly<Record<string, string>> = {},
   user?: string,

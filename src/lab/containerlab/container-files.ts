@@ -35,20 +35,20 @@ export function prepareContainerFiles(
   const image = getImageDefinition(node.topology);
   const links = topology.links.filter(({ a, b }) => a.node === node.name || b.node === node.name);
   const files = toBoundFiles(readBoundNodeFiles(node.topology, context.runDirectory));
-  const start = image.start(node.topology, links, files);
+  const startPlan = image.start(node.topology, links, files);
   const isBound = (path: string): boolean =>
     binds.some(({ target }) => path === target || path.startsWith(`${target}/`));
-  const generated = { ...start.files, ...createDnsFiles(settings?.dns) };
+  const generated = { ...startPlan.files, ...createDnsFiles(settings?.dns) };
   const unboundFiles = toNodeFiles(generated).filter(({ path }) => !isBound(path));
-  node.inside(() => {
+  node.runInNamespaces(() => {
     makeOwnedDirectories(image.privateDirectories);
     writeNodeFiles(unboundFiles);
   });
-  return start;
+  return startPlan;
 }
 
 /** Returns the directories whose files survive a power loss. */
-export function persistentDirectories(node: TopologyNode): readonly string[] {
+export function getPersistentDirectories(node: TopologyNode): readonly string[] {
   const { privateDirectories } = getImageDefinition(node);
   return privateDirectories.filter(({ outlivesPower }) => outlivesPower).map(({ path }) => path);
 }

@@ -32,18 +32,18 @@ export async function streamContainerLog(container: Docker.Container, path: stri
 
 /** Without a terminal, stdout and stderr share one stream. Each frame has the header: stream, 0, 0, 0, u32 length. */
 class LogFrameDecoder {
-  #rest = Buffer.alloc(0);
+  #pendingBytes = Buffer.alloc(0);
 
   decode(chunk: Buffer): readonly Buffer[] {
     const payloads: Buffer[] = [];
-    let rest = Buffer.concat([this.#rest, chunk]);
+    let rest = Buffer.concat([this.#pendingBytes, chunk]);
     for (; rest.length >= 8;) {
       const end = 8 + rest.readUInt32BE(4);
       if (rest.length < end) break;
       payloads.push(rest.subarray(8, end));
       rest = rest.subarray(end);
     }
-    this.#rest = rest;
+    this.#pendingBytes = rest;
     return payloads;
   }
 }

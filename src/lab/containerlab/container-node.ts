@@ -22,7 +22,7 @@ import {
   resolveProcessOwner,
   spawnInNamespaces,
 } from '../../linux/process/spawn.ts';
-import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../node-services.ts';
+import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../node-services.ts';
 import type { ContainerRef } from '../../undo/undo-action.ts';
 import type { TopologyNode } from '../topology.ts';
 import type { ContainerEvents } from './container-events.ts';
@@ -47,9 +47,9 @@ export class ContainerNode implements StartedNode, ServiceNode {
   power: NodePower | null = null;
   services: readonly NodeService[] = [];
   readonly container: ContainerRef;
-  readonly handle: Docker.Container;
+  readonly dockerContainer: Docker.Container;
   #initPid: number;
-  #fds: NamespaceFds;
+  #namespaceFds: NamespaceFds;
   #netnsListeners: readonly (() => void)[] = [];
   readonly #events: ContainerEvents;
 
@@ -62,10 +62,10 @@ export class ContainerNode implements StartedNode, ServiceNode {
     this.name = topology.name;
     this.topology = topology;
     this.#initPid = pid;
-    this.handle = handle;
+    this.dockerContainer = handle;
     this.container = { id: handle.id, docker: address };
     this.#events = events;
-    this.#fds = { net: openNamespace(pid, 'net'), ...openOtherNamespaces(pid) };
+    this.#namespaceFds = { net: openNamespace(pid, 'net'), ...openOtherNamespaces(pid) };
   }
 
   /** @param container The name or ID of a container whose processes are visible to this process. */
@@ -95,7 +95,7 @@ export class ContainerNode implements StartedNode, ServiceNode {
 
   /** The descriptor number stays the same when the namespace is replaced. */
   get netnsFd(): number {
-    return this.#fds.net;
+    return this.#namespaceFds.net;
   }
 
   onNetnsReplaced(listener: () => void): () => void {
@@ -106,39 +106,39 @@ export class ContainerNode implements StartedNode, ServiceNode {
   }
 
   /** Closes the namespaces of a stopped container. An open mount namespace would keep its overlay alive and block a restart. */
-  leave(): void {
-    const { net, ...others } = this.#fds;
+  detachFromContainer(): void {
+    const { net, ...others } = this.#namespaceFds;
     closeNamespaces(others);
-    this.#fds = { net };
+    this.#namespaceFds = { net };
   }
 
   /** Switches to the process and namespaces of the restarted container. */
-  enter(pid: number): void {
-    this.leave();
-    replaceDescriptor(this.#fds.net, openNamespace(pid, 'net'));
-    this.#fds = { net: this.#fds.net, ...openOtherNamespaces(pid) };
+  attachToContainer(pid: number): void {
+    this.detachFromContainer();
+    replaceDescriptor(this.#namespaceFds.net, openNamespace(pid, 'net'));
+    this.#namespaceFds = { net: this.#namespaceFds.net, ...openOtherNamespaces(pid) };
     this.#initPid = pid;
     for (const listener of this.#netnsListeners) listener();
   }
 
   inNet<T>(body: () => T): T {
-    return inNetns(this.#fds.net, body);
+    return inNetns(this.#namespaceFds.net, body);
   }
 
   /** Runs `body` synchronously in all namespaces of the node. */
-  inside<T>(body: () => T): T {
-    return inNamespaces(this.#fds, body);
+  runInNamespaces<T>(body: () => T): T {
+    return inNamespaces(this.#namespaceFds, body);
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
     const owner =
       options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
-    return spawnInNamespaces(this.#fds, this.topology.env, argv, options, owner);
+    return spawnInNamespaces(this.#namespaceFds, this.topology.env, argv, options, owner);
   }
 
   async exec(argv: readonly string[], options: NodeExecOptions = {}): Promise<CommandResult> {
     try {
-      return await execInContainer(this.handle, argv, options);
+      return await execInContainer(this.dockerContainer, argv, options);
     } catch (error) {
       if (!isPaused(error)) throw error;
       // Docker cannot exec in a paused container, but commands that undo a fault must still run.
@@ -149,14 +149,14 @@ export class ContainerNode implements StartedNode, ServiceNode {
   startDaemon(
     argv: readonly string[],
     options: DaemonOptions,
-    onEnd: (end: DaemonEnd) => void,
+    onEnd: (end: DaemonExit) => void,
   ): Promise<DaemonProcess> {
-    return startInContainer(this.handle, this.#events, argv, options, onEnd);
+    return startInContainer(this.dockerContainer, this.#events, argv, options, onEnd);
   }
 
   /** Closes the node's namespaces. */
   release(): void {
-    closeNamespaces(this.#fds);
+    closeNamespaces(this.#namespaceFds);
   }
 }
 

@@ -6,9 +6,9 @@ import type { LinkSettings } from '../../linux/rtnetlink/link-settings.ts';
 import { closeNamespaces, inNetns, createNamespaces } from '../../linux/syscall/namespaces.ts';
 import type { NodeInitExit, NodePower } from '../lab.ts';
 import {
-  emptyNamespace,
-  moveWires,
-  setWiresUp,
+  clearNetworkNamespace,
+  moveInterfaces,
+  setInterfacesUp,
   readInitialLinks,
   resetLinks,
 } from '../park-wires.ts';
@@ -18,21 +18,21 @@ import type { ContainerNode } from './container-node.ts';
 /** The driver's part in powering a container off and on. */
 export interface ContainerPowerHooks {
   /** The node's interfaces that are link endpoints. */
-  readonly wiredInterfaces: readonly string[];
+  readonly linkInterfaces: readonly string[];
   /** The directories whose files survive a power loss. */
-  readonly disks: readonly string[];
+  readonly persistentDirectories: readonly string[];
   /** Sets whether the peers of the node's links have carrier. */
-  setAlive(alive: boolean): void;
+  setPeerCarrier(alive: boolean): void;
   /** Restores the bound files before chaos restarts the container. */
   restoreBinds(): void;
   /** Sets the sysctls, before the interfaces exist. */
-  prepare(): void;
+  prepareNetns(): void;
   /** Registers the node's new network namespace with the link namespace. Resolves when its links have carrier. */
-  connect(): Promise<void>;
+  reconnectLinks(): Promise<void>;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
   /** Logs a power change. `end` is the cause if chaos did not turn the node off. */
-  onPowerChange(isOn: boolean, end?: NodeInitExit): void;
+  onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
   /** Reports that a restart from outside chaos did not fully restore the node. */
   onRestartFailure(message: string): void;
 }
@@ -52,12 +52,12 @@ export class ContainerPower implements NodePower {
   readonly #node: ContainerNode;
   readonly #container: Docker.Container;
   readonly #hooks: ContainerPowerHooks;
-  #links: readonly LinkSettings[];
+  #initialLinkSettings: readonly LinkSettings[];
   #isOn = true;
   #isTurningOff = false;
-  #released = false;
-  #parking: number | null = null;
-  #waiting: readonly PowerWaiter[] = [];
+  #isReleased = false;
+  #parkingNetnsFd: number | null = null;
+  #waiters: readonly PowerWaiter[] = [];
   /** Serializes parking and restoring, because a container can start again before parking is complete. */
   #queue: Promise<void> = Promise.resolve();
 
@@ -70,13 +70,13 @@ export class ContainerPower implements NodePower {
     this.#node = node;
     this.#container = container;
     this.#hooks = hooks;
-    this.#links = node.inNet(() => readInitialLinks(hooks.wiredInterfaces));
+    this.#initialLinkSettings = node.inNet(() => readInitialLinks(hooks.linkInterfaces));
     events.onLifecycle(container.id, {
-      died: (end) => {
-        this.#handleDeath(end);
+      died: (exit) => {
+        this.#handleExit(exit);
       },
-      started: () => {
-        this.#enqueue(true, () => this.#restore());
+      onStart: () => {
+        this.#enqueue(true, () => this.#restoreAfterStart());
       },
     });
   }
@@ -96,70 +96,72 @@ export class ContainerPower implements NodePower {
     const { GraphDriver } = (await this.#container.inspect()) as {
       readonly GraphDriver?: { readonly Data?: Readonly<Record<string, string>> | null };
     };
-    clearWritableLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.disks);
+    clearWritableLayer(GraphDriver?.Data?.['UpperDir'], this.#hooks.persistentDirectories);
     this.#hooks.restoreBinds();
     await Promise.all([this.#waitForState(true), this.#container.start()]);
   }
 
   /** Stops following the container when the lab ends. */
   release(): void {
-    this.#released = true;
-    if (this.#parking !== null) closeNamespaces({ net: this.#parking });
-    this.#parking = null;
+    this.#isReleased = true;
+    if (this.#parkingNetnsFd !== null) closeNamespaces({ net: this.#parkingNetnsFd });
+    this.#parkingNetnsFd = null;
   }
 
-  #handleDeath(end: NodeInitExit): void {
-    if (this.#released) return;
+  #handleExit(exit: NodeInitExit): void {
+    if (this.#isReleased) return;
     this.#isOn = false;
     // Open descriptors keep the namespace's interfaces up, so remove the neighbors' carrier explicitly.
-    this.#hooks.setAlive(false);
-    this.#hooks.onPowerChange(false, this.#isTurningOff ? undefined : end);
+    this.#hooks.setPeerCarrier(false);
+    this.#hooks.onPowerChange(false, this.#isTurningOff ? undefined : exit);
     this.#isTurningOff = false;
     this.#enqueue(false, () => {
-      this.#park();
+      this.#parkInterfaces();
     });
   }
 
-  #park(): void {
-    this.#hooks.setAlive(false);
-    this.#node.leave();
-    if (this.#parking !== null) return;
-    const parking = createNamespaces({ files: false, pid: false }, () => undefined).net;
-    this.#parking = parking;
+  #parkInterfaces(): void {
+    this.#hooks.setPeerCarrier(false);
+    this.#node.detachFromContainer();
+    if (this.#parkingNetnsFd !== null) return;
+    const parkingNetnsFd = createNamespaces({ files: false, pid: false }, () => undefined).net;
+    this.#parkingNetnsFd = parkingNetnsFd;
     this.#node.inNet(() => {
-      emptyNamespace(parking, this.#links);
+      clearNetworkNamespace(parkingNetnsFd, this.#initialLinkSettings);
     });
   }
 
-  async #restore(): Promise<void> {
+  async #restoreAfterStart(): Promise<void> {
     const { State } = await this.#container.inspect();
-    const parking = this.#parking;
+    const parkingNetnsFd = this.#parkingNetnsFd;
     // The container may have stopped again. That event is also queued.
-    if (!State.Running || parking === null) return;
-    this.#node.enter(State.Pid);
+    if (!State.Running || parkingNetnsFd === null) return;
+    this.#node.attachToContainer(State.Pid);
     this.#node.inNet(() => {
-      this.#hooks.prepare();
+      this.#hooks.prepareNetns();
     });
-    inNetns(parking, () => {
-      resetLinks(this.#links);
-      moveWires(this.#node.netnsFd, this.#hooks.wiredInterfaces);
+    inNetns(parkingNetnsFd, () => {
+      resetLinks(this.#initialLinkSettings);
+      moveInterfaces(this.#node.netnsFd, this.#hooks.linkInterfaces);
     });
-    closeNamespaces({ net: parking });
-    this.#parking = null;
+    closeNamespaces({ net: parkingNetnsFd });
+    this.#parkingNetnsFd = null;
     this.#node.inNet(() => {
-      setWiresUp(this.#hooks.wiredInterfaces);
+      setInterfacesUp(this.#hooks.linkInterfaces);
     });
     this.#isOn = true;
-    await this.#hooks.connect();
+    await this.#hooks.reconnectLinks();
     // The interfaces can have different indexes in the new namespace.
-    this.#links = this.#node.inNet(() => readInitialLinks(this.#hooks.wiredInterfaces));
+    this.#initialLinkSettings = this.#node.inNet(() =>
+      readInitialLinks(this.#hooks.linkInterfaces),
+    );
     this.#hooks.onPowerChange(true);
     await this.#hooks.startServices();
   }
 
   #enqueue(targetIsOn: boolean, body: () => void | Promise<void>): void {
     this.#queue = this.#queue
-      .then(() => (this.#released ? undefined : body()))
+      .then(() => (this.#isReleased ? undefined : body()))
       .then(
         () => {
           for (const waiting of this.#takeWaiters(targetIsOn)) waiting.resolve();
@@ -174,13 +176,13 @@ export class ContainerPower implements NodePower {
 
   #waitForState(targetIsOn: boolean): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#waiting = [...this.#waiting, { targetIsOn, resolve, reject }];
+      this.#waiters = [...this.#waiters, { targetIsOn, resolve, reject }];
     });
   }
 
   #takeWaiters(targetIsOn: boolean): readonly PowerWaiter[] {
-    const waiters = this.#waiting.filter((waiting) => waiting.targetIsOn === targetIsOn);
-    this.#waiting = this.#waiting.filter((waiting) => waiting.targetIsOn !== targetIsOn);
+    const waiters = this.#waiters.filter((waiting) => waiting.targetIsOn === targetIsOn);
+    this.#waiters = this.#waiters.filter((waiting) => waiting.targetIsOn !== targetIsOn);
     return waiters;
   }
 }
@@ -199,15 +201,16 @@ async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
  * layer is not mounted while the container is stopped. Storage drivers other than overlay2 keep all files.
  */
 function clearWritableLayer(
-  upper: string | undefined,
-  disks: readonly string[],
+  upperDirectory: string | undefined,
+  persistentPaths: readonly string[],
   directory = '/',
 ): void {
-  if (upper === undefined || !existsSync(upper)) return;
-  for (const name of readdirSync(join(upper, directory))) {
+  if (upperDirectory === undefined || !existsSync(upperDirectory)) return;
+  for (const name of readdirSync(join(upperDirectory, directory))) {
     const path = join(directory, name);
-    if (disks.includes(path)) continue;
-    if (disks.some((disk) => disk.startsWith(`${path}/`))) clearWritableLayer(upper, disks, path);
-    else rmSync(join(upper, path), { recursive: true });
+    if (persistentPaths.includes(path)) continue;
+    if (persistentPaths.some((disk) => disk.startsWith(`${path}/`)))
+      clearWritableLayer(upperDirectory, persistentPaths, path);
+    else rmSync(join(upperDirectory, path), { recursive: true });
   }
 }

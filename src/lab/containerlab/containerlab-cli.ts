@@ -4,13 +4,13 @@ import { inNamespaces, type NamespaceFds } from '../../linux/syscall/namespaces.
 
 /** The containerlab binary and the environment in which it runs. */
 export interface ContainerlabCli {
-  readonly program: string;
+  readonly binaryPath: string;
   /** The value for DOCKER_HOST. */
-  readonly docker: string;
+  readonly dockerAddress: string;
   /** The parent of containerlab's lab directory. */
   readonly directory: string;
   /** The namespaces that containerlab sees as the host. It creates the outer ends of `host` links there. */
-  readonly host: NamespaceFds;
+  readonly hostNamespaces: NamespaceFds;
 }
 
 const containerSchema = z.object({
@@ -57,18 +57,22 @@ export async function containerlabDestroy(cli: ContainerlabCli, file: string): P
 }
 
 async function runContainerlab(
-  { program, docker, directory, host }: ContainerlabCli,
+  { binaryPath, dockerAddress, directory, hostNamespaces }: ContainerlabCli,
   argv: readonly string[],
   cancelSignal?: AbortSignal,
 ): Promise<string> {
   // Loaded on first use, like dockerode.
   const { execa } = await import('execa');
   // containerlab must not outlive the process that would remove its containers.
-  const dieWithParent = ['--pdeathsig', 'KILL', '--', program];
-  const child = inNamespaces(host, () =>
+  const dieWithParent = ['--pdeathsig', 'KILL', '--', binaryPath];
+  const child = inNamespaces(hostNamespaces, () =>
     execa('setpriv', [...dieWithParent, ...argv], {
       cwd: directory,
-      env: { CLAB_VERSION_CHECK: 'disable', CLAB_LABDIR_BASE: directory, DOCKER_HOST: docker },
+      env: {
+        CLAB_VERSION_CHECK: 'disable',
+        CLAB_LABDIR_BASE: directory,
+        DOCKER_HOST: dockerAddress,
+      },
       reject: false,
       stdin: 'ignore',
       ...(cancelSignal !== undefined && { cancelSignal }),

@@ -12,12 +12,12 @@ const OVERLAY_DIRECTORY = '/run/chaos-covers';
  * @param options `etc` is false if the sandbox already has a private /etc.
  */
 export function createContainerlabHost(
-  keep: readonly string[],
+  visiblePaths: readonly string[],
   { etc }: { readonly etc: boolean } = { etc: true },
 ): NamespaceFds {
   return createNamespaces({ files: true, pid: false }, () => {
-    coverWithTmpfs('/run', keep);
-    coverWithTmpfs('/tmp', keep);
+    coverWithTmpfs('/run', visiblePaths);
+    coverWithTmpfs('/tmp', visiblePaths);
     if (etc) {
       mkdirSync(OVERLAY_DIRECTORY);
       coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);

@@ -15,9 +15,9 @@ import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
  * Mounts an empty tmpfs over `path`, in which only the `keep` paths stay visible. Call it in a private mount namespace.
  * Anything written to the tmpfs disappears with the namespace.
  */
-export function coverWithTmpfs(path: string, keep: readonly string[]): void {
+export function coverWithTmpfs(path: string, visiblePaths: readonly string[]): void {
   if (!existsSync(path)) return;
-  const kept = keep
+  const visibleEntries = visiblePaths
     .filter((each) => each.startsWith(`${path}/`) && existsSync(each))
     .map((each) => ({
       path: each,
@@ -27,7 +27,7 @@ export function coverWithTmpfs(path: string, keep: readonly string[]): void {
     }));
   const mode = (statSync(path).mode & 0o7777).toString(8);
   libc.mount('chaos', path, 'tmpfs', 0, `mode=${mode}`);
-  for (const { path: target, isDirectory, fd } of kept) {
+  for (const { path: target, isDirectory, fd } of visibleEntries) {
     mkdirSync(isDirectory ? target : dirname(target), { recursive: true });
     if (!isDirectory) writeFileSync(target, '');
     libc.mount(`/proc/self/fd/${String(fd)}`, target, null, MOUNT_FLAG.BIND | MOUNT_FLAG.REC, null);

@@ -15,9 +15,9 @@ export interface DeployOptions {
   /** The lab's name in containerlab, unique in this Docker daemon. */
   readonly name: string;
   /** The run's ID for container labels, or null in a private Docker. */
-  readonly run: string | null;
+  readonly runId: string | null;
   /** Returns the path of the run's copy of a node's bind. */
-  bindSource(node: string, index: number): string;
+  getBindSource(node: string, index: number): string;
 }
 
 /** Returns the node's foreign image, or the Docker version of its built-in image (from `chaos lab images build`). */
@@ -44,7 +44,9 @@ export function hostDeviceName(link: number, side: 'a' | 'b'): string {
  * - `exec` lines, because they must wait for the daemons, which chaos starts.
  */
 export function createDeployDocument(topology: Topology, options: DeployOptions): LabDocument {
-  const nodes = topology.nodes.map((node) => [node.name, nodeDocument(node, options)] as const);
+  const nodes = topology.nodes.map(
+    (node) => [node.name, createNodeDocument(node, options)] as const,
+  );
   return {
     name: options.name,
     // Otherwise containerlab would still create its management network and bridge.
@@ -52,18 +54,18 @@ export function createDeployDocument(topology: Topology, options: DeployOptions)
     topology: {
       nodes: Object.fromEntries(nodes),
       links: topology.links.flatMap((link, index) => [
-        hostLink(link, link.a, hostDeviceName(index, 'a')),
-        hostLink(link, link.b, hostDeviceName(index, 'b')),
+        createHostLink(link, link.a, hostDeviceName(index, 'a')),
+        createHostLink(link, link.b, hostDeviceName(index, 'b')),
       ]),
     },
   };
 }
 
-function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue {
+function createNodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue {
   const binds = node.binds.map(({ target, readOnly }, index) => {
-    return `${options.bindSource(node.name, index)}:${target}${readOnly ? ':ro' : ''}`;
+    return `${options.getBindSource(node.name, index)}:${target}${readOnly ? ':ro' : ''}`;
   });
-  const labels = { ...node.labels, ...(options.run !== null && { [RUN_LABEL]: options.run }) };
+  const labels = { ...node.labels, ...(options.runId !== null && { [RUN_LABEL]: options.runId }) };
   const { hostname, tmpfs, shmBytes, container } = node.settings ?? {};
   return {
     kind: 'linux',
@@ -73,7 +75,7 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
     'network-mode': 'none',
     'restart-policy': 'no',
     ...(node.foreign ?? { cmd: IDLE_COMMAND.join(' ') }),
-    sysctls: earlySysctls(node),
+    sysctls: getCreationSysctls(node),
     // A foreign image keeps its own /run and /tmp.
     tmpfs: { ...(node.foreign === undefined && DEFAULT_TMPFS), ...tmpfs },
     ...container,
@@ -89,7 +91,7 @@ function nodeDocument(node: TopologyNode, options: DeployOptions): DocumentValue
  * Returns the sysctls for Docker to set before interfaces exist, because interfaces inherit some of them. Docker
  * accepts only dotted names.
  */
-function earlySysctls(node: TopologyNode): Readonly<Record<string, string>> {
+function getCreationSysctls(node: TopologyNode): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(mergeSysctls(node, images[node.mappedImage])).filter(
       ([key]) => !key.includes('/'),
@@ -97,7 +99,7 @@ function earlySysctls(node: TopologyNode): Readonly<Record<string, string>> {
   );
 }
 
-function hostLink(link: TopologyLink, end: TopologyEndpoint, device: string): DocumentValue {
+function createHostLink(link: TopologyLink, end: TopologyEndpoint, device: string): DocumentValue {
   return {
     type: 'host',
     endpoint: { node: end.node, interface: end.interface, mac: end.mac },

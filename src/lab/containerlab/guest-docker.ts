@@ -30,5 +30,5 @@ export async function openGuestDocker(context: LabContext): Promise<LabDocker> {
     signal: context.signal,
   });
   const containerlab = join(PROGRAMS_DIRECTORY, 'containerlab');
-  return { ...daemon, run: null, containerlab, host, directory: LAB_DIRECTORY };
+  return { ...daemon, runId: null, containerlab, host, directory: LAB_DIRECTORY };
 }

@@ -32,7 +32,7 @@ export async function openHostDocker(
   const host = createContainerlabHost([socket, directory, containerlab]);
   return {
     docker: await createDockerClient(address),
-    ...{ address, run, containerlab, host, directory },
+    ...{ address, runId: run, containerlab, host, directory },
     stop: () => Promise.resolve(),
   };
 }

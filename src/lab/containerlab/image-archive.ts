@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { SYSTEM_PATH } from '../../linux/paths/system-path.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
-import { formatLowerdirOption, makeAttributeLayer } from '../../image/attribute-layer.ts';
+import { formatLowerdirOption, createAttributeLayer } from '../../image/attribute-layer.ts';
 import type { ImageConfig } from '../../image/manifest.ts';
 import { IDLE_COMMAND, type ContainerImageLayers } from './container-images.ts';
 
@@ -24,15 +24,15 @@ const TAR_OPTIONS = [
 /** Writes an archive in `docker save` format (Docker image spec v1.2). Shared layers are stored once. */
 export async function writeImageArchive(
   path: string,
-  work: string,
+  workDirectory: string,
   images: readonly ContainerImageLayers[],
 ): Promise<void> {
-  const directory = join(work, 'archive');
+  const directory = join(workDirectory, 'archive');
   mkdirSync(directory);
   const digests = new Map<string, string>();
   for (const layer of new Set(images.flatMap(({ layers }) => layers))) {
     const file = join(directory, `${basename(layer)}.tar`);
-    await writeLayer(file, layer, join(work, `gone-${basename(layer)}`));
+    await writeLayer(file, layer, join(workDirectory, `gone-${basename(layer)}`));
     digests.set(layer, await hashArchiveFile(file));
   }
   const manifest = images.map(({ tag, config: imageConfig, layers }, index) => {
@@ -120,11 +120,11 @@ async function writeLayer(file: string, layer: string, whiteoutDirectory: string
 }
 
 /** Mounts a layer with its real owners and modes. On disk, all files belong to the owner of the image store. */
-function mountWithImageAttributes(layer: string, work: string): string {
-  const attributes = join(work, 'attributes');
-  const files = join(work, 'files');
+function mountWithImageAttributes(layer: string, workDirectory: string): string {
+  const attributes = join(workDirectory, 'attributes');
+  const files = join(workDirectory, 'files');
   mkdirSync(files, { recursive: true });
-  if (!makeAttributeLayer(layer, attributes, 'copy')) return layer;
+  if (!createAttributeLayer(layer, attributes, 'copy')) return layer;
   libc.mount(
     'layer',
     files,

@@ -4,7 +4,7 @@ import { DEFAULT_RELEASE } from '../../service/release.ts';
 import type { Topology } from '../topology.ts';
 
 /** Returns the default image set of a private Docker: all built-in images except the rarely used ones. */
-function defaultImages(): readonly string[] {
+function listDefaultImages(): readonly string[] {
   return Object.values(images)
     .filter(({ lockedAlone }) => lockedAlone !== true)
     .map(({ name }) => name);
@@ -25,18 +25,20 @@ export function listContainerImages({ nodes }: Pick<Topology, 'nodes'>): readonl
  * Returns the arguments for `chaos lab images build`: none if the default set is enough, and otherwise exactly the
  * needed images.
  */
-export function namesToBuild(needed: readonly string[]): readonly string[] {
-  const defaults = defaultImages();
-  return needed.every((name) => defaults.includes(name)) ? [] : [...new Set(needed)].sort();
+export function getImageBuildArguments(requiredImages: readonly string[]): readonly string[] {
+  const defaults = listDefaultImages();
+  return requiredImages.every((name) => defaults.includes(name))
+    ? []
+    : [...new Set(requiredImages)].sort();
 }
 
 /** Returns the image set that contains the needed images. */
-export function imageSetFor(needed: readonly string[]): readonly string[] {
-  const names = namesToBuild(needed);
-  return names.length === 0 ? defaultImages() : names;
+export function selectImageSet(requiredImages: readonly string[]): readonly string[] {
+  const names = getImageBuildArguments(requiredImages);
+  return names.length === 0 ? listDefaultImages() : names;
 }
 
 /** Returns the command that builds the image set for the needed images. */
-export function imageSetBuildCommand(needed: readonly string[]): readonly string[] {
-  return ['chaos', 'lab', 'images', 'build', ...namesToBuild(needed)];
+export function imageSetBuildCommand(requiredImages: readonly string[]): readonly string[] {
+  return ['chaos', 'lab', 'images', 'build', ...getImageBuildArguments(requiredImages)];
 }

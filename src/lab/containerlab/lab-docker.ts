@@ -7,7 +7,7 @@ export interface LabDocker {
   /** The value for DOCKER_HOST. */
   readonly address: string;
   /** The run's ID for names and labels, or null in a private Docker. */
-  readonly run: string | null;
+  readonly runId: string | null;
   /** The path of the containerlab binary. */
   readonly containerlab: string;
   /** The namespaces that containerlab sees as the host. See `createContainerlabHost`. */

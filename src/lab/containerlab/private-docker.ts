@@ -45,7 +45,7 @@ export async function startPrivateDocker(options: PrivateDockerOptions): Promise
     mkdirSync(each, { recursive: true });
   const log = openSync(logPath, 'a');
   const daemon = inNetns(netnsFd, () =>
-    spawn('dockerd', daemonArguments(options), { stdio: ['ignore', log, log] }),
+    spawn('dockerd', buildDockerdArguments(options), { stdio: ['ignore', log, log] }),
   );
   closeSync(log);
   let exitReason: string | undefined;
@@ -75,7 +75,10 @@ function hideHostConfig(): void {
   libc.mount('chaos', CONFIG_DIRECTORY, 'tmpfs', 0, 'mode=700');
 }
 
-function daemonArguments({ dataRoot, cgroupParent }: PrivateDockerOptions): readonly string[] {
+function buildDockerdArguments({
+  dataRoot,
+  cgroupParent,
+}: PrivateDockerOptions): readonly string[] {
   return [
     '--data-root',
     dataRoot,

@@ -13,14 +13,14 @@ export type HostDockerStatus =
   | { readonly problem: string };
 
 /** Returns the socket that the docker command would use, or undefined if DOCKER_HOST is not a local socket. */
-export function dockerSocket(environment: Environment): string | undefined {
+export function getDockerSocketPath(environment: Environment): string | undefined {
   const address = environment['DOCKER_HOST'] ?? '';
   return address === '' ? DEFAULT_SOCKET : parseDockerSocketPath(address);
 }
 
 /** Queries the host's Docker. A remote daemon is unusable, because its processes are not on this machine. */
 export async function queryHostDocker(environment: Environment): Promise<HostDockerStatus> {
-  const socket = dockerSocket(environment);
+  const socket = getDockerSocketPath(environment);
   if (socket === undefined) {
     return {
       problem: `DOCKER_HOST is ${environment['DOCKER_HOST'] ?? ''}, which is not a local socket`,

@@ -23,10 +23,10 @@ export async function openSandboxDocker(
   location: Extract<DockerLocation, { readonly place: 'own' }>,
   context: LabContext,
 ): Promise<LabDocker> {
-  const { containerlab, archive, controlGroup } = location;
+  const { containerlab, archive, controlGroup: cgroup } = location;
   // The cgroup is the only resource that outlives the sandbox.
-  await context.journal?.(`remove cgroup ${controlGroup}`, {
-    ...{ do: 'remove-control-group', name: controlGroup },
+  await context.journal?.(`remove cgroup ${cgroup}`, {
+    ...{ do: 'remove-control-group', name: cgroup },
   });
   coverWithTmpfs('/run', [context.runDirectory]);
   coverWithOverlay(['/etc'], OVERLAY_DIRECTORY);
@@ -39,13 +39,13 @@ export async function openSandboxDocker(
     etc: false,
   });
   const daemon = await startPrivateDocker({
-    ...{ netnsFd: host.net, dataRoot, cgroupParent: controlGroup },
+    ...{ netnsFd: host.net, dataRoot, cgroupParent: cgroup },
     logPath: join(context.runDirectory, 'logs', 'dockerd.log'),
     signal: context.signal,
   });
   const { docker } = daemon;
   await loadImages(docker, { archive });
-  return { ...daemon, run: null, containerlab, host, directory: LAB_DIRECTORY };
+  return { ...daemon, runId: null, containerlab, host, directory: LAB_DIRECTORY };
 }
 
 /**

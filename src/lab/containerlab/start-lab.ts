@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { writeDocument } from '../clab/write-document.ts';
+import { serializeLabDocument } from '../clab/write-document.ts';
 import type { LabContext, StartedLab, StartedNode } from '../lab.ts';
-import { LabStages, startNodeInStages } from '../start-node.ts';
+import { StartupStageTracker, startNodeInStages } from '../start-node.ts';
 import type { Topology, TopologyNode } from '../topology.ts';
 import { connectNodes } from './connect-nodes.ts';
 import { ContainerEvents } from './container-events.ts';
@@ -29,7 +29,7 @@ interface DeployedLab {
   readonly labDocker: LabDocker;
   readonly containerlab: ContainerlabCli;
   readonly events: ContainerEvents;
-  readonly file: string;
+  readonly topologyFile: string;
   readonly nodes: readonly ContainerNode[];
 }
 
@@ -46,7 +46,7 @@ export async function startContainerLab(
     { ...deployed, directory: labDocker.directory, hostNetnsFd: labDocker.host.net },
     context,
   );
-  const stages = new LabStages();
+  const stages = new StartupStageTracker();
   await Promise.all(
     deployed.nodes.map((node) =>
       startNodeInStages(node, prepareContainerFiles(node, topology, context), context, stages),
@@ -60,23 +60,25 @@ async function deployLab(
   labDocker: LabDocker,
   context: LabContext,
 ): Promise<DeployedLab> {
-  const { directory, docker, host, run } = labDocker;
+  const { directory, docker, host, runId } = labDocker;
   for (const node of topology.nodes) {
     copyBinds(node, directory, context.runDirectory);
     reportMissingCpuset(node, context);
   }
   const file = join(directory, 'lab.clab.yml');
-  const name = ['chaos', topology.name, ...(run === null ? [] : [run])].join('-');
+  const name = ['chaos', topology.name, ...(runId === null ? [] : [runId])].join('-');
   const bindSource = (node: string, index: number): string => bindCopyPath(directory, node, index);
-  const text = writeDocument(createDeployDocument(topology, { name, run, bindSource }));
+  const text = serializeLabDocument(
+    createDeployDocument(topology, { name, runId, getBindSource: bindSource }),
+  );
   // The file contains the nodes' environment variables.
   writeFileSync(file, text, { mode: 0o600 });
   const events = await ContainerEvents.watch(docker, name);
   const containerlab = {
-    program: labDocker.containerlab,
-    docker: labDocker.address,
+    binaryPath: labDocker.containerlab,
+    dockerAddress: labDocker.address,
     directory,
-    host,
+    hostNamespaces: host,
   };
   await containerlabDeploy(containerlab, file, name, context.signal);
   const nodes: ContainerNode[] = [];
@@ -84,10 +86,10 @@ async function deployLab(
     const container = `${CONTAINER_PREFIX}-${name}-${node.name}`;
     const started = await ContainerNode.open(node, container, { ...labDocker, events });
     nodes.push(started);
-    await streamContainerLog(started.handle, containerLogPath(started, context));
+    await streamContainerLog(started.dockerContainer, containerLogPath(started, context));
     context.onEvent({ type: 'node-up', node: node.name, level: 'pid' });
   }
-  return { labDocker, containerlab, events, file, nodes };
+  return { labDocker, containerlab, events, topologyFile: file, nodes };
 }
 
 /** Docker drops a limit that the kernel does not support, with a warning that users never see. */
@@ -100,7 +102,7 @@ function reportMissingCpuset({ name, settings }: TopologyNode, context: LabConte
 }
 
 function toStartedLab(topology: Topology, deployed: DeployedLab): StartedLab {
-  const { labDocker, containerlab, events, file, nodes } = deployed;
+  const { labDocker, containerlab, events, topologyFile, nodes } = deployed;
   return {
     topology,
     node(name: string): StartedNode {
@@ -113,7 +115,7 @@ function toStartedLab(topology: Topology, deployed: DeployedLab): StartedLab {
         if (node.power instanceof ContainerPower) node.power.release();
         node.release();
       }
-      await containerlabDestroy(containerlab, file);
+      await containerlabDestroy(containerlab, topologyFile);
       events.close();
       await labDocker.stop();
     },

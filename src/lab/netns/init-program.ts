@@ -42,7 +42,11 @@ const CODE_BY_ARCHITECTURE: Readonly<Partial<Record<NodeJS.Architecture, InitMac
 };
 
 /** A `struct sigaction` with SIG_IGN (1) as its handler, followed by the strings. */
-const DATA = Buffer.concat([Buffer.from([1]), Buffer.alloc(31), Buffer.from('/proc\0init\0.\0')]);
+const PROGRAM_DATA = Buffer.concat([
+  Buffer.from([1]),
+  Buffer.alloc(31),
+  Buffer.from('/proc\0init\0.\0'),
+]);
 
 /** Returns an executable with one segment (elf(5)). */
 export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
@@ -50,7 +54,7 @@ export function buildInitProgram(architecture: NodeJS.Architecture): Buffer {
   if (target === undefined)
     throw new RangeError(`no node init program is available for ${architecture}`);
   const hex = target.code.replaceAll(/\/\/.*$/gm, '').replaceAll(/\s/g, '');
-  const body = Buffer.concat([Buffer.from(hex, 'hex'), DATA]);
+  const body = Buffer.concat([Buffer.from(hex, 'hex'), PROGRAM_DATA]);
   const base = 0x400000n;
   const header = Buffer.alloc(ELF_HEADER_BYTES);
   header.write('\x7fELF\x02\x01\x01', 'latin1');

@@ -4,7 +4,7 @@ import { libc } from '../../linux/syscall/libc.ts';
 import {
   detectAttributeLayerMode,
   formatLowerdirOption,
-  makeAttributeLayer,
+  createAttributeLayer,
   type AttributeLayerMode,
 } from '../../image/attribute-layer.ts';
 
@@ -48,7 +48,7 @@ function withAttributes(layer: string, layerMode: AttributeLayerMode): readonly 
   let directories = directoriesByLayer.get(layer);
   if (directories === undefined) {
     const target = `${ATTRIBUTES_DIRECTORY}/${basename(layer)}`;
-    directories = makeAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
+    directories = createAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
     directoriesByLayer.set(layer, directories);
   }
   return directories;

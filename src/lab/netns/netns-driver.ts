@@ -10,7 +10,12 @@ import { toWireSpecs } from '../wire-specs.ts';
 import { NetnsNode, type NodeRootFiles } from './netns-node.ts';
 import { NetnsNodePower } from './node-power.ts';
 import { toBoundFiles, readBoundNodeFiles, toNodeFiles, writeNodeFiles } from '../node-files.ts';
-import { createDnsFiles, LabStages, startNodeInStages, startNodeServices } from '../start-node.ts';
+import {
+  createDnsFiles,
+  StartupStageTracker,
+  startNodeInStages,
+  startNodeServices,
+} from '../start-node.ts';
 import { prepareStagingDirectory } from './node-root.ts';
 import { foreignImage } from '../../service/registry.ts';
 import { splitCommand } from '../clab/shlex.ts';
@@ -37,31 +42,33 @@ async function startLab(topology: Topology, context: LabContext): Promise<Starte
   prepareStagingDirectory();
   context.signal.throwIfAborted();
   const buildEnvironment = createEnvironmentBuilder(topology);
-  const nodeLinks = linksByNode(topology);
+  const nodeLinks = groupLinksByNode(topology);
   const createdNodes = topology.nodes.map((node) => ({
     ...createNode(node, buildEnvironment(node), context),
     links: nodeLinks.get(node.name) ?? [],
   }));
   await connectLinks(topology, createdNodes, context);
   for (const each of createdNodes) each.node.power = createPowerControl(each, context);
-  const stages = new LabStages();
+  const stages = new StartupStageTracker();
   await Promise.all(
-    createdNodes.map((r) => startNodeInStages(r.node, prepareFiles(r), context, stages)),
+    createdNodes.map((createdNode) =>
+      startNodeInStages(createdNode.node, prepareFiles(createdNode), context, stages),
+    ),
   );
-  for (const { node } of createdNodes) reportMissingWires(node, context);
+  for (const { node } of createdNodes) reportMissingInterfaces(node, context);
   return toStartedLab(topology, createdNodes);
 }
 
 /** The link namespace can follow an interface only while it is in the node's network namespace. */
-function reportMissingWires({ name, power, topology }: NetnsNode, context: LabContext): void {
+function reportMissingInterfaces({ name, power, topology }: NetnsNode, context: LabContext): void {
   if (topology.exec.length === 0 || !(power instanceof NetnsNodePower) || !power.isOn) return;
-  for (const wire of power.missingWires()) {
-    const message = `${wire} was deleted or moved to another network namespace, so its link has no carrier. chaos cannot follow an interface into a nested namespace. Use a VRF or a separate node.`;
+  for (const interfaceName of power.findMissingInterfaces()) {
+    const message = `${interfaceName} was deleted or moved to another network namespace, so its link has no carrier. chaos cannot follow an interface into a nested namespace. Use a VRF or a separate node.`;
     context.onEvent({ type: 'notice', node: name, key: 'links', message, otherLab: true });
   }
 }
 
-function linksByNode({ links }: Topology): ReadonlyMap<string, readonly TopologyLink[]> {
+function groupLinksByNode({ links }: Topology): ReadonlyMap<string, readonly TopologyLink[]> {
   const byNode = new Map<string, TopologyLink[]>();
   for (const link of links) {
     for (const node of new Set([link.a.node, link.b.node])) {
@@ -77,11 +84,11 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
   const { node, image, links } = created;
   const ends = links.flatMap(({ a, b }) => [a, b]);
   return new NetnsNodePower(node, {
-    wiredInterfaces: ends.filter((end) => end.node === node.name).map((end) => end.interface),
-    setAlive: (alive) => {
+    linkInterfaces: ends.filter((end) => end.node === node.name).map((end) => end.interface),
+    setPeerCarrier: (alive) => {
       context.linkNamespace.setNodeAlive(node.name, alive);
     },
-    prepare: () => {
+    prepareNetns: () => {
       const sysctls = mergeSysctls(node.topology, image);
       const configured = toSysctlNode(node.topology, image);
       for (const [key, value] of Object.entries(sysctls))
@@ -89,8 +96,11 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
     },
     // Nodes are powered on again at the end of a run, so the run's abort signal must not cancel this.
     startServices: () => {
-      const start = prepareFiles(created);
-      return startNodeServices(node, start, { ...context, signal: new AbortController().signal });
+      const startPlan = prepareFiles(created);
+      return startNodeServices(node, startPlan, {
+        ...context,
+        signal: new AbortController().signal,
+      });
     },
     onIncompleteReset: (problems) => {
       const message = `the node did not boot in its initial state: ${problems.join('; ')}`;
@@ -156,10 +166,12 @@ async function connectLinks(
   createdNodes: readonly CreatedNode[],
   context: LabContext,
 ): Promise<void> {
-  const fds = new Map(createdNodes.map((r) => [r.node.name, r.node.netnsFd]));
+  const fds = new Map(
+    createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node.netnsFd]),
+  );
   await Promise.all([...fds].map(([name, fd]) => context.linkNamespace.watchNode(name, fd)));
   for (const { node } of createdNodes) {
-    node.onDeath((end) => {
+    node.onInitExit((end) => {
       if (context.signal.aborted) return;
       // An open descriptor keeps a dead node's interfaces up, so remove the neighbors' carrier explicitly.
       context.linkNamespace.setNodeAlive(node.name, false);
@@ -171,20 +183,22 @@ async function connectLinks(
 
 /** Writes all files that the node's daemons read. Returns the image's start plan. */
 function prepareFiles({ node, image, files, links }: CreatedNode): ImageStartPlan {
-  const start = image.start(node.topology, links, toBoundFiles(files));
-  const generated = { ...start.files, ...createDnsFiles(node.topology.settings?.dns) };
+  const startPlan = image.start(node.topology, links, toBoundFiles(files));
+  const generated = { ...startPlan.files, ...createDnsFiles(node.topology.settings?.dns) };
   // Bound files come last, so that they override the image's files.
   const all = [...toNodeFiles(generated), ...files];
   if (all.length > 0) {
-    node.inside(() => {
+    node.runInNamespaces(() => {
       writeNodeFiles(all);
     });
   }
-  return start;
+  return startPlan;
 }
 
 function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]): StartedLab {
-  const nodes = new Map(createdNodes.map((r) => [r.node.name, r.node]));
+  const nodes = new Map(
+    createdNodes.map((createdNode) => [createdNode.node.name, createdNode.node]),
+  );
   return {
     topology,
     node(name: string): StartedNode {
@@ -193,7 +207,7 @@ function toStartedLab(topology: Topology, createdNodes: readonly CreatedNode[]):
       return node;
     },
     async stop(): Promise<void> {
-      for (const { power } of createdNodes.map((r) => r.node)) {
+      for (const { power } of createdNodes.map((createdNode) => createdNode.node)) {
         if (power instanceof NetnsNodePower) power.release();
       }
       await Promise.all([...nodes.values()].map((node) => node.stop()));

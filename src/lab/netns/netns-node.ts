@@ -16,7 +16,7 @@ import {
 import { withNetlink } from '../../linux/netlink/socket.ts';
 import { setLinkUp } from '../../linux/rtnetlink/link.ts';
 import { VforkProcess, type ProcessExitStatus } from '../../linux/process/vfork.ts';
-import type { PrivateDirectory } from '../../service/service.ts';
+import type { TmpfsDirectory } from '../../service/service.ts';
 import { hasBusyboxShell } from '../../service/busybox-shell.ts';
 import type {
   CommandResult,
@@ -28,15 +28,15 @@ import type {
   NodeSpawnOptions,
   StartedNode,
 } from '../lab.ts';
-import type { DaemonProcess, DaemonEnd, DaemonOptions, ServiceNode } from '../node-services.ts';
-import { makeLooseEnds } from '../loose-end.ts';
+import type { DaemonProcess, DaemonExit, DaemonOptions, ServiceNode } from '../node-services.ts';
+import { createUnconnectedInterfaces } from '../loose-end.ts';
 import type { TopologyNode } from '../topology.ts';
 import { getInitPath } from './init-program.ts';
 import { protectHostSettings } from './protect-host.ts';
 import {
-  configuredTmpfsDirectories,
-  makeDisks,
-  makeNodeRoot,
+  getConfiguredTmpfsDirectories,
+  createNodeDisks,
+  mountNodeRoot,
   useBusyboxShell,
   type NodeDisk,
 } from './node-root.ts';
@@ -46,7 +46,7 @@ export interface NodeRootFiles {
   /** The layer directories, topmost first. */
   readonly layers: readonly string[];
   /** In-memory directories, in addition to those that every node has. */
-  readonly inMemory: readonly PrivateDirectory[];
+  readonly inMemory: readonly TmpfsDirectory[];
   /** The image's environment. The lab file overrides it. */
   readonly env: Readonly<Record<string, string>>;
   /** Whether root in the node is the host's root, without a user namespace in between. */
@@ -63,10 +63,10 @@ export class NetnsNode implements StartedNode, ServiceNode {
   /** The driver sets this once it has started the services. */
   services: readonly NodeService[] = [];
   power: NodePower | null = null;
-  readonly #files: NodeRootFiles;
+  readonly #rootFiles: NodeRootFiles;
   readonly #env: TopologyNode['env'];
-  readonly #deathListeners: ((end: NodeInitExit | undefined) => void)[] = [];
-  #fds: NamespaceFds;
+  readonly #initExitListeners: ((end: NodeInitExit | undefined) => void)[] = [];
+  #namespaceFds: NamespaceFds;
   #init: VforkProcess | null = null;
   /** The eventfd(2) to which init writes once /proc is mounted. Null after that. */
   #readyFd: number | null = null;
@@ -80,8 +80,8 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.name = topology.name;
     this.#env = env;
     this.topology = topology;
-    this.#files = files;
-    this.#fds = createNamespaces({ files: false, pid: false }, () => {
+    this.#rootFiles = files;
+    this.#namespaceFds = createNamespaces({ files: false, pid: false }, () => {
       setLoopbackUp();
       return undefined;
     });
@@ -96,25 +96,28 @@ export class NetnsNode implements StartedNode, ServiceNode {
    * crash.
    */
   boot(): void {
-    if (this.#fds.mnt !== undefined) return;
+    if (this.#namespaceFds.mnt !== undefined) return;
     if (this.power?.isOn === false) throw new Error(`node '${this.name}' is powered off`);
     const { name, topology } = this;
     const { hostname = name } = topology.settings ?? {};
-    const { layers, inMemory } = this.#files;
-    const directories = [...inMemory, ...configuredTmpfsDirectories(topology)];
-    const disks = (this.#disks ??= makeDisks(name, directories));
+    const { layers, inMemory } = this.#rootFiles;
+    const directories = [...inMemory, ...getConfiguredTmpfsDirectories(topology)];
+    const disks = (this.#disks ??= createNodeDisks(name, directories));
     const ready = libc.eventfd(0, O.CLOEXEC);
-    const devNull = nullFd();
-    this.#fds = createNamespaces({ files: true, pid: true, netnsFd: this.#fds.net }, () => {
-      libc.sethostname(hostname, Buffer.byteLength(hostname));
-      this.#memoryFd = makeNodeRoot(layers, directories, hostname, disks);
-      if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
-      const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
-      this.#watch(init);
-      this.#readyFd = ready;
-      return init.pid;
-    });
-    makeLooseEnds(topology, this.#fds.net);
+    const devNull = getDevNullFd();
+    this.#namespaceFds = createNamespaces(
+      { files: true, pid: true, netnsFd: this.#namespaceFds.net },
+      () => {
+        libc.sethostname(hostname, Buffer.byteLength(hostname));
+        this.#memoryFd = mountNodeRoot(layers, directories, hostname, disks);
+        if (topology.foreign === undefined && hasBusyboxShell(topology.image)) useBusyboxShell();
+        const init = new VforkProcess(getInitPath(), ['init'], {}, [devNull, ready, devNull]);
+        this.#watchInit(init);
+        this.#readyFd = ready;
+        return init.pid;
+      },
+    );
+    createUnconnectedInterfaces(topology, this.#namespaceFds.net);
   }
 
   /** Boots the node and waits until init has mounted /proc. The wait is deferred until something needs to run. */
@@ -123,7 +126,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     if (this.#readyFd === null) return;
     waitForInit(this.#readyFd, this.name);
     this.#closeReadyFd();
-    if (this.#files.isHostRoot) inNamespaces(this.#fds, protectHostSettings);
+    if (this.#rootFiles.isHostRoot) inNamespaces(this.#namespaceFds, protectHostSettings);
   }
 
   #closeReadyFd(): void {
@@ -131,22 +134,22 @@ export class NetnsNode implements StartedNode, ServiceNode {
     this.#readyFd = null;
   }
 
-  #watch(init: VforkProcess): void {
+  #watchInit(init: VforkProcess): void {
     this.#init = init;
     this.#isKilling = false;
-    for (const listener of this.#deathListeners) this.#notifyOnDeath(init, listener);
+    for (const listener of this.#initExitListeners) this.#notifyOnInitExit(init, listener);
   }
 
   /**
    * Calls `listener` when init exits, which ends all processes in the node. Its namespaces are still open then. `end`
    * is the cause, or undefined if chaos killed it.
    */
-  onDeath(listener: (end: NodeInitExit | undefined) => void): void {
-    this.#deathListeners.push(listener);
-    if (this.#init !== null) this.#notifyOnDeath(this.#init, listener);
+  onInitExit(listener: (end: NodeInitExit | undefined) => void): void {
+    this.#initExitListeners.push(listener);
+    if (this.#init !== null) this.#notifyOnInitExit(this.#init, listener);
   }
 
-  #notifyOnDeath(init: VforkProcess, listener: (end: NodeInitExit | undefined) => void): void {
+  #notifyOnInitExit(init: VforkProcess, listener: (end: NodeInitExit | undefined) => void): void {
     init.onExit(({ code, signal }) => {
       // OOM kills are visible only in the kernel log.
       listener(this.#isKilling ? undefined : { code, signal, outOfMemory: false });
@@ -154,7 +157,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   get netnsFd(): number {
-    return this.#fds.net;
+    return this.#namespaceFds.net;
   }
 
   /** The PID of the running init, or of the last one that ran. */
@@ -163,31 +166,31 @@ export class NetnsNode implements StartedNode, ServiceNode {
   }
 
   inNet<T>(body: () => T): T {
-    return inNetns(this.#fds.net, body);
+    return inNetns(this.#namespaceFds.net, body);
   }
 
   /** Runs `body` synchronously in all namespaces of the node. */
-  inside<T>(body: () => T): T {
+  runInNamespaces<T>(body: () => T): T {
     this.#ensureBooted();
-    return inNamespaces(this.#fds, body);
+    return inNamespaces(this.#namespaceFds, body);
   }
 
   spawn(argv: readonly string[], options?: NodeSpawnOptions): ChildProcess {
     this.#ensureBooted();
     const owner =
       options?.user === undefined ? {} : resolveProcessOwner(this.initPid, options.user);
-    const env = { ...this.#files.env, ...this.#env };
-    return spawnInNamespaces(this.#fds, env, argv, options, owner);
+    const env = { ...this.#rootFiles.env, ...this.#env };
+    return spawnInNamespaces(this.#namespaceFds, env, argv, options, owner);
   }
 
   async exec(argv: readonly string[], options: NodeExecOptions = {}): Promise<CommandResult> {
-    return collectCommandResult(this.spawn(argv, { ...options, ownSession: true }), argv, options);
+    return collectCommandResult(this.spawn(argv, { ...options, newSession: true }), argv, options);
   }
 
   startDaemon(
     argv: readonly string[],
     { env, logPath, user, cwd }: DaemonOptions,
-    onEnd: (end: DaemonEnd) => void,
+    onEnd: (end: DaemonExit) => void,
   ): DaemonProcess {
     const log = openSync(logPath, 'a');
     const child = this.spawn(argv, {
@@ -206,7 +209,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     return { pid: child.pid ?? null };
   }
 
-  get memoryFd(): number | null {
+  get tmpfsRootFd(): number | null {
     return this.#memoryFd;
   }
 
@@ -214,9 +217,9 @@ export class NetnsNode implements StartedNode, ServiceNode {
   async crash(): Promise<void> {
     await this.#killInit();
     this.#closeMemoryFd();
-    const { net, ...others } = this.#fds;
+    const { net, ...others } = this.#namespaceFds;
     closeNamespaces(others);
-    this.#fds = { net };
+    this.#namespaceFds = { net };
   }
 
   /** Kills all processes and closes the node's namespaces. */
@@ -224,7 +227,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
     const exited = this.#killInit();
     this.#closeMemoryFd();
     // Close them before init exits, because the last holder of the mounts must wait until they are torn down.
-    closeNamespaces(this.#fds);
+    closeNamespaces(this.#namespaceFds);
     await exited;
   }
 
@@ -249,7 +252,7 @@ export class NetnsNode implements StartedNode, ServiceNode {
 let cachedNullFd: number | undefined;
 
 /** Returns the engine's /dev/null, for processes without input or output. */
-function nullFd(): number {
+function getDevNullFd(): number {
   cachedNullFd ??= openSync('/dev/null', 'r+');
   return cachedNullFd;
 }

@@ -8,10 +8,10 @@ import {
   type CommandResult,
 } from '../../linux/process/spawn.ts';
 import {
-  emptyNamespace,
-  missingLinks,
-  moveWires,
-  setWiresUp,
+  clearNetworkNamespace,
+  findMissingLinks,
+  moveInterfaces,
+  setInterfacesUp,
   readInitialLinks,
   resetLinks,
 } from '../park-wires.ts';
@@ -21,11 +21,11 @@ import { resetSysctls } from './reset-sysctls.ts';
 /** The driver's part in powering a node off and on. */
 export interface NetnsPowerHooks {
   /** The node's interfaces that are link endpoints. */
-  readonly wiredInterfaces: readonly string[];
+  readonly linkInterfaces: readonly string[];
   /** Sets whether the peers of the node's links have carrier. */
-  setAlive(alive: boolean): void;
+  setPeerCarrier(alive: boolean): void;
   /** Sets the sysctls, before the interfaces exist. */
-  prepare(): void;
+  prepareNetns(): void;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
   /** Reports that the node boots in a different state than at the start of the lab. */
@@ -84,62 +84,64 @@ function buildResetCommands(family: '-4' | '-6', hadVrf: boolean): readonly stri
 export class NetnsNodePower implements NodePower {
   readonly #node: NetnsNode;
   readonly #hooks: NetnsPowerHooks;
-  readonly #links: readonly LinkSettings[];
-  #parking: number | null = null;
+  readonly #initialLinkSettings: readonly LinkSettings[];
+  #parkingNetnsFd: number | null = null;
   /** Sysctls that kept their value through the last power loss. */
-  #keptSysctls: readonly string[] = [];
+  #failedSysctlResets: readonly string[] = [];
 
   constructor(node: NetnsNode, hooks: NetnsPowerHooks) {
     this.#node = node;
     this.#hooks = hooks;
-    this.#links = node.inNet(() => readInitialLinks(hooks.wiredInterfaces));
+    this.#initialLinkSettings = node.inNet(() => readInitialLinks(hooks.linkInterfaces));
   }
 
   /** The wired interfaces that the running node has deleted or moved to another network namespace. */
-  missingWires(): readonly string[] {
-    return this.#node.inNet(() => missingLinks(this.#links));
+  findMissingInterfaces(): readonly string[] {
+    return this.#node.inNet(() => findMissingLinks(this.#initialLinkSettings));
   }
 
   get isOn(): boolean {
-    return this.#parking === null;
+    return this.#parkingNetnsFd === null;
   }
 
   async turnOff(): Promise<void> {
-    if (this.#parking !== null) return;
-    const parking = createNamespaces({ files: false, pid: false }, () => undefined).net;
-    this.#parking = parking;
-    this.#hooks.setAlive(false);
+    if (this.#parkingNetnsFd !== null) return;
+    const parkingNetnsFd = createNamespaces({ files: false, pid: false }, () => undefined).net;
+    this.#parkingNetnsFd = parkingNetnsFd;
+    this.#hooks.setPeerCarrier(false);
     await this.#node.crash();
     await killProcesses(this.#node.netnsFd);
     this.#node.inNet(() => {
-      emptyNamespace(parking, this.#links);
-      resetLinks(this.#links);
+      clearNetworkNamespace(parkingNetnsFd, this.#initialLinkSettings);
+      resetLinks(this.#initialLinkSettings);
     });
     await resetRouting(this.#node.netnsFd);
     this.#hooks.onPowerChange(false);
-    this.#keptSysctls = resetSysctls(this.#node.netnsFd, parking);
+    this.#failedSysctlResets = resetSysctls(this.#node.netnsFd, parkingNetnsFd);
   }
 
   async turnOn(): Promise<void> {
-    const parking = this.#parking;
-    if (parking === null) return;
+    const parkingNetnsFd = this.#parkingNetnsFd;
+    if (parkingNetnsFd === null) return;
     this.#node.inNet(() => {
-      this.#hooks.prepare();
+      this.#hooks.prepareNetns();
     });
-    inNetns(parking, () => {
-      resetLinks(this.#links);
-      moveWires(this.#node.netnsFd, this.#hooks.wiredInterfaces);
+    inNetns(parkingNetnsFd, () => {
+      resetLinks(this.#initialLinkSettings);
+      moveInterfaces(this.#node.netnsFd, this.#hooks.linkInterfaces);
     });
     this.#node.inNet(() => {
-      setWiresUp(this.#hooks.wiredInterfaces);
+      setInterfacesUp(this.#hooks.linkInterfaces);
     });
-    closeNamespaces({ net: parking });
-    this.#parking = null;
-    this.#hooks.setAlive(true);
+    closeNamespaces({ net: parkingNetnsFd });
+    this.#parkingNetnsFd = null;
+    this.#hooks.setPeerCarrier(true);
     this.#hooks.onPowerChange(true);
     const problems = [
-      ...this.missingWires().map((name) => `${name} was deleted or moved to another namespace`),
-      ...this.#keptSysctls.map((sysctl) => `cannot reset ${sysctl}`),
+      ...this.findMissingInterfaces().map(
+        (name) => `${name} was deleted or moved to another namespace`,
+      ),
+      ...this.#failedSysctlResets.map((sysctl) => `cannot reset ${sysctl}`),
     ];
     if (problems.length > 0) this.#hooks.onIncompleteReset(problems);
     await this.#hooks.startServices();
@@ -147,8 +149,8 @@ export class NetnsNodePower implements NodePower {
 
   /** Frees the parking namespace when the lab ends. */
   release(): void {
-    if (this.#parking !== null) closeNamespaces({ net: this.#parking });
-    this.#parking = null;
+    if (this.#parkingNetnsFd !== null) closeNamespaces({ net: this.#parkingNetnsFd });
+    this.#parkingNetnsFd = null;
   }
 }
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, openSync, renameSync, symlinkSync, writeFileSync
 import { join } from 'node:path';
 import { libc, SystemCallError } from '../../linux/syscall/libc.ts';
 import { MOUNT_FLAG } from '../../linux/syscall/mount.ts';
-import type { PrivateDirectory } from '../../service/service.ts';
+import type { TmpfsDirectory } from '../../service/service.ts';
 import { setDirectoryOwner, lookUpId } from '../owned-directory.ts';
 import type { TopologyNode } from '../topology.ts';
 import { mountLayers } from './mount-layers.ts';
@@ -21,15 +21,15 @@ const DISKS_DIRECTORY = '/run/disks';
 
 /** A node directory that survives a power loss. */
 export interface NodeDisk {
-  readonly directory: PrivateDirectory;
+  readonly directory: TmpfsDirectory;
   /** The path in the engine's mount namespace. */
   readonly source: string;
 }
 
 /** Creates empty in-memory disks. Call it once per node, in the engine's mount namespace. */
-export function makeDisks(
+export function createNodeDisks(
   node: string,
-  directories: readonly PrivateDirectory[],
+  directories: readonly TmpfsDirectory[],
 ): readonly NodeDisk[] {
   return directories
     .filter(({ outlivesPower }) => outlivesPower === true)
@@ -63,7 +63,7 @@ const DEVICE_LINKS = {
 } as const;
 
 /** The in-memory directories of every node, as in a container. */
-const DEFAULT_TMPFS: readonly PrivateDirectory[] = [
+const DEFAULT_TMPFS: readonly TmpfsDirectory[] = [
   { path: '/dev/shm', mode: 0o1777 },
   { path: '/run', mode: 0o755 },
   { path: '/tmp', mode: 0o1777 },
@@ -74,16 +74,16 @@ const DEFAULT_TMPFS: readonly PrivateDirectory[] = [
  * new mount namespace. Once init has started (init-program.ts), no host files are visible. Returns a descriptor for the
  * root of the tmpfs, which is the only remaining way to reach it.
  */
-export function makeNodeRoot(
+export function mountNodeRoot(
   layers: readonly string[],
-  directories: readonly PrivateDirectory[],
+  directories: readonly TmpfsDirectory[],
   hostname: string,
   disks: readonly NodeDisk[] = [],
 ): number {
   libc.mount('', '/', null, MOUNT_FLAG.REC | MOUNT_FLAG.PRIVATE, null);
   libc.mount('node', STAGING_DIRECTORY, 'tmpfs', 0, 'mode=755');
   const root = `${STAGING_DIRECTORY}/root`;
-  const memoryFd = openSync(STAGING_DIRECTORY, 'r');
+  const tmpfsRootFd = openSync(STAGING_DIRECTORY, 'r');
   for (const name of ['root', 'upper', 'work']) mkdirSync(`${STAGING_DIRECTORY}/${name}`);
   mountLayers(layers, root, STAGING_DIRECTORY);
   // Init mounts the node's /proc over this one. A user namespace can mount proc only if one is already visible
@@ -110,7 +110,7 @@ export function makeNodeRoot(
     mountTmpfs(directory);
   writeFileSync('/etc/hostname', `${hostname}\n`);
   writeFileSync('/etc/hosts', `127.0.0.1 localhost ${hostname}\n::1 localhost\n`);
-  return memoryFd;
+  return tmpfsRootFd;
 }
 
 /** Makes BusyBox the `sh` of a Debian-based node. Call it inside the node. */
@@ -150,10 +150,10 @@ function makeDevice(path: string, hostPath: string, deviceNumber: number): void 
 const CHARACTER_DEVICE = 0o20666;
 
 /** Returns the in-memory directories that the lab file defines. */
-export function configuredTmpfsDirectories({
+export function getConfiguredTmpfsDirectories({
   settings,
-}: TopologyNode): readonly PrivateDirectory[] {
-  const mounts = Object.entries(settings?.tmpfs ?? {}).map(([path, options]): PrivateDirectory => {
+}: TopologyNode): readonly TmpfsDirectory[] {
+  const mounts = Object.entries(settings?.tmpfs ?? {}).map(([path, options]): TmpfsDirectory => {
     // Keep the mode of a default directory. For example, /tmp must be world-writable.
     const mode = DEFAULT_TMPFS.find((each) => each.path === path)?.mode;
     return { path, options, ...(mode !== undefined && { mode }) };
@@ -164,7 +164,7 @@ export function configuredTmpfsDirectories({
 }
 
 /** The mount(8) options that are mount(2) flags. Options that restate a default are 0. */
-const MOUNT_FLAGS: Readonly<Record<string, number>> = {
+const MOUNT_FLAG_BY_OPTION: Readonly<Record<string, number>> = {
   ro: MOUNT_FLAG.RDONLY,
   nosuid: MOUNT_FLAG.NOSUID,
   nodev: MOUNT_FLAG.NODEV,
@@ -176,13 +176,13 @@ const MOUNT_FLAGS: Readonly<Record<string, number>> = {
   relatime: 0,
 };
 
-function mountTmpfs(directory: PrivateDirectory): void {
-  const words = (directory.options ?? '').split(',').filter((word) => word !== '');
-  const dataOptions = words.filter((word) => MOUNT_FLAGS[word] === undefined);
+function mountTmpfs(directory: TmpfsDirectory): void {
+  const mountOptions = (directory.options ?? '').split(',').filter((word) => word !== '');
+  const dataOptions = mountOptions.filter((word) => MOUNT_FLAG_BY_OPTION[word] === undefined);
   const options = [`mode=${(directory.mode ?? 0o755).toString(8)}`, ...dataOptions];
   if (directory.user !== undefined) options.push(`uid=${lookUpId('/etc/passwd', directory.user)}`);
   if (directory.group !== undefined) options.push(`gid=${lookUpId('/etc/group', directory.group)}`);
-  const flags = words.reduce((all, word) => all | (MOUNT_FLAGS[word] ?? 0), 0);
+  const flags = mountOptions.reduce((all, word) => all | (MOUNT_FLAG_BY_OPTION[word] ?? 0), 0);
   mkdirSync(directory.path, { recursive: true });
   libc.mount('node', directory.path, 'tmpfs', flags, options.join(','));
 }

@@ -18,13 +18,13 @@ const buffer = Buffer.alloc(4096);
 export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly string[] {
   const defaults = inNetns(newNetnsFd, () =>
     listSysctlFiles('/proc/sys/net').flatMap((path) => {
-      const value = readWritable(path);
+      const value = readWritableSysctl(path);
       return value === undefined ? [] : [{ path, value }];
     }),
   );
   return inNetns(netnsFd, () => {
-    const reset = ({ path, value }: (typeof defaults)[number]): readonly string[] => {
-      if ((readWritable(path) ?? value) === value) return [];
+    const tryReset = ({ path, value }: (typeof defaults)[number]): readonly string[] => {
+      if ((readWritableSysctl(path) ?? value) === value) return [];
       try {
         writeFileSync(path, value);
         return [];
@@ -33,7 +33,7 @@ export function resetSysctls(netnsFd: number, newNetnsFd: number): readonly stri
       }
     };
     // Some values limit others, so a rejected value can be valid once the others are reset.
-    return defaults.filter((each) => reset(each).length > 0).flatMap(reset);
+    return defaults.filter((each) => tryReset(each).length > 0).flatMap(tryReset);
   });
 }
 
@@ -49,7 +49,7 @@ function listSysctlFiles(directory: string): readonly string[] {
 }
 
 /** Returns undefined for a sysctl that is missing, read-only, write-only or unset. */
-function readWritable(path: string): string | undefined {
+function readWritableSysctl(path: string): string | undefined {
   let fd: number | undefined;
   try {
     fd = openSync(path, 'r+');

@@ -1,9 +1,9 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import type { Environment } from '../process/environment.ts';
 
-const MIRROR = 'CHAOS_DEBIAN_MIRROR';
-const SECURITY_MIRROR = 'CHAOS_DEBIAN_SECURITY_MIRROR';
-const SNAPSHOT = 'CHAOS_DEBIAN_SNAPSHOT';
+const MIRROR_VARIABLE = 'CHAOS_DEBIAN_MIRROR';
+const SECURITY_MIRROR_VARIABLE = 'CHAOS_DEBIAN_SECURITY_MIRROR';
+const SNAPSHOT_VARIABLE = 'CHAOS_DEBIAN_SNAPSHOT';
 
 const DEFAULT_MIRROR = 'http://deb.debian.org/debian';
 const DEFAULT_SECURITY_MIRROR = 'http://deb.debian.org/debian-security';
@@ -21,9 +21,9 @@ export interface DebianMirror {
 export function resolveDebianMirror(environment: Environment): DebianMirror {
   const snapshot = snapshotServer(environment);
   return {
-    archive: readUrlVariable(environment, MIRROR, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
+    archive: readUrlVariable(environment, MIRROR_VARIABLE, DEFAULT_MIRROR) ?? DEFAULT_MIRROR,
     security:
-      readUrlVariable(environment, SECURITY_MIRROR, DEFAULT_SECURITY_MIRROR) ??
+      readUrlVariable(environment, SECURITY_MIRROR_VARIABLE, DEFAULT_SECURITY_MIRROR) ??
       DEFAULT_SECURITY_MIRROR,
     ...(snapshot !== undefined && { snapshot }),
   };
@@ -34,10 +34,14 @@ export function resolveDebianMirror(environment: Environment): DebianMirror {
  * @throws ChaosError 'invalid'
  */
 export function snapshotServer(environment: Environment): string | undefined {
-  const value = environment[SNAPSHOT];
+  const value = environment[SNAPSHOT_VARIABLE];
   if (value === '0') return undefined;
   if (value === '1') return DEFAULT_SNAPSHOT;
-  return readUrlVariable(environment, SNAPSHOT, `${DEFAULT_SNAPSHOT}, or 1 for that server`);
+  return readUrlVariable(
+    environment,
+    SNAPSHOT_VARIABLE,
+    `${DEFAULT_SNAPSHOT}, or 1 for that server`,
+  );
 }
 
 /** Whitespace, brackets and `#` have a meaning in sources.list(5). */

@@ -70,25 +70,25 @@ function tryDecode(bytes: Uint8Array, encoding: TextEncoding): string | undefine
 function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncoding): ChaosError {
   const format = detectBinaryFormat(bytes);
   if (format !== undefined) return decodeError(file, '', format.message, format.hint);
-  const lossy = new TextDecoder(encoding).decode(bytes);
+  const lossyText = new TextDecoder(encoding).decode(bytes);
   if (encoding !== 'utf-8') {
-    const before = lossy.slice(0, Math.max(0, lossy.indexOf('\uFFFD')));
+    const textBefore = lossyText.slice(0, Math.max(0, lossyText.indexOf('\uFFFD')));
     return decodeError(
       file,
-      before,
+      textBefore,
       `invalid ${encoding.toUpperCase()} data; the file may be truncated`,
     );
   }
-  const { before, byte } = findFirstInvalidByte(bytes, lossy);
+  const { before: textBefore, byte } = findFirstInvalidByte(bytes, lossyText);
   const hex = `byte 0x${byte.toString(16).toUpperCase()}`;
-  const character = HIGH_CONTROLS[byte - 0x80] ?? String.fromCharCode(byte);
+  const character = WINDOWS_1252_CHARACTERS[byte - 0x80] ?? String.fromCharCode(byte);
   if (character === ' ') {
     const hint = `save it as UTF-8, or run: ${iconvCommand('ITS-CODE-PAGE', file)} (iconv -l lists the code pages)`;
-    return decodeError(file, before, `the file is not UTF-8: ${hex}`, hint);
+    return decodeError(file, textBefore, `the file is not UTF-8: ${hex}`, hint);
   }
   return decodeError(
     file,
-    before,
+    textBefore,
     `the file is not UTF-8: ${hex}, which is '${character}' in Windows-1252 (Latin-1)`,
     `save it as UTF-8, or if the file uses that code page, run: ${iconvCommand('WINDOWS-1252', file)}`,
   );
@@ -98,27 +98,30 @@ function invalidTextError(bytes: Uint8Array, file: string, encoding: TextEncodin
  * The Windows-1252 characters for bytes 0x80 to 0x9F, which are control characters in Latin-1. A space marks an
  * unassigned byte.
  */
-const HIGH_CONTROLS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ';
+const WINDOWS_1252_CHARACTERS = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ';
 
 /** Returns the first byte that is not valid UTF-8, and the text before it. */
 function findFirstInvalidByte(
   bytes: Uint8Array,
-  lossy: string,
+  lossyText: string,
 ): { readonly before: string; readonly byte: number } {
   const encoder = new TextEncoder();
   const mark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0;
   let offset = mark;
   let from = 0;
   for (;;) {
-    const at = lossy.indexOf('\uFFFD', from);
-    offset += encoder.encode(lossy.slice(from, Math.max(from, at))).length;
+    const replacementIndex = lossyText.indexOf('\uFFFD', from);
+    offset += encoder.encode(lossyText.slice(from, Math.max(from, replacementIndex))).length;
     // The file may contain a literal U+FFFD.
     const isLiteral = [0xef, 0xbf, 0xbd].every((byte, index) => bytes[offset + index] === byte);
-    if (at < 0 || !isLiteral) {
-      return { before: lossy.slice(0, Math.max(0, at)), byte: bytes[offset] ?? 0 };
+    if (replacementIndex < 0 || !isLiteral) {
+      return {
+        before: lossyText.slice(0, Math.max(0, replacementIndex)),
+        byte: bytes[offset] ?? 0,
+      };
     }
     offset += 3;
-    from = at + 1;
+    from = replacementIndex + 1;
   }
 }
 
@@ -156,8 +159,8 @@ function iconvCommand(encoding: string, file: string): string {
   return `iconv -f ${encoding} -t UTF-8 ${file} > new-file`;
 }
 
-function decodeError(file: string, before: string, message: string, hint?: string): ChaosError {
-  const lines = before.split(/\r\n|\n|\r/u);
+function decodeError(file: string, textBefore: string, message: string, hint?: string): ChaosError {
+  const lines = textBefore.split(/\r\n|\n|\r/u);
   const position = { file, line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
   return new ChaosError('invalid', `cannot read ${file}`, {
     problems: [{ position, message, ...(hint !== undefined && { hint }) }],

@@ -7,7 +7,7 @@ const IN_Q_OVERFLOW = 0x4000;
 
 export interface DirectoryEvent {
   /** The watch descriptor that `add` returned, or -1 if the queue overflowed and events were lost. */
-  readonly watch: number;
+  readonly watchDescriptor: number;
   /** The name of the directory entry. */
   readonly name: string;
 }
@@ -25,23 +25,23 @@ export class DirectoryWatch {
   }
 
   /** Reports all events since the last call. */
-  take(onEvent: (event: DirectoryEvent) => void): void {
+  drainEvents(onEvent: (event: DirectoryEvent) => void): void {
     for (;;) {
       const length = libcUnchecked.read(this.fd, this.#buffer, BUFFER_BYTES);
       if (length <= 0) return;
-      for (let at = 0; at < length;) {
-        const nameBytes = this.#buffer.readUInt32LE(at + 12);
+      for (let offset = 0; offset < length;) {
+        const nameBytes = this.#buffer.readUInt32LE(offset + 12);
         const name = this.#buffer.toString(
           'utf8',
-          at + HEADER_BYTES,
-          at + HEADER_BYTES + nameBytes,
+          offset + HEADER_BYTES,
+          offset + HEADER_BYTES + nameBytes,
         );
-        const isLost = (this.#buffer.readUInt32LE(at + 4) & IN_Q_OVERFLOW) !== 0;
+        const isOverflow = (this.#buffer.readUInt32LE(offset + 4) & IN_Q_OVERFLOW) !== 0;
         onEvent({
-          watch: isLost ? -1 : this.#buffer.readInt32LE(at),
+          watchDescriptor: isOverflow ? -1 : this.#buffer.readInt32LE(offset),
           name: name.replace(/\0+$/, ''),
         });
-        at += HEADER_BYTES + nameBytes;
+        offset += HEADER_BYTES + nameBytes;
       }
       // A short read means that the queue is empty, so another read is not needed.
       if (length < BUFFER_BYTES / 2) return;

@@ -9,7 +9,7 @@ interface FileErrorReason {
   readonly hint?: string;
 }
 
-const sameCode = (code: ErrorCode, description: string, hint?: string): FileErrorReason => ({
+const withErrorCode = (code: ErrorCode, description: string, hint?: string): FileErrorReason => ({
   description,
   read: code,
   write: code,
@@ -18,13 +18,16 @@ const sameCode = (code: ErrorCode, description: string, hint?: string): FileErro
 
 /** Errors caused by the user's files or machine. None of them is an internal error. */
 const REASONS: Readonly<Record<string, FileErrorReason>> = {
-  ENOENT: sameCode('not-found', 'does not exist'),
-  ENOTDIR: sameCode('not-found', 'does not exist: part of its path is a file, not a directory'),
-  EISDIR: sameCode('not-found', 'is a directory'),
-  ELOOP: sameCode('not-found', 'is a symbolic link loop'),
-  ENAMETOOLONG: sameCode('usage', 'has a name that is too long'),
-  ENXIO: sameCode('not-found', 'is a socket or an unavailable device'),
-  ENODEV: sameCode('not-found', 'refers to a device that does not exist'),
+  ENOENT: withErrorCode('not-found', 'does not exist'),
+  ENOTDIR: withErrorCode(
+    'not-found',
+    'does not exist: part of its path is a file, not a directory',
+  ),
+  EISDIR: withErrorCode('not-found', 'is a directory'),
+  ELOOP: withErrorCode('not-found', 'is a symbolic link loop'),
+  ENAMETOOLONG: withErrorCode('usage', 'has a name that is too long'),
+  ENXIO: withErrorCode('not-found', 'is a socket or an unavailable device'),
+  ENODEV: withErrorCode('not-found', 'refers to a device that does not exist'),
   EACCES: {
     description: 'is not accessible: permission denied',
     read: 'not-found',
@@ -35,31 +38,35 @@ const REASONS: Readonly<Record<string, FileErrorReason>> = {
     read: 'not-found',
     write: 'cannot-run-here',
   },
-  EROFS: sameCode('cannot-run-here', 'is on a read-only file system'),
-  EBUSY: sameCode('cannot-run-here', 'is in use'),
-  ETXTBSY: sameCode('cannot-run-here', 'is in use'),
-  ESTALE: sameCode(
+  EROFS: withErrorCode('cannot-run-here', 'is on a read-only file system'),
+  EBUSY: withErrorCode('cannot-run-here', 'is in use'),
+  ETXTBSY: withErrorCode('cannot-run-here', 'is in use'),
+  ESTALE: withErrorCode(
     'cannot-run-here',
     'is no longer available on its file server (stale file handle)',
   ),
-  EIO: sameCode(
+  EIO: withErrorCode(
     'cannot-run-here',
     'is not accessible: the disk or file server reported an I/O error',
   ),
-  EMFILE: sameCode('cannot-run-here', 'too many files are open', 'raise the limit: ulimit -n 4096'),
-  ENFILE: sameCode(
+  EMFILE: withErrorCode(
+    'cannot-run-here',
+    'too many files are open',
+    'raise the limit: ulimit -n 4096',
+  ),
+  ENFILE: withErrorCode(
     'cannot-run-here',
     'the machine has too many files open',
     'check the limit: sysctl fs.file-max',
   ),
-  EFBIG: sameCode(
+  EFBIG: withErrorCode(
     'cannot-run-here',
     'would exceed the file size limit',
     'show the limit with ulimit -f, or remove it with ulimit -f unlimited',
   ),
-  ENOSPC: sameCode('cannot-run-here', 'no space left'),
-  EDQUOT: sameCode('cannot-run-here', 'disk quota exceeded'),
-  ENOMEM: sameCode('cannot-run-here', 'out of memory'),
+  ENOSPC: withErrorCode('cannot-run-here', 'no space left'),
+  EDQUOT: withErrorCode('cannot-run-here', 'disk quota exceeded'),
+  ENOMEM: withErrorCode('cannot-run-here', 'out of memory'),
 };
 
 /** The messages for these codes stand alone, because they are not about the file. */

@@ -37,8 +37,8 @@ function isDirectory(path: string): boolean {
 
 function mkdirError(path: string, level: string, cause: unknown): ChaosError {
   const { code = '?' } = cause as NodeJS.ErrnoException;
-  const where = resolve(path) === level ? '' : ` (${level})`;
-  const message = `cannot create the directory ${path}${where}: ${REASONS[code] ?? code}`;
+  const levelSuffix = resolve(path) === level ? '' : ` (${level})`;
+  const message = `cannot create the directory ${path}${levelSuffix}: ${REASONS[code] ?? code}`;
   const isBadName = code === 'ENAMETOOLONG' || code === 'ELOOP';
   return new ChaosError(isBadName ? 'usage' : 'cannot-run-here', message, { cause });
 }

@@ -1,21 +1,21 @@
 import { align4, ATTRIBUTE_TYPE_MASK, decodeAttributes, decodeCString } from './message.ts';
 
-const NONE = Buffer.alloc(0);
+const EMPTY_BUFFER = Buffer.alloc(0);
 
 /** Typed access to netlink attributes in host byte order. A missing attribute reads as 0, '' or an empty set. */
 export class NetlinkAttributes {
-  readonly #all: ReadonlyMap<number, Buffer>;
+  readonly #byType: ReadonlyMap<number, Buffer>;
 
   constructor(body: Buffer, start = 0) {
-    this.#all = decodeAttributes(body, start);
+    this.#byType = decodeAttributes(body, start);
   }
 
   has(type: number): boolean {
-    return this.#all.has(type);
+    return this.#byType.has(type);
   }
 
   bytes(type: number): Buffer {
-    return this.#all.get(type) ?? NONE;
+    return this.#byType.get(type) ?? EMPTY_BUFFER;
   }
 
   /** Reads an unsigned integer of 8, 16 or 32 bits. */
@@ -40,12 +40,12 @@ export function repeatedAttribute(
   start = 0,
 ): readonly NetlinkAttributes[] {
   const found: NetlinkAttributes[] = [];
-  for (let at = start; at + 4 <= body.length;) {
-    const size = body.readUInt16LE(at);
+  for (let offset = start; offset + 4 <= body.length;) {
+    const size = body.readUInt16LE(offset);
     if (size < 4) break;
-    const isWanted = (body.readUInt16LE(at + 2) & ATTRIBUTE_TYPE_MASK) === type;
-    if (isWanted) found.push(new NetlinkAttributes(body.subarray(at + 4, at + size)));
-    at += align4(size);
+    const isWanted = (body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK) === type;
+    if (isWanted) found.push(new NetlinkAttributes(body.subarray(offset + 4, offset + size)));
+    offset += align4(size);
   }
   return found;
 }

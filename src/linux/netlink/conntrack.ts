@@ -51,7 +51,7 @@ export interface ConnectionMessage {
   /** The packet counts from the client and from the server. Null if accounting is off or the message omits them. */
   readonly packets: readonly [number, number] | null;
   /** True if a packet caused the message, and false if a program did. */
-  readonly isByPacket: boolean;
+  readonly isCausedByPacket: boolean;
   readonly present: boolean;
 }
 
@@ -72,10 +72,10 @@ export function flushConnections(): void {
 
 /** Deletes the UDP flows that NAT has redirected from another port to this one. */
 export function deleteRedirectedUdp(port: number): void {
-  const listed = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
+  const messageBodies = dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), ({ body }) =>
     Buffer.from(body),
   );
-  for (const body of listed) {
+  for (const body of messageBodies) {
     const attributes = decodeAttributes(body, HEADER_BYTES);
     const original = attributes.get(CTA.TUPLE_ORIG);
     const originalPorts = childAttribute(original, CTA_TUPLE_PROTO);
@@ -110,7 +110,7 @@ export function countInvalidPackets(): number {
   return byCpu.reduce((sum, count) => sum + count, 0);
 }
 
-export function decodeConnection({ type, port, body }: NetlinkMessage): ConnectionMessage {
+export function decodeConnection({ type, portId, body }: NetlinkMessage): ConnectionMessage {
   const attributes = decodeAttributes(body, HEADER_BYTES);
   const original = attributes.get(CTA.TUPLE_ORIG);
   const tcp = childAttribute(attributes.get(CTA.PROTOINFO), CTA_PROTOINFO_TCP);
@@ -124,7 +124,7 @@ export function decodeConnection({ type, port, body }: NetlinkMessage): Connecti
     flows: outgoingFlows(original, attributes.get(CTA.TUPLE_REPLY)),
     tcpState: childAttribute(tcp, CTA_PROTOINFO_TCP_STATE)?.readUInt8(0) ?? null,
     packets: sent === undefined ? null : [Number(sent), Number(replied)],
-    isByPacket: port === 0,
+    isCausedByPacket: portId === 0,
     present: type !== IPCTNL_MSG.DELETE,
   };
 }
@@ -140,8 +140,8 @@ function childAttribute(parent: Buffer | undefined, type: number): Buffer | unde
   return parent && decodeAttributes(parent).get(type);
 }
 
-function buildRequest(about: string, type: number): NetlinkRequest {
-  return { about, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
+function buildRequest(description: string, type: number): NetlinkRequest {
+  return { description, type, flags: 0, body: Buffer.alloc(HEADER_BYTES) };
 }
 
 function dump<T>(dumpRequest: NetlinkRequest, read: (message: NetlinkMessage) => T): readonly T[] {

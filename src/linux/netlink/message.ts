@@ -27,7 +27,7 @@ const HEADER_BYTES = 16;
 
 /** A request to the kernel. `about` describes it in error messages, for example 'create w1a'. */
 export interface NetlinkRequest {
-  readonly about: string;
+  readonly description: string;
   readonly type: number;
   readonly flags: number;
   /** The family's fixed header, followed by the attributes. */
@@ -40,7 +40,7 @@ export interface NetlinkMessage {
   readonly flags: number;
   readonly sequence: number;
   /** The port of the socket whose request caused the message, or 0 if the kernel did. */
-  readonly port: number;
+  readonly portId: number;
   readonly body: Buffer;
 }
 
@@ -93,30 +93,33 @@ export function encodeMessage(request: NetlinkRequest, sequence: number): Buffer
 
 /** Yields the messages in the first `length` bytes of a buffer that recv(2) has filled. */
 export function* decodeMessages(buffer: Buffer, length: number): Generator<NetlinkMessage> {
-  let at = 0;
-  while (at + HEADER_BYTES <= length) {
-    const size = buffer.readUInt32LE(at);
-    if (size < HEADER_BYTES || at + size > length) return;
+  let offset = 0;
+  while (offset + HEADER_BYTES <= length) {
+    const size = buffer.readUInt32LE(offset);
+    if (size < HEADER_BYTES || offset + size > length) return;
     yield {
-      type: buffer.readUInt16LE(at + 4),
-      flags: buffer.readUInt16LE(at + 6),
-      sequence: buffer.readUInt32LE(at + 8),
-      port: buffer.readUInt32LE(at + 12),
-      body: buffer.subarray(at + HEADER_BYTES, at + size),
+      type: buffer.readUInt16LE(offset + 4),
+      flags: buffer.readUInt16LE(offset + 6),
+      sequence: buffer.readUInt32LE(offset + 8),
+      portId: buffer.readUInt32LE(offset + 12),
+      body: buffer.subarray(offset + HEADER_BYTES, offset + size),
     };
-    at += align4(size);
+    offset += align4(size);
   }
 }
 
 /** Returns the attributes from offset `start`, by type. If a type repeats, the last value wins. */
 export function decodeAttributes(body: Buffer, start = 0): Map<number, Buffer> {
   const found = new Map<number, Buffer>();
-  let at = start;
-  while (at + 4 <= body.length) {
-    const size = body.readUInt16LE(at);
-    if (size < 4 || at + size > body.length) break;
-    found.set(body.readUInt16LE(at + 2) & ATTRIBUTE_TYPE_MASK, body.subarray(at + 4, at + size));
-    at += align4(size);
+  let offset = start;
+  while (offset + 4 <= body.length) {
+    const size = body.readUInt16LE(offset);
+    if (size < 4 || offset + size > body.length) break;
+    found.set(
+      body.readUInt16LE(offset + 2) & ATTRIBUTE_TYPE_MASK,
+      body.subarray(offset + 4, offset + size),
+    );
+    offset += align4(size);
   }
   return found;
 }

@@ -33,13 +33,15 @@ const NF_ACCEPT = 1;
 const NFPROTO_IPV4 = 2;
 const IPV4_DESTINATION_OFFSET = 16;
 /** The layers that each NFPROTO_* family filters. The others (netdev, bridge, arp) work on frames. */
-const LAYERS: Readonly<Record<number, readonly FilterLayer[]>> = {
+const LAYERS_BY_FAMILY: Readonly<Record<number, readonly FilterLayer[]>> = {
   1: ['ipv4', 'ipv6'],
   2: ['ipv4'],
   10: ['ipv6'],
 };
 /** Expressions that only match, count or log. Masquerading changes the source, not the destination. */
-const HARMLESS = new Set('cmp range bitwise byteorder ct match counter log limit masq'.split(' '));
+const HARMLESS_EXPRESSIONS = new Set(
+  'cmp range bitwise byteorder ct match counter log limit masq'.split(' '),
+);
 const HARMLESS_TARGETS = new Set(['MASQUERADE', 'LOG', 'NFLOG', 'TCPMSS']);
 const XFRM_MSG_GETPOLICY = 21;
 /** The offset of `dir` in struct xfrm_userpolicy_info. Higher direction values belong to per-socket policies. */
@@ -51,10 +53,12 @@ const POLICY = { DIRECTION_AT: 160, DIRECTIONS: 3 } as const;
  */
 export function readPacketFilters(faultTable: string): NodeFilters {
   const found = [
-    ...ifSupported(NETLINK_FAMILY.NETFILTER, (socket) => nftFilters(socket, faultTable)),
-    ...legacyFilters('ipv4', 'ip'),
-    ...legacyFilters('ipv6', 'ip6'),
-    ...ifSupported(NETLINK_XFRM, ipsecPolicies),
+    ...readFiltersIfSupported(NETLINK_FAMILY.NETFILTER, (socket) =>
+      findNftFilters(socket, faultTable),
+    ),
+    ...findLegacyFilters('ipv4', 'ip'),
+    ...findLegacyFilters('ipv6', 'ip6'),
+    ...readFiltersIfSupported(NETLINK_XFRM, findIpsecPolicies),
   ];
   return Object.fromEntries(
     found.reverse().flatMap(([layers, name]) => layers.map((layer) => [layer, name])),
@@ -68,7 +72,7 @@ export function isMissingFromKernel(error: unknown): boolean {
   return error instanceof NetlinkError && error.code === 'EINVAL';
 }
 
-function ifSupported(
+function readFiltersIfSupported(
   family: number,
   read: (socket: NetlinkSocket) => readonly DetectedFilter[],
 ): readonly DetectedFilter[] {
@@ -81,11 +85,11 @@ function ifSupported(
 }
 
 /** A base chain is a filter if its policy is to drop, or if it has a rule that is not known to be harmless. */
-function nftFilters(socket: NetlinkSocket, faultTable: string): readonly DetectedFilter[] {
+function findNftFilters(socket: NetlinkSocket, faultTable: string): readonly DetectedFilter[] {
   const dump = (message: number): readonly { family: number; attributes: NetlinkAttributes }[] =>
     socket.dump(
       {
-        about: 'list nftables',
+        description: 'list nftables',
         type: (NFNL_SUBSYS_NFTABLES << 8) | message,
         flags: 0,
         body: Buffer.alloc(NFT_HEADER_BYTES),
@@ -99,7 +103,7 @@ function nftFilters(socket: NetlinkSocket, faultTable: string): readonly Detecte
   const rules = chains.length === 0 ? [] : dump(NFT_MSG.GETRULE);
   const filteringChains = new Set(
     rules
-      .filter(({ family, attributes }) => !isHarmless(family, attributes))
+      .filter(({ family, attributes }) => !isHarmlessRule(family, attributes))
       .map(
         ({ family, attributes }) =>
           `${family} ${attributes.text(RULE.TABLE)} ${attributes.text(RULE.CHAIN)}`,
@@ -107,7 +111,7 @@ function nftFilters(socket: NetlinkSocket, faultTable: string): readonly Detecte
   );
   return chains.flatMap(({ family, attributes }): readonly DetectedFilter[] => {
     const [table, name] = [attributes.text(CHAIN.TABLE), attributes.text(CHAIN.NAME)];
-    const layers = LAYERS[family] ?? ['link'];
+    const layers = LAYERS_BY_FAMILY[family] ?? ['link'];
     if (layers.includes('link') && table === faultTable) return [];
     const accepts = readBigEndian(attributes, CHAIN.POLICY) === NF_ACCEPT;
     if (accepts && !filteringChains.has(`${family} ${table} ${name}`)) return [];
@@ -115,26 +119,26 @@ function nftFilters(socket: NetlinkSocket, faultTable: string): readonly Detecte
   });
 }
 
-function isHarmless(family: number, rule: NetlinkAttributes): boolean {
+function isHarmlessRule(family: number, rule: NetlinkAttributes): boolean {
   const expressions = repeatedAttribute(rule.bytes(RULE.EXPRESSIONS), EXPRESSION.LIST_ELEMENT).map(
     (each) => ({
       name: each.text(EXPRESSION.NAME),
       data: each.nested(EXPRESSION.DATA),
     }),
   );
-  if (family === NFPROTO_IPV4 && isForLoopback(expressions)) return true;
+  if (family === NFPROTO_IPV4 && matchesLoopbackDestination(expressions)) return true;
   return expressions.every(({ name, data }) => {
     if (name === 'payload') return !data.has(PAYLOAD.SOURCE_REGISTER);
     if (name === 'meta') return !data.has(META_SOURCE_REGISTER);
     if (name === 'target') return HARMLESS_TARGETS.has(data.text(EXPRESSION.NAME));
-    if (name !== 'immediate') return HARMLESS.has(name);
+    if (name !== 'immediate') return HARMLESS_EXPRESSIONS.has(name);
     const verdict = data.nested(IMMEDIATE.DATA).nested(IMMEDIATE.VERDICT);
     return readBigEndian(verdict, IMMEDIATE.CODE) === NF_ACCEPT;
   });
 }
 
 /** Returns true if a rule starts with `ip daddr 127.x.x.x`. Docker adds such rules to containers for its DNS server. */
-function isForLoopback([load, compare]: readonly {
+function matchesLoopbackDestination([load, compare]: readonly {
   name: string;
   data: NetlinkAttributes;
 }[]): boolean {
@@ -153,7 +157,7 @@ function readBigEndian(attributes: NetlinkAttributes, type: number): number | un
 }
 
 /** The kernel creates a legacy table in a namespace when a program first uses it. */
-function legacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
+function findLegacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFilter[] {
   const names = readOrDefault('', () =>
     readFileSync(`/proc/thread-self/net/${prefix}_tables_names`, 'utf8'),
   );
@@ -161,9 +165,14 @@ function legacyFilters(layer: FilterLayer, prefix: string): readonly DetectedFil
   return table === '' ? [] : [[[layer], `${prefix}tables-legacy table ${table}`]];
 }
 
-function ipsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
+function findIpsecPolicies(socket: NetlinkSocket): readonly DetectedFilter[] {
   const directions = socket.dump(
-    { about: 'list IPsec policies', type: XFRM_MSG_GETPOLICY, flags: 0, body: Buffer.alloc(0) },
+    {
+      description: 'list IPsec policies',
+      type: XFRM_MSG_GETPOLICY,
+      flags: 0,
+      body: Buffer.alloc(0),
+    },
     ({ body }) => body.readUInt8(POLICY.DIRECTION_AT),
   );
   return directions.some((each) => each < POLICY.DIRECTIONS)

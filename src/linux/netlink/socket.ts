@@ -36,14 +36,16 @@ const REQUESTS_PER_SEND = 64;
 export class NetlinkError extends Error {
   readonly errno: number;
   readonly code: string;
-  readonly about: string;
+  readonly requestDescription: string;
 
-  constructor(about: string, errno: number, kernelMessage: string) {
-    super(`${about}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`);
+  constructor(description: string, errno: number, kernelMessage: string) {
+    super(
+      `${description}: ${errnoName(errno)}${kernelMessage === '' ? '' : ` (${kernelMessage})`}`,
+    );
     this.name = 'NetlinkError';
     this.errno = errno;
     this.code = errnoName(errno);
-    this.about = about;
+    this.requestDescription = description;
   }
 }
 
@@ -71,8 +73,8 @@ export function decodeNetlinkError(message: NetlinkMessage): {
 } {
   const errno = -message.body.readInt32LE(0);
   if (errno === 0 || message.type === NLMSG.DONE) return { errno, kernelMessage: '' };
-  const inner = message.flags & NLM_F_CAPPED ? 16 : message.body.readUInt32LE(4);
-  const text = decodeAttributes(message.body, 4 + inner).get(NLMSGERR_ATTR_MSG);
+  const echoedRequestBytes = message.flags & NLM_F_CAPPED ? 16 : message.body.readUInt32LE(4);
+  const text = decodeAttributes(message.body, 4 + echoedRequestBytes).get(NLMSGERR_ATTR_MSG);
   return { errno, kernelMessage: text === undefined ? '' : decodeCString(text) };
 }
 
@@ -92,14 +94,14 @@ export function withNetlink<T>(body: (socket: NetlinkSocket) => T, family?: numb
  */
 export class NetlinkSocket {
   readonly fd: number;
-  readonly #received: Buffer = Buffer.alloc(65536);
+  readonly #receiveBuffer: Buffer = Buffer.alloc(65536);
   #sequence = 0;
 
   constructor(family: number = NETLINK_FAMILY.ROUTE) {
     this.fd = openNetlink(family);
-    const limit = Buffer.alloc(16);
-    limit.writeUInt32LE(REPLY_TIMEOUT_S);
-    libc.setsockopt(this.fd, SOL.SOCKET, SO.RCVTIMEO, limit, limit.length);
+    const timeout = Buffer.alloc(16);
+    timeout.writeUInt32LE(REPLY_TIMEOUT_S);
+    libc.setsockopt(this.fd, SOL.SOCKET, SO.RCVTIMEO, timeout, timeout.length);
   }
 
   /**
@@ -107,15 +109,15 @@ export class NetlinkSocket {
    * in its batch.
    */
   request(requests: readonly NetlinkRequest[]): void {
-    for (let at = 0; at < requests.length; at += REQUESTS_PER_SEND) {
-      this.#sendBatch(requests.slice(at, at + REQUESTS_PER_SEND));
+    for (let start = 0; start < requests.length; start += REQUESTS_PER_SEND) {
+      this.#sendBatch(requests.slice(start, start + REQUESTS_PER_SEND));
     }
   }
 
   #sendBatch(requests: readonly NetlinkRequest[]): void {
     const acknowledged = requests.map((r) => ({ ...r, flags: r.flags | NLM_F.ACK }));
-    const first = this.#send(acknowledged);
-    this.#awaitReplies(first, requests, requests.length);
+    const firstSequence = this.#send(acknowledged);
+    this.#awaitReplies(firstSequence, requests, requests.length);
   }
 
   /**
@@ -125,20 +127,22 @@ export class NetlinkSocket {
    */
   transaction(subsystem: number, requests: readonly NetlinkRequest[]): void {
     const last = requests.length - 1;
-    const inside = requests.map((r, k) => (k < last ? r : { ...r, flags: r.flags | NLM_F.ACK }));
-    const all = [batchDelimiter(NFNL_MSG_BATCH.BEGIN, subsystem), ...inside];
-    const first = this.#send([...all, batchDelimiter(NFNL_MSG_BATCH.END, subsystem)]);
-    this.#awaitReplies(first, all, 1);
+    const batchedRequests = requests.map((r, k) =>
+      k < last ? r : { ...r, flags: r.flags | NLM_F.ACK },
+    );
+    const all = [batchDelimiter(NFNL_MSG_BATCH.BEGIN, subsystem), ...batchedRequests];
+    const firstSequence = this.#send([...all, batchDelimiter(NFNL_MSG_BATCH.END, subsystem)]);
+    this.#awaitReplies(firstSequence, all, 1);
   }
 
   /** Sends the requests and returns the sequence number of the first. */
   #send(requests: readonly NetlinkRequest[]): number {
-    const first = this.#sequence + 1;
+    const firstSequence = this.#sequence + 1;
     this.#sequence += requests.length;
-    const data = Buffer.concat(requests.map((r, k) => encodeMessage(r, first + k)));
+    const data = Buffer.concat(requests.map((r, k) => encodeMessage(r, firstSequence + k)));
     if (libcUnchecked.send(this.fd, data, data.length, 0) < 0)
       this.#retryWithLargerBuffer(data, lastErrno());
-    return first;
+    return firstSequence;
   }
 
   /** The kernel rejects a message that is larger than the send buffer. */
@@ -157,37 +161,41 @@ export class NetlinkSocket {
     );
   }
 
-  #awaitReplies(first: number, requests: readonly NetlinkRequest[], replyCount: number): void {
-    let waiting = replyCount;
-    let failed: NetlinkError | undefined;
-    while (waiting > 0) {
+  #awaitReplies(
+    firstSequence: number,
+    requests: readonly NetlinkRequest[],
+    replyCount: number,
+  ): void {
+    let pendingReplies = replyCount;
+    let firstError: NetlinkError | undefined;
+    while (pendingReplies > 0) {
       for (const message of this.#receive()) {
-        if (message.type !== NLMSG.ERROR || message.sequence < first) continue;
-        waiting--;
+        if (message.type !== NLMSG.ERROR || message.sequence < firstSequence) continue;
+        pendingReplies--;
         const { errno, kernelMessage } = decodeNetlinkError(message);
-        const about = requests[message.sequence - first]?.about ?? 'netlink';
-        if (errno !== 0) failed ??= new NetlinkError(about, errno, kernelMessage);
+        const description = requests[message.sequence - firstSequence]?.description ?? 'netlink';
+        if (errno !== 0) firstError ??= new NetlinkError(description, errno, kernelMessage);
       }
     }
-    if (failed !== undefined) throw failed;
+    if (firstError !== undefined) throw firstError;
   }
 
   /** Sends GET requests and decodes one reply for each. A message is valid only during the call to `read`. */
   get<T>(requests: readonly NetlinkRequest[], read: (message: NetlinkMessage) => T): T[] {
     if (requests.length === 0) return [];
-    const first = this.#send(requests);
+    const firstSequence = this.#send(requests);
     const found: T[] = [];
-    let failed: NetlinkError | undefined;
-    let waiting = requests.length;
-    while (waiting > 0) {
+    let firstError: NetlinkError | undefined;
+    let pendingReplies = requests.length;
+    while (pendingReplies > 0) {
       for (const message of this.#receive()) {
-        if (message.sequence < first) continue;
-        waiting--;
+        if (message.sequence < firstSequence) continue;
+        pendingReplies--;
         if (message.type !== NLMSG.ERROR) found.push(read(message));
-        else failed ??= this.#toError(requests[message.sequence - first], message);
+        else firstError ??= this.#toError(requests[message.sequence - firstSequence], message);
       }
     }
-    if (failed !== undefined) throw failed;
+    if (firstError !== undefined) throw firstError;
     return found;
   }
 
@@ -215,17 +223,22 @@ export class NetlinkSocket {
 
   #toError(request: NetlinkRequest | undefined, message: NetlinkMessage): NetlinkError {
     const { errno, kernelMessage } = decodeNetlinkError(message);
-    return new NetlinkError(request?.about ?? 'netlink', errno, kernelMessage);
+    return new NetlinkError(request?.description ?? 'netlink', errno, kernelMessage);
   }
 
   #receive(): Iterable<NetlinkMessage> {
-    const length = libcUnchecked.recv(this.fd, this.#received, this.#received.length, 0);
+    const length = libcUnchecked.recv(this.fd, this.#receiveBuffer, this.#receiveBuffer.length, 0);
     if (length < 0) throw new NetlinkError('receive', lastErrno(), '');
-    return decodeMessages(this.#received, length);
+    return decodeMessages(this.#receiveBuffer, length);
   }
 }
 
 function batchDelimiter(type: number, subsystem: number): NetlinkRequest {
   // The body holds the family, the version, and the subsystem in network byte order.
-  return { about: 'transaction', type, flags: 0, body: Buffer.of(0, 0, subsystem >> 8, subsystem) };
+  return {
+    description: 'transaction',
+    type,
+    flags: 0,
+    body: Buffer.of(0, 0, subsystem >> 8, subsystem),
+  };
 }

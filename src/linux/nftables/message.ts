@@ -7,12 +7,12 @@ const NFPROTO_NETDEV = 5;
 
 export function nftMessage(
   message: number,
-  about: string,
+  description: string,
   flags: number,
   attributes: readonly Buffer[],
 ): NetlinkRequest {
   return {
-    about,
+    description,
     type: (NFNL_SUBSYS_NFTABLES << 8) | message,
     flags,
     body: Buffer.concat([Buffer.of(NFPROTO_NETDEV, 0, 0, 0), ...attributes]),

@@ -26,10 +26,10 @@ const NFULA = {
   L2HDR: 21,
 } as const;
 const NFULA_VLAN = { PROTO: 1, TCI: 2 } as const;
-const BIND = 1;
-const COPY_PACKET = 2;
+const NFULNL_CFG_CMD_BIND = 1;
+const NFULNL_COPY_PACKET = 2;
 const BUFFER_BYTES = 4 << 20;
-const BATCH = 16;
+const BATCH_SIZE = 16;
 const MESSAGE_BYTES = 4096;
 
 /** An outgoing or incoming frame. `bytes` starts at the Ethernet header. Copy it to keep it after the call. */
@@ -48,22 +48,22 @@ export class NflogSocket {
   readonly #socket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
-    ...{ batch: BATCH, dataBytes: MESSAGE_BYTES, nameBytes: 0 },
+    ...{ batchSize: BATCH_SIZE, dataBytes: MESSAGE_BYTES, addressBytes: 0 },
   });
   readonly #timespec = Buffer.alloc(16);
-  #lost = 0;
+  #overflowCount = 0;
 
   /** @throws NetlinkError EBUSY if another socket in the namespace listens to this group */
   constructor(clock: TimestampConverter, group: number, copyBytes: number) {
     this.#clock = clock;
     const mode = Buffer.alloc(6);
     mode.writeUInt32BE(copyBytes);
-    mode.writeUInt8(COPY_PACKET, 4);
+    mode.writeUInt8(NFULNL_COPY_PACKET, 4);
     // Deliver each frame immediately.
     const threshold = Buffer.of(0, 0, 0, 1);
     setReceiveBuffer(this.#socket.fd, BUFFER_BYTES);
     this.#socket.request([
-      configRequest(group, [attribute(NFULA_CFG.CMD, Buffer.of(BIND))]),
+      configRequest(group, [attribute(NFULA_CFG.CMD, Buffer.of(NFULNL_CFG_CMD_BIND))]),
       configRequest(group, [
         attribute(NFULA_CFG.MODE, mode),
         attribute(NFULA_CFG.QTHRESH, threshold),
@@ -80,11 +80,11 @@ export class NflogSocket {
     for (;;) {
       const count = this.#receiver.receive(this.fd);
       if (count < 0 && lastErrno() === ERRNO.ENOBUFS) {
-        this.#lost++;
+        this.#overflowCount++;
         continue;
       }
       for (let k = 0; k < count; k++) this.#decodeDatagram(k, nowNs, onFrame);
-      if (count < BATCH) return;
+      if (count < BATCH_SIZE) return;
     }
   }
 
@@ -96,12 +96,12 @@ export class NflogSocket {
       if (type !== ((SUBSYS_ULOG << 8) | NFULNL_MSG.PACKET)) continue;
       const attributes = decodeAttributes(body, 4);
       const payload = attributes.get(NFULA.PAYLOAD);
-      const out = attributes.get(NFULA.IFINDEX_OUTDEV);
-      const device = out ?? attributes.get(NFULA.IFINDEX_INDEV);
+      const outputInterface = attributes.get(NFULA.IFINDEX_OUTDEV);
+      const device = outputInterface ?? attributes.get(NFULA.IFINDEX_INDEV);
       if (payload === undefined || device === undefined) continue;
       const tNs = this.#toLabNs(attributes.get(NFULA.TIMESTAMP)) ?? nowNs;
       // For an incoming frame, the Ethernet header is not part of the payload.
-      const header = out === undefined ? attributes.get(NFULA.L2HDR) : undefined;
+      const header = outputInterface === undefined ? attributes.get(NFULA.L2HDR) : undefined;
       const frame = header === undefined ? payload : Buffer.concat([header, payload]);
       const bytes = restoreVlanTag(frame, attributes.get(NFULA.VLAN));
       const prefix = attributes.get(NFULA.PREFIX)?.toString('latin1').replace(/\0.*$/su, '') ?? '';
@@ -110,18 +110,18 @@ export class NflogSocket {
   }
 
   /** The timestamp consists of two big-endian u64 values: seconds and microseconds of CLOCK_REALTIME. */
-  #toLabNs(stamp: Buffer | undefined): number | undefined {
-    if (stamp === undefined) return undefined;
-    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(0), 0);
-    this.#timespec.writeBigInt64LE(stamp.readBigInt64BE(8) * 1000n, 8);
+  #toLabNs(timestamp: Buffer | undefined): number | undefined {
+    if (timestamp === undefined) return undefined;
+    this.#timespec.writeBigInt64LE(timestamp.readBigInt64BE(0), 0);
+    this.#timespec.writeBigInt64LE(timestamp.readBigInt64BE(8) * 1000n, 8);
     return this.#clock.toLabNs(this.#timespec, 0);
   }
 
   /** Returns how often the socket buffer overflowed since the last call. */
-  takeLosses(): number {
-    const lost = this.#lost;
-    this.#lost = 0;
-    return lost;
+  takeOverflowCount(): number {
+    const overflowCount = this.#overflowCount;
+    this.#overflowCount = 0;
+    return overflowCount;
   }
 
   close(): void {
@@ -139,7 +139,7 @@ function restoreVlanTag(payload: Buffer, vlan: Buffer | undefined): Buffer {
 function configRequest(group: number, attributes: readonly Buffer[]): NetlinkRequest {
   const header = Buffer.of(0, 0, group >> 8, group & 0xff);
   return {
-    about: `subscribe to log group ${String(group)}`,
+    description: `subscribe to log group ${String(group)}`,
     type: (SUBSYS_ULOG << 8) | NFULNL_MSG.CONFIG,
     flags: 0,
     body: Buffer.concat([header, ...attributes]),

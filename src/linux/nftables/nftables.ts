@@ -12,30 +12,32 @@ interface NftLibrary {
   readonly run: (context: unknown, commands: string) => number;
   readonly bufferOutput: (context: unknown) => number;
   readonly bufferError: (context: unknown) => number;
-  readonly output: (context: unknown) => string;
-  readonly error: (context: unknown) => string;
-  readonly outputFlags: (context: unknown, flags: number) => void;
+  readonly getOutputBuffer: (context: unknown) => string;
+  readonly getErrorBuffer: (context: unknown) => string;
+  readonly setOutputFlags: (context: unknown, flags: number) => void;
 }
 
 const NFT_CTX_OUTPUT_JSON = 1 << 4;
 
-let loaded: NftLibrary | undefined;
+let cachedLibrary: NftLibrary | undefined;
 
 /** @throws if libnftables.so.1 (Debian package libnftables1) is not installed */
 function loadLibrary(): NftLibrary {
-  if (loaded !== undefined) return loaded;
-  const so = koffi.load('libnftables.so.1');
-  loaded = {
-    contextNew: so.func('void *nft_ctx_new(uint32_t flags)'),
-    contextFree: so.func('void nft_ctx_free(void *ctx)'),
-    run: so.func('int nft_run_cmd_from_buffer(void *ctx, const char *buf)'),
-    bufferOutput: so.func('int nft_ctx_buffer_output(void *ctx)'),
-    bufferError: so.func('int nft_ctx_buffer_error(void *ctx)'),
-    output: so.func('const char *nft_ctx_get_output_buffer(void *ctx)'),
-    error: so.func('const char *nft_ctx_get_error_buffer(void *ctx)'),
-    outputFlags: so.func('void nft_ctx_output_set_flags(void *ctx, unsigned int flags)'),
+  if (cachedLibrary !== undefined) return cachedLibrary;
+  const sharedLibrary = koffi.load('libnftables.so.1');
+  cachedLibrary = {
+    contextNew: sharedLibrary.func('void *nft_ctx_new(uint32_t flags)'),
+    contextFree: sharedLibrary.func('void nft_ctx_free(void *ctx)'),
+    run: sharedLibrary.func('int nft_run_cmd_from_buffer(void *ctx, const char *buf)'),
+    bufferOutput: sharedLibrary.func('int nft_ctx_buffer_output(void *ctx)'),
+    bufferError: sharedLibrary.func('int nft_ctx_buffer_error(void *ctx)'),
+    getOutputBuffer: sharedLibrary.func('const char *nft_ctx_get_output_buffer(void *ctx)'),
+    getErrorBuffer: sharedLibrary.func('const char *nft_ctx_get_error_buffer(void *ctx)'),
+    setOutputFlags: sharedLibrary.func(
+      'void nft_ctx_output_set_flags(void *ctx, unsigned int flags)',
+    ),
   };
-  return loaded;
+  return cachedLibrary;
 }
 
 export class NftError extends Error {
@@ -68,7 +70,7 @@ export class Nftables {
 
   /** Runs the commands as one transaction and returns their output. */
   run(commands: string): string {
-    this.#library.outputFlags(this.#context, 0);
+    this.#library.setOutputFlags(this.#context, 0);
     return this.#run(commands);
   }
 
@@ -77,21 +79,21 @@ export class Nftables {
    * fit the socket's send buffer. libnftables can enlarge the buffer only as the machine's root (SO_SNDBUFFORCE in
    * socket(7)).
    */
-  runInParts(parts: readonly string[]): void {
+  runInBatches(parts: readonly string[]): void {
     if (parts.length === 0) return;
     try {
       this.run(parts.join(''));
     } catch (error) {
       if (parts.length === 1 || !(error instanceof NftError) || !error.isTooLong) throw error;
       const half = Math.ceil(parts.length / 2);
-      this.runInParts(parts.slice(0, half));
-      this.runInParts(parts.slice(half));
+      this.runInBatches(parts.slice(0, half));
+      this.runInBatches(parts.slice(half));
     }
   }
 
   /** Returns the output of a `list` command in the libnftables-json(5) format. */
   list(command: string): NftObject[] {
-    this.#library.outputFlags(this.#context, NFT_CTX_OUTPUT_JSON);
+    this.#library.setOutputFlags(this.#context, NFT_CTX_OUTPUT_JSON);
     return (JSON.parse(this.#run(command)) as { nftables: NftObject[] }).nftables;
   }
 
@@ -102,8 +104,8 @@ export class Nftables {
   #run(commands: string): string {
     const result = this.#library.run(this.#context, commands);
     // Reading a buffer also empties it.
-    const output = this.#library.output(this.#context);
-    const error = this.#library.error(this.#context);
+    const output = this.#library.getOutputBuffer(this.#context);
+    const error = this.#library.getErrorBuffer(this.#context);
     if (result !== 0) throw new NftError(commands, error);
     return output;
   }

@@ -63,21 +63,21 @@ export function assembleBpf(steps: readonly BpfStep[]): Buffer {
     if ('label' in step) labels.set(step.label, count);
     else count++;
   }
-  const distance = (from: number, label: string | undefined): number => {
+  const jumpOffset = (from: number, label: string | undefined): number => {
     if (label === undefined || label === '') return 0;
     const offset = (labels.get(label) ?? -1) - from - 1;
     if (offset < 0 || offset > 255) throw new RangeError(`bpf: cannot jump to '${label}'`);
     return offset;
   };
   const out = Buffer.alloc(8 * count);
-  let at = 0;
+  let index = 0;
   for (const step of steps) {
     if ('label' in step) continue;
-    out.writeUInt16LE(step.code, 8 * at);
-    out.writeUInt8(distance(at, step.yes), 8 * at + 2);
-    out.writeUInt8(distance(at, step.no), 8 * at + 3);
-    out.writeUInt32LE(step.k, 8 * at + 4);
-    at++;
+    out.writeUInt16LE(step.code, 8 * index);
+    out.writeUInt8(jumpOffset(index, step.yes), 8 * index + 2);
+    out.writeUInt8(jumpOffset(index, step.no), 8 * index + 3);
+    out.writeUInt32LE(step.k, 8 * index + 4);
+    index++;
   }
   return out;
 }

@@ -19,10 +19,10 @@ const CHUNK_BYTES = 4 * 2 ** 20;
 export interface StoredFrame {
   readonly tNs: number;
   /** The lab's first link has number 1. */
-  readonly wire: number;
+  readonly wireNumber: number;
   readonly direction: 'a>b' | 'b>a';
   /** True if the frame is leaving the wire, after all faults. False if it is entering. */
-  readonly leaves: boolean;
+  readonly isLeaving: boolean;
   /** Starts at the Ethernet header. Copy it to keep it after the call. */
   readonly bytes: Uint8Array;
 }
@@ -38,9 +38,9 @@ export class FrameFileWriter {
   readonly #file: number;
   readonly #maxBytes: number;
   readonly #chunk = Buffer.alloc(CHUNK_BYTES);
-  #length = 0;
-  #written = 0;
-  #omitted = 0;
+  #bufferedBytes = 0;
+  #writtenBytes = 0;
+  #omittedFrameCount = 0;
 
   constructor(path: string, maxBytes: number) {
     this.#file = openSync(path, 'w', 0o600);
@@ -50,42 +50,42 @@ export class FrameFileWriter {
   writeLost(tNs: number, frames: number): void {
     const count = Buffer.alloc(4);
     count.writeUInt32LE(frames);
-    this.#add(tNs, 0, FLAG.LOST, count);
+    this.#appendRecord(tNs, 0, FLAG.LOST, count);
   }
 
   /** Writes a frame, or only counts it once the size limit is reached. */
-  writeFrame({ tNs, wire, direction, leaves, bytes }: StoredFrame): void {
-    const endBytes = this.#written + this.#length + bytes.length + HEADER_BYTES;
-    if (this.#omitted > 0 || endBytes > this.#maxBytes) {
-      this.#omitted += 1;
+  writeFrame({ tNs, wireNumber, direction, isLeaving, bytes }: StoredFrame): void {
+    const endBytes = this.#writtenBytes + this.#bufferedBytes + bytes.length + HEADER_BYTES;
+    if (this.#omittedFrameCount > 0 || endBytes > this.#maxBytes) {
+      this.#omittedFrameCount += 1;
       return;
     }
-    const flags = (direction === 'b>a' ? FLAG.BACKWARD : 0) + (leaves ? FLAG.LEAVES : 0);
-    this.#add(tNs, wire, flags, bytes);
+    const flags = (direction === 'b>a' ? FLAG.BACKWARD : 0) + (isLeaving ? FLAG.LEAVES : 0);
+    this.#appendRecord(tNs, wireNumber, flags, bytes);
   }
 
-  #add(tNs: number, wire: number, flags: number, bytes: Uint8Array): void {
-    if (this.#length + HEADER_BYTES + bytes.length > CHUNK_BYTES) this.#flush();
-    const at = this.#length;
-    this.#chunk.writeBigInt64LE(BigInt(Math.round(tNs)), at);
-    this.#chunk.writeUInt32LE(bytes.length, at + 8);
-    this.#chunk.writeUInt16LE(wire, at + 12);
-    this.#chunk.writeUInt16LE(flags, at + 14);
-    this.#chunk.set(bytes, at + HEADER_BYTES);
-    this.#length = at + HEADER_BYTES + bytes.length;
+  #appendRecord(tNs: number, wire: number, flags: number, bytes: Uint8Array): void {
+    if (this.#bufferedBytes + HEADER_BYTES + bytes.length > CHUNK_BYTES) this.#flush();
+    const offset = this.#bufferedBytes;
+    this.#chunk.writeBigInt64LE(BigInt(Math.round(tNs)), offset);
+    this.#chunk.writeUInt32LE(bytes.length, offset + 8);
+    this.#chunk.writeUInt16LE(wire, offset + 12);
+    this.#chunk.writeUInt16LE(flags, offset + 14);
+    this.#chunk.set(bytes, offset + HEADER_BYTES);
+    this.#bufferedBytes = offset + HEADER_BYTES + bytes.length;
   }
 
   #flush(): void {
-    for (let at = 0; at < this.#length;) {
-      at += writeSync(this.#file, this.#chunk, at, this.#length - at);
+    for (let offset = 0; offset < this.#bufferedBytes;) {
+      offset += writeSync(this.#file, this.#chunk, offset, this.#bufferedBytes - offset);
     }
-    this.#written += this.#length;
-    this.#length = 0;
+    this.#writtenBytes += this.#bufferedBytes;
+    this.#bufferedBytes = 0;
   }
 
   close(tNs: number): void {
-    if (this.#omitted > 0) this.writeLost(tNs, this.#omitted);
-    this.#add(tNs, 0, FLAG.END, Buffer.alloc(0));
+    if (this.#omittedFrameCount > 0) this.writeLost(tNs, this.#omittedFrameCount);
+    this.#appendRecord(tNs, 0, FLAG.END, Buffer.alloc(0));
     this.#flush();
     closeSync(this.#file);
   }
@@ -101,11 +101,11 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
     const chunk = Buffer.alloc(CHUNK_BYTES);
     let length = 0;
     for (;;) {
-      const read = readSync(file, chunk, length, chunk.length - length, null);
-      length += read;
-      let at = 0;
-      while (at + HEADER_BYTES <= length) {
-        if (!isValidHeader(chunk, at)) {
+      const bytesRead = readSync(file, chunk, length, chunk.length - length, null);
+      length += bytesRead;
+      let offset = 0;
+      while (offset + HEADER_BYTES <= length) {
+        if (!isValidHeader(chunk, offset)) {
           throw new ChaosError(
             'invalid',
             `${path} is corrupt: it contains an invalid packet record`,
@@ -114,41 +114,41 @@ export function* readFrameFile(path: string): Generator<FrameFileRecord> {
             },
           );
         }
-        const next = at + HEADER_BYTES + chunk.readUInt32LE(at + 8);
-        if (next > length) break;
-        yield decodeRecord(chunk, at, next);
-        at = next;
+        const nextOffset = offset + HEADER_BYTES + chunk.readUInt32LE(offset + 8);
+        if (nextOffset > length) break;
+        yield decodeRecord(chunk, offset, nextOffset);
+        offset = nextOffset;
       }
-      if (read === 0) return;
-      chunk.copyWithin(0, at, length);
-      length -= at;
+      if (bytesRead === 0) return;
+      chunk.copyWithin(0, offset, length);
+      length -= offset;
     }
   } finally {
     closeSync(file);
   }
 }
 
-function isValidHeader(chunk: Buffer, at: number): boolean {
-  const bytes = chunk.readUInt32LE(at + 8);
-  const flags = chunk.readUInt16LE(at + 14);
+function isValidHeader(chunk: Buffer, offset: number): boolean {
+  const bytes = chunk.readUInt32LE(offset + 8);
+  const flags = chunk.readUInt16LE(offset + 14);
   if (flags === FLAG.END) return bytes === 0;
   if (flags === FLAG.LOST) return bytes === 4;
   return flags <= FLAG.BACKWARD + FLAG.LEAVES && bytes > 0 && bytes < CHUNK_BYTES - HEADER_BYTES;
 }
 
-function decodeRecord(chunk: Buffer, at: number, next: number): FrameFileRecord {
-  const tNs = chunk.readInt32LE(at + 4) * 2 ** 32 + chunk.readUInt32LE(at);
-  const wire = chunk.readUInt16LE(at + 12);
-  const flags = chunk.readUInt16LE(at + 14);
-  const bytes = chunk.subarray(at + HEADER_BYTES, next);
+function decodeRecord(chunk: Buffer, offset: number, nextOffset: number): FrameFileRecord {
+  const tNs = chunk.readInt32LE(offset + 4) * 2 ** 32 + chunk.readUInt32LE(offset);
+  const wire = chunk.readUInt16LE(offset + 12);
+  const flags = chunk.readUInt16LE(offset + 14);
+  const bytes = chunk.subarray(offset + HEADER_BYTES, nextOffset);
   if (flags === FLAG.END) return { type: 'end', tNs };
   if (flags === FLAG.LOST) return { type: 'lost', tNs, frames: bytes.readUInt32LE(0) };
   return {
     type: 'frame',
     tNs,
-    wire,
+    wireNumber: wire,
     bytes,
     direction: (flags & FLAG.BACKWARD) === 0 ? 'a>b' : 'b>a',
-    leaves: (flags & FLAG.LEAVES) !== 0,
+    isLeaving: (flags & FLAG.LEAVES) !== 0,
   };
 }

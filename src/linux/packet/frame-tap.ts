@@ -17,12 +17,12 @@ import {
 } from './packet-capture.ts';
 import { SO, SOL, setSocketOption } from '../socket/socket-options.ts';
 
-const BATCH = 64;
+const BATCH_SIZE = 64;
 /** Enough to tell two frames apart. It covers the headers and the sequence number of a probe packet. */
 const KEY_BYTES = 128;
 const BUFFER_BYTES = 8 << 20;
 /** Frames are not truncated, because the clone shares the frame's memory. */
-const WHOLE_FRAME = 0xffff;
+const WHOLE_FRAME_SNAP_LENGTH = 0xffff;
 /** A BPF jump can skip at most 255 instructions. */
 const MAX_INTERFACES = 200;
 
@@ -52,7 +52,12 @@ export class FrameTap {
   readonly #fd: number;
   readonly #clock: TimestampConverter;
   readonly #receiver = new DatagramReceiver({
-    ...{ batch: BATCH, dataBytes: KEY_BYTES, nameBytes: SOCKADDR_LL_BYTES, wholeLength: true },
+    ...{
+      batchSize: BATCH_SIZE,
+      dataBytes: KEY_BYTES,
+      addressBytes: SOCKADDR_LL_BYTES,
+      wholeLength: true,
+    },
   });
   /** True if the kernel reports frame marks. */
   readonly #hasMarks: boolean;
@@ -67,36 +72,36 @@ export class FrameTap {
   static readonly maxInterfaces: number = MAX_INTERFACES;
 
   /** Replaces the set of tapped interfaces. */
-  listen(interfaces: TappedInterfaces): void {
+  setInterfaces(interfaces: TappedInterfaces): void {
     attachFilter(this.#fd, assembleBpf(buildFilter(interfaces)));
   }
 
   /** Reports all queued frames. Marks are 0 if the kernel does not report them. */
-  take(onFrame: (frame: TappedFrame) => void): void {
+  drain(onFrame: (frame: TappedFrame) => void): void {
     const receiver = this.#receiver;
-    const { data, names, control } = receiver;
+    const { data, senderAddresses, control } = receiver;
     for (;;) {
       const count = receiver.receive(this.#fd);
       for (let k = 0; k < count; k++) {
-        const name = receiver.nameOffset(k);
+        const nameOffset = receiver.senderAddressOffset(k);
         const start = receiver.dataOffset(k);
         const bytes = receiver.length(k);
         const mark = this.#hasMarks ? receiver.controlOffset(k, SOL.SOCKET, SO.MARK) : -1;
         onFrame({
           tNs: this.#clock.toLabNs(control, receiver.timestampOffset(k)),
-          ifindex: names.readInt32LE(name + 4),
-          isOutgoing: names.readUInt8(name + 10) === PACKET_OUTGOING,
+          ifindex: senderAddresses.readInt32LE(nameOffset + 4),
+          isOutgoing: senderAddresses.readUInt8(nameOffset + 10) === PACKET_OUTGOING,
           bytes,
           mark: mark < 0 ? 0 : control.readUInt32LE(mark),
           key: `${String(bytes)} ${data.toString('latin1', start, start + Math.min(bytes, KEY_BYTES))}`,
         });
       }
-      if (count < BATCH) return;
+      if (count < BATCH_SIZE) return;
     }
   }
 
   /** Returns how many frames overflowed the socket buffer since the last call. */
-  takeDrops(): number {
+  takeDropCount(): number {
     return takeSocketDrops(this.#fd);
   }
 
@@ -129,6 +134,6 @@ function buildFilter({ entering, leaving }: TappedInterfaces): readonly BpfStep[
     ...matchAny(leaving),
     { code: BPF.RETURN, k: 0 },
     { label: 'accept' },
-    { code: BPF.RETURN, k: WHOLE_FRAME },
+    { code: BPF.RETURN, k: WHOLE_FRAME_SNAP_LENGTH },
   ];
 }

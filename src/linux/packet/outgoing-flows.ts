@@ -25,7 +25,7 @@ const IPSEC_NAT_PORT = 4500;
 const TCP_RST = 0x04;
 /** The longest IPv4 header, and a TCP header up to its flags. */
 const SNAP_BYTES = 74;
-const BATCH = 128;
+const BATCH_SIZE = 128;
 const BUFFER_BYTES = 2 ** 21;
 
 /**
@@ -60,9 +60,9 @@ const FILTER: readonly BpfStep[] = [
 export class OutgoingFlowMonitor {
   readonly #fd = libc.socket(AF.PACKET, SOCK.DGRAM | SOCK.CLOEXEC | SOCK.NONBLOCK, 0);
   readonly #receiver = new DatagramReceiver({
-    batch: BATCH,
+    batchSize: BATCH_SIZE,
     dataBytes: SNAP_BYTES,
-    nameBytes: SOCKADDR_LL_BYTES,
+    addressBytes: SOCKADDR_LL_BYTES,
   });
 
   constructor() {
@@ -82,13 +82,13 @@ export class OutgoingFlowMonitor {
     const receiver = this.#receiver;
     const flows = new Set<string>();
     let isComplete = true;
-    for (let count = BATCH; count === BATCH;) {
+    for (let count = BATCH_SIZE; count === BATCH_SIZE;) {
       count = receiver.receive(this.#fd);
       for (let k = 0; k < count; k++) {
         const start = receiver.dataOffset(k);
         const packet = receiver.data.subarray(start, start + receiver.length(k));
         const segment = decodeSegment(
-          receiver.names.readUInt16BE(receiver.nameOffset(k) + 2),
+          receiver.senderAddresses.readUInt16BE(receiver.senderAddressOffset(k) + 2),
           packet,
         );
         if (segment === undefined) isComplete = false;
@@ -109,14 +109,20 @@ function decodeSegment(
   packet: Buffer,
 ): { readonly flow: string; readonly isReset: boolean } | undefined {
   if (ethertype === ETHERTYPE.MPLS) return undefined;
-  const { protocol, from, to, tcp } =
-    ethertype === ETHERTYPE.IPV4
-      ? { protocol: packet[9], from: 12, to: 20, tcp: 4 * ((packet[0] ?? 0) & 0x0f) }
-      : { protocol: packet[6], from: 8, to: 40, tcp: 40 };
-  const flags = packet[tcp + 13];
+  const {
+    protocol,
+    from: addressesStart,
+    to: addressesEnd,
+    tcp: tcpOffset,
+  } = ethertype === ETHERTYPE.IPV4
+    ? { protocol: packet[9], from: 12, to: 20, tcp: 4 * ((packet[0] ?? 0) & 0x0f) }
+    : { protocol: packet[6], from: 8, to: 40, tcp: 40 };
+  const flags = packet[tcpOffset + 13];
   if (protocol !== IP_PROTOCOL.TCP || flags === undefined) return undefined;
   return {
-    flow: packet.toString('latin1', from, to) + packet.toString('latin1', tcp, tcp + 4),
+    flow:
+      packet.toString('latin1', addressesStart, addressesEnd) +
+      packet.toString('latin1', tcpOffset, tcpOffset + 4),
     isReset: (flags & TCP_RST) !== 0,
   };
 }
@@ -136,10 +142,10 @@ export function outgoingFlows(
 }
 
 function inverseFlow(tuple: Buffer | undefined): string {
-  const none = Buffer.alloc(0);
-  const parts = decodeAttributes(tuple ?? none);
-  const ip = decodeAttributes(parts.get(CTA_TUPLE.IP) ?? none);
-  const ports = decodeAttributes(parts.get(CTA_TUPLE.PROTO) ?? none);
+  const empty = Buffer.alloc(0);
+  const parts = decodeAttributes(tuple ?? empty);
+  const ip = decodeAttributes(parts.get(CTA_TUPLE.IP) ?? empty);
+  const ports = decodeAttributes(parts.get(CTA_TUPLE.PROTO) ?? empty);
   return [
     ip.get(CTA_IP.V4_DST) ?? ip.get(CTA_IP.V6_DST),
     ip.get(CTA_IP.V4_SRC) ?? ip.get(CTA_IP.V6_SRC),

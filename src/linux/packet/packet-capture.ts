@@ -24,7 +24,7 @@ const TP_STATUS_VLAN_VALID = 1 << 4;
 export const PACKET_OUTGOING = 4;
 /** The size of struct sockaddr_ll. See packet(7). */
 export const SOCKADDR_LL_BYTES = 20;
-const BATCH = 64;
+const BATCH_SIZE = 64;
 
 /** Captured frames are truncated to this size by default. */
 export const SNAP_BYTES = 256;
@@ -123,7 +123,7 @@ export interface InterfaceFrame {
    * True if the frame was sent on the interface (captured after its queue). False if it was received (captured before
    * any rule).
    */
-  readonly outgoing: boolean;
+  readonly isOutgoing: boolean;
   /** The frame as on the wire, including VLAN tags. Copy it to keep it after the call. */
   readonly bytes: Uint8Array;
 }
@@ -141,7 +141,7 @@ export class PacketCapture {
     snapBytes: number = SNAP_BYTES,
   ) {
     this.#clock = clock;
-    const sizes = { batch: BATCH, dataBytes: snapBytes, nameBytes: SOCKADDR_LL_BYTES };
+    const sizes = { batchSize: BATCH_SIZE, dataBytes: snapBytes, addressBytes: SOCKADDR_LL_BYTES };
     this.#receiver = new DatagramReceiver(sizes);
     this.fd = openCaptureSocket(filter, bufferBytes);
     const enabled = Buffer.alloc(4);
@@ -162,35 +162,35 @@ export class PacketCapture {
 
   /** Reports all queued frames. */
   drain(onFrame: (frame: InterfaceFrame) => void): void {
-    const { data, names, control } = this.#receiver;
+    const { data, senderAddresses, control } = this.#receiver;
     for (;;) {
       const count = this.#receiver.receive(this.fd);
       for (let k = 0; k < count; k++) {
-        const name = this.#receiver.nameOffset(k);
+        const nameOffset = this.#receiver.senderAddressOffset(k);
         const start = this.#receiver.dataOffset(k);
         onFrame({
           tNs: this.#clock.toLabNs(control, this.#receiver.timestampOffset(k)),
-          ifindex: names.readInt32LE(name + 4),
-          outgoing: names.readUInt8(name + 10) === PACKET_OUTGOING,
+          ifindex: senderAddresses.readInt32LE(nameOffset + 4),
+          isOutgoing: senderAddresses.readUInt8(nameOffset + 10) === PACKET_OUTGOING,
           bytes: this.#restoreVlanTag(k, data.subarray(start, start + this.#receiver.length(k))),
         });
       }
-      if (count < BATCH) return;
+      if (count < BATCH_SIZE) return;
     }
   }
 
   #restoreVlanTag(k: number, frame: Uint8Array): Uint8Array {
     const { control } = this.#receiver;
-    const at = this.#receiver.controlOffset(k, SOL.PACKET, PACKET_AUXDATA);
+    const offset = this.#receiver.controlOffset(k, SOL.PACKET, PACKET_AUXDATA);
     const isTagged =
-      at >= 0 && (control.readUInt32LE(at + AUXDATA.status) & TP_STATUS_VLAN_VALID) !== 0;
+      offset >= 0 && (control.readUInt32LE(offset + AUXDATA.status) & TP_STATUS_VLAN_VALID) !== 0;
     if (!isTagged) return frame;
-    const tci = control.readUInt16LE(at + AUXDATA.vlanTci);
-    return insertVlanTag(frame, control.readUInt16LE(at + AUXDATA.vlanTpid), tci);
+    const tci = control.readUInt16LE(offset + AUXDATA.vlanTci);
+    return insertVlanTag(frame, control.readUInt16LE(offset + AUXDATA.vlanTpid), tci);
   }
 
   /** Returns how many frames overflowed the socket buffer since the last call. */
-  takeDrops(): number {
+  takeDropCount(): number {
     return takeSocketDrops(this.fd);
   }
 

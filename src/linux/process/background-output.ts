@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 const TAIL_BYTES = 4096;
 
 /** The latest output on pipes that background processes hold open, by the pipe's name in /proc/<pid>/fd. */
-const tails = new Map<string, Buffer>();
+const outputTailByPipe = new Map<string, Buffer>();
 
 /**
  * Keeps the latest output of a pipe after its command has exited, for the processes that the command left running.
@@ -20,9 +20,9 @@ export function followBackgroundOutput(
   if (fd === undefined || fd < 0) return;
   const name = `pipe:[${fstatSync(fd).ino}]`;
   const append = (chunk: Buffer): void => {
-    tails.set(
+    outputTailByPipe.set(
       name,
-      Buffer.concat([tails.get(name) ?? Buffer.alloc(0), chunk]).subarray(-TAIL_BYTES),
+      Buffer.concat([outputTailByPipe.get(name) ?? Buffer.alloc(0), chunk]).subarray(-TAIL_BYTES),
     );
   };
   append(Buffer.from(earlier.slice(-TAIL_BYTES)));
@@ -37,5 +37,5 @@ export function followBackgroundOutput(
  * @param pipe for example 'pipe:[4711]'
  */
 export function getBackgroundOutput(pipe: string): string | undefined {
-  return tails.get(pipe)?.toString('utf8');
+  return outputTailByPipe.get(pipe)?.toString('utf8');
 }

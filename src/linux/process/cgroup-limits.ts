@@ -6,7 +6,7 @@ import { readOrDefault } from '../fs/read-or-default.ts';
 export type CgroupController = 'memory' | 'pids';
 
 /** Names from cgroups(7): the usage file, the limit file, and the memory.stat key for reclaimable memory. */
-const FILES = {
+const CONTROLLER_FILES = {
   memory: [
     {
       usageFile: 'memory.usage_in_bytes',
@@ -23,12 +23,14 @@ export function remainingCgroupCapacity(controller: CgroupController): number {
   const groups = readTrimmed('/proc/self/cgroup');
   const mounts = readTrimmed('/proc/self/mountinfo');
   return Math.min(
-    ...cgroupAncestry(controller, groups, mounts).map((at) => remainingInCgroup(controller, at)),
+    ...cgroupAncestry(controller, groups, mounts).map((directory) =>
+      remainingInCgroup(controller, directory),
+    ),
   );
 }
 
 function remainingInCgroup(controller: CgroupController, directory: string): number {
-  const remaining = FILES[controller].map(({ usageFile, limitFile, reclaimableKey }) => {
+  const remaining = CONTROLLER_FILES[controller].map(({ usageFile, limitFile, reclaimableKey }) => {
     const limit = Number(readTrimmed(join(directory, limitFile)) || NaN);
     // The limit is 'max', or the file belongs to the other cgroup version.
     if (Number.isNaN(limit)) return Infinity;
@@ -52,9 +54,9 @@ export function cgroupAncestry(
 ): readonly string[] {
   const mounted = mounts.split('\n').map((line) => {
     const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
-    const [, , , root = '', at = ''] = mountFields.split(' ');
+    const [, , , root = '', mountPoint = ''] = mountFields.split(' ');
     const [type = '', , options = ''] = fileSystemFields.split(' ');
-    return { root, at, type, controllers: options.split(',') };
+    return { root, at: mountPoint, type, controllers: options.split(',') };
   });
   const v1Mount = mounted.find((each) => {
     return each.type === 'cgroup' && each.controllers.includes(controller);

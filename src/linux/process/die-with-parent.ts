@@ -2,7 +2,7 @@
  * A process never gets the parent-death signal if its parent died before the request. This script therefore runs the
  * command only if the parent is still the expected process.
  */
-const UNLESS_ORPHANED = '[ "$PPID" = "$0" ] && exec "$@"';
+const EXEC_UNLESS_ORPHANED_SCRIPT = '[ "$PPID" = "$0" ] && exec "$@"';
 
 /**
  * Wraps `argv` so that the command is killed when this process exits (PR_SET_PDEATHSIG in prctl(2)). The wrappers use
@@ -12,6 +12,6 @@ export function dieWithParent(
   argv: readonly string[],
   signal: 'KILL' | 'TERM' = 'KILL',
 ): readonly [string, ...string[]] {
-  const shell = ['sh', '-c', UNLESS_ORPHANED, process.pid.toString()];
+  const shell = ['sh', '-c', EXEC_UNLESS_ORPHANED_SCRIPT, process.pid.toString()];
   return ['setpriv', '--pdeathsig', signal, '--', ...shell, ...argv];
 }

@@ -39,7 +39,7 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
   /** Returns the processes that have exited since the last call, and stops monitoring them. */
   takeExits(): readonly MonitoredExit<T>[] {
     const exits: MonitoredExit<T>[] = [];
-    for (const [subject, fd] of this.#readable()) {
+    for (const [subject, fd] of this.#findReadablePidfds()) {
       exits.push({ subject, status: readZombieStatus(subject.process) ?? readReapedStatus(fd) });
       this.#pidfds.delete(subject);
       closeSync(fd);
@@ -58,7 +58,7 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
     this.#withoutPidfd.clear();
   }
 
-  #readable(): readonly (readonly [T, number])[] {
+  #findReadablePidfds(): readonly (readonly [T, number])[] {
     const entries = [...this.#pidfds];
     const fds = Buffer.alloc(entries.length * POLLFD_BYTES);
     for (const [index, [, fd]] of entries.entries()) {

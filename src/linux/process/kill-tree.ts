@@ -1,4 +1,4 @@
-import { crashSignal, type ExitStatus } from '../../errors/exit-status.ts';
+import { findCrashSignal, type ExitStatus } from '../../errors/exit-status.ts';
 import {
   descendants,
   lastPid,
@@ -10,14 +10,14 @@ import {
 /** A process tree that still grows after this many rounds of SIGSTOP is killed anyway. */
 const MAX_ROUNDS = 20;
 
-interface KillMark {
+interface KillRecord {
   readonly startTicks: string;
-  readonly untilMs: number;
-  readonly mayCrash: boolean;
+  readonly expiresAtMs: number;
+  readonly isCrashExpected: boolean;
 }
 
 /** The processes that chaos has killed, by pid. */
-const killed = new Map<number, KillMark>();
+const killed = new Map<number, KillRecord>();
 
 type ProcessId = Pick<ProcessInfo, 'pid' | 'startTicks'>;
 
@@ -33,15 +33,16 @@ export function markKilled(
 ): void {
   const untilMs = performance.now() + withinMs;
   // A handler for one crash signal may raise another, usually SIGABRT.
-  const mayCrash = crashSignal({ code: null, signal }) !== undefined;
-  for (const { pid, startTicks } of processes) killed.set(pid, { startTicks, untilMs, mayCrash });
+  const mayCrash = findCrashSignal({ code: null, signal }) !== undefined;
+  for (const { pid, startTicks } of processes)
+    killed.set(pid, { startTicks, expiresAtMs: untilMs, isCrashExpected: mayCrash });
 }
 
 /** Returns true if chaos caused this exit. A crash during the shutdown counts as the program's own error. */
 export function wasKilled({ pid, startTicks }: ProcessId, status: ExitStatus): boolean {
-  const mark = killed.get(pid);
-  if (mark?.startTicks !== startTicks || performance.now() > mark.untilMs) return false;
-  return mark.mayCrash || crashSignal(status) === undefined;
+  const record = killed.get(pid);
+  if (record?.startTicks !== startTicks || performance.now() > record.expiresAtMs) return false;
+  return record.isCrashExpected || findCrashSignal(status) === undefined;
 }
 
 /**
@@ -65,8 +66,8 @@ export function killTree(leader: number): void {
 
 function findProcessTree(leader: number): readonly ProcessInfo[] {
   // Older processes cannot belong to the tree, and a large lab has thousands of them.
-  const younger = processesBetween(leader - 1, lastPid());
-  return younger
-    .filter(({ pid, session }) => pid === leader || session === leader)
-    .flatMap(({ pid }) => descendants(pid, younger));
+  const newerProcesses = processesBetween(leader - 1, lastPid());
+  return newerProcesses
+    .filter(({ pid, sessionId }) => pid === leader || sessionId === leader)
+    .flatMap(({ pid }) => descendants(pid, newerProcesses));
 }

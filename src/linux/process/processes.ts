@@ -9,7 +9,7 @@ import { readProcFile, splitStatFields } from './process-details.ts';
 export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
-  readonly session: number;
+  readonly sessionId: number;
   readonly startTicks: string;
   readonly command: string;
   readonly state: string;
@@ -57,7 +57,7 @@ export function readProcess(pid: number): ProcessInfo | undefined {
     command: stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
     state: fields[0] ?? '?',
     parent: Number(fields[1]),
-    session: Number(fields[3]),
+    sessionId: Number(fields[3]),
     startTicks: fields[19] ?? '',
   };
 }
@@ -180,17 +180,17 @@ function netnsInode(pid: number): number | undefined {
 
 /** Returns true if a socket listens on this TCP port in the process's network namespace. See net/tcp in proc(5). */
 export function isListening(pid: number | null, port: number): boolean {
-  const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  const portSuffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   return ['tcp', 'tcp6'].some((name) => {
     const path = `/proc/${String(pid)}/net/${name}`;
     if (!existsSync(path)) return false;
     const lines = readFileSync(path, 'utf8').trimEnd().split('\n').slice(1);
     return lines.some((line) => {
       const [, address = '', , state] = line.trim().split(/\s+/);
-      return address.endsWith(local) && state === LISTEN;
+      return address.endsWith(portSuffix) && state === TCP_LISTEN_STATE;
     });
   });
 }
 
 /** TCP_LISTEN in include/net/tcp_states.h. */
-const LISTEN = '0A';
+const TCP_LISTEN_STATE = '0A';

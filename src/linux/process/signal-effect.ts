@@ -13,13 +13,13 @@ export function predictSignalEffect(pid: number, name: NodeJS.Signals): SignalEf
   if (name === 'SIGKILL') return 'terminates';
   const status = readProcFile(pid, 'status');
   const bit = 1n << BigInt(constants.signals[name] - 1);
-  const has = (mask: string): boolean => {
+  const isInMask = (mask: string): boolean => {
     const digits = new RegExp(`^${mask}:\\s*([0-9a-f]+)$`, 'mu').exec(status)?.[1] ?? '0';
     return (BigInt(`0x${digits}`) & bit) !== 0n;
   };
-  if (has('SigIgn')) return 'ignores';
+  if (isInMask('SigIgn')) return 'ignores';
   // A blocked signal is usually read with signalfd(2).
-  if (has('SigCgt') || has('SigBlk')) return 'handles';
+  if (isInMask('SigCgt') || isInMask('SigBlk')) return 'handles';
   // The init process of a PID namespace has no default actions. See pid_namespaces(7).
   return /^NSpid:(?:\s+\d+)+\s+1$/mu.test(status) ? 'ignores' : 'terminates';
 }

@@ -13,7 +13,7 @@ export interface NodeSpawnOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Starts the process in a new session, so that a timeout also finds its orphans. */
-  readonly ownSession?: boolean;
+  readonly newSession?: boolean;
   readonly stdio?:
     'pipe' | 'ignore' | 'inherit' | readonly (number | 'pipe' | 'ignore' | 'inherit')[];
 }
@@ -90,7 +90,7 @@ export function spawnInCurrentNamespaces(
     options.stdio === undefined || options.stdio === 'pipe' ? createStdioPipes() : undefined;
   const child = spawn(program, args, {
     ...owner,
-    detached: options.ownSession === true,
+    detached: options.newSession === true,
     ...(options.cwd !== undefined && { cwd: options.cwd }),
     env: { ...BASE_ENVIRONMENT, ...environment, ...options.env },
     stdio: (pipes?.stdio ?? options.stdio) as StdioOptions,
@@ -145,26 +145,26 @@ export function collectCommandResult(
   options: NodeExecOptions = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
-    const out = new BoundedOutput();
-    const err = new BoundedOutput();
+    const stdoutBuffer = new BoundedOutput();
+    const stderrBuffer = new BoundedOutput();
     child.stdout?.on('data', (chunk: Buffer) => {
-      out.add(chunk);
+      stdoutBuffer.add(chunk);
     });
     child.stderr?.on('data', (chunk: Buffer) => {
-      err.add(chunk);
+      stderrBuffer.add(chunk);
     });
     const kill = (): void => {
       if (child.pid !== undefined) killTree(child.pid);
     };
     // A command that has exited in time may leave a daemon behind, so the timeout ends with the command.
     const timer = options.timeoutMs === undefined ? undefined : setTimeout(kill, options.timeoutMs);
-    const stopWaiting = killOnTimeoutOrAbort(
+    const removeAbortListener = killOnTimeoutOrAbort(
       kill,
       options.signal === undefined ? {} : { signal: options.signal },
     );
     child.once('error', (error) => {
       clearTimeout(timer);
-      stopWaiting();
+      removeAbortListener();
       const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
       const reason = isMissing
         ? programNotFoundMessage(argv[0] ?? '')
@@ -174,19 +174,19 @@ export function collectCommandResult(
     child.once('exit', (code, signal) => {
       clearTimeout(timer);
       void waitForOutput(child).then((output) => {
-        stopWaiting();
+        removeAbortListener();
         // Keep reading the output, but do not let it keep this process alive.
         if (output === 'held') {
           for (const [stream, buffered] of [
-            [child.stdout, out],
-            [child.stderr, err],
+            [child.stdout, stdoutBuffer],
+            [child.stderr, stderrBuffer],
           ] as const) {
             if (stream === null) continue;
             followBackgroundOutput(stream, buffered.text(), options.onBackgroundOutput);
             if (stream instanceof Socket) stream.unref();
           }
         }
-        resolve({ argv, code, signal, stdout: out.text(), stderr: err.text() });
+        resolve({ argv, code, signal, stdout: stdoutBuffer.text(), stderr: stderrBuffer.text() });
       });
     });
     child.stdin?.on('error', () => undefined); // A command may exit without reading its input.

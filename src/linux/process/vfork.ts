@@ -15,7 +15,7 @@ const SET_SIGNAL_MASK = 8;
 const SIGNAL_SET_BYTES = 128;
 const WNOHANG = 1;
 
-const running = new Set<VforkProcess>();
+const runningProcesses = new Set<VforkProcess>();
 
 /**
  * A child process that is started with vfork(2) semantics, in the calling thread's namespaces. Node's own spawn copies
@@ -37,12 +37,12 @@ export class VforkProcess {
     stdio: readonly [number, number, number],
   ) {
     // Subscribe first, because the child may exit immediately.
-    if (running.size === 0) process.on('SIGCHLD', reapExited);
+    if (runningProcesses.size === 0) process.on('SIGCHLD', reapExited);
     try {
       this.pid = spawn(path, argv, env, stdio);
-      running.add(this);
+      runningProcesses.add(this);
     } finally {
-      if (running.size === 0) process.off('SIGCHLD', reapExited);
+      if (runningProcesses.size === 0) process.off('SIGCHLD', reapExited);
     }
   }
 
@@ -65,8 +65,8 @@ export class VforkProcess {
     const status = Buffer.alloc(4);
     if (libcProcesses.waitpid(this.pid, status, WNOHANG) !== this.pid) return;
     this.#exitStatus = decodeWaitStatus(status.readInt32LE());
-    running.delete(this);
-    if (running.size === 0) process.off('SIGCHLD', reapExited);
+    runningProcesses.delete(this);
+    if (runningProcesses.size === 0) process.off('SIGCHLD', reapExited);
     for (const listener of this.#listeners) listener(this.#exitStatus);
   }
 }
@@ -80,7 +80,7 @@ export function decodeWaitStatus(status: number): ProcessExitStatus {
 }
 
 function reapExited(): void {
-  for (const each of [...running]) each.tryReap();
+  for (const each of [...runningProcesses]) each.tryReap();
 }
 
 function signalName(number: number): NodeJS.Signals {

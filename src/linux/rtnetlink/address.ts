@@ -26,7 +26,7 @@ export function addAddressRequest(
   header.writeUInt8(length, 1);
   header.writeUInt32LE(index, 4);
   return {
-    about: 'add an address',
+    description: 'add an address',
     type: RTM_ADDRESS.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([header, attribute(IFA.LOCAL, address), attribute(IFA.ADDRESS, address)]),
@@ -34,9 +34,9 @@ export function addAddressRequest(
 }
 
 /** Lists the addresses of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
-export function dumpAddresses(nsid?: number): NetlinkRequest {
+export function dumpAddressesRequest(nsid?: number): NetlinkRequest {
   return {
-    about: 'list addresses',
+    description: 'list addresses',
     type: RTM_ADDRESS.GET,
     flags: NLM_F.DUMP,
     body: Buffer.concat([

@@ -9,7 +9,7 @@ import type {
 } from '../../net/node-network.ts';
 import { NetlinkAttributes, repeatedAttribute } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { decodeAddress, dumpAddresses } from './address.ts';
+import { decodeAddress, dumpAddressesRequest } from './address.ts';
 import { dumpLinks } from './link.ts';
 import { AF } from '../socket/socket-options.ts';
 
@@ -208,24 +208,27 @@ function decodeBondMember(
 function decodeIpSettings(families: NetlinkAttributes): IpSettings {
   const v4 = families.nested(AF.INET).bytes(INET_CONF.TYPE);
   const v6 = families.nested(AF.INET6).bytes(INET6_CONF.TYPE);
-  const at = (values: Buffer, i: number): number =>
+  const readSetting = (values: Buffer, i: number): number =>
     values.length > 4 * i ? values.readInt32LE(4 * i) : 0;
   return {
     // IPv6 forwarding is a setting of the whole node. Only force_forwarding applies to one interface.
     forwards: {
-      ipv4: at(v4, INET_CONF.FORWARDING) !== 0,
-      ipv6: at(v6, INET6_CONF.FORCE_FORWARDING) !== 0,
+      ipv4: readSetting(v4, INET_CONF.FORWARDING) !== 0,
+      ipv6: readSetting(v6, INET6_CONF.FORCE_FORWARDING) !== 0,
     },
-    proxies: { ipv4: at(v4, INET_CONF.PROXY_ARP) !== 0, ipv6: at(v6, INET6_CONF.PROXY_NDP) !== 0 },
-    rpFilter: at(v4, INET_CONF.RP_FILTER) !== 0,
-    arpFilter: at(v4, INET_CONF.ARP_FILTER) !== 0,
-    arpIgnore: at(v4, INET_CONF.ARP_IGNORE),
+    proxies: {
+      ipv4: readSetting(v4, INET_CONF.PROXY_ARP) !== 0,
+      ipv6: readSetting(v6, INET6_CONF.PROXY_NDP) !== 0,
+    },
+    rpFilter: readSetting(v4, INET_CONF.RP_FILTER) !== 0,
+    arpFilter: readSetting(v4, INET_CONF.ARP_FILTER) !== 0,
+    arpIgnore: readSetting(v4, INET_CONF.ARP_IGNORE),
   };
 }
 
 function readAddresses(socket: NetlinkSocket): readonly { index: number; address: string }[] {
   return socket
-    .dump(dumpAddresses(), (message) => {
+    .dump(dumpAddressesRequest(), (message) => {
       const [family, , flags = 0] = message.body;
       const isTentative = (flags & (IFA_F.TENTATIVE | IFA_F.OPTIMISTIC)) === IFA_F.TENTATIVE;
       const isUsable = !isTentative && !(flags & IFA_F.DADFAILED);
@@ -240,7 +243,7 @@ function readVlans(socket: NetlinkSocket): readonly { index: number; vlan: Bridg
   const header = Buffer.alloc(VLANDB.HEADER_BYTES);
   header.writeUInt8(AF.BRIDGE);
   return socket
-    .dump({ about: 'list VLANs', type: RTM_VLAN.GET, flags: 0, body: header }, ({ body }) =>
+    .dump({ description: 'list VLANs', type: RTM_VLAN.GET, flags: 0, body: header }, ({ body }) =>
       repeatedAttribute(body, VLANDB.ENTRY, VLANDB.HEADER_BYTES).map((entry) => {
         // This is a struct bridge_vlan_info.
         const info = entry.bytes(VLANDB.INFO);

@@ -15,14 +15,14 @@ import { dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
 
 const IFLA = { IFNAME: 3, IFALIAS: 20, NET_NS_FD: 28, PROP_LIST: 52 } as const;
 /** MAC and broadcast address, MTU, queue length, link mode, group, GSO and GRO limits. */
-const SETTINGS = [1, 2, 4, 13, 17, 27, 40, 41, 58];
+const RESTORED_ATTRIBUTES = [1, 2, 4, 13, 17, 27, 40, 41, 58];
 /** IFF_DEBUG, IFF_NOARP, IFF_PROMISC, IFF_ALLMULTI, IFF_MULTICAST and IFF_DYNAMIC. */
-const FLAGS = 0x4 | 0x80 | 0x100 | 0x200 | 0x1000 | 0x8000;
+const RESTORED_FLAGS = 0x4 | 0x80 | 0x100 | 0x200 | 0x1000 | 0x8000;
 const RTM = { DELADDR: 21, GETADDR: 22, DELLINKPROP: 109 } as const;
 const NLA_F_NESTED = 0x8000;
 const IFA_FLAGS = 8;
 const IFA_F_MCAUTOJOIN = 0x400;
-const NONE = Buffer.alloc(0);
+const EMPTY_BUFFER = Buffer.alloc(0);
 
 export interface LinkSettings {
   readonly index: number;
@@ -36,43 +36,48 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
     const attributes = decodeAttributes(Buffer.from(body), 16);
     return {
       index: body.readInt32LE(4),
-      name: decodeCString(attributes.get(IFLA.IFNAME) ?? NONE),
-      flags: body.readUInt32LE(8) & FLAGS,
+      name: decodeCString(attributes.get(IFLA.IFNAME) ?? EMPTY_BUFFER),
+      flags: body.readUInt32LE(8) & RESTORED_FLAGS,
       attributes,
     };
   });
 }
 
 /** Moves a link to another network namespace and gives it this name there. */
-export function moveLinkAs(index: number, name: string, netnsFd: number): NetlinkRequest {
+export function moveLinkAsRequest(index: number, name: string, netnsFd: number): NetlinkRequest {
   const body = Buffer.concat([
     interfaceHeader(index),
     attribute(IFLA.IFNAME, encodeCString(name)),
     attribute(IFLA.NET_NS_FD, encodeU32(netnsFd)),
   ]);
-  return { about: `move ${name}`, type: RTM_LINK.NEW, flags: 0, body };
+  return { description: `move ${name}`, type: RTM_LINK.NEW, flags: 0, body };
 }
 
 /** Returns the requests that restore a link's original settings. */
-export function resetLink(
+export function resetLinkRequests(
   current: LinkSettings,
   original: LinkSettings,
 ): readonly NetlinkRequest[] {
-  const changed = [...SETTINGS, IFLA.IFALIAS].flatMap((type) => {
-    const value = original.attributes.get(type) ?? NONE;
-    return value.equals(current.attributes.get(type) ?? NONE) ? [] : [attribute(type, value)];
+  const changed = [...RESTORED_ATTRIBUTES, IFLA.IFALIAS].flatMap((type) => {
+    const value = original.attributes.get(type) ?? EMPTY_BUFFER;
+    return value.equals(current.attributes.get(type) ?? EMPTY_BUFFER)
+      ? []
+      : [attribute(type, value)];
   });
-  const about = `reset ${current.name}`;
+  const description = `reset ${current.name}`;
   const requests: NetlinkRequest[] = [];
   if (changed.length > 0 || current.flags !== original.flags) {
-    const body = Buffer.concat([interfaceHeader(current.index, original.flags, FLAGS), ...changed]);
-    requests.push({ about, type: RTM_LINK.NEW, flags: 0, body });
+    const body = Buffer.concat([
+      interfaceHeader(current.index, original.flags, RESTORED_FLAGS),
+      ...changed,
+    ]);
+    requests.push({ description, type: RTM_LINK.NEW, flags: 0, body });
   }
   const altNames = current.attributes.get(IFLA.PROP_LIST);
   if (altNames !== undefined && !original.attributes.has(IFLA.PROP_LIST)) {
     const list = attribute(IFLA.PROP_LIST | NLA_F_NESTED, altNames);
     const body = Buffer.concat([interfaceHeader(current.index), list]);
-    requests.push({ about, type: RTM.DELLINKPROP, flags: 0, body });
+    requests.push({ description, type: RTM.DELLINKPROP, flags: 0, body });
   }
   return requests;
 }
@@ -80,17 +85,19 @@ export function resetLink(
 /** The kernel leaves the group of an `autojoin` address only if the address is deleted explicitly. */
 export function deleteAutojoinAddresses(socket: NetlinkSocket): void {
   const list = {
-    about: 'list addresses',
+    description: 'list addresses',
     type: RTM.GETADDR,
     flags: NLM_F.DUMP,
     body: Buffer.alloc(8),
   };
-  const joined = socket
+  const autojoinAddresses = socket
     .dump(list, ({ body }) => Buffer.from(body))
     .filter((body) => {
       const flags = decodeAttributes(body, 8).get(IFA_FLAGS)?.readUInt32LE(0) ?? 0;
       return (flags & IFA_F_MCAUTOJOIN) !== 0;
     });
-  const about = 'delete an autojoin address';
-  socket.request(joined.map((body) => ({ about, type: RTM.DELADDR, flags: 0, body })));
+  const description = 'delete an autojoin address';
+  socket.request(
+    autojoinAddresses.map((body) => ({ description, type: RTM.DELADDR, flags: 0, body })),
+  );
 }

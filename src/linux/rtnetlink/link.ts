@@ -82,7 +82,7 @@ function endAttributes(end: VethEnd): Buffer[] {
 export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
   const peerInfo = Buffer.concat([interfaceHeader(peer.index), ...endAttributes(peer)]);
   return {
-    about: `create ${upEnd.name} = ${peer.name}`,
+    description: `create ${upEnd.name} = ${peer.name}`,
     type: RTM_LINK.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([
@@ -99,7 +99,7 @@ export function createVeth(upEnd: VethEnd, peer: VethEnd): NetlinkRequest {
 /** Creates a dummy device, which discards all frames, and sets it admin-up. */
 export function createDummy(end: VethEnd): NetlinkRequest {
   return {
-    about: `create ${end.name}`,
+    description: `create ${end.name}`,
     type: RTM_LINK.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([
@@ -110,9 +110,9 @@ export function createDummy(end: VethEnd): NetlinkRequest {
   };
 }
 
-export function setLinkUp(index: number, up: boolean, about: string): NetlinkRequest {
+export function setLinkUp(index: number, up: boolean, label: string): NetlinkRequest {
   return {
-    about: `${up ? 'bring up' : 'take down'} ${about}`,
+    description: `${up ? 'bring up' : 'take down'} ${label}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: interfaceHeader(index, up ? IFF_UP : 0, IFF_UP),
@@ -123,14 +123,14 @@ export function setLinkUp(index: number, up: boolean, about: string): NetlinkReq
  * Builds a no-op change to the loopback device. It takes the same lock as other link changes, so its reply arrives
  * after they finish.
  */
-export function awaitLinkChanges(): NetlinkRequest {
-  return { about: 'wait for links', type: RTM_LINK.NEW, flags: 0, body: interfaceHeader(1) };
+export function linkBarrierRequest(): NetlinkRequest {
+  return { description: 'wait for links', type: RTM_LINK.NEW, flags: 0, body: interfaceHeader(1) };
 }
 
 /** Applies the settings that an externally created link needs to be a wire end. */
-export function configureWireEnd(index: number, mtu: number, about: string): NetlinkRequest {
+export function configureWireEnd(index: number, mtu: number, label: string): NetlinkRequest {
   return {
-    about: `set up ${about}`,
+    description: `set up ${label}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([
@@ -144,26 +144,31 @@ export function configureWireEnd(index: number, mtu: number, about: string): Net
 /**
  * Sets the default packet limit for the interface's qdiscs. A length of 0 means that the interface should not queue.
  */
-export function setQueueLength(index: number, packets: number, about: string): NetlinkRequest {
+export function setQueueLength(index: number, packets: number, label: string): NetlinkRequest {
   return {
-    about: `set the queue length of ${about}`,
+    description: `set the queue length of ${label}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([interfaceHeader(index), attribute(IFLA.TXQLEN, encodeU32(packets))]),
   };
 }
 
-export function deleteLink(index: number, about: string): NetlinkRequest {
-  return { about: `delete ${about}`, type: RTM_LINK.DEL, flags: 0, body: interfaceHeader(index) };
+export function deleteLink(index: number, label: string): NetlinkRequest {
+  return {
+    description: `delete ${label}`,
+    type: RTM_LINK.DEL,
+    flags: 0,
+    body: interfaceHeader(index),
+  };
 }
 
 /**
  * Moves a link to another network namespace. It keeps its index, name and MAC address, and loses everything that was
  * configured on top of it.
  */
-export function moveLink(index: number, netnsFd: number, about: string): NetlinkRequest {
+export function moveLink(index: number, netnsFd: number, label: string): NetlinkRequest {
   return {
-    about: `move ${about}`,
+    description: `move ${label}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([interfaceHeader(index), attribute(IFLA.NET_NS_FD, encodeU32(netnsFd))]),
@@ -176,7 +181,7 @@ export function moveAndRenameLink(
   to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>,
 ): NetlinkRequest {
   return {
-    about: `move ${to.name}`,
+    description: `move ${to.name}`,
     type: RTM_LINK.NEW,
     flags: 0,
     body: Buffer.concat([
@@ -191,7 +196,7 @@ export function moveAndRenameLink(
 /** Lists the links of this namespace, or of the one with this nsid. An nsid requires NETLINK_GET_STRICT_CHK. */
 export function dumpLinks(nsid?: number): NetlinkRequest {
   return {
-    about: 'list links',
+    description: 'list links',
     type: RTM_LINK.GET,
     flags: NLM_F.DUMP,
     body: Buffer.concat([
@@ -206,9 +211,9 @@ export function dumpLinks(nsid?: number): NetlinkRequest {
  * Queries one link of this namespace, or of the one with this nsid. Since Linux 6.12, the query makes the kernel
  * process the link's pending carrier change. Without a query, it processes only a few hundred changes per second.
  */
-export function getLink(index: number, nsid: number | undefined, about: string): NetlinkRequest {
+export function getLink(index: number, nsid: number | undefined, label: string): NetlinkRequest {
   return {
-    about: `query ${about}`,
+    description: `query ${label}`,
     type: RTM_LINK.GET,
     flags: 0,
     body: Buffer.concat([
@@ -224,7 +229,7 @@ export interface LinkMessage {
   readonly index: number;
   /** True for RTM_DELLINK. With family AF.BRIDGE, it means only that the link is no longer a bridge port. */
   readonly removed: boolean;
-  readonly fromBridge: boolean;
+  readonly isFromBridge: boolean;
   readonly name: string;
   readonly adminUp: boolean;
   /** IFF_LOWER_UP, which means that the peer exists and is up. */
@@ -255,7 +260,7 @@ export function decodeLink(message: NetlinkMessage): LinkMessage {
   return {
     index: body.readInt32LE(4),
     removed: message.type === RTM_LINK.DEL,
-    fromBridge: body.readUInt8(0) === AF.BRIDGE,
+    isFromBridge: body.readUInt8(0) === AF.BRIDGE,
     name: decodeCString(attributes.get(IFLA.IFNAME) ?? Buffer.alloc(0)),
     adminUp: (flags & IFF_UP) !== 0,
     carrier: (flags & IFF_LOWER_UP) !== 0,

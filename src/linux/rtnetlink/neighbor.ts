@@ -48,7 +48,7 @@ export function listNeighbors(): readonly NeighborMessage[] {
 function dumpNeighbors(family: number): NetlinkRequest {
   const body = Buffer.alloc(HEADER.bytes);
   body.writeUInt8(family, HEADER.family);
-  return { about: 'list neighbors', type: RTM_NEIGHBOR.GET, flags: 0, body };
+  return { description: 'list neighbors', type: RTM_NEIGHBOR.GET, flags: 0, body };
 }
 
 /** Returns an empty list if the message does not describe a change. */

@@ -52,15 +52,15 @@ export function readNetworkSettings(
 ): NodeNetworkSettings {
   const sysctl = (path: string): number =>
     Number(readOrDefault('0', () => readFileSync(`/proc/sys/net/${path}`, 'utf8')));
-  const isOn = (family: string, name: string): boolean =>
+  const isEnabled = (family: string, name: string): boolean =>
     sysctl(`${family}/conf/all/${name}`) !== 0;
   return {
     all: {
       // Writing the IPv4 setting for `all` copies it to each interface, and only the copies count.
-      forwards: { ipv4: false, ipv6: isOn('ipv6', 'forwarding') },
-      proxies: { ipv4: isOn('ipv4', 'proxy_arp'), ipv6: isOn('ipv6', 'proxy_ndp') },
-      rpFilter: isOn('ipv4', 'rp_filter'),
-      arpFilter: isOn('ipv4', 'arp_filter'),
+      forwards: { ipv4: false, ipv6: isEnabled('ipv6', 'forwarding') },
+      proxies: { ipv4: isEnabled('ipv4', 'proxy_arp'), ipv6: isEnabled('ipv6', 'proxy_ndp') },
+      rpFilter: isEnabled('ipv4', 'rp_filter'),
+      arpFilter: isEnabled('ipv4', 'arp_filter'),
       arpIgnore: sysctl('ipv4/conf/all/arp_ignore'),
     },
     avoidsDeadNeighbors: sysctl('ipv4/fib_multipath_use_neigh') !== 0,

@@ -27,7 +27,7 @@ export function classId(major: number, minor: number): number {
 
 /** Identifies a qdisc. `parent` is a class of another qdisc, or `TC_ROOT`. */
 export interface QdiscLocation {
-  readonly device: number;
+  readonly ifindex: number;
   readonly handle: number;
   readonly parent: number;
 }
@@ -41,24 +41,24 @@ export interface QdiscSpec {
 /** Encodes a struct tcmsg. */
 function tcHeader(location: QdiscLocation): Buffer {
   const out = Buffer.alloc(20);
-  out.writeInt32LE(location.device, 4);
+  out.writeInt32LE(location.ifindex, 4);
   out.writeUInt32LE(location.handle >>> 0, 8);
   out.writeUInt32LE(location.parent >>> 0, 12);
   return out;
 }
 
 function formatLocation(location: QdiscLocation): string {
-  return `${(location.handle >>> 16).toString(16)}: on interface ${String(location.device)}`;
+  return `${(location.handle >>> 16).toString(16)}: on interface ${String(location.ifindex)}`;
 }
 
-function encode(
+function buildQdiscRequest(
   verb: string,
   flags: number,
   location: QdiscLocation,
   qdisc: QdiscSpec,
 ): NetlinkRequest {
   return {
-    about: `${verb} ${qdisc.kind} ${formatLocation(location)}`,
+    description: `${verb} ${qdisc.kind} ${formatLocation(location)}`,
     type: RTM_QDISC.NEW,
     flags,
     body: Buffer.concat([
@@ -70,12 +70,12 @@ function encode(
 }
 
 export function addQdisc(location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
-  return encode('add', NLM_F.CREATE | NLM_F.EXCL, location, qdisc);
+  return buildQdiscRequest('add', NLM_F.CREATE | NLM_F.EXCL, location, qdisc);
 }
 
 /** Changes a qdisc and keeps its queue. Pass all options, because omitted ones may keep their old values. */
 export function changeQdisc(location: QdiscLocation, qdisc: QdiscSpec): NetlinkRequest {
-  return encode('change', 0, location, qdisc);
+  return buildQdiscRequest('change', 0, location, qdisc);
 }
 
 /**
@@ -83,20 +83,20 @@ export function changeQdisc(location: QdiscLocation, qdisc: QdiscSpec): NetlinkR
  * that position has another handle.
  */
 export function deleteQdisc(location: QdiscLocation): NetlinkRequest {
-  const about = `delete ${formatLocation(location)}`;
-  return { about, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(location) };
+  const description = `delete ${formatLocation(location)}`;
+  return { description, type: RTM_QDISC.DEL, flags: 0, body: tcHeader(location) };
 }
 
 /** Lists the namespace's qdiscs, except hidden ones. */
 export function dumpQdiscs(): NetlinkRequest {
   const body = Buffer.alloc(20);
-  return { about: 'list qdiscs', type: RTM_QDISC.GET, flags: NLM_F.DUMP, body };
+  return { description: 'list qdiscs', type: RTM_QDISC.GET, flags: NLM_F.DUMP, body };
 }
 
 /** Without NLM_F_ECHO, the kernel sends the reply to the group RTNLGRP_TC instead of to the requester. */
 export function getQdisc(location: QdiscLocation): NetlinkRequest {
-  const about = `read ${formatLocation(location)}`;
-  return { about, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(location) };
+  const description = `read ${formatLocation(location)}`;
+  return { description, type: RTM_QDISC.GET, flags: NLM_F.ECHO, body: tcHeader(location) };
 }
 
 /**
@@ -181,7 +181,7 @@ export function decodeQdisc(message: NetlinkMessage): QdiscState {
   const queue = stats.get(TCA_STATS.QUEUE);
   return {
     location: {
-      device: body.readInt32LE(4),
+      ifindex: body.readInt32LE(4),
       handle: body.readUInt32LE(8),
       parent: body.readUInt32LE(12),
     },

@@ -21,7 +21,7 @@ const ENCAPSULATIONS = 'none mpls ip ila ip6 seg6 bpf seg6local rpl ioam6 xfrm'.
 /** The size of struct rtmsg and of struct fib_rule_hdr. */
 export const ROUTE_HEADER_BYTES = 12;
 const PROTOCOL_BOOT = 3;
-const TYPE = {
+const ROUTE_TYPE = {
   UNICAST: 1,
   LOCAL: 2,
   BROADCAST: 3,
@@ -61,9 +61,22 @@ export interface KernelRoute extends Route {
  * handled as if it did not.
  */
 export function addThrowDefaultRoute(metric: number): NetlinkRequest {
-  const header = [AF.INET, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, TYPE.THROW, 0, 0, 0, 0];
+  const header = [
+    AF.INET,
+    0,
+    0,
+    0,
+    ROUTE_TABLE.MAIN,
+    PROTOCOL_BOOT,
+    0,
+    ROUTE_TYPE.THROW,
+    0,
+    0,
+    0,
+    0,
+  ];
   return {
-    about: 'add a default route',
+    description: 'add a default route',
     type: RTM_ROUTE.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
     body: Buffer.concat([Buffer.from(header), attribute(RTA.PRIORITY, encodeU32(metric))]),
@@ -78,7 +91,7 @@ export function readRoutes(socket: NetlinkSocket): readonly KernelRoute[] {
   // The kernel lists the exceptions of a route right after that route.
   let parent: KernelRoute | undefined;
   return socket
-    .dump({ about: 'list routes', type: RTM_ROUTE.GET, flags: 0, body }, (message) => {
+    .dump({ description: 'list routes', type: RTM_ROUTE.GET, flags: 0, body }, (message) => {
       if (isException(message)) return parent && decodeRedirect(message, parent);
       parent = decodeRoute(message);
       return parent;
@@ -95,7 +108,7 @@ export function hasRouteExceptions(socket: NetlinkSocket): boolean {
       const body = Buffer.alloc(ROUTE_HEADER_BYTES);
       body.writeUInt8(family);
       body.writeUInt32LE(RTM_F_CLONED, FLAGS_OFFSET);
-      const request = { about: 'list route exceptions', type: RTM_ROUTE.GET, flags: 0, body };
+      const request = { description: 'list route exceptions', type: RTM_ROUTE.GET, flags: 0, body };
       return socket.dump(request, isException).includes(true);
     });
   } finally {
@@ -133,7 +146,7 @@ function decodeRedirect({ body }: NetlinkMessage, parent: KernelRoute): KernelRo
 
 /** Routes and rules use the same numbers for blackhole, unreachable and prohibit. */
 export function isDiscardType(type: number): boolean {
-  return type >= TYPE.BLACKHOLE && type <= TYPE.PROHIBIT;
+  return type >= ROUTE_TYPE.BLACKHOLE && type <= ROUTE_TYPE.PROHIBIT;
 }
 
 /** Returns the destination prefix of a route or rule. */
@@ -141,8 +154,8 @@ export function decodeDestinationPrefix(
   body: Buffer,
   attributes: ReadonlyMap<number, Buffer>,
 ): string {
-  const any = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
-  return `${formatIpBytes(attributes.get(RTA.DST) ?? any)}/${body.readUInt8(1)}`;
+  const unspecifiedAddress = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
+  return `${formatIpBytes(attributes.get(RTA.DST) ?? unspecifiedAddress)}/${body.readUInt8(1)}`;
 }
 
 /** Returns undefined for other messages, and for the link-local and multicast routes that every IPv6 interface has. */
@@ -164,9 +177,9 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
   };
   const multipath = attributes.get(RTA.MULTIPATH);
   const ifindex = attributes.get(RTA.OIF)?.readInt32LE(0) ?? 0;
-  const all =
+  const rawHops =
     multipath === undefined ? [{ flags, ifindex, attributes }] : [...decodeHops(multipath)];
-  const hops = all.filter((hop) => !(hop.flags & RTNH_F_DEAD)).map(toNextHop);
+  const hops = rawHops.filter((hop) => !(hop.flags & RTNH_F_DEAD)).map(toNextHop);
   // IPv6 events and dumps list next hops in different orders.
   hops.sort((a, b) => a.ifindex - b.ifindex || ((a.gateway ?? '') < (b.gateway ?? '') ? -1 : 1));
   const unsupportedRoute = (unsupported: string): KernelRoute => ({
@@ -177,22 +190,22 @@ export function decodeRoute({ type, body }: NetlinkMessage): KernelRoute | undef
   });
   if (key.isConditional)
     return unsupportedRoute(tos === 0 ? 'a source-specific route' : 'a TOS route');
-  if (kind === TYPE.THROW) return { ...key, action: 'throw', hops: [] };
+  if (kind === ROUTE_TYPE.THROW) return { ...key, action: 'throw', hops: [] };
   if (isDiscardType(kind)) return { ...key, action: 'discard', hops: [] };
-  const extra = [attributes, ...all.map((hop) => hop.attributes)]
-    .map(unknownAttribute)
+  const unsupportedFeature = [attributes, ...rawHops.map((hop) => hop.attributes)]
+    .map(describeUnknownAttribute)
     .find(Boolean);
-  if (extra !== undefined) return unsupportedRoute(extra);
-  if (kind === TYPE.LOCAL) return { ...key, action: 'local', hops: [] };
-  if (kind === TYPE.BROADCAST) return { ...key, action: 'broadcast', hops: [] };
-  if (kind === TYPE.ANYCAST) return { ...key, action: 'anycast', hops: [] };
-  if (kind !== TYPE.UNICAST) return unsupportedRoute(`a route of type ${kind}`);
-  if (all.some((hop) => hop.ifindex === 0))
+  if (unsupportedFeature !== undefined) return unsupportedRoute(unsupportedFeature);
+  if (kind === ROUTE_TYPE.LOCAL) return { ...key, action: 'local', hops: [] };
+  if (kind === ROUTE_TYPE.BROADCAST) return { ...key, action: 'broadcast', hops: [] };
+  if (kind === ROUTE_TYPE.ANYCAST) return { ...key, action: 'anycast', hops: [] };
+  if (kind !== ROUTE_TYPE.UNICAST) return unsupportedRoute(`a route of type ${kind}`);
+  if (rawHops.some((hop) => hop.ifindex === 0))
     return unsupportedRoute('a next-hop object (nexthop_compat_mode is 0)');
   return { ...key, action: 'forward', hops };
 }
 
-function unknownAttribute(attributes: ReadonlyMap<number, Buffer>): string | undefined {
+function describeUnknownAttribute(attributes: ReadonlyMap<number, Buffer>): string | undefined {
   const encap = attributes.get(RTA_ENCAP_TYPE)?.readUInt16LE(0);
   if (encap !== undefined) return `a route with encap ${ENCAPSULATIONS[encap] ?? encap}`;
   const unknown = [...attributes.keys()].find((type) => !KNOWN_ATTRIBUTES.has(type));
@@ -207,8 +220,8 @@ interface RawHop {
 }
 
 function* decodeHops(payload: Buffer): Generator<RawHop> {
-  for (let at = 0; at < payload.length; at += align4(payload.readUInt16LE(at))) {
-    const hop = payload.subarray(at, at + payload.readUInt16LE(at));
+  for (let offset = 0; offset < payload.length; offset += align4(payload.readUInt16LE(offset))) {
+    const hop = payload.subarray(offset, offset + payload.readUInt16LE(offset));
     yield {
       flags: hop.readUInt8(2),
       ifindex: hop.readInt32LE(4),

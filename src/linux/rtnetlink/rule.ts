@@ -30,7 +30,7 @@ const FIB_RULE_INVERT = 2;
 export function readRoutingRules(socket: NetlinkSocket): readonly RoutingRule[] {
   const body = Buffer.alloc(ROUTE_HEADER_BYTES);
   return socket
-    .dump({ about: 'list rules', type: RTM_RULE.GET, flags: 0, body }, decodeRule)
+    .dump({ description: 'list rules', type: RTM_RULE.GET, flags: 0, body }, decodeRule)
     .flat();
 }
 
@@ -51,12 +51,12 @@ function decodeRule({ body }: NetlinkMessage): readonly RoutingRule[] {
   const isForVrfs = attributes.has(FRA.L3MDEV);
   if (isForVrfs && isDiscardType(action)) keywords.push('l3mdev');
   const lookup = isForVrfs ? 'vrf' : (attributes.get(FRA.TABLE)?.readUInt32LE(0) ?? table);
-  const any = family === AF.INET ? '0.0.0.0/0' : '::/0';
+  const defaultPrefix = family === AF.INET ? '0.0.0.0/0' : '::/0';
   return [
     {
       family: family === AF.INET ? 'ipv4' : 'ipv6',
       // An inverted rule can match any destination.
-      prefix: isInverted ? any : decodeDestinationPrefix(body, attributes),
+      prefix: isInverted ? defaultPrefix : decodeDestinationPrefix(body, attributes),
       action: isDiscardType(action) ? 'discard' : lookup,
       suppressLength: attributes.get(FRA.SUPPRESS_PREFIXLEN)?.readInt32LE(0) ?? -1,
       ...(keywords.length > 0 && {

@@ -21,14 +21,14 @@ const TICK_S = 64e-9;
 /** A default ping fits into this size. A larger byte limit acts like an MTU. */
 const SMALL_FRAME_BYTES = 128;
 /** Qdiscs that only queue, shape or delay, unless they have a filter. */
-const QUEUES = new Set(
+const SUPPORTED_QDISC_KINDS = new Set(
   'noqueue pfifo_fast pfifo bfifo mq fq fq_codel codel sfq cake tbf htb prio netem'.split(' '),
 );
 
 /** Describes the unsupported qdiscs and filters, by interface index. */
 export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<number, string>> {
   const request = {
-    about: 'list qdiscs',
+    description: 'list qdiscs',
     type: RTM_TC.GET_QDISC,
     flags: 0,
     body: Buffer.alloc(HEADER.bytes),
@@ -36,24 +36,24 @@ export function readTrafficControl(socket: NetlinkSocket): Readonly<Record<numbe
   const qdiscs = socket.dump(request, ({ body }) => {
     const attributes = new NetlinkAttributes(body, HEADER.bytes);
     const kind = attributes.text(TCA.KIND);
-    const losesAll =
+    const dropsAllPackets =
       kind === 'netem' && attributes.bytes(TCA.OPTIONS).readUInt32LE(NETEM_LOSS_OFFSET) === U32_MAX;
     return {
       kind,
-      losesAll,
+      losesAll: dropsAllPackets,
       isTooSmall: isLimitTooSmall(kind, attributes),
       index: body.readInt32LE(HEADER.index),
       handle: body.readUInt32LE(HEADER.handle),
     };
   });
-  const found: Record<number, string> = {};
-  for (const { kind, losesAll, isTooSmall, index, handle } of qdiscs) {
-    if (!QUEUES.has(kind)) found[index] = `the tc qdisc ${kind}`;
-    else if (losesAll) found[index] = 'a netem qdisc with 100% loss';
-    else if (isTooSmall) found[index] = `a ${kind} qdisc that is too small for a packet`;
-    else if (handle !== 0 && hasFilter(socket, index, handle)) found[index] = 'a tc filter';
+  const descriptions: Record<number, string> = {};
+  for (const { kind, losesAll: dropsAllPackets, isTooSmall, index, handle } of qdiscs) {
+    if (!SUPPORTED_QDISC_KINDS.has(kind)) descriptions[index] = `the tc qdisc ${kind}`;
+    else if (dropsAllPackets) descriptions[index] = 'a netem qdisc with 100% loss';
+    else if (isTooSmall) descriptions[index] = `a ${kind} qdisc that is too small for a packet`;
+    else if (handle !== 0 && hasFilter(socket, index, handle)) descriptions[index] = 'a tc filter';
   }
-  return found;
+  return descriptions;
 }
 
 /** Returns true if a qdisc's limit is too small even for a small packet. */
@@ -80,6 +80,6 @@ function hasFilter(socket: NetlinkSocket, index: number, parent: number): boolea
   const body = Buffer.alloc(HEADER.bytes);
   body.writeInt32LE(index, HEADER.index);
   body.writeUInt32LE(parent, HEADER.parent);
-  const request = { about: 'list tc filters', type: RTM_TC.GET_FILTER, flags: 0, body };
+  const request = { description: 'list tc filters', type: RTM_TC.GET_FILTER, flags: 0, body };
   return socket.dump(request, () => true).length > 0;
 }

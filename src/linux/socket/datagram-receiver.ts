@@ -41,10 +41,10 @@ export function allocateDatagramBuffers(batch: number, dataBytes: number): Datag
 
 export interface ReceiverSizes {
   /** The number of datagrams per system call. */
-  readonly batch: number;
+  readonly batchSize: number;
   /** Longer datagrams are truncated to this size. */
   readonly dataBytes: number;
-  readonly nameBytes: number;
+  readonly addressBytes: number;
   /** Makes `length` return the original size of a truncated datagram. */
   readonly wholeLength?: boolean;
 }
@@ -60,21 +60,24 @@ export class DatagramReceiver {
   readonly #headerWords: Uint32Array;
   readonly control: Buffer;
   readonly data: Buffer;
-  readonly names: Buffer;
+  readonly senderAddresses: Buffer;
 
   constructor(sizes: ReceiverSizes) {
-    const { batch, dataBytes, nameBytes } = sizes;
+    const { batchSize, dataBytes, addressBytes } = sizes;
     this.#sizes = sizes;
-    this.#buffers = allocateDatagramBuffers(batch, dataBytes);
+    this.#buffers = allocateDatagramBuffers(batchSize, dataBytes);
     const { headers, data } = this.#buffers;
     this.#headerWords = new Uint32Array(headers.buffer, headers.byteOffset, headers.length / 4);
     this.data = data;
-    this.control = Buffer.alloc(batch * CONTROL_BYTES);
-    this.names = Buffer.alloc(Math.max(1, batch * nameBytes));
-    const addresses = { control: bufferAddress(this.control), names: bufferAddress(this.names) };
-    for (let k = 0; k < batch; k++) {
+    this.control = Buffer.alloc(batchSize * CONTROL_BYTES);
+    this.senderAddresses = Buffer.alloc(Math.max(1, batchSize * addressBytes));
+    const addresses = {
+      control: bufferAddress(this.control),
+      names: bufferAddress(this.senderAddresses),
+    };
+    for (let k = 0; k < batchSize; k++) {
       const header = k * MMSGHDR.bytes;
-      const name = nameBytes > 0 ? addresses.names + BigInt(k * nameBytes) : 0n;
+      const name = addressBytes > 0 ? addresses.names + BigInt(k * addressBytes) : 0n;
       headers.writeBigUInt64LE(name, header + MMSGHDR.name);
       headers.writeBigUInt64LE(
         addresses.control + BigInt(k * CONTROL_BYTES),
@@ -88,14 +91,14 @@ export class DatagramReceiver {
    * `lastErrno()`, to EAGAIN if the socket is empty.
    */
   receive(fd: number, extraFlags = 0): number {
-    const { batch, nameBytes, wholeLength = false } = this.#sizes;
-    for (let k = 0; k < batch; k++) {
+    const { batchSize, addressBytes, wholeLength = false } = this.#sizes;
+    for (let k = 0; k < batchSize; k++) {
       const header = (k * MMSGHDR.bytes) / 4;
-      this.#headerWords[header + MMSGHDR.nameLength / 4] = nameBytes;
+      this.#headerWords[header + MMSGHDR.nameLength / 4] = addressBytes;
       this.#headerWords[header + MMSGHDR.controlLength / 4] = CONTROL_BYTES;
     }
     const flags = MSG.DONTWAIT + extraFlags + (wholeLength ? MSG.TRUNC : 0);
-    return libcUnchecked.recvmmsg(fd, this.#buffers.headers, batch, flags, null);
+    return libcUnchecked.recvmmsg(fd, this.#buffers.headers, batchSize, flags, null);
   }
 
   /** Returns the offset of datagram `k` in `data`. */
@@ -108,8 +111,8 @@ export class DatagramReceiver {
     return this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.received);
   }
 
-  nameOffset(k: number): number {
-    return k * this.#sizes.nameBytes;
+  senderAddressOffset(k: number): number {
+    return k * this.#sizes.addressBytes;
   }
 
   /** Returns the offset in `control` of datagram `k`'s control data with this level and type, or -1. */
@@ -117,13 +120,14 @@ export class DatagramReceiver {
     const start = k * CONTROL_BYTES;
     const length = this.#buffers.headers.readUInt32LE(k * MMSGHDR.bytes + MMSGHDR.controlLength);
     const end = start + Math.min(length, CONTROL_BYTES);
-    for (let at = start; at + 16 <= end;) {
-      const size = this.control.readUInt32LE(at);
+    for (let offset = start; offset + 16 <= end;) {
+      const size = this.control.readUInt32LE(offset);
       const isWanted =
-        this.control.readInt32LE(at + 8) === level && this.control.readInt32LE(at + 12) === type;
-      if (isWanted) return at + 16;
+        this.control.readInt32LE(offset + 8) === level &&
+        this.control.readInt32LE(offset + 12) === type;
+      if (isWanted) return offset + 16;
       if (size < 16) break;
-      at += (size + 7) & ~7;
+      offset += (size + 7) & ~7;
     }
     return -1;
   }

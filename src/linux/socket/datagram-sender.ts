@@ -3,7 +3,7 @@ import { libcUnchecked, lastErrno } from '../syscall/libc.ts';
 
 export interface SenderSizes {
   /** The number of datagrams per system call. */
-  readonly batch: number;
+  readonly batchSize: number;
   /** The size of the largest datagram. */
   readonly dataBytes: number;
 }
@@ -15,23 +15,23 @@ export class DatagramSender {
 
   constructor(sizes: SenderSizes) {
     this.#sizes = sizes;
-    this.#buffers = allocateDatagramBuffers(sizes.batch, sizes.dataBytes);
+    this.#buffers = allocateDatagramBuffers(sizes.batchSize, sizes.dataBytes);
   }
 
   get data(): Buffer {
     return this.#buffers.data;
   }
 
-  get batch(): number {
-    return this.#sizes.batch;
+  get batchSize(): number {
+    return this.#sizes.batchSize;
   }
 
   /** Sets datagram `k` of the next batch, and returns its offset in `data`. */
-  put(k: number, datagram: Uint8Array): number {
-    const at = k * this.#sizes.dataBytes;
-    this.data.set(datagram, at);
+  setDatagram(k: number, datagram: Uint8Array): number {
+    const offset = k * this.#sizes.dataBytes;
+    this.data.set(datagram, offset);
     this.#buffers.vectors.writeUInt32LE(datagram.length, k * 16 + 8);
-    return at;
+    return offset;
   }
 
   /**

@@ -15,7 +15,7 @@ import { SO, SOCK, setReceiveBuffer, setSocketOption } from './socket-options.ts
 
 /** Datagram sockets in a node's network namespace. Sending from a node needs only a file descriptor, not a process. */
 
-const DATAGRAM = SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
+const DATAGRAM_SOCKET_TYPE = SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 const IPPROTO_ICMP = { ipv4: 1, ipv6: 58 } as const;
 /**
  * The error codes that mean no route. EADDRNOTAVAIL means that the source address is missing or still in duplicate
@@ -40,16 +40,16 @@ export interface NodeSocket {
 /** Opens an ICMP echo socket ("ping socket" in icmp(7)). The kernel fills in the identifier and the checksum. */
 export function openPingSocket(node: SocketNamespace, family: IpFamily = 'ipv4'): NodeSocket {
   return openNodeSocket(node, () => {
-    const before = readFileSync(PING_GROUP_RANGE, 'utf8');
+    const originalRange = readFileSync(PING_GROUP_RANGE, 'utf8');
     writeFileSync(PING_GROUP_RANGE, '0 0');
     try {
-      const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM, IPPROTO_ICMP[family]);
+      const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM_SOCKET_TYPE, IPPROTO_ICMP[family]);
       prepareToReceive(fd);
       return fd;
     } finally {
       // The kernel checks the setting only when a socket is opened. Restore it, because the node may belong to an
       // existing lab.
-      writeFileSync(PING_GROUP_RANGE, before);
+      writeFileSync(PING_GROUP_RANGE, originalRange);
     }
   });
 }
@@ -59,7 +59,7 @@ export function openPingSocket(node: SocketNamespace, family: IpFamily = 'ipv4')
  */
 export function openUdpSender(node: SocketNamespace, family: IpFamily = 'ipv4'): NodeSocket {
   return openNodeSocket(node, () => {
-    const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM, 0);
+    const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM_SOCKET_TYPE, 0);
     setSocketOption(fd, SO.REUSEADDR, 1);
     return fd;
   });
@@ -71,7 +71,7 @@ export function openUdpReceiver(
   family: IpFamily = 'ipv4',
 ): NodeSocket {
   return openNodeSocket(node, () => {
-    const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM, 0);
+    const fd = libc.socket(SOCKET_DOMAIN[family], DATAGRAM_SOCKET_TYPE, 0);
     prepareToReceive(fd);
     const address = encodeSockaddr(anyAddress(family), port);
     try {
@@ -85,11 +85,11 @@ export function openUdpReceiver(
 }
 
 /** Opens a UDP socket for requests and replies. The socket is still connecting, and emits 'connect' or 'error'. */
-export function connectUdpFrom(node: SocketNamespace, path: SocketEndpoints): Socket {
-  const fd = openClientSocket(node, DATAGRAM, path);
+export function connectUdpFrom(node: SocketNamespace, endpoints: SocketEndpoints): Socket {
+  const fd = openClientSocket(node, DATAGRAM_SOCKET_TYPE, endpoints);
   setReceiveBuffer(fd, RECEIVE_BUFFER_BYTES);
-  const socket = createSocket(path.target.family === 'ipv4' ? 'udp4' : 'udp6').bind({ fd });
-  socket.connect(path.port, path.target.address);
+  const socket = createSocket(endpoints.target.family === 'ipv4' ? 'udp4' : 'udp6').bind({ fd });
+  socket.connect(endpoints.port, endpoints.target.address);
   return socket;
 }
 

@@ -12,19 +12,19 @@ import { SO, SOCK, setSocketOption } from './socket-options.ts';
 
 /** TCP sockets in a node's network namespace. */
 
-const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
+const STREAM_SOCKET_TYPE = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
 
 /**
  * Starts a connection from a node. The socket's events report the outcome.
  * @throws SystemCallError if the source address does not exist
  */
-export function connectTcpFrom(node: SocketNamespace, path: SocketEndpoints): Socket {
-  const fd = openClientSocket(node, STREAM, path);
+export function connectTcpFrom(node: SocketNamespace, endpoints: SocketEndpoints): Socket {
+  const fd = openClientSocket(node, STREAM_SOCKET_TYPE, endpoints);
   const socket = new Socket({ fd, readable: true, writable: true });
   // Callers detect a failure through the operation that they are waiting for.
   socket.on('error', () => undefined);
   socket.setNoDelay(true);
-  return socket.connect({ host: path.target.address, port: path.port });
+  return socket.connect({ host: endpoints.target.address, port: endpoints.port });
 }
 
 /** Waits until a connecting socket is connected. */
@@ -45,7 +45,7 @@ export interface EchoServer {
 }
 
 /** Starts a TCP echo server in a node. */
-export function serveEcho(node: SocketNamespace, family: IpFamily, port: number): EchoServer {
+export function startEchoServer(node: SocketNamespace, family: IpFamily, port: number): EchoServer {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
@@ -54,7 +54,7 @@ export function serveEcho(node: SocketNamespace, family: IpFamily, port: number)
     socket.pipe(socket);
   });
   const listen = (): void => {
-    const fd = openSocketInNode(node, STREAM, family, (serverFd) => {
+    const fd = openSocketInNode(node, STREAM_SOCKET_TYPE, family, (serverFd) => {
       setSocketOption(serverFd, SO.REUSEADDR, 1);
       const address = encodeSockaddr(anyAddress(family), port);
       libc.bind(serverFd, address, address.length);

@@ -7,15 +7,15 @@ import { AF, MSG, SO, SOCK, SOL } from './socket-options.ts';
 
 const SCM_RIGHTS = 1;
 const CMSG_HEADER_BYTES = 16;
-const STREAM = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
-const SIZES = { batch: 64, dataBytes: 1024, nameBytes: 0 };
+const STREAM_SOCKET_TYPE = SOCK.STREAM | SOCK.NONBLOCK | SOCK.CLOEXEC;
+const RECEIVER_SIZES = { batchSize: 64, dataBytes: 1024, addressBytes: 0 };
 
-const receiver = new DatagramReceiver(SIZES);
+const receiver = new DatagramReceiver(RECEIVER_SIZES);
 
 /** Connects a non-blocking stream socket. Returns null if the connection fails. */
 export function connectUnix(path: string): number | null {
   const address = Buffer.concat([Buffer.of(AF.UNIX, 0), Buffer.from(`${path}\0`)]);
-  const fd = libc.socket(AF.UNIX, STREAM, 0);
+  const fd = libc.socket(AF.UNIX, STREAM_SOCKET_TYPE, 0);
   try {
     libc.connect(fd, address, address.length);
     return fd;
@@ -39,10 +39,11 @@ export function receiveUnix(fd: number): UnixReceiveResult {
   const chunks: Buffer[] = [];
   const descriptors: number[] = [];
   for (let k = 0; k < count; k++) {
-    const at = receiver.controlOffset(k, SOL.SOCKET, SCM_RIGHTS);
-    const header = at - CMSG_HEADER_BYTES;
-    const end = at < 0 ? at : header + receiver.control.readUInt32LE(header);
-    for (let next = at; next < end; next += 4) descriptors.push(receiver.control.readInt32LE(next));
+    const dataOffset = receiver.controlOffset(k, SOL.SOCKET, SCM_RIGHTS);
+    const header = dataOffset - CMSG_HEADER_BYTES;
+    const end = dataOffset < 0 ? dataOffset : header + receiver.control.readUInt32LE(header);
+    for (let next = dataOffset; next < end; next += 4)
+      descriptors.push(receiver.control.readInt32LE(next));
     const [start, length] = [receiver.dataOffset(k), receiver.length(k)];
     if (length > 0) chunks.push(Buffer.from(receiver.data.subarray(start, start + length)));
   }
@@ -71,14 +72,14 @@ const MAX_BATCHES = 16;
 
 /** Reads a SOCK_SEQPACKET socket in Node's event loop. Packets are cut at 1 KiB. */
 export class SeqpacketReader {
-  readonly #fd: number = libc.socket(AF.UNIX, STREAM, 0);
+  readonly #fd: number = libc.socket(AF.UNIX, STREAM_SOCKET_TYPE, 0);
   readonly #socket: Socket;
   readonly #onPackets: (packets: readonly Buffer[]) => void;
 
   /** Takes ownership of `fd`. */
   constructor(fd: number, onPackets: (packets: readonly Buffer[]) => void, onEnd: () => void) {
     this.#onPackets = onPackets;
-    const buffer = Buffer.alloc(SIZES.dataBytes);
+    const buffer = Buffer.alloc(RECEIVER_SIZES.dataBytes);
     const callback = (length: number): boolean => {
       this.#readRemaining([buffer.subarray(0, length)]);
       return true;
@@ -112,7 +113,7 @@ export class SeqpacketReader {
       const { chunks, descriptors } = receiveUnix(this.#fd);
       for (const unwanted of descriptors) libc.close(unwanted);
       packets.push(...chunks);
-      if (chunks.length < SIZES.batch) break;
+      if (chunks.length < RECEIVER_SIZES.batchSize) break;
     }
     if (packets.length > 0) this.#onPackets(packets);
   }

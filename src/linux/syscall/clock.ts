@@ -4,12 +4,12 @@ import { libc } from './libc.ts';
 
 export const CLOCK_ID = { REALTIME: 0, MONOTONIC: 1 } as const;
 
-const time = Buffer.alloc(16);
+const timespecBuffer = Buffer.alloc(16);
 
 /** Returns CLOCK_MONOTONIC in nanoseconds. The value is exact (below 2^53) for the first 104 days after boot. */
 export function monotonicNs(): number {
-  libc.clock_gettime(CLOCK_ID.MONOTONIC, time);
-  return readTimespecSeconds(time, 0) * 1e9 + time.readUInt32LE(8);
+  libc.clock_gettime(CLOCK_ID.MONOTONIC, timespecBuffer);
+  return readTimespecSeconds(timespecBuffer, 0) * 1e9 + timespecBuffer.readUInt32LE(8);
 }
 
 /** Reads the 64-bit seconds field of a struct timespec as a number. */
@@ -49,15 +49,15 @@ export class TimestampConverter {
    * call can be interrupted.
    */
   synchronize(): void {
-    let best = Infinity;
+    let shortestIntervalNs = Infinity;
     for (let tries = 0; tries < SYNC_ATTEMPTS; tries++) {
       const before = monotonicNs();
-      libc.clock_gettime(CLOCK_ID.REALTIME, time);
-      const seconds = readTimespecSeconds(time, 0);
-      const nanoseconds = time.readUInt32LE(8);
+      libc.clock_gettime(CLOCK_ID.REALTIME, timespecBuffer);
+      const seconds = readTimespecSeconds(timespecBuffer, 0);
+      const nanoseconds = timespecBuffer.readUInt32LE(8);
       const after = monotonicNs();
-      if (after - before >= best) continue;
-      best = after - before;
+      if (after - before >= shortestIntervalNs) continue;
+      shortestIntervalNs = after - before;
       this.#realtimeSeconds = seconds;
       this.#labNsAtRealtimeSecond = Math.round((before + after) / 2) - nanoseconds - this.#originNs;
     }

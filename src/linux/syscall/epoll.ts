@@ -6,20 +6,20 @@ import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from './lib
 const EPOLL_CTL = { ADD: 1, DEL: 2, MOD: 3 } as const;
 export const EPOLL = { IN: 1, ONESHOT: 0x4000_0000, EDGE: 0x8000_0000 } as const;
 /** The layout of struct epoll_event, which is packed only on x86-64. */
-const EVENT = process.arch === 'x64' ? { bytes: 12, data: 4 } : { bytes: 16, data: 8 };
+const EPOLL_EVENT_LAYOUT = process.arch === 'x64' ? { bytes: 12, data: 4 } : { bytes: 16, data: 8 };
 const MAX_EVENTS = 32;
 
 export class Epoll {
   readonly fd: number = libc.epoll_create1(O.CLOEXEC);
-  readonly #event: Buffer = Buffer.alloc(EVENT.bytes);
-  readonly #events: Buffer = Buffer.alloc(EVENT.bytes * MAX_EVENTS);
+  readonly #event: Buffer = Buffer.alloc(EPOLL_EVENT_LAYOUT.bytes);
+  readonly #events: Buffer = Buffer.alloc(EPOLL_EVENT_LAYOUT.bytes * MAX_EVENTS);
 
   add(fd: number, events: number): void {
     this.#control(EPOLL_CTL.ADD, fd, events);
   }
 
   /** Rearms an EPOLL.ONESHOT descriptor. */
-  change(fd: number, events: number): void {
+  modify(fd: number, events: number): void {
     this.#control(EPOLL_CTL.MOD, fd, events);
   }
 
@@ -34,7 +34,8 @@ export class Epoll {
       if (lastErrno() === ERRNO.EINTR) return;
       throw new SystemCallError('epoll_wait', [], lastErrno());
     }
-    for (let k = 0; k < count; k++) onReady(this.#events.readInt32LE(k * EVENT.bytes + EVENT.data));
+    for (let k = 0; k < count; k++)
+      onReady(this.#events.readInt32LE(k * EPOLL_EVENT_LAYOUT.bytes + EPOLL_EVENT_LAYOUT.data));
   }
 
   close(): void {
@@ -43,7 +44,7 @@ export class Epoll {
 
   #control(operation: number, fd: number, events: number): void {
     this.#event.writeUInt32LE(events, 0);
-    this.#event.writeInt32LE(fd, EVENT.data);
+    this.#event.writeInt32LE(fd, EPOLL_EVENT_LAYOUT.data);
     libc.epoll_ctl(this.fd, operation, fd, this.#event);
   }
 }

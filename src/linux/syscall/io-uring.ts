@@ -58,12 +58,12 @@ interface IoUringCalls {
   readonly close: (fd: number) => number;
 }
 
-let loaded: IoUringCalls | undefined;
+let cachedCalls: IoUringCalls | undefined;
 
 function loadCalls(): IoUringCalls {
-  if (loaded !== undefined) return loaded;
+  if (cachedCalls !== undefined) return cachedCalls;
   const libc = koffi.load('libc.so.6');
-  loaded = {
+  cachedCalls = {
     setup: libc.func('syscall', 'long', ['long', 'uint', 'void *']) as IoUringCalls['setup'],
     enter: libc.func('syscall', 'long', [
       'long',
@@ -76,7 +76,7 @@ function loadCalls(): IoUringCalls {
     ]) as IoUringCalls['enter'],
     close: libc.func('int close(int fd)') as IoUringCalls['close'],
   };
-  return loaded;
+  return cachedCalls;
 }
 
 export class IoUring {
@@ -95,7 +95,7 @@ export class IoUring {
     readonly mask: number;
     readonly cqes: number;
   };
-  #queued = 0;
+  #queuedCount = 0;
 
   /** @throws if the kernel lacks or forbids io_uring, or is older than 6.5 */
   constructor(entries: number) {
@@ -124,15 +124,15 @@ export class IoUring {
 
   /** The number of requests that can still be queued before the next `wait`. */
   get freeEntries(): number {
-    return this.#entries - this.#queued;
+    return this.#entries - this.#queuedCount;
   }
 
   /**
    * Queues a wait until a CLOCK_MONOTONIC time, linked to the next request. `timespec` is the address of a struct
    * timespec in `MappedMemory`. Success produces no completion.
    */
-  waitUntil(timespec: number, tag: number): void {
-    const sqe = this.#sqe(OP.TIMEOUT, SQE_HARDLINK | SQE_SKIP_SUCCESS, -1, tag);
+  queueTimeout(timespec: number, tag: number): void {
+    const sqe = this.#queueRequest(OP.TIMEOUT, SQE_HARDLINK | SQE_SKIP_SUCCESS, -1, tag);
     this.#setAddress(sqe, timespec);
     this.#sqes[sqe + SQE.length] = 1;
     this.#sqes[sqe + SQE.flags] = TIMEOUT_ABSOLUTE | TIMEOUT_ETIME_SUCCESS;
@@ -140,7 +140,7 @@ export class IoUring {
 
   /** Queues a send(2) from `MappedMemory`, linked to the next request. Success produces no completion. */
   send(fd: number, data: number, length: number, flags: number, tag: number): void {
-    const sqe = this.#sqe(OP.SEND, SQE_HARDLINK | SQE_SKIP_SUCCESS, fd, tag);
+    const sqe = this.#queueRequest(OP.SEND, SQE_HARDLINK | SQE_SKIP_SUCCESS, fd, tag);
     this.#setAddress(sqe, data);
     this.#sqes[sqe + SQE.length] = length;
     this.#sqes[sqe + SQE.flags] = flags;
@@ -148,17 +148,17 @@ export class IoUring {
 
   /** Ends a chain by posting a completion with this tag to the other ring. */
   notify(other: IoUring, tag: number): void {
-    const sqe = this.#sqe(OP.MSG_RING, SQE_SKIP_SUCCESS, other.#fd, tag);
+    const sqe = this.#queueRequest(OP.MSG_RING, SQE_SKIP_SUCCESS, other.#fd, tag);
     this.#sqes[sqe + SQE.offset] = tag;
   }
 
   /** Queues a one-shot poll that completes when the descriptor is readable. */
   poll(fd: number, tag: number): void {
-    const sqe = this.#sqe(OP.POLL_ADD, 0, fd, tag);
+    const sqe = this.#queueRequest(OP.POLL_ADD, 0, fd, tag);
     this.#sqes[sqe + SQE.flags] = POLLIN;
   }
 
-  #sqe(operation: number, flags: number, fd: number, tag: number): number {
+  #queueRequest(operation: number, flags: number, fd: number, tag: number): number {
     if (this.freeEntries === 0) throw new Error('io_uring: the submission queue is full');
     const tail = this.#rings[this.#sq.tail] ?? 0;
     const index = (tail & this.#sq.mask) >>> 0;
@@ -169,7 +169,7 @@ export class IoUring {
     this.#sqes[at + SQE.tag] = tag;
     this.#rings[this.#sq.array + index] = index;
     this.#rings[this.#sq.tail] = tail + 1;
-    this.#queued++;
+    this.#queuedCount++;
     return at;
   }
 
@@ -190,12 +190,12 @@ export class IoUring {
    */
   wait(onCompletion: (completion: IoUringCompletion) => void): void {
     this.#enter(1, ENTER_GETEVENTS);
-    this.take(onCompletion);
+    this.drainCompletions(onCompletion);
   }
 
   #enter(waitFor: number, flags: number): void {
-    const submit = this.#queued;
-    this.#queued = 0;
+    const submit = this.#queuedCount;
+    this.#queuedCount = 0;
     const result = loadCalls().enter(SYSCALL.ENTER, this.#fd, submit, waitFor, flags, null, 0);
     if (result < 0 && lastErrno() !== ERRNO.EINTR) {
       throw new SystemCallError('io_uring_enter', [submit], lastErrno());
@@ -203,7 +203,7 @@ export class IoUring {
   }
 
   /** Reports and consumes the pending completions. */
-  take(onCompletion: (completion: IoUringCompletion) => void): void {
+  drainCompletions(onCompletion: (completion: IoUringCompletion) => void): void {
     const rings = this.#rings;
     let head = rings[this.#cq.head] ?? 0;
     const tail = rings[this.#cq.tail] ?? 0;

@@ -118,7 +118,7 @@ export function createNamespaces(
     ...(flags.pid && { pid: -1 }),
   };
   let fds: NamespaceFds;
-  let init: number | undefined;
+  let initPid: number | undefined;
   try {
     libc.unshare(cloneFlags);
     if (flags.netnsFd !== undefined) libc.setns(flags.netnsFd, CLONE.NEWNET);
@@ -130,14 +130,14 @@ export function createNamespaces(
         uts: openSync('/proc/thread-self/ns/uts', 'r'),
       }),
     };
-    init = setUp();
+    initPid = setUp();
   } finally {
     abortOnError(() => {
       restoreNamespaces(original, entered);
     });
   }
   // A PID namespace cannot be opened before it has a process.
-  return flags.pid ? { ...fds, pid: openSync(`/proc/${init}/ns/pid`, 'r') } : fds;
+  return flags.pid ? { ...fds, pid: openSync(`/proc/${initPid}/ns/pid`, 'r') } : fds;
 }
 
 /** Atomically makes `fd` refer to the same file as `replacement`, then closes `replacement`. */

@@ -14,9 +14,9 @@ import { instancePath } from '../signal-path.ts';
 
 interface NodeAddressState {
   /** The interfaces that have the address. */
-  readonly withAddress: Set<string>;
+  readonly interfacesWithAddress: Set<string>;
   /** The interfaces that are down or have no carrier, and therefore cannot answer. */
-  readonly down: Set<string>;
+  readonly downInterfaces: Set<string>;
   /** Whether at least one report has arrived from the node. */
   hasReported: boolean;
 }
@@ -35,7 +35,7 @@ interface HolderSummary {
 export class AddressReducer {
   readonly #id: string;
   readonly #address: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #nodes: ReadonlyMap<string, NodeAddressState>;
   /** Null if the scenario lists the nodes. They are then counted together, regardless of their networks. */
   readonly #domains: BroadcastDomains | null;
@@ -51,12 +51,12 @@ export class AddressReducer {
   constructor(id: string, params: AddressParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#address = canonicalAddress(params.address);
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#domains = params.nodes === undefined ? new BroadcastDomains(topology) : null;
     this.#nodes = new Map(
       getAddressNodes(params, topology).map((node) => [
         node,
-        { withAddress: new Set(), down: new Set(), hasReported: false },
+        { interfacesWithAddress: new Set(), downInterfaces: new Set(), hasReported: false },
       ]),
     );
   }
@@ -73,8 +73,8 @@ export class AddressReducer {
     const state = this.#nodes.get(node);
     if (state === undefined) return;
     if (toHostAddress(address) === this.#address) {
-      if (present) state.withAddress.add(name);
-      else state.withAddress.delete(name);
+      if (present) state.interfacesWithAddress.add(name);
+      else state.interfacesWithAddress.delete(name);
     }
     this.#publish(state, tNs);
   }
@@ -84,25 +84,26 @@ export class AddressReducer {
     const { node, interface: name, gone, adminUp, carrier, tNs } = link;
     const state = this.#nodes.get(node);
     if (state === undefined) return;
-    if (gone) state.withAddress.delete(name);
-    if (gone || (adminUp && carrier)) state.down.delete(name);
-    else state.down.add(name);
+    if (gone) state.interfacesWithAddress.delete(name);
+    if (gone || (adminUp && carrier)) state.downInterfaces.delete(name);
+    else state.downInterfaces.add(name);
     this.#publish(state, tNs);
   }
 
   #publish(changed: NodeAddressState, tNs: number): void {
     changed.hasReported = true;
     const holders = new Set<string>();
-    for (const [node, { withAddress, down, hasReported }] of this.#nodes) {
-      const names = [...withAddress].filter((name) => !down.has(name));
+    for (const [node, { interfacesWithAddress, downInterfaces, hasReported }] of this.#nodes) {
+      const names = [...interfacesWithAddress].filter((name) => !downInterfaces.has(name));
       if (names.length > 0) holders.add(node);
       for (const name of names) this.#recordLocation(node, name);
-      if (hasReported) this.#set(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
+      if (hasReported)
+        this.#setSignal(instancePath(`${this.#id}.holds`, node), names.length > 0, tNs);
     }
     if (![...this.#nodes.values()].every(({ hasReported }) => hasReported)) return;
     const { count, holder } = this.#summarizeHolders([...holders]);
-    this.#set(`${this.#id}.holders`, count, tNs);
-    this.#set(`${this.#id}.holder`, holder, tNs);
+    this.#setSignal(`${this.#id}.holders`, count, tNs);
+    this.#setSignal(`${this.#id}.holder`, holder, tNs);
   }
 
   #recordLocation(node: string, name: string): void {
@@ -115,7 +116,7 @@ export class AddressReducer {
     const combined = { count: holders.length, holder: others.length > 0 ? 'several' : first };
     if (this.#domains === null || (others.length === 0 && !this.#isInSeveralNetworks))
       return combined;
-    const networks = this.#networks(this.#domains);
+    const networks = this.#groupNodesByNetwork(this.#domains);
     const holdersByNetwork = networks.map((nodes) => holders.filter((node) => nodes.has(node)));
     const counts = holdersByNetwork.map(({ length }) => length);
     this.#isInSeveralNetworks ||= counts.filter((count) => count > 0).length > 1;
@@ -140,7 +141,7 @@ export class AddressReducer {
   /**
    * Groups the nodes that have ever had the address by network. If any location is unknown, all nodes form one group.
    */
-  #networks(domains: BroadcastDomains): readonly ReadonlySet<string>[] {
+  #groupNodesByNetwork(domains: BroadcastDomains): readonly ReadonlySet<string>[] {
     const locations = [...this.#locations.values()];
     if (locations.some(({ lans }) => lans.length === 0)) return [new Set(this.#nodes.keys())];
     const networks = groupBySharedKeys(locations, ({ lans }) =>

@@ -6,22 +6,22 @@ import type { StartWatch } from '../watch.ts';
  * The delay between checks for notices. Bridges inside nodes come up one by one, so networks may look separate at
  * first.
  */
-const TICK_NS = 1_000_000_000;
+const NOTICE_CHECK_INTERVAL_NS = 1_000_000_000;
 
 export const startAddress: StartWatch<AddressParams> = (params, context) => {
   const reducer = new AddressReducer(context.id, params, context.lab.topology, context.set);
-  const emitted = new Set<string>();
+  const emittedKinds = new Set<string>();
   const emitNewNotices = (): void => {
     for (const [kind, text] of reducer.notices) {
-      if (emitted.has(kind)) continue;
-      emitted.add(kind);
+      if (emittedKinds.has(kind)) continue;
+      emittedKinds.add(kind);
       context.emit(context.linkNamespace.now(), {
         type: 'notice',
         message: `${context.id}: ${text}`,
       });
     }
   };
-  if (params.nodes === undefined) context.every(TICK_NS, emitNewNotices);
+  if (params.nodes === undefined) context.every(NOTICE_CHECK_INTERVAL_NS, emitNewNotices);
   return Promise.resolve({
     onReport(report) {
       if (report.type === 'address') reducer.onAddress(report);

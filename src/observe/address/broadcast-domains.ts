@@ -57,10 +57,10 @@ export class BroadcastDomains {
       const lans = this.getLans(node, port);
       return [`${node}:${bridge}`, ...(lans.length === 0 ? [TUNNEL_LAN] : lans)];
     });
-    const unknown = this.#topology.nodes.filter(({ mappedImage }) => mappedImage === '');
+    const unknownImageNodes = this.#topology.nodes.filter(({ mappedImage }) => mappedImage === '');
     return [
       ...ports,
-      ...unknown.map(({ name }) =>
+      ...unknownImageNodes.map(({ name }) =>
         getNodeEndpoints(this.#topology, name).flatMap((end) => this.getLans(name, end.interface)),
       ),
     ];

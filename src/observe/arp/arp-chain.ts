@@ -1,10 +1,10 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
-const OWNERS = new Map([
+const SPECIAL_OWNER_LABELS = new Map([
   ['other', 'an unknown MAC address'],
   ['several', 'several nodes'],
 ]);
-const PORTS = new Map([
+const SPECIAL_PORT_LABELS = new Map([
   ['other', 'a tunnel or a bond'],
   ['several', 'several ports'],
 ]);
@@ -20,12 +20,12 @@ export function arpChain(
     ...log.changes('owner', ({ keys: [host], to }) =>
       to === 'none'
         ? `${host} lost its neighbor entry for ${address}`
-        : `${host} resolved ${address} to ${OWNERS.get(String(to)) ?? to}`,
+        : `${host} resolved ${address} to ${SPECIAL_OWNER_LABELS.get(String(to)) ?? to}`,
     ),
     ...log.changes('port', ({ keys: [node], to }) =>
       to === 'none'
         ? `${node} removed ${mac} from its MAC table`
-        : `${node} learned ${mac} on ${PORTS.get(String(to)) ?? to}`,
+        : `${node} learned ${mac} on ${SPECIAL_PORT_LABELS.get(String(to)) ?? to}`,
     ),
   ];
 }

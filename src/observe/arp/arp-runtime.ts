@@ -24,7 +24,7 @@ import type { BridgeEntry } from './arp-entries.ts';
 type ArpTableEntry = NeighborEntry | BridgeEntry;
 
 /** A single socket reports both the bridges and their entries, so that the events stay in order. */
-const NEIGHBORS: KernelTable<ArpTableEntry> = {
+const NEIGHBOR_TABLE: KernelTable<ArpTableEntry> = {
   subscribe: subscribeToBridgesAndNeighbors,
   dump: () => [
     ...listBridges().map(toBridgeEntry),
@@ -44,19 +44,25 @@ export const startArp: StartWatch<ArpParams> = (params, context) => {
   const { id, set } = context;
   const { topology } = context.lab;
   const hosts = getArpHosts(params, topology);
-  const caches =
+  const cacheReducer =
     params.address === undefined
       ? undefined
       : new NeighborCacheReducer(id, canonicalAddress(params.address), hosts, set);
-  const switches = new MacTablesReducer(id, params, topology, set);
-  const reducers = caches === undefined ? [switches] : [caches, switches];
+  const macTablesReducer = new MacTablesReducer(id, params, topology, set);
+  const reducers =
+    cacheReducer === undefined ? [macTablesReducer] : [cacheReducer, macTablesReducer];
   const nodes = new Set([...hosts, ...getArpSwitches(params, topology)]);
-  const tables = watchTables(NEIGHBORS, [...nodes], combineReducers(reducers, switches), context);
+  const tables = watchTables(
+    NEIGHBOR_TABLE,
+    [...nodes],
+    combineReducers(reducers, macTablesReducer),
+    context,
+  );
   return {
     ...tables,
     onReport(report) {
       tables.onReport(report);
-      if (report.type === 'address') caches?.onAddress(report);
+      if (report.type === 'address') cacheReducer?.onAddress(report);
       if (report.type === 'link') for (const reducer of reducers) reducer.onLink(report);
     },
   };
@@ -74,11 +80,11 @@ function toObservedEntries(message: NeighborMessage): readonly NeighborEntry[] {
 
 function combineReducers(
   reducers: readonly TableReducer<NeighborEntry>[],
-  switches: MacTablesReducer,
+  macTablesReducer: MacTablesReducer,
 ): TableReducer<ArpTableEntry> {
   return {
     onEntry(node, entry, tNs) {
-      if ('filtersVlans' in entry) switches.onBridge(node, entry, tNs);
+      if ('filtersVlans' in entry) macTablesReducer.onBridge(node, entry, tNs);
       else for (const each of reducers) each.onEntry(node, entry, tNs);
     },
     onKnown: (...args) => reducers.forEach((each) => each.onKnown(...args)),

@@ -15,7 +15,7 @@ import {
   validateNodeNames,
 } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import { countSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
+import { createCountSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
@@ -55,8 +55,8 @@ export const arp: ObserverKind<ArpParams> = {
     'mac-moves': 'depends',
   },
   signals: (id, params, topology) => [
-    ...hostSignals(id, params, topology),
-    ...switchSignals(id, params, topology),
+    ...buildHostSignals(id, params, topology),
+    ...buildSwitchSignals(id, params, topology),
   ],
   refuse: (params, topology) =>
     validateNodeNames(params.nodes, topology, ['nodes']) ??
@@ -86,7 +86,11 @@ export function resolveTrackedMac(
   return normalizeMac(mac) ?? listEndpoints(topology).find((end) => isEndpoint(mac, end));
 }
 
-function hostSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
+function buildHostSignals(
+  id: string,
+  params: ArpParams,
+  topology: Topology,
+): readonly SignalSpec[] {
   const { address } = params;
   if (address === undefined) return [];
   const owners = withSpecialStates(topology.nodes.map(({ name }) => name));
@@ -99,25 +103,25 @@ function hostSignals(id: string, params: ArpParams, topology: Topology): readonl
       about: `more than one node has ${address} or appears as its owner in a neighbor cache`,
     },
     {
-      ...countSignal(
+      ...createCountSignal(
         `${id}.misled`,
         'hosts',
         `number of hosts that resolve ${address} to a node that does not have it`,
       ),
       range: { min: 0, max: getArpHosts(params, topology).length, isInteger: true },
     },
-    countSignal(
+    createCountSignal(
       `${id}.moves`,
       'moves',
       `number of times that any host learned a different MAC address for ${address}, since the start`,
     ),
     ...getArpHosts(params, topology).flatMap((host) => [
-      stateSignal(
+      buildStateSignal(
         instancePath(`${id}.owner`, host),
         owners,
         `the node that ${host} resolves ${address} to; 'other' if the MAC address belongs to no node`,
       ),
-      countSignal(
+      createCountSignal(
         instancePath(`${id}.moves`, host),
         'moves',
         `number of times that ${host} learned a different MAC address for ${address}, since the start`,
@@ -126,24 +130,28 @@ function hostSignals(id: string, params: ArpParams, topology: Topology): readonl
   ];
 }
 
-function switchSignals(id: string, params: ArpParams, topology: Topology): readonly SignalSpec[] {
+function buildSwitchSignals(
+  id: string,
+  params: ArpParams,
+  topology: Topology,
+): readonly SignalSpec[] {
   return getArpSwitches(params, topology).flatMap((node) => {
-    const table = [
-      countSignal(
+    const macTableSignals = [
+      createCountSignal(
         instancePath(`${id}.macs`, node),
         'addresses',
         `number of non-local addresses in the MAC table of ${node}`,
       ),
-      countSignal(
+      createCountSignal(
         instancePath(`${id}.mac-moves`, node),
         'moves',
         `number of times that a MAC address moved to another port of ${node}, since the start`,
       ),
     ];
-    if (params.mac === undefined) return table;
+    if (params.mac === undefined) return macTableSignals;
     const ports = withSpecialStates(getNodeEndpoints(topology, node).map((end) => end.interface));
     const about = `the port where ${node} learned ${params.mac}; 'other' for a tunnel or a bond`;
-    return [...table, stateSignal(instancePath(`${id}.port`, node), ports, about)];
+    return [...macTableSignals, buildStateSignal(instancePath(`${id}.port`, node), ports, about)];
   });
 }
 
@@ -151,7 +159,7 @@ function withSpecialStates(stateNames: readonly string[]): readonly string[] {
   return [...new Set([...stateNames, 'none', 'other', 'several'])];
 }
 
-function stateSignal(path: string, states: readonly string[], about: string): SignalSpec {
+function buildStateSignal(path: string, states: readonly string[], about: string): SignalSpec {
   return { path, about, states, unit: '', valueType: 'state', resolutionNs: EVENT_RESOLUTION_NS };
 }
 

@@ -16,11 +16,11 @@ interface SwitchMacState {
   /** All entries that the kernel lists, by key. */
   readonly entries: Map<string, NeighborEntry>;
   /** The ifindexes of the bridges that filter VLANs. */
-  readonly filtering: Set<number>;
+  readonly vlanFilteringBridges: Set<number>;
   /** The port ifindex of each entry in use, by MAC address and then by key. An address has one entry per VLAN. */
-  readonly table: Map<string, Map<string, number>>;
+  readonly portsByMac: Map<string, Map<string, number>>;
   /** Null if some moves may have been missed. */
-  moves: number | null;
+  moveCount: number | null;
   isKnown: boolean;
   /** False for Open vSwitch, whose MAC table the kernel does not list. Reporting an empty table would be wrong. */
   isLinuxBridge: boolean;
@@ -34,26 +34,27 @@ function applyMacEntry(
   state: SwitchMacState,
   { key, mac, index, bridge, vlan, present }: NeighborEntry,
 ): void {
-  const isUsed = present && state.filtering.has(bridge) === (vlan !== 0);
-  const ports = state.table.get(mac) ?? new Map<string, number>();
-  if (isUsed && (ports.get(key) ?? index) !== index && state.moves !== null) state.moves += 1;
+  const isUsed = present && state.vlanFilteringBridges.has(bridge) === (vlan !== 0);
+  const ports = state.portsByMac.get(mac) ?? new Map<string, number>();
+  if (isUsed && (ports.get(key) ?? index) !== index && state.moveCount !== null)
+    state.moveCount += 1;
   if (isUsed) ports.set(key, index);
   else ports.delete(key);
-  if (ports.size > 0) state.table.set(mac, ports);
-  else state.table.delete(mac);
+  if (ports.size > 0) state.portsByMac.set(mac, ports);
+  else state.portsByMac.delete(mac);
 }
 
 /** Turns the MAC tables of switches into signals. */
 export class MacTablesReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #switches = new Map<string, SwitchMacState>();
   readonly #trackedEndpoint: TopologyEndpoint | undefined;
   #trackedMac: string | undefined;
 
   constructor(id: string, params: ArpParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     const tracked = resolveTrackedMac(params, topology);
     this.#trackedEndpoint = typeof tracked === 'string' ? undefined : tracked;
     this.#trackedMac = typeof tracked === 'string' ? tracked : tracked?.mac;
@@ -63,9 +64,9 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
         linkInterfaces: new Set(getNodeEndpoints(topology, node).map((end) => end.interface)),
         portNames: new Map(),
         entries: new Map(),
-        filtering: new Set(),
-        table: new Map(),
-        moves: 0,
+        vlanFilteringBridges: new Set(),
+        portsByMac: new Map(),
+        moveCount: 0,
         isKnown: false,
         isLinuxBridge: false,
       });
@@ -96,9 +97,9 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
   onBridge(node: string, { index, filtersVlans, present }: BridgeEntry, tNs: number): void {
     const isFiltering = present && filtersVlans;
     this.#updateSwitch(node, tNs, (state) => {
-      if (state.filtering.has(index) === isFiltering) return;
-      if (isFiltering) state.filtering.add(index);
-      else state.filtering.delete(index);
+      if (state.vlanFilteringBridges.has(index) === isFiltering) return;
+      if (isFiltering) state.vlanFilteringBridges.add(index);
+      else state.vlanFilteringBridges.delete(index);
       for (const entry of state.entries.values()) applyMacEntry(state, entry);
     });
   }
@@ -112,7 +113,7 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
   onLost(node: string, tNs: number): void {
     this.#updateSwitch(node, tNs, (state) => {
       state.isKnown = false;
-      state.moves = null;
+      state.moveCount = null;
     });
   }
 
@@ -124,20 +125,20 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
   }
 
   #publish(
-    { node, table, portNames, moves, isKnown, isLinuxBridge }: SwitchMacState,
+    { node, portsByMac, portNames, moveCount, isKnown, isLinuxBridge }: SwitchMacState,
     tNs: number,
   ): void {
     const setSignal = (name: string, value: number | string | null): void => {
-      this.#set(
+      this.#setSignal(
         instancePath(`${this.#id}.${name}`, node),
         isKnown && isLinuxBridge ? value : null,
         tNs,
       );
     };
-    setSignal('macs', table.size);
-    setSignal('mac-moves', moves);
+    setSignal('macs', portsByMac.size);
+    setSignal('mac-moves', moveCount);
     if (this.#trackedMac === undefined) return;
-    const ports = [...(table.get(this.#trackedMac)?.values() ?? [])];
+    const ports = [...(portsByMac.get(this.#trackedMac)?.values() ?? [])];
     setSignal('port', summarizeNames(ports.map((index) => portNames.get(index) ?? 'other')));
   }
 }

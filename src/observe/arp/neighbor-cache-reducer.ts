@@ -24,18 +24,18 @@ interface HostNeighborCache {
 export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
   readonly #address: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #owners: AddressOwners;
   readonly #caches: ReadonlyMap<string, HostNeighborCache>;
-  readonly #known = new Set<HostNeighborCache>();
-  readonly #misled = new Set<HostNeighborCache>();
+  readonly #knownCaches = new Set<HostNeighborCache>();
+  readonly #misledCaches = new Set<HostNeighborCache>();
   #holders: ReadonlySet<string> = new Set();
-  #moves: number | null = 0;
+  #totalMoveCount: number | null = 0;
 
   constructor(id: string, address: string, hosts: readonly string[], set: SetSignal) {
     this.#id = id;
     this.#address = address;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#owners = new AddressOwners(address);
     this.#caches = new Map(
       hosts.map((host) => [host, { host, macs: new Map(), lastMacs: new Map(), moves: 0 }]),
@@ -60,22 +60,22 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
       cache.macs.set(key, mac);
       cache.lastMacs.set(key, mac);
     } else cache.macs.delete(key);
-    if (this.#known.has(cache)) this.#publish([cache], tNs);
+    if (this.#knownCaches.has(cache)) this.#publish([cache], tNs);
   }
 
   onKnown(host: string, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined) return;
-    this.#known.add(cache);
+    this.#knownCaches.add(cache);
     this.#publish([cache], tNs);
   }
 
   onLost(host: string, tNs: number): void {
     const cache = this.#caches.get(host);
     if (cache === undefined) return;
-    this.#known.delete(cache);
+    this.#knownCaches.delete(cache);
     cache.moves = null;
-    this.#moves = null;
+    this.#totalMoveCount = null;
     const names = [
       'conflict',
       'misled',
@@ -83,17 +83,17 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
       instancePath('owner', host),
       instancePath('moves', host),
     ];
-    for (const name of names) this.#set(`${this.#id}.${name}`, null, tNs);
+    for (const name of names) this.#setSignal(`${this.#id}.${name}`, null, tNs);
   }
 
   #countMove(cache: HostNeighborCache): void {
     if (cache.moves !== null) cache.moves += 1;
-    if (this.#moves !== null) this.#moves += 1;
+    if (this.#totalMoveCount !== null) this.#totalMoveCount += 1;
   }
 
   #onOwnersChanged(tNs: number): void {
-    this.#holders = this.#owners.holders();
-    this.#publish(this.#known, tNs);
+    this.#holders = this.#owners.getHolders();
+    this.#publish(this.#knownCaches, tNs);
   }
 
   #publish(changed: Iterable<HostNeighborCache>, tNs: number): void {
@@ -103,20 +103,20 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
       const isMisled =
         !this.#holders.has(cache.host) &&
         macs.some((mac) => this.#findHoldersWithMac(mac).length === 0);
-      if (isMisled) this.#misled.add(cache);
-      else this.#misled.delete(cache);
+      if (isMisled) this.#misledCaches.add(cache);
+      else this.#misledCaches.delete(cache);
       const owner = summarizeNames(macs.flatMap((mac) => this.#findOwners(mac)));
-      this.#set(instancePath(`${this.#id}.owner`, cache.host), owner, tNs);
-      this.#set(instancePath(`${this.#id}.moves`, cache.host), cache.moves, tNs);
+      this.#setSignal(instancePath(`${this.#id}.owner`, cache.host), owner, tNs);
+      this.#setSignal(instancePath(`${this.#id}.moves`, cache.host), cache.moves, tNs);
     }
-    if (this.#known.size < this.#caches.size) return;
-    this.#set(`${this.#id}.conflict`, this.#isConflict(), tNs);
-    this.#set(`${this.#id}.misled`, this.#misled.size, tNs);
-    this.#set(`${this.#id}.moves`, this.#moves, tNs);
+    if (this.#knownCaches.size < this.#caches.size) return;
+    this.#setSignal(`${this.#id}.conflict`, this.#isConflict(), tNs);
+    this.#setSignal(`${this.#id}.misled`, this.#misledCaches.size, tNs);
+    this.#setSignal(`${this.#id}.moves`, this.#totalMoveCount, tNs);
   }
 
   #findHoldersWithMac(mac: string): readonly string[] {
-    return this.#owners.nodesWithMac(mac).filter((node) => this.#holders.has(node));
+    return this.#owners.getNodesWithMac(mac).filter((node) => this.#holders.has(node));
   }
 
   /**
@@ -126,14 +126,14 @@ export class NeighborCacheReducer implements TableReducer<NeighborEntry> {
   #findOwners(mac: string): readonly string[] {
     const candidateLists = [
       this.#findHoldersWithMac(mac),
-      this.#owners.nodesWithMac(mac),
-      this.#owners.nodesThatHadMac(mac),
+      this.#owners.getNodesWithMac(mac),
+      this.#owners.getNodesThatHadMac(mac),
     ];
     return candidateLists.find(({ length }) => length > 0) ?? ['other'];
   }
 
   #isConflict(): boolean {
-    if (this.#holders.size > 0) return this.#holders.size > 1 || this.#misled.size > 0;
-    return new Set([...this.#misled].flatMap(({ macs }) => [...macs.values()])).size > 1;
+    if (this.#holders.size > 0) return this.#holders.size > 1 || this.#misledCaches.size > 0;
+    return new Set([...this.#misledCaches].flatMap(({ macs }) => [...macs.values()])).size > 1;
   }
 }

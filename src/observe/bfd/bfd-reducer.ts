@@ -52,15 +52,18 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getBfdPairs(params, topology),
         states: BFD_STATES,
-        signals: { count: 'sessions', all: 'up' },
-        isConfigured: false,
+        totalSignalNames: { count: 'sessions', all: 'up' },
+        listsConfiguredSessions: false,
         findPeers: (node, row) => peers.findCandidates(node, { ...row, address: row.neighbor }),
         // Not every daemon reports discriminators, and the interface may be named at only one end.
         getSharedId: (_node, { neighbor }) => getIpFamily(neighbor),
-        details: {
-          diagnostic: (_up, last) => (last === null ? null : getDiagnostic(last)),
-          'detection-time': (up) =>
-            up.length === 0 ? null : Math.max(...up.map((row) => row.detectionTimeNs)),
+        extraPairSignals: {
+          diagnostic: (_upSessions, lastDrop) =>
+            lastDrop === null ? null : getDiagnostic(lastDrop),
+          'detection-time': (upSessions) =>
+            upSessions.length === 0
+              ? null
+              : Math.max(...upSessions.map((row) => row.detectionTimeNs)),
         },
       },
       set,

@@ -4,23 +4,23 @@ import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BfdReducer } from './bfd-reducer.ts';
 import type { BfdParams } from './bfd.ts';
-import { bfdd } from './frr-bfd.ts';
+import { frrBfdDialect } from './frr-bfd.ts';
 
 export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const { topology } = context.lab;
-  const unknowns = new UnknownReasons(context);
-  const reducer = new BfdReducer(context.id, params, topology, context.set, unknowns.report);
+  const unknownReasons = new UnknownReasons(context);
+  const reducer = new BfdReducer(context.id, params, topology, context.set, unknownReasons.report);
   context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getRouterNodes(params.nodes, topology);
   return {
     ...subscribeToRouters(
       {
         nodes,
-        dialect: bfdd,
-        areListed: params.nodes !== undefined,
+        dialect: frrBfdDialect,
+        hasExplicitNodeList: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
-        reportUnknown: unknowns.report,
+        reportUnknown: unknownReasons.report,
       },
       context,
     ),
@@ -28,6 +28,6 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
       if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);
     },
-    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
   };
 };

@@ -4,7 +4,7 @@ import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts'
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
-import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
@@ -70,7 +70,7 @@ export const bfd: ObserverKind<BfdParams> = {
       about: 'all sessions are Up, including every session that was Up earlier',
     },
     ...getBfdPairs(params, topology).flatMap(([from, to]): SignalSpec[] => [
-      ...sessionPairSignals(id, [from, to], 'session', BFD_STATES),
+      ...buildSessionPairSignals(id, [from, to], 'session', BFD_STATES),
       {
         ...ROUTING_LOG_SIGNAL,
         path: instancePath(`${id}.diagnostic`, from, to),

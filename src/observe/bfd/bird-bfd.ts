@@ -23,11 +23,19 @@ const STATES: Readonly<Record<string, BfdState>> = {
 
 function parseSessions(response: string): readonly BirdBfdSession[] {
   return parseInstanceRows(response, SESSION_ROW, 'IP address').map(
-    ([instance = '', neighbor = '', via = '', state = '', since = '', interval, timeout]) => ({
-      name: `${instance} ${neighbor} ${via}`,
+    ([
+      instance = '',
+      neighbor = '',
+      interfaceName = '',
+      state = '',
+      since = '',
+      interval,
+      timeout,
+    ]) => ({
+      name: `${instance} ${neighbor} ${interfaceName}`,
       instance,
       neighbor,
-      interface: via === '---' ? '' : via,
+      interface: interfaceName === '---' ? '' : interfaceName,
       state: parseNeighborState(STATES, state, 'BFD'),
       since,
       intervalNs: Math.round(Number(interval) * NS_PER_S),
@@ -46,9 +54,11 @@ function parseUpSessions(response: string): readonly BirdBfdSession[] {
 }
 
 function hasFlapped(before: string, after: string): boolean {
-  const earlier = new Map(parseUpSessions(before).map(({ name, since }) => [name, since]));
+  const previousSinceByName = new Map(
+    parseUpSessions(before).map(({ name, since }) => [name, since]),
+  );
   return parseUpSessions(after).some(
-    ({ name, since }) => !isSameSinceTime(since, earlier.get(name) ?? since),
+    ({ name, since }) => !isSameSinceTime(since, previousSinceByName.get(name) ?? since),
   );
 }
 
@@ -58,11 +68,11 @@ function parseLogLine(line: string): NeighborStateChange<BirdBfdSession> | undef
   return instance === undefined ? undefined : { key: `${instance} ${neighbor}`, to: 'down' };
 }
 
-export const birdBfd: BirdDialect<BirdBfdSession> = {
+export const birdBfdDialect: BirdDialect<BirdBfdSession> = {
   protocol: 'bfd',
-  owns: ({ type }) => type === 'BFD',
+  matchesInstance: ({ type }) => type === 'BFD',
   table: {
-    debugs: ['states', 'events'],
+    debugSettings: ['states', 'events'],
     command: SHOW_SESSIONS,
     up: 'up',
     parse: parseSessions,
@@ -71,17 +81,17 @@ export const birdBfd: BirdDialect<BirdBfdSession> = {
     createLogParser: () => parseLogLine,
   },
   // BFD runs in a separate thread, and BIRD echoes only the messages of the main thread.
-  unlogged: { reason: 'BIRD does not report BFD state changes as they happen', hasFlapped },
-  steps: [],
-  timers: {
+  unloggedChanges: { reason: 'BIRD does not report BFD state changes as they happen', hasFlapped },
+  stepRules: [],
+  timerRules: {
     [SHOW_SESSIONS]: [
       {
         name: 'transmit interval',
-        readNs: (text) => parseUpSessions(text).map((row) => row.intervalNs),
+        parseValuesNs: (text) => parseUpSessions(text).map((row) => row.intervalNs),
       },
       {
         name: 'detection time',
-        readNs: (text) => parseUpSessions(text).map((row) => row.detectionTimeNs),
+        parseValuesNs: (text) => parseUpSessions(text).map((row) => row.detectionTimeNs),
       },
     ],
   },

@@ -13,7 +13,7 @@ import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
 
 /** The spelling of each diagnostic in the log and in the table. */
-const SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])[] = [
+const DIAGNOSTIC_SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])[] = [
   ['time-expired', 'control-expired', 'control detection time expired'],
   ['echo-failed', 'echo-failed', 'echo function failed'],
   ['neighbor-down', 'neighbor-down', 'neighbor signaled session down'],
@@ -25,7 +25,7 @@ const SPELLINGS: readonly (readonly [BfdDiagnostic, log: string, table: string])
 ];
 
 function parseDiagnostic(text: string | undefined): BfdDiagnostic {
-  return SPELLINGS.find(([, , table]) => table === text)?.[0] ?? 'none';
+  return DIAGNOSTIC_SPELLINGS.find(([, , table]) => table === text)?.[0] ?? 'none';
 }
 
 const peersSchema = z.array(
@@ -80,8 +80,8 @@ const SESSION_LINE = /^session-(new|delete): (mhop:.*)/;
 function parseSessionName(session: string): string {
   const field = (name: string): string | undefined =>
     new RegExp(`\\b${name}:(\\S+)`).exec(session)?.[1];
-  const from = field(field('mhop') === 'yes' ? 'local' : 'ifname');
-  return [field('vrf') ?? 'default', field('peer'), from].join(' ');
+  const source = field(field('mhop') === 'yes' ? 'local' : 'ifname');
+  return [field('vrf') ?? 'default', field('peer'), source].join(' ');
 }
 
 function parseLogLine(line: string): NeighborStateChange<BfdSession> | undefined {
@@ -92,7 +92,7 @@ function parseLogLine(line: string): NeighborStateChange<BfdSession> | undefined
   }
   const [, session, from = '', to = '', logReason] = STATE_LINE.exec(line) ?? [];
   if (session === undefined) return undefined;
-  const reason = SPELLINGS.find(([, log]) => log === logReason)?.[2];
+  const reason = DIAGNOSTIC_SPELLINGS.find(([, log]) => log === logReason)?.[2];
   return {
     key: parseSessionName(session),
     from: STATES[from] ?? 'down',
@@ -103,12 +103,12 @@ function parseLogLine(line: string): NeighborStateChange<BfdSession> | undefined
 
 const SHOW_PEERS = 'show bfd peers json';
 
-export const bfdd: FrrDialect<BfdSession> = {
+export const frrBfdDialect: FrrDialect<BfdSession> = {
   daemon: 'bfdd',
   protocol: 'bfd',
   otherSpeakers: [BIRD_SPEAKER],
   table: {
-    debugs: ['debug bfd peer'],
+    debugSettings: ['debug bfd peer'],
     command: SHOW_PEERS,
     up: 'up',
     parse: parseBfdSessions,
@@ -119,7 +119,7 @@ export const bfdd: FrrDialect<BfdSession> = {
     uptimeErrorNs: NS_PER_S,
     applyChange: (row, _before, { reason }) => ({ ...row, diagnostic: parseDiagnostic(reason) }),
   },
-  stepDebugs: [],
+  stepDebugCommands: [],
   steps: [],
   timers: {
     [SHOW_PEERS]: [
@@ -127,7 +127,7 @@ export const bfdd: FrrDialect<BfdSession> = {
       createJsonTimerRule('receive interval', 'receive-interval', NS_PER_MS),
       {
         name: 'detection time',
-        readNs(text) {
+        parseValuesNs(text) {
           const rows = catchUnsupported(() => parseBfdSessions(text) ?? []);
           if (rows instanceof UnsupportedStateError) return [];
           return rows.flatMap((row) => (row.state === 'up' ? row.detectionTimeNs : []));

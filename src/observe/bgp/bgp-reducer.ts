@@ -33,7 +33,7 @@ export interface BgpSession extends RoutingSession {
 }
 
 /** The first pattern that matches the daemon's description applies. */
-const REASONS: readonly (readonly [BgpDownReason, RegExp])[] = [
+const DOWN_REASON_PATTERNS: readonly (readonly [BgpDownReason, RegExp])[] = [
   ['daemon-down', /daemon is ending/],
   ['hold-timer', /hold timer/i],
   ['bfd', /bfd/i],
@@ -48,13 +48,15 @@ function getDownReason(drop: SessionDrop<BgpSession> | undefined): BgpDownReason
   if (drop.isDaemonDown) return 'daemon-down';
   // The session was deleted before its reason could be read.
   if (drop.row === undefined) return null;
-  return REASONS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other';
+  return (
+    DOWN_REASON_PATTERNS.find(([, pattern]) => pattern.test(drop.row?.reason ?? ''))?.[0] ?? 'other'
+  );
 }
 
 /** Turns the daemons' sessions and routes, and the address reports, into the signals of the `bgp` observer. */
 export class BgpReducer extends SessionReducer<BgpSession> {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #peers: PeerResolver;
   readonly #reportUnknown: ReportUnknown;
 
@@ -73,23 +75,23 @@ export class BgpReducer extends SessionReducer<BgpSession> {
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getBgpPairs(params, topology),
         states: BGP_STATES,
-        signals: { count: 'sessions', all: 'established' },
-        isConfigured: true,
+        totalSignalNames: { count: 'sessions', all: 'established' },
+        listsConfiguredSessions: true,
         findPeers: (node, { neighbor }) => peers.findCandidates(node, neighbor),
         // BIRD reports the addresses of a connection, but not its ports.
         getSharedId: (_node, { connection }, peer = '') =>
           birdNodes.has(peer) ? connection.replace(/ \d+(?=,|$)/g, '') : connection,
-        details: {
-          reason: (_up, last) => (last === null ? null : getDownReason(last)),
-          received: (up) => up.reduce((sum, { received }) => sum + received, 0),
-          sent: (up) => up.reduce((sum, { sent }) => sum + sent, 0),
+        extraPairSignals: {
+          reason: (_upSessions, lastDrop) => (lastDrop === null ? null : getDownReason(lastDrop)),
+          received: (upSessions) => upSessions.reduce((sum, { received }) => sum + received, 0),
+          sent: (upSessions) => upSessions.reduce((sum, { sent }) => sum + sent, 0),
         },
       },
       set,
       reportUnknown,
     );
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#peers = peers;
     this.#reportUnknown = reportUnknown;
   }
@@ -109,16 +111,16 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     tNs: number,
     sinceNs: number = tNs,
   ): void {
-    const { paths, stalePaths, best } = hasResponseData(response) ? response : NO_BGP_ROUTE;
+    const { paths, stalePathCount, best } = hasResponseData(response) ? response : NO_BGP_ROUTE;
     this.#reportUnknown(`via of ${node}`, undefined);
     const values = {
       paths,
-      'stale-paths': stalePaths,
-      via: best === undefined ? 'none' : this.#via(node, best.neighbor),
+      'stale-paths': stalePathCount,
+      via: best === undefined ? 'none' : this.#findBestPathSender(node, best.neighbor),
       'as-path-length': best?.asPathLength ?? null,
     };
     for (const [name, value] of Object.entries(values)) {
-      this.#set(
+      this.#setSignal(
         instancePath(`${this.#id}.${name}`, node),
         response === null ? null : value,
         tNs,
@@ -127,7 +129,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     }
   }
 
-  #via(node: string, neighbor: NeighborRef | null): string | null {
+  #findBestPathSender(node: string, neighbor: NeighborRef | null): string | null {
     if (neighbor === null) return node;
     const [first, ...others] = this.#peers.findCandidates(node, neighbor);
     if (first !== undefined && others.length === 0) return first;

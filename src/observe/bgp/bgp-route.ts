@@ -6,12 +6,12 @@ export interface BgpRoute {
   /** The number of paths that take part in best-path selection. */
   readonly paths: number;
   /** The number of paths that graceful restart retains for a lost session. Null if the daemon does not show it. */
-  readonly stalePaths: number | null;
+  readonly stalePathCount: number | null;
   /** `neighbor` is null for a local route. */
   readonly best?: { readonly asPathLength: number; readonly neighbor: NeighborRef | null };
 }
 
-export const NO_BGP_ROUTE: BgpRoute = { paths: 0, stalePaths: 0 };
+export const NO_BGP_ROUTE: BgpRoute = { paths: 0, stalePathCount: 0 };
 
 /** Selects the route to read from a router. */
 export interface BgpRouteTarget {

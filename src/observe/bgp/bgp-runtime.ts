@@ -13,29 +13,37 @@ import { BgpReducer } from './bgp-reducer.ts';
 import type { BgpRoute, BgpRouteTarget } from './bgp-route.ts';
 import { getNodeVrf, type BgpParams } from './bgp.ts';
 import { BirdRouteReader } from './bird-route.ts';
-import { bgpd } from './frr-bgp.ts';
+import { frrBgpDialect } from './frr-bgp.ts';
 import { FrrRouteReader } from './frr-route.ts';
 
 export const startBgp: StartWatch<BgpParams> = (params, context) => {
   const { topology } = context.lab;
   const { prefix, poll: pollNs } = params;
-  const unknowns = new UnknownReasons(context);
-  const reducer = new BgpReducer(context.id, params, topology, context.set, unknowns.report);
+  const unknownReasons = new UnknownReasons(context);
+  const reducer = new BgpReducer(context.id, params, topology, context.set, unknownReasons.report);
   context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getRouterNodes(params.nodes, topology);
-  const areListed = params.nodes !== undefined;
-  const sessions = subscribeToRouters(
-    { nodes, areListed, dialect: bgpd, pollNs, reducer, reportUnknown: unknowns.report },
+  const hasExplicitNodeList = params.nodes !== undefined;
+  const sessionWatch = subscribeToRouters(
+    {
+      nodes,
+      hasExplicitNodeList,
+      dialect: frrBgpDialect,
+      pollNs,
+      reducer,
+      reportUnknown: unknownReasons.report,
+    },
     context,
   );
-  const routes =
+  const routeWatch =
     prefix === undefined
       ? undefined
       : startPolling(
           {
             nodes,
             pollNs,
-            open: (node) => openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
+            openSession: (node) =>
+              openRouteSession(node, { prefix, vrf: getNodeVrf(params, node.name) }),
             reducer: { onResponse: reducer.onRoute.bind(reducer) },
           },
           context,
@@ -47,29 +55,29 @@ export const startBgp: StartWatch<BgpParams> = (params, context) => {
     },
     explain: (path) => [
       ...new Set([
-        ...unknowns.all,
-        ...(routes?.explain?.(path) ?? []),
+        ...unknownReasons.all,
+        ...(routeWatch?.explain?.(path) ?? []),
         ...reducer.describeMissing(),
       ]),
     ],
     async stop() {
-      await Promise.all([sessions.stop(), routes?.stop()]);
+      await Promise.all([sessionWatch.stop(), routeWatch?.stop()]);
     },
   };
 };
 
 function openRouteSession(node: StartedNode, target: BgpRouteTarget): DaemonSession<BgpRoute> {
   if (runsBird(node.topology)) return openBirdSession(node, new BirdRouteReader(target).query);
-  const session = openFrrSession(node, bgpd.daemon, new FrrRouteReader(target).query);
+  const session = openFrrSession(node, frrBgpDialect.daemon, new FrrRouteReader(target).query);
   let hasAnswered = false;
   return {
     async query() {
       const response = await session.query();
       hasAnswered ||= response !== 'down';
-      const unsupported = hasAnswered
+      const unsupportedReason = hasAnswered
         ? undefined
-        : describeUnobservedSpeaker(listListeningSockets(node), bgpd);
-      if (unsupported !== undefined) throw new UnsupportedStateError(unsupported);
+        : describeUnobservedSpeaker(listListeningSockets(node), frrBgpDialect);
+      if (unsupportedReason !== undefined) throw new UnsupportedStateError(unsupportedReason);
       return response;
     },
     close: () => session.close(),

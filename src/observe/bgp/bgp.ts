@@ -7,7 +7,7 @@ import { getRouterNodes, validateRouterNodes } from '../clients/router-nodes.ts'
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { getSessionPairs } from '../peer-resolver.ts';
-import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { bgpChain } from './bgp-chain.ts';
@@ -40,7 +40,9 @@ const DOWN_REASONS = [
 export type BgpDownReason = (typeof DOWN_REASONS)[number];
 
 /** The name is inserted into a daemon command, so it must be a single word. */
-const vrfName = z.string().regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
+const vrfNameSchema = z
+  .string()
+  .regex(/^(?!all$)[\w.-]+$/, 'expected the name of one VRF, such as red');
 
 const schema = z.strictObject({
   nodes: nameListParam.describe(
@@ -52,7 +54,7 @@ const schema = z.strictObject({
     .describe('unicast prefix whose best path is tracked on each router'),
   vrf: z
     .union(
-      [vrfName, z.record(z.string(), vrfName)],
+      [vrfNameSchema, z.record(z.string(), vrfNameSchema)],
       'expected a VRF name, or a name for each router: { pe1: red }',
     )
     .optional()
@@ -99,8 +101,10 @@ export const bgp: ObserverKind<BgpParams> = {
         about:
           'all configured sessions are Established, and so is every dynamic session that was Established earlier',
       },
-      ...getBgpPairs(params, topology).flatMap((pair) => sessionSignals(id, pair, params.poll)),
-      ...prefixSignals(id, params, topology),
+      ...getBgpPairs(params, topology).flatMap((pair) =>
+        buildSessionSignals(id, pair, params.poll),
+      ),
+      ...buildPrefixSignals(id, params, topology),
     ];
   },
   shows: (id, params, topology) =>
@@ -160,14 +164,14 @@ function validateVrf(
   };
 }
 
-function sessionSignals(
+function buildSessionSignals(
   id: string,
   [from, to]: readonly [string, string],
   pollNs: number,
 ): readonly SignalSpec[] {
   const prefixes = { valueType: 'count', unit: 'prefixes', resolutionNs: pollNs } as const;
   return [
-    ...sessionPairSignals(id, [from, to], 'session', BGP_STATES),
+    ...buildSessionPairSignals(id, [from, to], 'session', BGP_STATES),
     {
       ...ROUTING_LOG_SIGNAL,
       path: instancePath(`${id}.reason`, from, to),
@@ -188,7 +192,11 @@ function sessionSignals(
   ];
 }
 
-function prefixSignals(id: string, params: BgpParams, topology: Topology): readonly SignalSpec[] {
+function buildPrefixSignals(
+  id: string,
+  params: BgpParams,
+  topology: Topology,
+): readonly SignalSpec[] {
   const { nodes, prefix } = params;
   if (prefix === undefined) return [];
   const polled = { resolutionNs: params.poll, unit: '' };

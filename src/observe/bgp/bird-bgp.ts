@@ -47,11 +47,11 @@ export function parseBirdNeighbor({ text }: BirdInstance): NeighborRef | undefin
 }
 
 function parseRouteCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
-  const total = (counter: RegExp): number =>
+  const sumMatches = (counter: RegExp): number =>
     [...text.matchAll(counter)].reduce((sum, [, count]) => sum + Number(count), 0);
   return {
-    received: total(/^ +Routes: +(\d+) imported/gm),
-    sent: total(/^ +Routes: .* (\d+) exported/gm),
+    received: sumMatches(/^ +Routes: +(\d+) imported/gm),
+    sent: sumMatches(/^ +Routes: .* (\d+) exported/gm),
   };
 }
 
@@ -83,16 +83,16 @@ function parseSessions(response: string): readonly BirdBgpSession[] {
   });
 }
 
-const REASON =
+const DOWN_REASON_MESSAGE =
   /^(?:Error:|Received:|Hold timer|BFD session down|Link down|Neighbor lost|Connection (?:closed|lost)|Route limit)/;
-const ROUTINE = /^(?:Got|Sending) (?!OPEN|NOTIFICATION)|^\.\.\./;
+const IGNORED_MESSAGE = /^(?:Got|Sending) (?!OPEN|NOTIFICATION)|^\.\.\./;
 
 /** Creates a stateful parser, because BIRD logs the reason for the end of a session in an earlier message. */
 function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession> | undefined {
   const reasons = new Map<string, string>();
   return (line) => {
     const [, key, message = ''] = /^(\S+): (.*)/.exec(line) ?? [];
-    if (key === undefined || ROUTINE.test(message)) return undefined;
+    if (key === undefined || IGNORED_MESSAGE.test(message)) return undefined;
     if (message === 'BGP session established') {
       reasons.delete(key);
       return { key, to: 'established' };
@@ -100,7 +100,7 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession
     if (message === 'BGP session closed')
       return { key, from: 'established', to: 'idle', reason: reasons.get(key) };
     if (message === 'Shutdown requested') reasons.set(key, 'Administrative shutdown');
-    if (REASON.test(message)) reasons.set(key, message);
+    if (DOWN_REASON_MESSAGE.test(message)) reasons.set(key, message);
     // Other messages do not identify which of the two connections changed. The next response shows it.
     return { to: 'idle' };
   };
@@ -111,17 +111,17 @@ function createLogParser(): (line: string) => NeighborStateChange<BirdBgpSession
  */
 const MAX_TRACED_ROUTES = 500;
 
-function stepDebugs(instances: readonly BirdInstance[]): readonly string[] {
+function getStepDebugFlags(instances: readonly BirdInstance[]): readonly string[] {
   const sessions = instances.map(({ text }) => parseRouteCounts(text));
   const routes = sessions.reduce((sum, { received, sent }) => sum + received + sent, 0);
   return routes > MAX_TRACED_ROUTES ? [] : ['routes'];
 }
 
-export const birdBgp: BirdDialect<BirdBgpSession> = {
+export const birdBgpDialect: BirdDialect<BirdBgpSession> = {
   protocol: 'bgp',
-  owns: ({ type }) => type === 'BGP',
+  matchesInstance: ({ type }) => type === 'BGP',
   table: {
-    debugs: ['states', 'events', 'packets'],
+    debugSettings: ['states', 'events', 'packets'],
     command: SHOW_PROTOCOLS,
     up: 'established',
     parse: parseSessions,
@@ -131,22 +131,22 @@ export const birdBgp: BirdDialect<BirdBgpSession> = {
     hasStayedUp: (row, before) => isSameSinceTime(row.since, before.since),
     usesWallClock: true,
   },
-  countdown: /^ +(?:Hold timer|Connect delay|Error wait): +([\d.]+)\/[1-9]/gm,
-  stepDebugs,
-  steps: [
+  countdownPattern: /^ +(?:Hold timer|Connect delay|Error wait): +([\d.]+)\/[1-9]/gm,
+  getStepDebugFlags,
+  stepRules: [
     {
       stage: 'flooded',
-      line: /^(\S+): Got UPDATE/,
+      linePattern: /^(\S+): Got UPDATE/,
       describe: ([, name = '']) => `UPDATE received on ${name}`,
     },
     {
       stage: 'computed',
-      line: /^\S+ > \w+ \[(best|replaced|sole)\] (\S+)/,
+      linePattern: /^\S+ > \w+ \[(best|replaced|sole)\] (\S+)/,
       describe: ([, outcome, prefix = '']) =>
         `${outcome === 'sole' ? 'no' : 'a new best'} path to ${prefix}`,
     },
   ],
-  timers: {
+  timerRules: {
     [SHOW_PROTOCOLS]: [
       createTextTimerRule('keepalive', /^ +Keepalive timer: +\S+\/(\d+)/gm, NS_PER_S),
       createTextTimerRule('hold', /^ +Hold timer: +\S+\/(\d+)/gm, NS_PER_S),

@@ -20,7 +20,7 @@ import { parseBirdNeighbor } from './bird-bgp.ts';
 const LOCAL_SOURCE = /^(?:static|device|inherit|aggregated)/;
 const IGP_SOURCE = /^(?:OSPF|RIP|Babel)/;
 /** Matches '10.0.0.0/24 unicast [uplink 12:00:00.000 from 10.0.1.2] * (100)'. Only the first route shows the prefix. */
-const ROUTE_HEAD = /^\S* +(\w+) \[(\S+) .*?(?: from (\S+))?\]( [*!])?/;
+const ROUTE_FIRST_LINE = /^\S* +(\w+) \[(\S+) .*?(?: from (\S+))?\]( [*!])?/;
 /** Matches '(100s)' or '(100s/10)', which mean that the route has the LLGR_STALE community. */
 const LONG_LIVED_STALE = /^.*\(\d+-?s[/)]/;
 
@@ -49,19 +49,19 @@ function parseBirdRoute(table: string, instances: readonly BirdInstance[]): BgpR
   const stale = paths.map(({ isStale }) => isStale);
   return {
     paths: paths.length,
-    stalePaths: stale.includes(null) ? null : stale.filter(Boolean).length,
+    stalePathCount: stale.includes(null) ? null : stale.filter(Boolean).length,
     best: { neighbor: best.neighbor, asPathLength: best.asPathLength },
   };
 }
 
 /** BIRD 2 writes 'Type' and 'BGP.as_path'. BIRD 3 writes 'source' and 'bgp_path'. */
 function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPath | undefined {
-  const [, destination, protocol, from, mark] = ROUTE_HEAD.exec(text) ?? [];
+  const [, destination, protocol, from, bestMarker] = ROUTE_FIRST_LINE.exec(text) ?? [];
   const source = readBirdField(text, '(?:Type|source)');
   if (destination === undefined || source === undefined)
     throw createUnknownFormatError('show route');
   if (IGP_SOURCE.test(source)) return undefined;
-  const isBest = mark !== undefined;
+  const isBest = bestMarker !== undefined;
   const asPath = readBirdField(text, '(?:BGP\\.as_path|bgp_path)');
   const asPathLength = getAsPathLength(asPath ?? '');
   if (LOCAL_SOURCE.test(source)) return { isBest, isStale: false, asPathLength, neighbor: null };
@@ -79,14 +79,14 @@ function parsePath(text: string, instances: readonly BirdInstance[]): BirdBgpPat
   const neighbor = (session && parseBirdNeighbor(session)) ?? { address };
   return {
     isBest,
-    isStale: LONG_LIVED_STALE.test(text) || isRetained(session),
+    isStale: LONG_LIVED_STALE.test(text) || isRetainedByGracefulRestart(session),
     asPathLength,
     neighbor,
   };
 }
 
 /** BIRD does not mark the routes that graceful restart retains. They are stale while their session is down. */
-function isRetained(session: BirdInstance | undefined): boolean | null {
+function isRetainedByGracefulRestart(session: BirdInstance | undefined): boolean | null {
   if (session === undefined) return null;
   if (!session.text.includes('Neighbor graceful restart active')) return false;
   // The session is up again, and the route may or may not have been sent again.
@@ -110,8 +110,8 @@ function splitTables(response: string): ReadonlyMap<string, string> | undefined 
     .split(/^Table (\S+):$/m);
   if (before.trim() !== '') return undefined;
   const tables = new Map<string, string>();
-  for (let at = 0; at < parts.length; at += 2) {
-    const [name = '', routes = ''] = parts.slice(at, at + 2);
+  for (let index = 0; index < parts.length; index += 2) {
+    const [name = '', routes = ''] = parts.slice(index, index + 2);
     if (routes.trim() !== '') tables.set(name, routes);
   }
   return tables;
@@ -130,7 +130,7 @@ export class BirdRouteReader {
   readonly query: DaemonQuery<BgpRoute> = async (sendCommand) => {
     const { prefix, vrf } = this.#target;
     const instances = parseBirdInstances(await sendCommand(SHOW_PROTOCOLS));
-    const name = this.#tableName(instances);
+    const name = this.#findTableName(instances);
     const command = `show route ${prefix} table all all`;
     const tables = splitTables(await sendCommand(command));
     if (tables === undefined) throw createUnknownFormatError(command);
@@ -148,7 +148,7 @@ export class BirdRouteReader {
    * Returns the name of the table to read. BIRD binds protocols to VRFs, not tables, so a VRF's table is the one that
    * its protocols use.
    */
-  #tableName(instances: readonly BirdInstance[]): string {
+  #findTableName(instances: readonly BirdInstance[]): string {
     const { prefix, vrf = DEFAULT_VRF_NAME } = this.#target;
     const family = getIpFamily(prefix);
     if (vrf === DEFAULT_VRF_NAME) return family === 'ipv4' ? 'master4' : 'master6';

@@ -35,7 +35,7 @@ const STATES: Readonly<Record<string, BgpState>> = {
 };
 
 /** A neighbor name that does not match is an interface name. */
-const ADDRESS = /^\d+(?:\.\d+){3}$|:.*:/;
+const IP_ADDRESS_PATTERN = /^\d+(?:\.\d+){3}$|:.*:/;
 
 const counterSchema = z.number().default(0);
 const neighborSchema = z.object({
@@ -79,28 +79,28 @@ function toSession(
   host: string,
   neighbor: z.infer<typeof neighborSchema>,
 ): FrrBgpSession {
-  const ends = [
+  const endpoints = [
     `${neighbor.hostLocal} ${neighbor.portLocal}`,
     `${neighbor.hostForeign} ${neighbor.portForeign}`,
   ];
   const families = Object.values(neighbor.addressFamilyInfo);
   const isDynamic = neighbor.peerSubnetRangeGroup !== undefined;
-  const isUnnumbered = !ADDRESS.test(host);
-  const connected = neighbor.hostForeign === 'Unknown' ? undefined : neighbor.hostForeign;
+  const isUnnumbered = !IP_ADDRESS_PATTERN.test(host);
+  const remoteAddress = neighbor.hostForeign === 'Unknown' ? undefined : neighbor.hostForeign;
   return {
     name: `${vrf} ${host}`,
     host,
     neighbor: {
-      address: isUnnumbered ? connected : host,
+      address: isUnnumbered ? remoteAddress : host,
       interface: isUnnumbered ? host : undefined,
       vrf,
       hostname: neighbor.hostname,
     },
     isDynamic,
     state: parseNeighborState(STATES, neighbor.bgpState, 'BGP'),
-    connection: ends.sort().join(', '),
+    connection: endpoints.sort().join(', '),
     // The counter of a dynamic neighbor is deleted together with the neighbor.
-    drops: isDynamic ? undefined : neighbor.connectionsDropped,
+    dropCount: isDynamic ? undefined : neighbor.connectionsDropped,
     reason: neighbor.lastNotificationReason ?? neighbor.lastResetDueTo,
     received: families.reduce((sum, family) => sum + family.acceptedPrefixCounter, 0),
     sent: families.reduce((sum, family) => sum + family.sentPrefixCounter, 0),
@@ -111,10 +111,10 @@ const STATE_LINE = /^(\S+)(?: fd -?\d+)? went from (\w+) to (\w+)/;
 const LAST_EVENT_LINE = /^(\S+) \[FSM\] (\w+) \(Established->Clearing\)/;
 const NOTIFICATION_LINE = /^%NOTIFICATION.*?: (sent|received) \w+ neighbor (\S+) (\S+) \((.*?)\)/;
 /** Cease, Connection Collision Resolution. It closes the redundant connection, not the session. */
-const COLLISION = '6/7';
+const COLLISION_NOTIFICATION_CODE = '6/7';
 /** Fast external failover stops the sessions of an interface at once. */
-const FAILOVER_WITHIN_NS = 100 * NS_PER_MS;
-const REASONS: Readonly<Record<string, string>> = {
+const FAST_FAILOVER_WINDOW_NS = 100 * NS_PER_MS;
+const REASONS_BY_FSM_EVENT: Readonly<Record<string, string>> = {
   Hold_Timer_expired: 'hold timer expired',
   TCP_connection_closed: 'the peer closed the connection',
   TCP_fatal_error: 'the connection was closed by a TCP error',
@@ -135,13 +135,17 @@ function createLogParser(): (
     isTerminating ||= line.startsWith('Terminating on signal');
     if (line.startsWith('Rx Intf down')) interfaceDownNs = tNs;
     const [, direction = '', peer, code, meaning = ''] = NOTIFICATION_LINE.exec(line) ?? [];
-    if (peer !== undefined && code !== COLLISION) {
+    if (peer !== undefined && code !== COLLISION_NOTIFICATION_CODE) {
       reasons.set(peer, reasons.get(peer) ?? `notification ${direction} (${meaning})`);
     }
     const [, host, event = ''] = LAST_EVENT_LINE.exec(line) ?? [];
     if (host !== undefined && !reasons.has(host)) {
-      const isCut = event === 'BGP_Stop' && tNs - interfaceDownNs < FAILOVER_WITHIN_NS;
-      reasons.set(host, isCut ? 'interface down' : (REASONS[event] ?? `event ${event}`));
+      const isInterfaceDown =
+        event === 'BGP_Stop' && tNs - interfaceDownNs < FAST_FAILOVER_WINDOW_NS;
+      reasons.set(
+        host,
+        isInterfaceDown ? 'interface down' : (REASONS_BY_FSM_EVENT[event] ?? `event ${event}`),
+      );
     }
     const [, key, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (key === undefined) return undefined;
@@ -163,8 +167,10 @@ function applyChange(
   const attempts = [...others, to].filter((state) => state !== 'idle');
   const state = BGP_STATES.findLast((each) => attempts.some((at) => at === each)) ?? 'idle';
   const drops =
-    before.drops === undefined ? undefined : before.drops + (from === 'established' ? 1 : 0);
-  return { ...row, state, attempts, drops };
+    before.dropCount === undefined
+      ? undefined
+      : before.dropCount + (from === 'established' ? 1 : 0);
+  return { ...row, state, attempts, dropCount: drops };
 }
 
 function mergeLogDetails(
@@ -178,15 +184,15 @@ function mergeLogDetails(
 
 const isNegotiated = ({ bgpState }: Readonly<Record<string, unknown>>): boolean =>
   bgpState === 'Established';
-const COALESCE = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MS)];
+const COALESCE_TIMER_RULES = [createTextTimerRule('coalesce', /Coalesce Time: (\d+)/g, NS_PER_MS)];
 const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
-export const bgpd: FrrDialect<FrrBgpSession> = {
+export const frrBgpDialect: FrrDialect<FrrBgpSession> = {
   daemon: 'bgpd',
   protocol: 'bgp',
   otherSpeakers: [BIRD_SPEAKER],
   table: {
-    debugs: ['debug bgp neighbor-events'],
+    debugSettings: ['debug bgp neighbor-events'],
     command: SHOW_NEIGHBORS,
     up: 'established',
     parse: parseBgpSessions,
@@ -198,22 +204,22 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
     mergeLogDetails,
     hasStayedUp: (row, before) => row.connection === before.connection,
   },
-  stepDebugs: ['debug bgp updates in', 'debug bgp zebra'],
+  stepDebugCommands: ['debug bgp updates in', 'debug bgp zebra'],
   steps: [
     {
       stage: 'flooded',
-      line: /^([^\s(]+)\S* rcvd UPDATE /,
+      linePattern: /^([^\s(]+)\S* rcvd UPDATE /,
       describe: ([, peer = '']) => `UPDATE received from ${peer}`,
     },
     {
       stage: 'computed',
-      line: /^Tx route (add|delete) .*? (\S+\/\d+)/,
+      linePattern: /^Tx route (add|delete) .*? (\S+\/\d+)/,
       describe: ([, action, prefix = '']) =>
         `${action === 'add' ? 'a new best' : 'no'} path to ${prefix}`,
     },
     {
       stage: 'computed',
-      line: /^Tx (?:ADD|DEL) (?:MACIP|Remote VTEP)/,
+      linePattern: /^Tx (?:ADD|DEL) (?:MACIP|Remote VTEP)/,
       describe: () => 'an EVPN path changed',
     },
   ],
@@ -228,9 +234,9 @@ export const bgpd: FrrDialect<FrrBgpSession> = {
       ),
       createJsonTimerRule('connect retry', 'connectRetryTimer', NS_PER_S),
     ],
-    'show bgp ipv4 unicast update-groups': COALESCE,
-    'show bgp ipv6 unicast update-groups': COALESCE,
-    'show bgp l2vpn evpn update-groups': COALESCE,
+    'show bgp ipv4 unicast update-groups': COALESCE_TIMER_RULES,
+    'show bgp ipv6 unicast update-groups': COALESCE_TIMER_RULES,
+    'show bgp l2vpn evpn update-groups': COALESCE_TIMER_RULES,
     'show work-queues': [createQueueTimerRule('best-path queue', 'process_queue')],
   },
 };

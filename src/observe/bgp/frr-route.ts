@@ -87,17 +87,20 @@ export class FrrRouteReader {
   readonly query: DaemonQuery<BgpRoute> = async (sendCommand) => {
     const { vrf = DEFAULT_VRF_NAME } = this.#target;
     const { vrfs } = await queryJson(sendCommand, 'show bgp vrfs json', instancesSchema);
-    const names = Object.keys(vrfs);
-    if (!names.includes(vrf) && vrf !== DEFAULT_VRF_NAME && !this.#wasFound) {
+    const vrfNames = Object.keys(vrfs);
+    if (!vrfNames.includes(vrf) && vrf !== DEFAULT_VRF_NAME && !this.#wasFound) {
       throw new UnsupportedStateError(`has no BGP instance in the VRF '${vrf}'`);
     }
-    const listed = names.includes(vrf) ? await this.#readPaths(sendCommand, vrf) : [];
-    this.#wasFound ||= listed.length > 0;
+    const allPaths = vrfNames.includes(vrf) ? await this.#readPaths(sendCommand, vrf) : [];
+    this.#wasFound ||= allPaths.length > 0;
     if (!this.#wasFound && this.#target.vrf === undefined)
-      await this.#checkOtherVrfs(sendCommand, names);
-    const paths = listed.filter(isUsable);
+      await this.#checkOtherVrfs(sendCommand, vrfNames);
+    const paths = allPaths.filter(isUsable);
     if (paths.length === 0) return NO_BGP_ROUTE;
-    const counts = { paths: paths.length, stalePaths: await this.#countStale(sendCommand, paths) };
+    const counts = {
+      paths: paths.length,
+      stalePathCount: await this.#countStale(sendCommand, paths),
+    };
     const best = paths.find(isBest);
     if (best === undefined) return counts;
     const neighbor = isLeaked(best)
@@ -116,8 +119,11 @@ export class FrrRouteReader {
     );
   }
 
-  async #checkOtherVrfs(sendCommand: SendDaemonCommand, names: readonly string[]): Promise<void> {
-    for (const name of names.filter((each) => each !== DEFAULT_VRF_NAME)) {
+  async #checkOtherVrfs(
+    sendCommand: SendDaemonCommand,
+    vrfNames: readonly string[],
+  ): Promise<void> {
+    for (const name of vrfNames.filter((each) => each !== DEFAULT_VRF_NAME)) {
       const paths = await this.#readPaths(sendCommand, name);
       if (paths.length > 0) throw createWrongVrfError(this.#target.prefix, `the VRF '${name}'`);
     }

@@ -15,7 +15,7 @@ interface BirdListener {
   /** Called for each log message, after the `echo` command has been sent. */
   onMessage?(text: string): void;
   /** Called when BIRD has dropped messages because its buffer was full. */
-  onLoss?(): void;
+  onMessagesLost?(): void;
   onClose(): void;
 }
 
@@ -27,12 +27,12 @@ const MIN_ERROR_CODE = 8000;
 export class BirdControl {
   readonly #socket: Socket;
   readonly #listener: BirdListener;
-  readonly #lines: string[] = [];
-  #resolve: ((reply: BirdReply | null) => void) | undefined;
+  readonly #replyLines: string[] = [];
+  #resolvePendingQuery: ((reply: BirdReply | null) => void) | undefined;
 
   /** Returns undefined if BIRD is not listening in the node. */
   static open(node: StartedNode, listener: BirdListener): BirdControl | undefined {
-    const path = findListeningSocket(node, BIRD_SPEAKER.socket);
+    const path = findListeningSocket(node, BIRD_SPEAKER.socketPattern);
     return path === null ? undefined : new BirdControl(path, listener);
   }
 
@@ -42,10 +42,10 @@ export class BirdControl {
     // An error is followed by 'close'. readline re-emits the error, so both need a handler.
     this.#socket.on('error', () => undefined);
     createInterface(this.#socket)
-      .on('line', (line) => this.#read(line))
+      .on('line', (line) => this.#onLine(line))
       .on('error', () => undefined);
     this.#socket.on('close', () => {
-      this.#resolve?.(null);
+      this.#resolvePendingQuery?.(null);
       listener.onClose();
     });
   }
@@ -54,7 +54,7 @@ export class BirdControl {
   query(command: string): Promise<BirdReply | null> {
     if (this.#socket.closed) return Promise.resolve(null);
     this.#socket.write(`${command}\n`);
-    return new Promise((resolve) => (this.#resolve = resolve));
+    return new Promise((resolve) => (this.#resolvePendingQuery = resolve));
   }
 
   /** Wakes BIRD's main loop by sending a character that it ignores. */
@@ -67,15 +67,15 @@ export class BirdControl {
   }
 
   /** Parses one line. '1002-' starts a reply line, ' ' repeats the previous code, and '0000 ' starts the last line. */
-  #read(line: string): void {
+  #onLine(line: string): void {
     if (line.startsWith('+')) return this.#listener.onMessage?.(line.slice(1));
-    if (/^<\d+ messages lost>/.test(line)) return this.#listener.onLoss?.();
+    if (/^<\d+ messages lost>/.test(line)) return this.#listener.onMessagesLost?.();
     const [head = ' ', code, separator] = /^(\d{4})([ -])/.exec(line) ?? [];
     if (Number(code) === GREETING_CODE) return;
-    this.#lines.push(line.slice(head.length));
+    this.#replyLines.push(line.slice(head.length));
     if (separator !== ' ') return;
-    const text = this.#lines.splice(0).join('\n');
-    this.#resolve?.({ isError: Number(code) >= MIN_ERROR_CODE, text });
+    const text = this.#replyLines.splice(0).join('\n');
+    this.#resolvePendingQuery?.({ isError: Number(code) >= MIN_ERROR_CODE, text });
   }
 }
 

@@ -20,27 +20,29 @@ export interface BirdInstance {
  */
 export interface BirdDialect<Row extends NeighborRow = NeighborRow> {
   readonly protocol: RoutingProtocol;
-  owns(instance: BirdInstance): boolean;
+  matchesInstance(instance: BirdInstance): boolean;
   /** Its `debugs` are flags for BIRD's `debug` command. */
   readonly table: TableDialect<Row>;
   /** Set if the protocol does not log every state change. */
-  readonly unlogged?: {
+  readonly unloggedChanges?: {
     readonly reason: string;
     /** Returns whether a neighbor went down and came back between two responses. */
     hasFlapped(before: string, after: string): boolean;
   };
   /** Matches, in the table, the remaining seconds of the timers that change a neighbor's state. */
-  readonly countdown?: RegExp;
+  readonly countdownPattern?: RegExp;
   /**
    * Looks in the last table response of another protocol for neighbors of this protocol that chaos cannot observe.
    * Returns the reason if it finds any.
    */
-  findUnobserved?(getResponse: (protocol: RoutingProtocol) => string): string | undefined;
-  readonly tick?: BirdTickRule;
+  describeUnobservedNeighbors?(
+    getResponse: (protocol: RoutingProtocol) => string,
+  ): string | undefined;
+  readonly tickRule?: BirdTickRule;
   /** Returns the additional debug flags that are needed to log steps. */
-  stepDebugs?(instances: readonly BirdInstance[]): readonly string[];
-  readonly steps: readonly RoutingStepRule[];
-  readonly timers: Readonly<Record<string, readonly RoutingTimerRule[]>>;
+  getStepDebugFlags?(instances: readonly BirdInstance[]): readonly string[];
+  readonly stepRules: readonly RoutingStepRule[];
+  readonly timerRules: Readonly<Record<string, readonly RoutingTimerRule[]>>;
 }
 
 export function parseBirdInstances(response: string): readonly BirdInstance[] {

@@ -1,7 +1,7 @@
 import type { StartedNode } from '../../lab/lab.ts';
 import { NS_PER_MS } from '../../scenario/units.ts';
-import { birdBfd } from '../bfd/bird-bfd.ts';
-import { birdBgp } from '../bgp/bird-bgp.ts';
+import { birdBfdDialect } from '../bfd/bird-bfd.ts';
+import { birdBgpDialect } from '../bgp/bird-bgp.ts';
 import { createBirdOspfDialect } from '../ospf/bird-ospf.ts';
 import { BirdControl, type BirdReply } from './bird-control-runtime.ts';
 import {
@@ -17,10 +17,10 @@ import { DaemonDisconnectedError } from './daemon-session.ts';
 import { TIMEOUT_POLLS } from './polling-runtime.ts';
 
 const DIALECTS: readonly BirdDialect[] = [
-  birdBfd,
+  birdBfdDialect,
   createBirdOspfDialect(2),
   createBirdOspfDialect(3),
-  birdBgp,
+  birdBgpDialect,
 ];
 /** Enables the log echo, with the largest buffer that BIRD allows. */
 const ECHO_COMMAND = 'echo all 65536';
@@ -29,11 +29,11 @@ const ECHO_COMMAND = 'echo all 65536';
 interface BirdConnection {
   readonly control: BirdControl;
   /** Whether BIRD echoes its log. Undefined until the `echo` command has been tried. */
-  isEchoed?: boolean;
+  isLogEchoEnabled?: boolean;
   /** The protocol monitors, by instance name. */
   readonly protocols: Map<string, BirdProtocolMonitor>;
   /** The debug flags that chaos has set, by instance name. */
-  readonly flags: Map<string, string>;
+  readonly debugFlags: Map<string, string>;
 }
 
 /**
@@ -46,8 +46,8 @@ export class BirdMonitor {
   #connection: BirdConnection | undefined;
   #queryLoop: Promise<void> | undefined;
   #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
-  #isDue = false;
-  #alarm: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
+  #isQueryDue = false;
+  #wakeTimer: { readonly atNs: number; readonly timer: NodeJS.Timeout } | undefined;
 
   constructor(node: StartedNode, context: DaemonMonitorContext) {
     this.#node = node;
@@ -60,9 +60,9 @@ export class BirdMonitor {
   poll(): void {
     const pending = this.#pendingQuery;
     if (pending !== undefined && ++pending.polls === TIMEOUT_POLLS) {
-      for (const { table, tick } of this.#protocols) {
-        table.onSilence(pending.queriedNs);
-        tick?.search(this.#context.now());
+      for (const { neighborHistory, tickFinder } of this.#protocols) {
+        neighborHistory.onUnresponsive(pending.queriedNs);
+        tickFinder?.restartSearch(this.#context.now());
       }
     }
     void this.#refresh();
@@ -73,57 +73,61 @@ export class BirdMonitor {
   }
 
   /** Makes the next query set the debug flags again. */
-  renewDebugs(): void {
-    this.#connection?.flags.clear();
+  reapplyDebugSettings(): void {
+    this.#connection?.debugFlags.clear();
   }
 
   /** Starts to emit steps and timers. Resolves when the daemon reports them. */
-  async startSteps(): Promise<void> {
-    for (const protocol of this.#protocols) protocol.startSteps();
+  async startStepReporting(): Promise<void> {
+    for (const protocol of this.#protocols) protocol.startStepReporting();
     await this.#refresh();
   }
 
   stop(): void {
     this.#connection?.control.close();
     this.#connection = undefined;
-    clearTimeout(this.#alarm?.timer);
+    clearTimeout(this.#wakeTimer?.timer);
     const pending = this.#pendingQuery;
-    for (const { table } of this.#protocols) {
-      if (pending !== undefined && pending.polls > 0) table.onSilence(pending.queriedNs);
-      else table.flush();
+    for (const { neighborHistory } of this.#protocols) {
+      if (pending !== undefined && pending.polls > 0)
+        neighborHistory.onUnresponsive(pending.queriedNs);
+      else neighborHistory.flush();
     }
   }
 
   async #refresh(): Promise<void> {
     const connection = (this.#connection ??= this.#connect());
     if (connection === undefined) return this.#onDisconnected();
-    this.#isDue = true;
+    this.#isQueryDue = true;
     await (this.#queryLoop ??= this.#runQueryLoop(connection));
   }
 
   #connect(): BirdConnection | undefined {
     const control = BirdControl.open(this.#node, {
       onMessage: (text) => this.#onLogMessage(text),
-      onLoss: () => this.#onLoss(-Infinity),
+      onMessagesLost: () => this.#onLogMessagesLost(-Infinity),
       onClose: () => {
         if (this.#connection !== undefined) this.#onDisconnected();
       },
     });
-    return control && { control, protocols: new Map(), flags: new Map() };
+    return control && { control, protocols: new Map(), debugFlags: new Map() };
   }
 
   async #runQueryLoop(connection: BirdConnection): Promise<void> {
     try {
-      connection.isEchoed ??= await this.#enableEcho(connection);
-      while (this.#isDue || this.#protocols.some(({ table }) => table.needsQuery)) {
-        this.#isDue = false;
+      connection.isLogEchoEnabled ??= await this.#enableEcho(connection);
+      while (
+        this.#isQueryDue ||
+        this.#protocols.some(({ neighborHistory }) => neighborHistory.needsQuery)
+      ) {
+        this.#isQueryDue = false;
         await this.#queryAllProtocols(connection);
       }
     } catch (error) {
       if (!(error instanceof DaemonDisconnectedError)) throw error;
     } finally {
       this.#queryLoop = undefined;
-      this.#setAlarm();
+      this.#scheduleWake();
     }
   }
 
@@ -131,28 +135,30 @@ export class BirdMonitor {
    * Schedules a wake-up for BIRD's next timer. Messages that BIRD logs in a timer are echoed only when it next wakes
    * up.
    */
-  #setAlarm(): void {
+  #scheduleWake(): void {
     if (this.#connection === undefined) return;
     const nowNs = this.#context.now();
-    const ticksNs = this.#protocols.map(({ tick }) => tick?.nextWakeNs(nowNs) ?? Infinity);
+    const ticksNs = this.#protocols.map(
+      ({ tickFinder }) => tickFinder?.getNextWakeNs(nowNs) ?? Infinity,
+    );
     const atNs = Math.min(this.#deadlineNs, ...ticksNs);
-    if (atNs >= (this.#alarm?.atNs ?? Infinity)) return;
-    clearTimeout(this.#alarm?.timer);
-    this.#alarm = {
+    if (atNs >= (this.#wakeTimer?.atNs ?? Infinity)) return;
+    clearTimeout(this.#wakeTimer?.timer);
+    this.#wakeTimer = {
       atNs,
-      timer: setTimeout(() => this.#onAlarm(), Math.ceil((atNs - nowNs) / NS_PER_MS)),
+      timer: setTimeout(() => this.#onWakeTimer(), Math.ceil((atNs - nowNs) / NS_PER_MS)),
     };
   }
 
-  #onAlarm(): void {
-    this.#alarm = undefined;
+  #onWakeTimer(): void {
+    this.#wakeTimer = undefined;
     // A running query loop keeps BIRD awake, and sets the alarm when it ends.
     if (this.#connection === undefined || this.#queryLoop !== undefined) return;
     if (this.#deadlineNs <= this.#context.now()) {
       void this.#refresh();
     } else {
       this.#connection.control.wake();
-      this.#setAlarm();
+      this.#scheduleWake();
     }
   }
 
@@ -161,9 +167,9 @@ export class BirdMonitor {
   }
 
   async #enableEcho(connection: BirdConnection): Promise<boolean> {
-    const { mayDebug } = this.#context;
-    const isEchoed = mayDebug && !(await this.#send(connection, ECHO_COMMAND)).isError;
-    const noLogReason = mayDebug
+    const { canEnableDebugLogging } = this.#context;
+    const isEchoed = canEnableDebugLogging && !(await this.#send(connection, ECHO_COMMAND)).isError;
+    const noLogReason = canEnableDebugLogging
       ? 'this BIRD version does not echo its log'
       : 'chaos does not change the debug settings of an existing lab';
     for (const protocol of this.#protocols)
@@ -173,17 +179,22 @@ export class BirdMonitor {
 
   async #queryAllProtocols(connection: BirdConnection): Promise<void> {
     const sentNs = this.#context.now();
-    for (const { table } of this.#protocols) table.onQuerySent(sentNs);
+    for (const { neighborHistory } of this.#protocols) neighborHistory.onQuerySent(sentNs);
     const { isError, text } = await this.#send(connection, SHOW_PROTOCOLS);
     const instances = parseBirdInstances(text);
-    if (connection.isEchoed === true && (await this.#applyDebugFlags(connection, instances))) {
+    if (
+      connection.isLogEchoEnabled === true &&
+      (await this.#applyDebugFlags(connection, instances))
+    ) {
       // Changes between the response and the new flags were not logged, so query again.
-      this.#isDue = true;
+      this.#isQueryDue = true;
       return;
     }
     for (const protocol of this.#protocols) {
-      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
-      const incompleteReason = protocol.dialect.findUnobserved?.(
+      const protocolInstances = instances.filter((instance) =>
+        protocol.dialect.matchesInstance(instance),
+      );
+      const incompleteReason = protocol.dialect.describeUnobservedNeighbors?.(
         (name) =>
           this.#protocols.find(({ dialect }) => dialect.protocol === name)?.lastResponse ?? '',
       );
@@ -201,20 +212,22 @@ export class BirdMonitor {
     connection: BirdConnection,
     instances: readonly BirdInstance[],
   ): Promise<boolean> {
-    let hasNew = false;
+    let hasChangedFlags = false;
     for (const protocol of this.#protocols) {
-      const protocolInstances = instances.filter((instance) => protocol.dialect.owns(instance));
+      const protocolInstances = instances.filter((instance) =>
+        protocol.dialect.matchesInstance(instance),
+      );
       const flags = protocol.formatDebugFlags(protocolInstances);
       for (const { name } of protocolInstances) {
-        if (connection.flags.get(name) === flags) continue;
-        hasNew = true;
+        if (connection.debugFlags.get(name) === flags) continue;
+        hasChangedFlags = true;
         protocol.onConfigured();
         connection.protocols.set(name, protocol);
-        connection.flags.set(name, flags);
+        connection.debugFlags.set(name, flags);
         await this.#send(connection, `debug '${name}' ${flags}`);
       }
     }
-    return hasNew;
+    return hasChangedFlags;
   }
 
   /** Runs a command for each instance and joins the responses. Returns null if BIRD rejects the command. */
@@ -247,25 +260,26 @@ export class BirdMonitor {
     const nowNs = this.#context.now();
     if (message.startsWith('Reconfigur')) {
       // A reconfiguration resets the debug flags.
-      connection.flags.clear();
-      this.#onLoss(nowNs);
+      connection.debugFlags.clear();
+      this.#onLogMessagesLost(nowNs);
     }
     const protocol = connection.protocols.get(parseInstanceName(message) ?? '');
     protocol?.onMessage(message, nowNs);
-    if (protocol?.table.needsQuery === true) void this.#refresh();
-    else if (protocol?.tick !== undefined) this.#setAlarm();
+    if (protocol?.neighborHistory.needsQuery === true) void this.#refresh();
+    else if (protocol?.tickFinder !== undefined) this.#scheduleWake();
   }
 
   /** @param sinceNs when the loss began, or -Infinity for any time since the tables were last reported */
-  #onLoss(sinceNs: number): void {
+  #onLogMessagesLost(sinceNs: number): void {
     if (this.#connection === undefined) return;
-    for (const { table } of this.#protocols) if (table.isLogged) table.onLoss(sinceNs);
+    for (const { neighborHistory } of this.#protocols)
+      if (neighborHistory.hasReliableLog) neighborHistory.onLogLinesLost(sinceNs);
     void this.#refresh();
   }
 
   #onDisconnected(): void {
     this.#connection = undefined;
     const nowNs = this.#context.now();
-    for (const { table } of this.#protocols) table.onDown(nowNs);
+    for (const { neighborHistory } of this.#protocols) neighborHistory.onDown(nowNs);
   }
 }

@@ -14,32 +14,32 @@ type QueryInstances = (command: string) => Promise<string | null>;
 /** Tracks the neighbors, steps and timers of one protocol in one BIRD daemon. */
 export class BirdProtocolMonitor {
   readonly dialect: BirdDialect;
-  readonly table: NeighborHistory<NeighborRow>;
-  readonly tick: BirdTickFinder | undefined;
+  readonly neighborHistory: NeighborHistory<NeighborRow>;
+  readonly tickFinder: BirdTickFinder | undefined;
   /** When the first timer in the table expires, unless a packet from the neighbor arrives earlier. */
   deadlineNs: number = Infinity;
   /** The last response to the table command. */
   lastResponse: string = '';
   readonly #source: Pick<RoutingStep, 'node' | 'protocol'>;
   readonly #context: DaemonMonitorContext;
-  readonly #steps: RoutingStepReader;
-  readonly #timers: RoutingTimerReader;
-  #wantsSteps = false;
+  readonly #stepReader: RoutingStepReader;
+  readonly #timerReader: RoutingTimerReader;
+  #isReportingSteps = false;
   #areTimersDue = false;
-  #last = { response: '', queriedNs: 0 };
+  #previousPoll = { response: '', queriedNs: 0 };
 
   constructor(node: string, dialect: BirdDialect, context: DaemonMonitorContext) {
     this.dialect = dialect;
     this.#source = { node, protocol: dialect.protocol };
     this.#context = context;
-    this.tick = dialect.tick && new BirdTickFinder(dialect.tick);
-    this.#steps = new RoutingStepReader(dialect.steps);
-    this.#timers = new RoutingTimerReader(dialect.timers);
-    this.table = new NeighborHistory(dialect.table, {
+    this.tickFinder = dialect.tickRule && new BirdTickFinder(dialect.tickRule);
+    this.#stepReader = new RoutingStepReader(dialect.stepRules);
+    this.#timerReader = new RoutingTimerReader(dialect.timerRules);
+    this.neighborHistory = new NeighborHistory(dialect.table, {
       onTable: (...args) => context.onTable(dialect.protocol, ...args),
       onUnsupported: (reason) => context.onUnsupported(dialect.protocol, reason),
-      onUnexplained: () => context.onUnexplained(),
-      onDetected: (what, since) => {
+      onUnloggedChange: () => context.onUnloggedChange(),
+      onNeighborUpOrDown: (what, since) => {
         this.#emitStep({ stage: 'detected', what, since });
         // Sessions negotiate their timers, so the values may have changed.
         this.#areTimersDue = true;
@@ -49,33 +49,37 @@ export class BirdProtocolMonitor {
 
   /** Returns the argument for the `debug` command, such as '{ states, events }'. */
   formatDebugFlags(instances: readonly BirdInstance[]): string {
-    const stepFlags = this.#wantsSteps ? this.dialect.stepDebugs?.(instances) : undefined;
-    return `{ ${[...this.dialect.table.debugs, ...(stepFlags ?? [])].join(', ')} }`;
+    const stepFlags = this.#isReportingSteps
+      ? this.dialect.getStepDebugFlags?.(instances)
+      : undefined;
+    return `{ ${[...this.dialect.table.debugSettings, ...(stepFlags ?? [])].join(', ')} }`;
   }
 
-  startSteps(): void {
-    this.#wantsSteps = true;
+  startStepReporting(): void {
+    this.#isReportingSteps = true;
     this.onConfigured();
   }
 
   /** @param noLogReason why no log messages will arrive, or undefined if they will */
   onConnected(noLogReason: string | undefined): void {
-    this.table.isLogged = noLogReason === undefined && this.dialect.unlogged === undefined;
-    if (noLogReason !== undefined) this.#context.onUnlogged(this.dialect.protocol, noLogReason);
-    this.#last = { response: '', queriedNs: 0 };
+    this.neighborHistory.hasReliableLog =
+      noLogReason === undefined && this.dialect.unloggedChanges === undefined;
+    if (noLogReason !== undefined)
+      this.#context.onLogUnavailable(this.dialect.protocol, noLogReason);
+    this.#previousPoll = { response: '', queriedNs: 0 };
     this.onConfigured();
   }
 
   onConfigured(): void {
-    if (this.#wantsSteps) this.tick?.search(this.#context.now());
+    if (this.#isReportingSteps) this.tickFinder?.restartSearch(this.#context.now());
     this.#areTimersDue = true;
   }
 
   onMessage(message: string, tNs: number): void {
-    this.table.onLine(message, tNs);
-    if (!this.#wantsSteps) return;
-    this.tick?.onMessage(message, tNs);
-    const step = this.#steps.read(message, tNs);
+    this.neighborHistory.onLine(message, tNs);
+    if (!this.#isReportingSteps) return;
+    this.tickFinder?.onMessage(message, tNs);
+    const step = this.#stepReader.read(message, tNs);
     if (step !== undefined) this.#emitStep(step);
   }
 
@@ -88,35 +92,38 @@ export class BirdProtocolMonitor {
     query: QueryInstances,
     incompleteReason: string | undefined,
   ): Promise<void> {
-    const { protocol, table, unlogged, countdown } = this.dialect;
+    const { protocol, table, unloggedChanges, countdownPattern } = this.dialect;
     const response = await query(table.command);
     const nowNs = this.#context.now();
     this.deadlineNs =
-      nowNs + (countdown && response ? getMinRemainingNs(response, countdown) : Infinity);
-    if (response === null) return this.table.onSilence(queriedNs);
+      nowNs +
+      (countdownPattern && response ? getMinRemainingNs(response, countdownPattern) : Infinity);
+    if (response === null) return this.neighborHistory.onUnresponsive(queriedNs);
     this.lastResponse = response;
     if (incompleteReason !== undefined)
-      return this.table.onUnsupported(incompleteReason, queriedNs);
-    if (unlogged !== undefined && response !== '') {
-      this.#context.onUnlogged(protocol, unlogged.reason);
-      if (unlogged.hasFlapped(this.#last.response, response))
-        this.table.onSilence(this.#last.queriedNs);
-      this.#last = { response, queriedNs };
+      return this.neighborHistory.onUnsupported(incompleteReason, queriedNs);
+    if (unloggedChanges !== undefined && response !== '') {
+      this.#context.onLogUnavailable(protocol, unloggedChanges.reason);
+      if (unloggedChanges.hasFlapped(this.#previousPoll.response, response))
+        this.neighborHistory.onUnresponsive(this.#previousPoll.queriedNs);
+      this.#previousPoll = { response, queriedNs };
     }
-    if (table.usesWallClock === true) this.table.isSkewed ||= this.#context.isSkewed();
-    this.table.onResponse(response, nowNs);
-    if (this.#wantsSteps && this.#areTimersDue) await this.#emitTimers(query);
+    if (table.usesWallClock === true)
+      this.neighborHistory.isClockSkewed ||= this.#context.isClockSkewed();
+    this.neighborHistory.onResponse(response, nowNs);
+    if (this.#isReportingSteps && this.#areTimersDue) await this.#emitTimers(query);
   }
 
   async #emitTimers(query: QueryInstances): Promise<void> {
     this.#areTimersDue = false;
-    const timers = await this.#timers.read(async (command) => (await query(command)) ?? '');
+    const timers = await this.#timerReader.read(async (command) => (await query(command)) ?? '');
     if (timers !== undefined)
       this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
 
   #emitStep(step: Pick<RoutingStep, 'stage' | 'what' | 'since'>): void {
-    if (this.#wantsSteps) this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
+    if (this.#isReportingSteps)
+      this.#context.emit({ type: 'routing-step', ...this.#source, ...step });
   }
 }
 

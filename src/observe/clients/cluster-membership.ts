@@ -11,7 +11,7 @@ export interface ClusterMembership {
    */
   readonly clusterKeys: readonly string[];
   /** The node's member ID, which is unique within its cluster. */
-  readonly self?: string | undefined;
+  readonly memberId?: string | undefined;
 }
 
 /**
@@ -53,16 +53,18 @@ export function describeClusterMismatch(members: readonly ClusterMembership[]): 
   const clusters = groupByCluster(members);
   const [first = [], ...others] = clusters;
   if (others.length === 0) return describeDuplicateMember(first);
-  const each = clusters.map(formatNames).join(' and ');
-  return `${each} are different clusters; list the members of one cluster: nodes: [${formatNames(first)}]`;
+  const clusterNames = clusters.map(formatNames).join(' and ');
+  return `${clusterNames} are different clusters; list the members of one cluster: nodes: [${formatNames(first)}]`;
 }
 
 /** Finds two nodes with the same member ID. This happens with identically configured clusters in separate networks. */
 function describeDuplicateMember(members: readonly ClusterMembership[]): string | undefined {
-  for (const [i, { node, self }] of members.entries()) {
-    const duplicate = members.slice(0, i).find((each) => self !== undefined && each.self === self);
+  for (const [i, { node, memberId }] of members.entries()) {
+    const duplicate = members
+      .slice(0, i)
+      .find((each) => memberId !== undefined && each.memberId === memberId);
     if (duplicate === undefined) continue;
-    return `${duplicate.node} and ${node} both have the member ID ${self ?? ''}, so they are in different clusters; list the members of one cluster: nodes: [...]`;
+    return `${duplicate.node} and ${node} both have the member ID ${memberId ?? ''}, so they are in different clusters; list the members of one cluster: nodes: [...]`;
   }
   return undefined;
 }

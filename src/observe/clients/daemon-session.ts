@@ -9,7 +9,7 @@ export interface DaemonSession<T> {
   /** @throws UnsupportedStateError if the daemon's state cannot be interpreted */
   query(): Promise<DaemonResponse<T>>;
   /** Cancels the pending query. If a session lacks this method, a late response is still used. */
-  drop?(): void;
+  cancelQuery?(): void;
   close(): void;
 }
 

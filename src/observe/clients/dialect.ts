@@ -14,7 +14,7 @@ export interface NeighborRow {
 
 /** Describes how to read a daemon's neighbor table, and the log lines that change it. */
 export interface TableDialect<Row extends NeighborRow> {
-  readonly debugs: readonly string[];
+  readonly debugSettings: readonly string[];
   readonly command: string;
   /** The state of a neighbor that is fully up. */
   readonly up: Row['state'];
@@ -39,7 +39,7 @@ export interface TableDialect<Row extends NeighborRow> {
    * Returns whether the row proves that the neighbor has been up for the last `forNs`, since `before`. Returns
    * undefined if the row has no such information.
    */
-  hasStayedUp?(row: Row, before: Row, forNs: number): boolean | undefined;
+  hasStayedUp?(row: Row, before: Row, durationNs: number): boolean | undefined;
   /** The maximum amount by which rounding reduces `uptimeNs`. */
   readonly uptimeErrorNs?: number;
   /** True if the reported uptime jumps with the daemon's wall clock. */
@@ -59,24 +59,24 @@ export interface NeighborStateChange<Row extends NeighborRow> {
 /** Recognizes a convergence step, such as an SPF run, in a daemon's log. */
 export interface RoutingStepRule {
   readonly stage: RoutingStage;
-  readonly line: RegExp;
+  readonly linePattern: RegExp;
   describe(match: RegExpExecArray): string;
   /** Returns the step's duration, for a line that is logged when the step ends. */
-  tookNs?(match: RegExpExecArray): number;
+  getDurationNs?(match: RegExpExecArray): number;
 }
 
 export interface RoutingTimerRule {
   readonly name: string;
-  readNs(response: string): readonly number[];
+  parseValuesNs(response: string): readonly number[];
 }
 
 /** Returns whether a row has been up for `forNs`, for tables that show an uptime. */
 export function hasMinUptime(
   { uptimeNs }: NeighborRow,
   _before: NeighborRow,
-  forNs: number,
+  durationNs: number,
 ): boolean | undefined {
-  return uptimeNs === undefined ? undefined : uptimeNs >= forNs;
+  return uptimeNs === undefined ? undefined : uptimeNs >= durationNs;
 }
 
 /**
@@ -92,7 +92,7 @@ export function createTextTimerRule(
     [...response.matchAll(pattern)].map(([, ...factors]) =>
       factors.reduce((product, factor) => product * Number(factor), unitNs),
     );
-  return { name, readNs };
+  return { name, parseValuesNs: readNs };
 }
 
 /**
@@ -111,7 +111,7 @@ export function createJsonTimerRule(
     if (typeof value !== 'number') return Object.values(json).flatMap(find);
     return isIncluded(json) ? [value * unitNs] : [];
   };
-  return { name, readNs: (response) => find(parseJsonDocuments(response)) };
+  return { name, parseValuesNs: (response) => find(parseJsonDocuments(response)) };
 }
 
 /**

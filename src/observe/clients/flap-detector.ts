@@ -6,40 +6,41 @@ import type { NeighborRow, TableDialect } from './dialect.ts';
 export class FlapDetector<Row extends NeighborRow> {
   readonly #dialect: TableDialect<Row>;
   /** The first response that showed each neighbor as up, by key. */
-  readonly #first = new Map<string, { readonly row: Row; readonly tNs: number }>();
+  readonly #firstSeenUp = new Map<string, { readonly row: Row; readonly tNs: number }>();
 
   constructor(dialect: TableDialect<Row>) {
     this.#dialect = dialect;
   }
 
   hasFlapped(response: readonly Row[], queriedNs: number): boolean {
-    const slackNs = (this.#dialect.uptimeErrorNs ?? 0) + ROUTING_RESOLUTION_NS;
-    return [...this.#upRows(response)].some(([key, row]) => {
-      const first = this.#first.get(key);
+    const toleranceNs = (this.#dialect.uptimeErrorNs ?? 0) + ROUTING_RESOLUTION_NS;
+    return [...this.#getUpRows(response)].some(([key, row]) => {
+      const first = this.#firstSeenUp.get(key);
       return (
         first !== undefined &&
-        this.#dialect.hasStayedUp?.(row, first.row, queriedNs - first.tNs - slackNs) === false
+        this.#dialect.hasStayedUp?.(row, first.row, queriedNs - first.tNs - toleranceNs) === false
       );
     });
   }
 
   onResponse(response: readonly Row[], tNs: number): void {
-    const up = this.#upRows(response);
-    for (const key of this.#first.keys()) if (!up.has(key)) this.#first.delete(key);
-    for (const [key, row] of up) if (!this.#first.has(key)) this.#first.set(key, { row, tNs });
+    const upRows = this.#getUpRows(response);
+    for (const key of this.#firstSeenUp.keys()) if (!upRows.has(key)) this.#firstSeenUp.delete(key);
+    for (const [key, row] of upRows)
+      if (!this.#firstSeenUp.has(key)) this.#firstSeenUp.set(key, { row, tNs });
   }
 
   /** Handles a logged state change of this neighbor. */
   onChange(key: string): void {
-    this.#first.delete(key);
+    this.#firstSeenUp.delete(key);
   }
 
   clear(): void {
-    this.#first.clear();
+    this.#firstSeenUp.clear();
   }
 
   /** Returns the rows that are up, by key. Rows that share a key are ambiguous and are skipped. */
-  #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
+  #getUpRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
     const byKey = groupBy(rows, (row) => this.#dialect.getKey(row));
     return new Map(
       [...byKey].flatMap(([key, [row, duplicate]]) =>

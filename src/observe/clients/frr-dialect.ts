@@ -10,11 +10,14 @@ import {
 
 /** A program that implements a routing protocol, and the control socket that identifies it. */
 export interface ProtocolSpeaker {
-  readonly socket: RegExp;
+  readonly socketPattern: RegExp;
   readonly name: string;
 }
 
-export const BIRD_SPEAKER: ProtocolSpeaker = { socket: /\/bird[^/]*\.(?:ctl|sock)$/, name: 'BIRD' };
+export const BIRD_SPEAKER: ProtocolSpeaker = {
+  socketPattern: /\/bird[^/]*\.(?:ctl|sock)$/,
+  name: 'BIRD',
+};
 
 /** Describes how to query one FRR daemon and how to parse its output. */
 export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
@@ -25,7 +28,7 @@ export interface FrrDialect<Row extends NeighborRow = NeighborRow> {
   /** Absent if the daemon has no neighbors. */
   readonly table?: TableDialect<Row>;
   /** These debug commands log a line for each route or LSA, so they are not sent until the lab is ready. */
-  readonly stepDebugs: readonly string[];
+  readonly stepDebugCommands: readonly string[];
   readonly steps: readonly RoutingStepRule[];
   /** The timer rules, by the command whose response contains the timers. */
   readonly timers: Readonly<Record<string, readonly RoutingTimerRule[]>>;
@@ -60,11 +63,11 @@ export function findProtocolSpeaker(
   const { daemon, otherSpeakers = [] } = dialect;
   // The socket name of an OSPF instance contains the instance number.
   const frrSpeaker: ProtocolSpeaker = {
-    socket: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
+    socketPattern: new RegExp(`/${daemon}(?:-\\d+)?\\.vty$`),
     name: daemon,
   };
-  for (const { socket, name } of [frrSpeaker, ...otherSpeakers]) {
-    const path = sockets.find((each) => socket.test(each));
+  for (const { socketPattern, name } of [frrSpeaker, ...otherSpeakers]) {
+    const path = sockets.find((each) => socketPattern.test(each));
     if (path !== undefined) return `${name} (${path})`;
   }
   return undefined;

@@ -7,22 +7,25 @@ import { parseVtyResponse } from './frr-vty-runtime.ts';
 export interface FrrLogLine {
   readonly tNs: number;
   /** The number of lines that the daemon has dropped so far because the socket was full. */
-  readonly lost: number;
+  readonly droppedLineCount: number;
   readonly text: string;
 }
 
 /** Offsets in struct zlog_live_hdr (FRR's lib/zlog_live.h). The header starts with the timestamp. */
 const HEADER = { length: 12, lost: 32, prefixLength: 48, minBytes: 72 } as const;
-const MAX_PAUSE_MS = 256;
+const MAX_POLL_INTERVAL_MS = 256;
 /** The commands that open the log get a response of at most one line. */
 const MAX_CHUNKS = 64;
 
-export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLogLine | undefined {
+export function decodeLogLine(
+  packet: Buffer,
+  timestampConverter: TimestampConverter,
+): FrrLogLine | undefined {
   if (packet.length < HEADER.minBytes) return undefined;
   const start = packet.readUInt32LE(HEADER.length) + packet.readUInt32LE(HEADER.prefixLength);
   return {
-    tNs: stamps.toLabNs(packet, 0),
-    lost: packet.readUInt32LE(HEADER.lost),
+    tNs: timestampConverter.toLabNs(packet, 0),
+    droppedLineCount: packet.readUInt32LE(HEADER.lost),
     text: packet.toString('utf8', start),
   };
 }
@@ -31,7 +34,10 @@ export function decodeLogLine(packet: Buffer, stamps: TimestampConverter): FrrLo
  * Requests the live log through a vty socket. Returns a socket that delivers one packet per line, or null if the daemon
  * passes none. Waits for a frozen daemon as long as `isWanted` returns true.
  */
-export async function openLiveLog(path: string, isWanted: () => boolean): Promise<number | null> {
+export async function openLiveLog(
+  path: string,
+  isStillNeeded: () => boolean,
+): Promise<number | null> {
   const vty = connectUnix(path);
   if (vty === null) return null;
   const descriptors: number[] = [];
@@ -39,7 +45,7 @@ export async function openLiveLog(path: string, isWanted: () => boolean): Promis
     if (!sendUnix(vty, `${command}\0`)) return;
     const chunks: Buffer[] = [];
     // Poll the socket, because Node's event loop would read the response itself and drop the attached file descriptor.
-    for (let pauseMs = 1; isWanted(); pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+    for (let pauseMs = 1; isStillNeeded(); pauseMs = Math.min(2 * pauseMs, MAX_POLL_INTERVAL_MS)) {
       await sleep(pauseMs);
       const received = receiveUnix(vty);
       chunks.push(...received.chunks);
@@ -50,7 +56,7 @@ export async function openLiveLog(path: string, isWanted: () => boolean): Promis
   };
   await sendCommand('enable');
   await sendCommand('terminal monitor detach');
-  const log = isWanted() ? descriptors.find(isSeqpacket) : undefined;
+  const log = isStillNeeded() ? descriptors.find(isSeqpacket) : undefined;
   for (const fd of [vty, ...descriptors]) if (fd !== log) libc.close(fd);
   return log ?? null;
 }

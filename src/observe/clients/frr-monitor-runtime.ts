@@ -13,7 +13,7 @@ import {
 import { decodeLogLine, openLiveLog } from './frr-log-runtime.ts';
 import { RoutingStepReader } from './routing-step-reader.ts';
 import { NeighborHistory } from './neighbor-history.ts';
-import { FrrVty, vtyPath } from './frr-vty-runtime.ts';
+import { FrrVty, getVtyPath } from './frr-vty-runtime.ts';
 import { TIMEOUT_POLLS } from './polling-runtime.ts';
 import { RoutingTimerReader } from './routing-timer-reader.ts';
 
@@ -23,20 +23,20 @@ const OVERFLOW_RISK_LINES = 64;
 /** The sockets of a node at one poll. They are listed on demand. */
 export interface NodeSockets {
   /** Returns the file names in /run/frr. */
-  vtyFiles(): readonly string[];
+  listVtyFiles(): readonly string[];
   /** Returns the paths of all listening sockets. */
-  listening(): readonly string[];
+  listListeningPaths(): readonly string[];
 }
 
 /** The state that belongs to one daemon process. */
 interface FrrConnection {
   readonly vty: FrrVty;
   log?: SeqpacketReader;
-  lost: number;
+  droppedLineCount: number;
   lastLineNs: number;
   mayHaveOverflowed: boolean;
-  hasTableDebugs: boolean;
-  hasStepDebugs: boolean;
+  isTableLoggingEnabled: boolean;
+  isStepLoggingEnabled: boolean;
 }
 
 /** Monitors one FRR daemon in one node, across restarts. */
@@ -44,9 +44,9 @@ export class FrrMonitor {
   readonly #node: StartedNode;
   readonly #dialect: FrrDialect;
   readonly #context: DaemonMonitorContext;
-  readonly #table: NeighborHistory<NeighborRow> | undefined;
-  readonly #steps: RoutingStepReader;
-  readonly #timers: RoutingTimerReader;
+  readonly #neighborHistory: NeighborHistory<NeighborRow> | undefined;
+  readonly #stepReader: RoutingStepReader;
+  readonly #timerReader: RoutingTimerReader;
   #connection: FrrConnection | undefined;
   #queryLoop: Promise<void> | undefined;
   #pendingQuery: { readonly queriedNs: number; polls: number } | undefined;
@@ -56,8 +56,8 @@ export class FrrMonitor {
    */
   #hasAnswered = false;
   /** Why this daemon's table does not cover all of the node's neighbors. */
-  #unsupported: string | undefined;
-  #wantsSteps = false;
+  #unsupportedReason: string | undefined;
+  #isReportingSteps = false;
   #isTableDue = false;
   #timersDue: 'no' | 'at-poll' | 'now' = 'no';
 
@@ -65,16 +65,16 @@ export class FrrMonitor {
     this.#node = node;
     this.#dialect = dialect;
     this.#context = context;
-    this.#steps = new RoutingStepReader(dialect.steps);
-    this.#timers = new RoutingTimerReader(dialect.timers);
-    this.#table =
+    this.#stepReader = new RoutingStepReader(dialect.steps);
+    this.#timerReader = new RoutingTimerReader(dialect.timers);
+    this.#neighborHistory =
       dialect.table &&
       new NeighborHistory(dialect.table, {
         onTable: (...args) => context.onTable(dialect.protocol, ...args),
         onUnsupported: (reason) => context.onUnsupported(dialect.protocol, reason),
-        onUnexplained: () => context.onUnexplained(),
-        onDetected: (what, since) => {
-          if (!this.#wantsSteps) return;
+        onUnloggedChange: () => context.onUnloggedChange(),
+        onNeighborUpOrDown: (what, since) => {
+          if (!this.#isReportingSteps) return;
           this.#emitStep({ stage: 'detected', what, since });
           // Sessions negotiate their timers, so the values may have changed.
           if (this.#timersDue === 'no') this.#timersDue = 'at-poll';
@@ -88,21 +88,22 @@ export class FrrMonitor {
    */
   poll(sockets: NodeSockets): void {
     if (this.#pendingQuery !== undefined && ++this.#pendingQuery.polls === TIMEOUT_POLLS) {
-      this.#table?.onSilence(this.#pendingQuery.queriedNs);
+      this.#neighborHistory?.onUnresponsive(this.#pendingQuery.queriedNs);
     }
     const isAbsent =
-      this.#connection === undefined && !sockets.vtyFiles().includes(`${this.#dialect.daemon}.vty`);
-    const unsupported = this.#findUnsupported(sockets, isAbsent);
-    this.#unsupported = unsupported;
+      this.#connection === undefined &&
+      !sockets.listVtyFiles().includes(`${this.#dialect.daemon}.vty`);
+    const unsupportedReason = this.#findUnsupportedReason(sockets, isAbsent);
+    this.#unsupportedReason = unsupportedReason;
     if (isAbsent) {
-      if (unsupported === undefined) this.#table?.onDown(this.#context.now());
-      else this.#table?.onUnsupported(unsupported, this.#context.now());
+      if (unsupportedReason === undefined) this.#neighborHistory?.onDown(this.#context.now());
+      else this.#neighborHistory?.onUnsupported(unsupportedReason, this.#context.now());
       return;
     }
-    if (this.#table && this.#dialect.table?.usesWallClock === true) {
-      this.#table.isSkewed ||= this.#context.isSkewed();
+    if (this.#neighborHistory && this.#dialect.table?.usesWallClock === true) {
+      this.#neighborHistory.isClockSkewed ||= this.#context.isClockSkewed();
       // With a skewed clock, uptimes cannot reveal that the debug settings were turned off.
-      if (this.#table.isSkewed) this.renewDebugs();
+      if (this.#neighborHistory.isClockSkewed) this.reapplyDebugSettings();
     }
     if (this.#timersDue === 'at-poll') this.#timersDue = 'now';
     this.#isTableDue = true;
@@ -112,20 +113,20 @@ export class FrrMonitor {
   /** Handles a new process that has opened its socket and is about to get its configuration. */
   onStarted(): void {
     if (this.#connection !== undefined) return;
-    this.#table?.onDown(this.#context.now());
+    this.#neighborHistory?.onDown(this.#context.now());
     void this.#refresh();
   }
 
   /** Enables the debug settings again before the next query. */
-  renewDebugs(): void {
+  reapplyDebugSettings(): void {
     if (this.#connection?.log === undefined) return;
-    this.#connection.hasTableDebugs = false;
-    this.#connection.hasStepDebugs = false;
+    this.#connection.isTableLoggingEnabled = false;
+    this.#connection.isStepLoggingEnabled = false;
   }
 
   /** Starts to emit steps and timers. Resolves when the daemon logs them. */
-  async startSteps(): Promise<void> {
-    this.#wantsSteps = true;
+  async startStepReporting(): Promise<void> {
+    this.#isReportingSteps = true;
     this.#timersDue = 'now';
     if (this.#connection !== undefined) await this.#refresh();
   }
@@ -133,20 +134,21 @@ export class FrrMonitor {
   stop(): void {
     this.#disconnect();
     const pending = this.#pendingQuery;
-    if (pending !== undefined && pending.polls > 0) this.#table?.onSilence(pending.queriedNs);
-    else this.#table?.flush();
+    if (pending !== undefined && pending.polls > 0)
+      this.#neighborHistory?.onUnresponsive(pending.queriedNs);
+    else this.#neighborHistory?.flush();
   }
 
-  #findUnsupported(sockets: NodeSockets, isAbsent: boolean): string | undefined {
+  #findUnsupportedReason(sockets: NodeSockets, isAbsent: boolean): string | undefined {
     const { daemon } = this.#dialect;
-    if (this.#table === undefined) return undefined;
+    if (this.#neighborHistory === undefined) return undefined;
     const instance = sockets
-      .vtyFiles()
+      .listVtyFiles()
       .find((file) => file.startsWith(`${daemon}-`) && file.endsWith('.vty'));
     if (instance !== undefined)
       return `runs a numbered instance of ${daemon} (${instance}), which is not observed`;
     return isAbsent && !this.#hasAnswered
-      ? describeUnobservedSpeaker(sockets.listening(), this.#dialect)
+      ? describeUnobservedSpeaker(sockets.listListeningPaths(), this.#dialect)
       : undefined;
   }
 
@@ -159,8 +161,12 @@ export class FrrMonitor {
   async #runQueryLoop(): Promise<void> {
     try {
       const connection = await (this.#connection ?? this.#connect());
-      for (let due = this.#startNextQuery(connection); due; due = this.#startNextQuery(connection))
-        await due;
+      for (
+        let pendingQuery = this.#startNextQuery(connection);
+        pendingQuery;
+        pendingQuery = this.#startNextQuery(connection)
+      )
+        await pendingQuery;
     } catch (error) {
       if (!(error instanceof DaemonDisconnectedError)) throw error;
     } finally {
@@ -174,15 +180,19 @@ export class FrrMonitor {
       // Force a new log line, because only the next line shows whether any were dropped.
       return this.#send(connection, 'logmsg debugging chaos checks for lost lines');
     }
-    if (!connection.hasTableDebugs) {
-      connection.hasTableDebugs = true;
-      return this.#sendAll(connection, this.#dialect.table?.debugs ?? []);
+    if (!connection.isTableLoggingEnabled) {
+      connection.isTableLoggingEnabled = true;
+      return this.#sendAll(connection, this.#dialect.table?.debugSettings ?? []);
     }
-    if (this.#wantsSteps && connection.log !== undefined && !connection.hasStepDebugs) {
-      connection.hasStepDebugs = true;
-      return this.#sendAll(connection, this.#dialect.stepDebugs);
+    if (
+      this.#isReportingSteps &&
+      connection.log !== undefined &&
+      !connection.isStepLoggingEnabled
+    ) {
+      connection.isStepLoggingEnabled = true;
+      return this.#sendAll(connection, this.#dialect.stepDebugCommands);
     }
-    const [table, command] = [this.#table, this.#dialect.table?.command];
+    const [table, command] = [this.#neighborHistory, this.#dialect.table?.command];
     if (table && command !== undefined && (this.#isTableDue || table.needsQuery)) {
       return this.#queryTable(connection, table, command);
     }
@@ -190,25 +200,27 @@ export class FrrMonitor {
   }
 
   async #connect(): Promise<FrrConnection> {
-    const path = vtyPath(this.#node, this.#dialect.daemon);
+    const path = getVtyPath(this.#node, this.#dialect.daemon);
     const connection: FrrConnection = {
       vty: new FrrVty(() => path),
-      lost: 0,
+      droppedLineCount: 0,
       lastLineNs: this.#context.now(),
       mayHaveOverflowed: false,
-      hasTableDebugs: true,
-      hasStepDebugs: false,
+      isTableLoggingEnabled: true,
+      isStepLoggingEnabled: false,
     };
     this.#connection = connection;
     await this.#send(connection, 'enable');
     this.#hasAnswered = true;
-    const noLogReason = this.#context.mayDebug
+    const noLogReason = this.#context.canEnableDebugLogging
       ? await this.#openLog(connection, path)
       : 'chaos does not change the debug settings of an existing lab';
-    if (this.#table !== undefined) this.#table.isLogged = noLogReason === undefined;
-    if (noLogReason !== undefined) this.#context.onUnlogged(this.#dialect.protocol, noLogReason);
+    if (this.#neighborHistory !== undefined)
+      this.#neighborHistory.hasReliableLog = noLogReason === undefined;
+    if (noLogReason !== undefined)
+      this.#context.onLogUnavailable(this.#dialect.protocol, noLogReason);
     this.#isTableDue = true;
-    if (this.#wantsSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
+    if (this.#isReportingSteps && this.#timersDue === 'no') this.#timersDue = 'at-poll';
     return connection;
   }
 
@@ -221,7 +233,7 @@ export class FrrMonitor {
         (packets) => this.#onLogPackets(connection, packets),
         () => this.#onDisconnected(connection),
       );
-      await this.#sendAll(connection, this.#dialect.table?.debugs ?? []);
+      await this.#sendAll(connection, this.#dialect.table?.debugSettings ?? []);
     }
     const [version = '?'] = /\d+\.\d+/.exec(await this.#send(connection, 'show version')) ?? [];
     if (fd === null) return `FRR ${version} has no live log`;
@@ -239,15 +251,15 @@ export class FrrMonitor {
     table.onQuerySent(this.#context.now());
     const text = await this.#send(connection, command);
     connection.log?.drain();
-    if (this.#unsupported !== undefined)
-      table.onUnsupported(this.#unsupported, this.#context.now());
+    if (this.#unsupportedReason !== undefined)
+      table.onUnsupported(this.#unsupportedReason, this.#context.now());
     else if (connection.mayHaveOverflowed) this.#isTableDue = true;
     else table.onResponse(text, this.#context.now());
   }
 
   async #queryTimers(connection: FrrConnection): Promise<void> {
     this.#timersDue = 'no';
-    const timers = await this.#timers.read((command) => this.#send(connection, command));
+    const timers = await this.#timerReader.read((command) => this.#send(connection, command));
     if (timers !== undefined)
       this.#context.emit({ type: 'routing-timers', ...this.#source, timers });
   }
@@ -273,21 +285,24 @@ export class FrrMonitor {
 
   #onLogPackets(connection: FrrConnection, packets: readonly Buffer[]): void {
     const nowNs = this.#context.now();
-    const lines = packets.flatMap((packet) => decodeLogLine(packet, this.#context.stamps) ?? []);
-    const isBehind =
-      nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isSkewed();
-    for (const { tNs: stampNs, lost, text } of lines) {
-      const tNs = isBehind ? nowNs : Math.min(stampNs, nowNs);
-      if (lost > connection.lost) this.#table?.onLoss(connection.lastLineNs);
-      connection.lost = Math.max(connection.lost, lost);
+    const lines = packets.flatMap(
+      (packet) => decodeLogLine(packet, this.#context.timestampConverter) ?? [],
+    );
+    const isDaemonClockBehind =
+      nowNs - (lines[0]?.tNs ?? nowNs) > EVENT_RESOLUTION_NS && this.#context.isClockSkewed();
+    for (const { tNs: stampNs, droppedLineCount, text } of lines) {
+      const tNs = isDaemonClockBehind ? nowNs : Math.min(stampNs, nowNs);
+      if (droppedLineCount > connection.droppedLineCount)
+        this.#neighborHistory?.onLogLinesLost(connection.lastLineNs);
+      connection.droppedLineCount = Math.max(connection.droppedLineCount, droppedLineCount);
       connection.lastLineNs = tNs;
-      this.#table?.onLine(text, tNs);
-      const step = this.#wantsSteps ? this.#steps.read(text, tNs) : undefined;
+      this.#neighborHistory?.onLine(text, tNs);
+      const step = this.#isReportingSteps ? this.#stepReader.read(text, tNs) : undefined;
       if (step !== undefined) this.#emitStep(step);
     }
-    if (this.#table === undefined) return;
+    if (this.#neighborHistory === undefined) return;
     if (lines.length >= OVERFLOW_RISK_LINES) connection.mayHaveOverflowed = true;
-    if (connection.mayHaveOverflowed || this.#table.needsQuery) void this.#refresh();
+    if (connection.mayHaveOverflowed || this.#neighborHistory.needsQuery) void this.#refresh();
   }
 
   get #source(): Pick<RoutingStep, 'node' | 'protocol'> {
@@ -301,7 +316,7 @@ export class FrrMonitor {
   #onDisconnected(connection: FrrConnection): void {
     if (this.#connection !== connection) return;
     this.#disconnect();
-    this.#table?.onDown(this.#context.now());
+    this.#neighborHistory?.onDown(this.#context.now());
   }
 
   #disconnect(): void {

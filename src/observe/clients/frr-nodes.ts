@@ -4,19 +4,20 @@ import { validateNodeNames } from '../topology-queries.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR. */
 export function getFrrNodes(
-  listed: readonly string[] | undefined,
+  explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): readonly string[] {
-  return listed ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
+  return explicitNodes ?? topology.nodes.filter(runsFrr).map(({ name }) => name);
 }
 
 /** Validates the `nodes` parameter of an observer that queries FRR. */
 export function validateFrrNodes(
-  listed: readonly string[] | undefined,
+  explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): ParamRejection | undefined {
-  if (getFrrNodes(listed, topology).length === 0) return { message: 'no node in the lab runs FRR' };
-  return validateNodeNames(listed, topology, ['nodes'], (node) =>
+  if (getFrrNodes(explicitNodes, topology).length === 0)
+    return { message: 'no node in the lab runs FRR' };
+  return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
     runsFrr(node) ? undefined : `'${node.name}' does not run FRR (its image is '${node.image}')`,
   );
 }

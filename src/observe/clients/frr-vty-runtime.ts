@@ -18,12 +18,12 @@ const TRAILER_BYTES = 4;
  * Returns the directory of the vty sockets. Use it only for listing, because the kernel follows its symlinks, even out
  * of the node.
  */
-export function vtyDirectory({ initPid }: StartedNode): string {
+export function getVtyDirectory({ initPid }: StartedNode): string {
   return `/proc/${String(initPid)}/root/run/frr`;
 }
 
 /** Returns the path at which the engine reaches a daemon's socket. Symlinks are resolved inside the node. */
-export function vtyPath({ initPid }: StartedNode, daemon: string): string {
+export function getVtyPath({ initPid }: StartedNode, daemon: string): string {
   const root = `/proc/${String(initPid)}/root`;
   // A node that is shutting down has no socket.
   return readOrDefault(root, () => resolveInRoot(root, `/run/frr/${daemon}.vty`));
@@ -37,7 +37,7 @@ export function openFrrSession<T>(
 ): DaemonSession<T> {
   if (node.initPid === null)
     throw new ChaosError('lab-failed', `node '${node.name}' runs no services`);
-  const vty = new FrrVty(() => vtyPath(node, daemon));
+  const vty = new FrrVty(() => getVtyPath(node, daemon));
   return {
     query: () => runDaemonQuery(query, async (command) => (await vty.query(command))?.text),
     close: () => vty.close(),
@@ -49,22 +49,22 @@ export function openFrrSession<T>(
  * ms per query, compared with 24 ms for vtysh) and is reopened after a failure. It supports one query at a time.
  */
 export class FrrVty {
-  readonly #path: () => string;
+  readonly #getSocketPath: () => string;
   #socket: Socket | null = null;
-  #received: Buffer[] = [];
-  #waiting: { resolve(response: VtyResponse | null): void } | null = null;
+  #receivedChunks: Buffer[] = [];
+  #pendingQuery: { resolve(response: VtyResponse | null): void } | null = null;
 
   /** @param path called for each connection, because a restarted node has a new file system */
   constructor(path: () => string) {
-    this.#path = path;
+    this.#getSocketPath = path;
   }
 
   /** Sends a command. Resolves to null if the daemon is not running, or exits before it responds. */
   query(command: string): Promise<VtyResponse | null> {
-    if (this.#waiting !== null)
-      throw new Error(`a query is already in progress on ${this.#path()}`);
+    if (this.#pendingQuery !== null)
+      throw new Error(`a query is already in progress on ${this.#getSocketPath()}`);
     return new Promise((resolve) => {
-      this.#waiting = { resolve };
+      this.#pendingQuery = { resolve };
       this.#socket ??= this.#open();
       this.#socket.write(`${command}\0`);
     });
@@ -76,7 +76,7 @@ export class FrrVty {
   }
 
   #open(): Socket {
-    const socket = connect(this.#path());
+    const socket = connect(this.#getSocketPath());
     socket.on('data', (data) => {
       if (socket === this.#socket) this.#onData(data);
     });
@@ -89,23 +89,23 @@ export class FrrVty {
   }
 
   #onData(data: Buffer): void {
-    this.#received.push(data);
-    const response = parseVtyResponse(this.#received);
+    this.#receivedChunks.push(data);
+    const response = parseVtyResponse(this.#receivedChunks);
     if (response === null) return;
-    this.#received = [];
+    this.#receivedChunks = [];
     this.#finish(response);
   }
 
   #onClosed(socket: Socket | null): void {
     if (socket !== this.#socket) return;
     this.#socket = null;
-    this.#received = [];
+    this.#receivedChunks = [];
     this.#finish(null);
   }
 
   #finish(response: VtyResponse | null): void {
-    const waiting = this.#waiting;
-    this.#waiting = null;
+    const waiting = this.#pendingQuery;
+    this.#pendingQuery = null;
     waiting?.resolve(response);
   }
 }

@@ -52,7 +52,7 @@ export class JsonHttpSession {
   }
 
   /** Cancels the pending request. */
-  drop(): void {
+  cancelQuery(): void {
     this.#socket?.destroy();
   }
 

@@ -5,12 +5,12 @@ import type { NeighborRow } from './dialect.ts';
 
 /** The services that the run's router client provides to the monitor of one routing daemon. */
 export interface DaemonMonitorContext {
-  readonly stamps: TimestampConverter;
+  readonly timestampConverter: TimestampConverter;
   /** False in a lab that outlives the run, where debug settings would stay enabled. */
-  readonly mayDebug: boolean;
+  readonly canEnableDebugLogging: boolean;
   now(): number;
   /** Returns whether a `clock-skew` fault affects the daemon's wall clock. */
-  isSkewed(): boolean;
+  isClockSkewed(): boolean;
   emit(event: RoutingStep | RoutingTimers): void;
   onTable(
     protocol: RoutingProtocol,
@@ -19,12 +19,12 @@ export interface DaemonMonitorContext {
     isGap: boolean,
   ): void;
   /** Called when a change was not logged. The node's debug settings may have been turned off. */
-  onUnexplained(): void;
+  onUnloggedChange(): void;
   /**
    * Reports why the table is unknown, as a phrase that follows the node's name. `undefined` means that the table was
    * parsed.
    */
   onUnsupported(protocol: RoutingProtocol, reason: string | undefined): void;
   /** Called when the log is not reliable, so a change may only be found by the next poll. */
-  onUnlogged(protocol: RoutingProtocol, reason: string): void;
+  onLogUnavailable(protocol: RoutingProtocol, reason: string): void;
 }

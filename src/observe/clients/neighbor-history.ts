@@ -16,11 +16,11 @@ export interface NeighborTableListener<Row> {
    */
   onTable(table: DaemonResponse<readonly Row[]>, sinceNs: number, isGap: boolean): void;
   /** Called when a neighbor came up or went down without a log line. */
-  onUnexplained(): void;
+  onUnloggedChange(): void;
   /** Reports why the table is unknown. `undefined` means that the last response was parsed. */
   onUnsupported(reason: string | undefined): void;
   /** Called when a neighbor went down or came fully up, with the daemon's timestamp. */
-  onDetected(description: string, sinceNs: number): void;
+  onNeighborUpOrDown(description: string, sinceNs: number): void;
 }
 
 type TimedNeighborChange<Row extends NeighborRow> = NeighborStateChange<Row> & {
@@ -39,22 +39,22 @@ export class NeighborHistory<Row extends NeighborRow> {
   #parseLine: (line: string, tNs: number) => NeighborStateChange<Row> | undefined;
   #rows: readonly Row[] = [];
   /** The changes that were logged before the pending query was sent, and those logged after it. */
-  #beforeQuery: TimedNeighborChange<Row>[] = [];
-  #sinceQuery: TimedNeighborChange<Row>[] = [];
+  #changesBeforeQuery: TimedNeighborChange<Row>[] = [];
+  #changesSinceQuery: TimedNeighborChange<Row>[] = [];
   /** Changes that identify no row. They wait for a response during which no further change was logged. */
-  #unassigned: TimedNeighborChange<Row>[] = [];
+  #unassignedChanges: TimedNeighborChange<Row>[] = [];
   #queriedNs = 0;
   #reportedNs = -Infinity;
   #respondedNs = -Infinity;
   /** Whether the rows and the later log lines account for all changes. */
   #isKnown = false;
-  #isSilent = false;
+  #isUnresponsive = false;
   #lostSinceNs: number | undefined;
   #needsRecheck = false;
   /** False if changes are found only by polling, and get the time at which they are found. */
-  isLogged = true;
+  hasReliableLog = true;
   /** True if the daemon's wall clock may jump. */
-  isSkewed = false;
+  isClockSkewed = false;
 
   constructor(dialect: TableDialect<Row>, listener: NeighborTableListener<Row>) {
     this.#dialect = dialect;
@@ -64,22 +64,24 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   get needsQuery(): boolean {
-    return this.#sinceQuery.length > 0 || this.#needsRecheck || this.#lostSinceNs !== undefined;
+    return (
+      this.#changesSinceQuery.length > 0 || this.#needsRecheck || this.#lostSinceNs !== undefined
+    );
   }
 
   onLine(line: string, tNs: number): void {
     const change = this.#parseLine(line, tNs);
-    if (change !== undefined) this.#sinceQuery.push({ ...change, tNs });
+    if (change !== undefined) this.#changesSinceQuery.push({ ...change, tNs });
   }
 
   /** Records that log lines were lost after the line at `sinceNs`. */
-  onLoss(sinceNs: number): void {
+  onLogLinesLost(sinceNs: number): void {
     this.#lostSinceNs ??= Math.max(sinceNs, this.#reportedNs);
   }
 
   onQuerySent(tNs: number): void {
     this.#queriedNs = tNs;
-    this.#beforeQuery.push(...this.#sinceQuery.splice(0));
+    this.#changesBeforeQuery.push(...this.#changesSinceQuery.splice(0));
   }
 
   /** Processes a table response. The caller must first pass all lines that have arrived to `onLine`. */
@@ -91,15 +93,15 @@ export class NeighborHistory<Row extends NeighborRow> {
       return this.onUnsupported(response.message, this.#queriedNs);
     this.#listener.onUnsupported(undefined);
     this.#recoverFromLoss(response, tNs);
-    this.#replay(this.#beforeQuery.splice(0), response);
+    this.#replay(this.#changesBeforeQuery.splice(0), response);
     // The response may be older or newer than these lines.
-    if (this.#sinceQuery.length > 0) return;
+    if (this.#changesSinceQuery.length > 0) return;
     const isUnexpected = this.#isKnown && this.#isUnexpected(response);
     // Query again first. A daemon flushes its log when it is next idle, which may be just after it has responded.
     this.#needsRecheck = isUnexpected && !this.#needsRecheck;
     if (this.#needsRecheck) return;
-    if (isUnexpected) this.#onUnexplained();
-    this.#accept(response, tNs);
+    if (isUnexpected) this.#onUnloggedChange();
+    this.#acceptResponse(response, tNs);
     this.#flapDetector.onResponse(response, tNs);
     this.#respondedNs = tNs;
   }
@@ -112,9 +114,9 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   /** Records that the daemon has not responded to a query sent at `sinceNs`. */
-  onSilence(sinceNs: number): void {
+  onUnresponsive(sinceNs: number): void {
     this.flush();
-    this.#report(null, sinceNs, !this.#isKnown || !this.isLogged);
+    this.#report(null, sinceNs, !this.#isKnown || !this.hasReliableLog);
   }
 
   onDown(tNs: number): void {
@@ -129,15 +131,17 @@ export class NeighborHistory<Row extends NeighborRow> {
   flush(): void {
     if (this.#needsRecheck) this.#markUnknown(this.#reportedNs);
     if (this.#lostSinceNs !== undefined) this.#markUnknown(this.#lostSinceNs);
-    this.#replay([...this.#beforeQuery.splice(0), ...this.#sinceQuery.splice(0)], []);
-    const unassigned = this.#unassigned.splice(0).find((change) => this.#involvesUpState(change));
+    this.#replay([...this.#changesBeforeQuery.splice(0), ...this.#changesSinceQuery.splice(0)], []);
+    const unassigned = this.#unassignedChanges
+      .splice(0)
+      .find((change) => this.#involvesUpState(change));
     if (unassigned !== undefined) this.#markUnknown(unassigned.tNs);
     this.#needsRecheck = false;
     this.#lostSinceNs = undefined;
   }
 
   get #trustsUptime(): boolean {
-    return !(this.isSkewed && this.#dialect.usesWallClock === true);
+    return !(this.isClockSkewed && this.#dialect.usesWallClock === true);
   }
 
   #hasFlapped(response: readonly Row[]): boolean {
@@ -145,32 +149,34 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   #isUnexpected(response: readonly Row[]): boolean {
-    if (this.#unassigned.some((change) => this.#involvesUpState(change))) return false;
-    return (this.isLogged && !this.#hasSameUp(response)) || this.#hasFlapped(response);
+    if (this.#unassignedChanges.some((change) => this.#involvesUpState(change))) return false;
+    return (
+      (this.hasReliableLog && !this.#hasSameUpNeighbors(response)) || this.#hasFlapped(response)
+    );
   }
 
   /**
    * Returns whether a line starts from a state that its row was not in. A line that is older than the last response may
    * do so.
    */
-  #skipsAChange(change: TimedNeighborChange<Row>, before: Row | undefined): boolean {
+  #impliesMissedChange(change: TimedNeighborChange<Row>, before: Row | undefined): boolean {
     if (change.from === undefined || change.tNs <= this.#respondedNs) return false;
     if (
       !this.#involvesUpState(change) ||
-      this.#unassigned.some((each) => this.#involvesUpState(each))
+      this.#unassignedChanges.some((each) => this.#involvesUpState(each))
     )
       return false;
     return (change.from === this.#dialect.up) !== (before?.state === this.#dialect.up);
   }
 
-  #onUnexplained(): void {
+  #onUnloggedChange(): void {
     this.#markUnknown(this.#reportedNs);
-    this.#listener.onUnexplained();
+    this.#listener.onUnloggedChange();
   }
 
   /** Accepts a response as the current table. The lines that identified no row give its time. */
-  #accept(response: readonly Row[], tNs: number): void {
-    const unassigned = this.#unassigned.splice(0);
+  #acceptResponse(response: readonly Row[], tNs: number): void {
+    const unassigned = this.#unassignedChanges.splice(0);
     const upOrDown = unassigned.filter((change) => this.#involvesUpState(change));
     const [first, last] = [upOrDown[0], upOrDown.at(-1) ?? unassigned.at(-1)];
     if (
@@ -182,8 +188,8 @@ export class NeighborHistory<Row extends NeighborRow> {
     }
     const rows = this.#mergeLogDetails(response);
     if (!this.#isKnown) return this.#report(rows, tNs);
-    if (first !== undefined) this.#detect(rows, first);
-    this.#report(rows, this.#isSilent ? tNs : (last?.tNs ?? this.#queriedNs));
+    if (first !== undefined) this.#notifyUpDownChanges(rows, first);
+    this.#report(rows, this.#isUnresponsive ? tNs : (last?.tNs ?? this.#queriedNs));
   }
 
   /**
@@ -194,14 +200,15 @@ export class NeighborHistory<Row extends NeighborRow> {
     const sinceNs = this.#lostSinceNs;
     if (sinceNs === undefined) return;
     this.#lostSinceNs = undefined;
-    const earlier = this.#beforeQuery.filter((change) => change.tNs <= sinceNs);
-    this.#replay(this.#beforeQuery.splice(0, earlier.length), response);
-    const before = this.#upRows(this.#rows);
-    const forNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
+    const earlier = this.#changesBeforeQuery.filter((change) => change.tNs <= sinceNs);
+    this.#replay(this.#changesBeforeQuery.splice(0, earlier.length), response);
+    const before = this.#getUpRows(this.#rows);
+    const durationNs = tNs - sinceNs - ROUTING_RESOLUTION_NS;
     const hasStayedUp = ([key, row]: readonly [string, Row]): boolean =>
-      forNs <= 0 ||
-      (this.#trustsUptime && this.#dialect.hasStayedUp?.(row, before.get(key)!, forNs) === true);
-    if (!this.#hasSameUp(response) || ![...this.#upRows(response)].every(hasStayedUp)) {
+      durationNs <= 0 ||
+      (this.#trustsUptime &&
+        this.#dialect.hasStayedUp?.(row, before.get(key)!, durationNs) === true);
+    if (!this.#hasSameUpNeighbors(response) || ![...this.#getUpRows(response)].every(hasStayedUp)) {
       this.#markUnknown(sinceNs);
     }
   }
@@ -214,23 +221,23 @@ export class NeighborHistory<Row extends NeighborRow> {
       const [after, ...duplicatesAfter] = response.filter(matchesKey);
       const details = after ?? before;
       if (details === undefined || duplicatesBefore.length + duplicatesAfter.length > 0) {
-        this.#unassigned.push(change);
+        this.#unassignedChanges.push(change);
         continue;
       }
-      if (this.#skipsAChange(change, before)) return this.#onUnexplained();
+      if (this.#impliesMissedChange(change, before)) return this.#onUnloggedChange();
       if (this.#involvesUpState(change)) this.#flapDetector.onChange(this.#dialect.getKey(details));
       const rows = this.#rows.filter((row) => row !== before);
       if (change.to !== 'none') {
         const row = { ...details, state: change.to, reason: change.reason };
         rows.push(this.#dialect.applyChange?.(row, before, change) ?? row);
       }
-      this.#detect(rows, change);
+      this.#notifyUpDownChanges(rows, change);
       this.#report(rows, change.tNs);
     }
   }
 
   #mergeLogDetails(response: readonly Row[]): readonly Row[] {
-    if (!this.#isKnown || !this.isLogged) return response;
+    if (!this.#isKnown || !this.hasReliableLog) return response;
     const known = groupBy(this.#rows, (row) => this.#dialect.getKey(row));
     return response.map((row) => {
       const [before, duplicate] = known.get(this.#dialect.getKey(row)) ?? [];
@@ -238,10 +245,10 @@ export class NeighborHistory<Row extends NeighborRow> {
     });
   }
 
-  #detect(rows: readonly Row[], { tNs, reason }: TimedNeighborChange<Row>): void {
-    const [before, after] = [this.#upRows(this.#rows), this.#upRows(rows)];
+  #notifyUpDownChanges(rows: readonly Row[], { tNs, reason }: TimedNeighborChange<Row>): void {
+    const [before, after] = [this.#getUpRows(this.#rows), this.#getUpRows(rows)];
     const notify = (row: Row, description: string): void => {
-      this.#listener.onDetected(`${this.#dialect.formatName(row)} ${description}`, tNs);
+      this.#listener.onNeighborUpOrDown(`${this.#dialect.formatName(row)} ${description}`, tNs);
     };
     const downMessage = reason === undefined ? 'went down' : `went down: ${reason}`;
     for (const [key, row] of before) if (!after.has(key)) notify(row, downMessage);
@@ -252,13 +259,13 @@ export class NeighborHistory<Row extends NeighborRow> {
     return from === this.#dialect.up || to === this.#dialect.up;
   }
 
-  #upRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
+  #getUpRows(rows: readonly Row[]): ReadonlyMap<string, Row> {
     const up = rows.filter(({ state }) => state === this.#dialect.up);
     return new Map(up.map((row) => [this.#dialect.getId?.(row) ?? this.#dialect.getKey(row), row]));
   }
 
-  #hasSameUp(response: readonly Row[]): boolean {
-    const [before, after] = [this.#upRows(this.#rows), this.#upRows(response)];
+  #hasSameUpNeighbors(response: readonly Row[]): boolean {
+    const [before, after] = [this.#getUpRows(this.#rows), this.#getUpRows(response)];
     return before.size === after.size && [...before.keys()].every((key) => after.has(key));
   }
 
@@ -272,7 +279,7 @@ export class NeighborHistory<Row extends NeighborRow> {
     isGap: boolean = table === null,
   ): void {
     this.#isKnown = !isGap;
-    this.#isSilent = table === null;
+    this.#isUnresponsive = table === null;
     if (isGap || table === 'down') this.#flapDetector.clear();
     if (table !== null && table !== 'down') this.#rows = table;
     this.#reportedNs = Math.max(this.#reportedNs, sinceNs);

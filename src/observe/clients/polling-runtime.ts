@@ -21,7 +21,7 @@ export interface ResponseReducer<T> {
 export interface PollingOptions<T> {
   readonly nodes: readonly string[];
   readonly pollNs: number;
-  readonly open: (node: StartedNode) => DaemonSession<T>;
+  readonly openSession: (node: StartedNode) => DaemonSession<T>;
   readonly reducer: ResponseReducer<T>;
 }
 
@@ -30,12 +30,12 @@ export const TIMEOUT_POLLS = 3;
 
 /** Polls the daemons of several nodes at the same times, each from inside its node. */
 export function startPolling<T>(
-  { nodes, pollNs, open, reducer }: PollingOptions<T>,
+  { nodes, pollNs, openSession, reducer }: PollingOptions<T>,
   context: WatchContext,
 ): Watch {
   const { id, lab, linkNamespace } = context;
-  const unknowns = new UnknownReasons(context);
-  const daemons = nodes.map((name) => new PolledDaemon(name, open(lab.node(name))));
+  const unknownReasons = new UnknownReasons(context);
+  const daemons = nodes.map((name) => new PolledDaemon(name, openSession(lab.node(name))));
   /** The daemons that the current round waits for. */
   const pending = new Set<PolledDaemon<T>>();
   let isStopped = false;
@@ -56,7 +56,10 @@ export function startPolling<T>(
   const pollDaemon = async (daemon: PolledDaemon<T>): Promise<void> => {
     const response = await daemon.query(linkNamespace.now());
     if (isStopped) return;
-    unknowns.report(daemon.node, daemon.unsupported && `${daemon.node} ${daemon.unsupported}`);
+    unknownReasons.report(
+      daemon.node,
+      daemon.unsupportedReason && `${daemon.node} ${daemon.unsupportedReason}`,
+    );
     deliver(daemon, response);
   };
   context.every(pollNs, () => {
@@ -66,8 +69,8 @@ export function startPolling<T>(
     queriedNs = linkNamespace.now();
     const idle = daemons.filter(({ isPending }) => !isPending);
     // A round does not wait for a daemon that failed to respond last time.
-    const isRound = reducer.onRound !== undefined;
-    for (const daemon of idle) if (isRound && daemon.isKnown) pending.add(daemon);
+    const usesRounds = reducer.onRound !== undefined;
+    for (const daemon of idle) if (usesRounds && daemon.isResponsive) pending.add(daemon);
     // Do not await the queries. `every` waits for its callback, so a hanging daemon would never time out.
     for (const daemon of idle) void pollDaemon(daemon);
     if (pending.size === 0) endRound(queriedNs);
@@ -75,17 +78,17 @@ export function startPolling<T>(
   return {
     explain() {
       if (reducer.groupingProblem !== undefined) return [reducer.groupingProblem];
-      const silent = daemons.filter(
-        ({ isKnown, unsupported }) => !isKnown && unsupported === undefined,
+      const unresponsive = daemons.filter(
+        ({ isResponsive, unsupportedReason }) => !isResponsive && unsupportedReason === undefined,
       );
-      return [...unknowns.all, ...silent.map(({ node }) => `${node} does not respond`)];
+      return [...unknownReasons.all, ...unresponsive.map(({ node }) => `${node} does not respond`)];
     },
     stop() {
       isStopped = true;
       const nowNs = linkNamespace.now();
-      const late = daemons.filter(({ isLate }) => isLate);
-      for (const daemon of late) reducer.onResponse(daemon.node, null, nowNs, daemon.queriedNs);
-      if (late.length > 0) endRound(nowNs);
+      const overdue = daemons.filter(({ isOverdue }) => isOverdue);
+      for (const daemon of overdue) reducer.onResponse(daemon.node, null, nowNs, daemon.queriedNs);
+      if (overdue.length > 0) endRound(nowNs);
       for (const daemon of daemons) daemon.close();
       return Promise.resolve();
     },
@@ -95,14 +98,14 @@ export function startPolling<T>(
 class PolledDaemon<T> {
   readonly node: string;
   readonly #session: DaemonSession<T>;
-  #silentPolls = 0;
+  #unansweredPollCount = 0;
   isPending = false;
   /** Whether the daemon responded to the last query. */
-  isKnown = true;
+  isResponsive = true;
   /** The time of the last query. */
   queriedNs = 0;
   /** Why the last response could not be parsed. */
-  unsupported: string | undefined;
+  unsupportedReason: string | undefined;
 
   constructor(node: string, session: DaemonSession<T>) {
     this.node = node;
@@ -110,22 +113,22 @@ class PolledDaemon<T> {
   }
 
   /** Whether the response is overdue. */
-  get isLate(): boolean {
-    return this.isPending && this.#silentPolls > 0;
+  get isOverdue(): boolean {
+    return this.isPending && this.#unansweredPollCount > 0;
   }
 
   async query(nowNs: number): Promise<DaemonResponse<T>> {
     this.queriedNs = nowNs;
     this.isPending = true;
-    this.#silentPolls = 0;
-    this.unsupported = undefined;
+    this.#unansweredPollCount = 0;
+    this.unsupportedReason = undefined;
     const response = await this.#session.query().catch((error: unknown) => {
       if (!(error instanceof UnsupportedStateError)) throw error;
-      this.unsupported = error.message;
+      this.unsupportedReason = error.message;
       return null;
     });
     this.isPending = false;
-    this.isKnown = response !== null;
+    this.isResponsive = response !== null;
     return response;
   }
 
@@ -135,11 +138,11 @@ class PolledDaemon<T> {
    */
   checkTimeout(): boolean {
     if (!this.isPending) return false;
-    this.#silentPolls += 1;
-    if (this.#silentPolls !== TIMEOUT_POLLS) return false;
-    this.#session.drop?.();
-    if (this.#session.drop !== undefined) return false;
-    this.isKnown = false;
+    this.#unansweredPollCount += 1;
+    if (this.#unansweredPollCount !== TIMEOUT_POLLS) return false;
+    this.#session.cancelQuery?.();
+    if (this.#session.cancelQuery !== undefined) return false;
+    this.isResponsive = false;
     return true;
   }
 

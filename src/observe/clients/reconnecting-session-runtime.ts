@@ -5,7 +5,7 @@ import { hasResponseData, type DaemonResponse, type DaemonSession } from './daem
 export abstract class ReconnectingSession<T extends object> implements DaemonSession<T> {
   protected readonly node: StartedNode;
   /** The number of canceled queries. */
-  #drops = 0;
+  #cancelCount = 0;
 
   constructor(node: StartedNode) {
     this.node = node;
@@ -18,24 +18,24 @@ export abstract class ReconnectingSession<T extends object> implements DaemonSes
 
   async query(): Promise<DaemonResponse<T>> {
     if (isPoweredOff(this.node)) {
-      this.drop();
+      this.cancelQuery();
       return 'down';
     }
     const wasOpen = this.isOpen();
-    const drops = this.#drops;
+    const cancelCountBefore = this.#cancelCount;
     const response = await this.queryOnce();
     // Retry once. The server may have restarted or changed its role since the old connection was opened.
-    return !hasResponseData(response) && wasOpen && this.#drops === drops
+    return !hasResponseData(response) && wasOpen && this.#cancelCount === cancelCountBefore
       ? this.queryOnce()
       : response;
   }
 
-  drop(): void {
-    this.#drops += 1;
+  cancelQuery(): void {
+    this.#cancelCount += 1;
     this.disconnect();
   }
 
   close(): void {
-    this.drop();
+    this.cancelQuery();
   }
 }

@@ -9,8 +9,8 @@ import { connectTcpFrom, classifyConnectionError } from '../../linux/socket/tcp-
 import { ReconnectingSession } from './reconnecting-session-runtime.ts';
 import { findRedisAddress } from './listening-sockets-runtime.ts';
 
-const PORTS = { server: 6379, sentinel: 26379 } as const;
-type RedisMode = keyof typeof PORTS;
+const DEFAULT_PORTS = { server: 6379, sentinel: 26379 } as const;
+type RedisMode = keyof typeof DEFAULT_PORTS;
 const LOCALHOST = toSocketAddress('127.0.0.1');
 
 /** Queries a Redis server or sentinel over one connection. */
@@ -25,7 +25,7 @@ export class RedisSession<T extends object> extends ReconnectingSession<T> {
   constructor(node: StartedNode, mode: RedisMode, query: (client: Redis) => Promise<T | null>) {
     super(node);
     this.#mode = mode;
-    this.#address = { target: LOCALHOST, port: PORTS[mode] };
+    this.#address = { target: LOCALHOST, port: DEFAULT_PORTS[mode] };
     this.#runQuery = query;
   }
 

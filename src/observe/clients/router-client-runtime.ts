@@ -4,11 +4,11 @@ import { readOrDefault } from '../../linux/fs/read-or-default.ts';
 import { monotonicNs, TimestampConverter } from '../../linux/syscall/clock.ts';
 import type { StartedLab, StartedNode } from '../../lab/lab.ts';
 import type { RoutingProtocol } from '../../events/routing-events.ts';
-import { bfdd } from '../bfd/frr-bfd.ts';
-import { bgpd } from '../bgp/frr-bgp.ts';
-import { isisd } from '../isis/frr-isis.ts';
+import { frrBfdDialect } from '../bfd/frr-bfd.ts';
+import { frrBgpDialect } from '../bgp/frr-bgp.ts';
+import { frrIsisDialect } from '../isis/frr-isis.ts';
 import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
-import { ospf6d, ospfd } from '../ospf/frr-ospf.ts';
+import { frrOspf6Dialect, frrOspfDialect } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
@@ -18,7 +18,7 @@ import type { DaemonResponse } from './daemon-session.ts';
 import { FrrMonitor } from './frr-monitor-runtime.ts';
 import type { NeighborRow } from './dialect.ts';
 import { findProtocolSpeaker, type FrrDialect } from './frr-dialect.ts';
-import { vtyDirectory } from './frr-vty-runtime.ts';
+import { getVtyDirectory } from './frr-vty-runtime.ts';
 import { zebraDialect } from './frr-zebra.ts';
 import { listListeningSockets } from './listening-sockets-runtime.ts';
 import type { ResponseReducer } from './polling-runtime.ts';
@@ -34,7 +34,7 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
 export interface RouterSubscription<Row extends NeighborRow> {
   readonly nodes: readonly string[];
   /** False if `nodes` is meant to include every router in the lab. */
-  readonly areListed: boolean;
+  readonly hasExplicitNodeList: boolean;
   readonly dialect: FrrDialect<Row>;
   readonly pollNs: number;
   /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
@@ -61,8 +61,13 @@ export function subscribeToRouters<Row extends NeighborRow>(
   context: WatchContext,
 ): Watch {
   const { nodes, dialect } = subscription;
-  const listener = { ...subscription, protocol: dialect.protocol, context, isWarned: false };
-  if (!subscription.areListed)
+  const listener = {
+    ...subscription,
+    protocol: dialect.protocol,
+    context,
+    hasWarnedAboutResolution: false,
+  };
+  if (!subscription.hasExplicitNodeList)
     context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
   for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
@@ -92,16 +97,23 @@ function reportUnobservedRouters<Row extends NeighborRow>(
   }
 }
 
-const DIALECTS: readonly FrrDialect[] = [zebraDialect, ospfd, ospf6d, isisd, bgpd, bfdd];
+const DIALECTS: readonly FrrDialect[] = [
+  zebraDialect,
+  frrOspfDialect,
+  frrOspf6Dialect,
+  frrIsisDialect,
+  frrBgpDialect,
+  frrBfdDialect,
+];
 /** BIRD is one daemon for all protocols. */
-const BIRD = 'bird';
+const BIRD_DAEMON = 'bird';
 /** BIRD's messages are timestamped on arrival, after both BIRD and the engine have been scheduled. */
 const BIRD_RESOLUTION_NS = 20e6;
 /**
  * Tables from different daemons arrive out of order. They are buffered for this long, and then delivered in timestamp
  * order.
  */
-const REORDER_NS = 2 * ROUTING_RESOLUTION_NS;
+const REORDER_BUFFER_NS = 2 * ROUTING_RESOLUTION_NS;
 /** The maximum time that the timeline waits for a frozen daemon. */
 const START_TIMEOUT_MS = 5000;
 
@@ -111,7 +123,7 @@ interface RouterTableListener {
   readonly reducer: NeighborTableReducer<NeighborRow>;
   readonly reportUnknown: ReportUnknown;
   readonly context: WatchContext;
-  isWarned: boolean;
+  hasWarnedAboutResolution: boolean;
 }
 
 interface MonitoredDaemon {
@@ -143,21 +155,24 @@ function getClient(context: WatchContext): RouterClient {
  */
 class RouterClient {
   readonly #context: WatchContext;
-  readonly #stamps: TimestampConverter;
+  readonly #timestampConverter: TimestampConverter;
   /** The monitored daemons, by node and then by daemon name. */
   readonly #monitored = new Map<string, ReadonlyMap<string, MonitoredDaemon>>();
   readonly #periodsNs = new Set<number>();
-  readonly #updates: NeighborTableUpdate[] = [];
+  readonly #bufferedUpdates: NeighborTableUpdate[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(context: WatchContext) {
     this.#context = context;
     // Use the smallest difference, because a delay between the two clock readings can only increase it.
-    const origins = Array.from({ length: 4 }, () => -context.linkNamespace.now() + monotonicNs());
-    this.#stamps = new TimestampConverter(Math.min(...origins));
+    const clockOffsetsNs = Array.from(
+      { length: 4 },
+      () => -context.linkNamespace.now() + monotonicNs(),
+    );
+    this.#timestampConverter = new TimestampConverter(Math.min(...clockOffsetsNs));
     this.#pollEvery(DEFAULT_POLL_NS);
-    context.beforeTimeline(() => this.#startSteps());
+    context.beforeTimeline(() => this.#startStepReporting());
     context.onLabEvent((event) => {
       if (event.type !== 'service-started' || this.#isStopped) return;
       this.#monitored.get(event.node)?.get(event.service)?.daemon.onStarted();
@@ -168,7 +183,7 @@ class RouterClient {
     if (this.#monitored.has(name)) return;
     const node = this.#context.lab.node(name);
     const daemons = runsBird(node.topology)
-      ? [[BIRD, this.#createMonitor(node, BIRD)] as const]
+      ? [[BIRD_DAEMON, this.#createMonitor(node, BIRD_DAEMON)] as const]
       : DIALECTS.map((each) => [each.daemon, this.#createMonitor(node, each)] as const);
     this.#monitored.set(name, new Map(daemons));
   }
@@ -176,7 +191,7 @@ class RouterClient {
   subscribe(node: string, daemon: string, listener: RouterTableListener): void {
     this.monitor(node);
     const daemons = this.#monitored.get(node);
-    (daemons?.get(daemon) ?? daemons?.get(BIRD))?.listeners.push(listener);
+    (daemons?.get(daemon) ?? daemons?.get(BIRD_DAEMON))?.listeners.push(listener);
     this.#pollEvery(listener.pollNs);
   }
 
@@ -194,23 +209,23 @@ class RouterClient {
     );
   }
 
-  #createMonitor(node: StartedNode, dialect: FrrDialect | typeof BIRD): MonitoredDaemon {
+  #createMonitor(node: StartedNode, dialect: FrrDialect | typeof BIRD_DAEMON): MonitoredDaemon {
     const { linkNamespace, lab } = this.#context;
-    const service = dialect === BIRD ? BIRD : dialect.daemon;
+    const service = dialect === BIRD_DAEMON ? BIRD_DAEMON : dialect.daemon;
     const context: DaemonMonitorContext = {
-      stamps: this.#stamps,
-      mayDebug: lab.topology.attached === undefined,
+      timestampConverter: this.#timestampConverter,
+      canEnableDebugLogging: lab.topology.attached === undefined,
       now: () => linkNamespace.now(),
-      isSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFilePath(service)}`),
+      isClockSkewed: () => existsSync(`/proc/${String(node.initPid)}/root${skewFilePath(service)}`),
       emit: (event) => this.#context.emit(linkNamespace.now(), event),
       onTable: (protocol, table, sinceNs, isGap) => {
         if (monitored.listeners.length === 0) return;
-        this.#updates.push({ source: monitored, protocol, table, sinceNs, isGap });
+        this.#bufferedUpdates.push({ source: monitored, protocol, table, sinceNs, isGap });
         this.#scheduleDelivery();
       },
-      onUnexplained: () => {
+      onUnloggedChange: () => {
         for (const each of this.#monitored.get(node.name)?.values() ?? []) {
-          each.daemon.renewDebugs();
+          each.daemon.reapplyDebugSettings();
         }
       },
       onUnsupported: (protocol, reason) => {
@@ -218,12 +233,14 @@ class RouterClient {
           listener.reportUnknown(`table of ${node.name}`, reason && `${node.name} ${reason}`);
         }
       },
-      onUnlogged: (protocol, reason) => {
+      onLogUnavailable: (protocol, reason) => {
         monitored.noLogReasons.set(protocol, reason);
       },
     };
     const daemon =
-      dialect === BIRD ? new BirdMonitor(node, context) : new FrrMonitor(node, dialect, context);
+      dialect === BIRD_DAEMON
+        ? new BirdMonitor(node, context)
+        : new FrrMonitor(node, dialect, context);
     const monitored: MonitoredDaemon = {
       node: node.name,
       daemon,
@@ -237,7 +254,7 @@ class RouterClient {
     if (this.#periodsNs.has(periodNs)) return;
     this.#periodsNs.add(periodNs);
     const poll = (): void => {
-      this.#stamps.synchronize();
+      this.#timestampConverter.synchronize();
       this.#poll(({ listeners }) => getPollPeriodNs(listeners) === periodNs);
     };
     this.#context.every(periodNs, poll, this.#context.linkNamespace.now());
@@ -249,7 +266,7 @@ class RouterClient {
       let files: readonly string[] | undefined;
       const vtyFiles = (): readonly string[] =>
         (files ??= readOrDefault([], () =>
-          readdirSync(vtyDirectory(this.#context.lab.node(node))),
+          readdirSync(getVtyDirectory(this.#context.lab.node(node))),
         ));
       for (const monitored of daemons.values()) {
         if (!isDue(monitored)) continue;
@@ -258,17 +275,17 @@ class RouterClient {
           monitored.listeners.length === 0
             ? []
             : listListeningSockets(this.#context.lab.node(node));
-        monitored.daemon.poll({ vtyFiles, listening });
+        monitored.daemon.poll({ listVtyFiles: vtyFiles, listListeningPaths: listening });
       }
     }
   }
 
-  async #startSteps(): Promise<void> {
+  async #startStepReporting(): Promise<void> {
     // The lab may be ready before the first poll.
     this.#poll(() => true);
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([
-      Promise.all(this.#daemons.map((daemon) => daemon.startSteps())),
+      Promise.all(this.#daemons.map((daemon) => daemon.startStepReporting())),
       new Promise((resolve) => (timer = setTimeout(resolve, START_TIMEOUT_MS))),
     ]);
     clearTimeout(timer);
@@ -278,15 +295,18 @@ class RouterClient {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       this.#deliver(this.#context.linkNamespace.now() - ROUTING_RESOLUTION_NS);
-      if (this.#updates.length > 0) this.#scheduleDelivery();
-    }, REORDER_NS / 1e6);
+      if (this.#bufferedUpdates.length > 0) this.#scheduleDelivery();
+    }, REORDER_BUFFER_NS / 1e6);
   }
 
   #deliver(upToNs: number): void {
     const nowNs = this.#context.linkNamespace.now();
-    this.#updates.sort((a, b) => a.sinceNs - b.sinceNs);
-    const due = this.#updates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
-    for (const { source, protocol, table, sinceNs, isGap } of this.#updates.splice(0, due)) {
+    this.#bufferedUpdates.sort((a, b) => a.sinceNs - b.sinceNs);
+    const dueCount = this.#bufferedUpdates.findLastIndex(({ sinceNs }) => sinceNs <= upToNs) + 1;
+    for (const { source, protocol, table, sinceNs, isGap } of this.#bufferedUpdates.splice(
+      0,
+      dueCount,
+    )) {
       const noLogReason = source.noLogReasons.get(protocol);
       for (const listener of source.listeners.filter((each) => each.protocol === protocol)) {
         if (noLogReason !== undefined) warnAboutResolution(listener, source.node, noLogReason);
@@ -304,8 +324,8 @@ function getPollPeriodNs(listeners: readonly RouterTableListener[]): number {
 }
 
 function warnAboutResolution(listener: RouterTableListener, node: string, reason: string): void {
-  if (listener.isWarned) return;
-  listener.isWarned = true;
+  if (listener.hasWarnedAboutResolution) return;
+  listener.hasWarnedAboutResolution = true;
   const { context, pollNs } = listener;
   context.limitResolution(pollNs);
   const message = `${context.id}: the time resolution is limited to the \`poll\` interval, because ${reason}`;

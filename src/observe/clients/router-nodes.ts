@@ -5,21 +5,21 @@ import { runsFrr } from './frr-nodes.ts';
 
 /** Returns the routers to query: those that the scenario lists, or else all that run FRR or BIRD. */
 export function getRouterNodes(
-  listed: readonly string[] | undefined,
+  explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): readonly string[] {
-  return listed ?? topology.nodes.filter(isRouter).map(({ name }) => name);
+  return explicitNodes ?? topology.nodes.filter(isRouter).map(({ name }) => name);
 }
 
 /** Validates the `nodes` parameter of an observer that queries FRR and BIRD. */
 export function validateRouterNodes(
-  listed: readonly string[] | undefined,
+  explicitNodes: readonly string[] | undefined,
   topology: Topology,
 ): ParamRejection | undefined {
-  if (getRouterNodes(listed, topology).length === 0) {
+  if (getRouterNodes(explicitNodes, topology).length === 0) {
     return { message: 'no node in the lab runs FRR or BIRD' };
   }
-  return validateNodeNames(listed, topology, ['nodes'], (node) =>
+  return validateNodeNames(explicitNodes, topology, ['nodes'], (node) =>
     isRouter(node)
       ? undefined
       : `'${node.name}' does not run FRR or BIRD (its image is '${node.image}')`,

@@ -16,7 +16,7 @@ export class RoutingStepReader {
 
   read(line: string, tNs: number): Pick<RoutingStep, 'stage' | 'what' | 'since'> | undefined {
     for (const rule of this.#rules) {
-      const match = rule.line.exec(line);
+      const match = rule.linePattern.exec(line);
       if (match === null) continue;
       const burst = this.#bursts.get(rule.stage);
       if (burst && tNs - burst.lastNs < BURST_GAP_NS && tNs - burst.firstNs < MAX_BURST_NS) {
@@ -27,7 +27,7 @@ export class RoutingStepReader {
       return {
         stage: rule.stage,
         what: rule.describe(match),
-        since: tNs - (rule.tookNs?.(match) ?? 0),
+        since: tNs - (rule.getDurationNs?.(match) ?? 0),
       };
     }
     return undefined;

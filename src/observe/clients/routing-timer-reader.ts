@@ -6,7 +6,7 @@ type RoutingTimerList = RoutingTimers['timers'];
 /** Extracts the timer values from one routing daemon's responses. */
 export class RoutingTimerReader {
   readonly #rules: Readonly<Record<string, readonly RoutingTimerRule[]>>;
-  #reported: ReadonlyMap<string, unknown> = new Map();
+  #lastReportedTimers: ReadonlyMap<string, unknown> = new Map();
 
   /** @param rules the timer rules, by the command whose response contains the timers */
   constructor(rules: Readonly<Record<string, readonly RoutingTimerRule[]>>) {
@@ -22,14 +22,14 @@ export class RoutingTimerReader {
       const response = await sendCommand(command);
       for (const rule of rules) {
         const { name } = rule;
-        for (const valueNs of rule.readNs(response)) {
+        for (const valueNs of rule.parseValuesNs(response)) {
           timers.set(`${name} ${valueNs}`, { name, valueNs });
         }
       }
     }
     // An interface that is down shows no timers, so a missing timer is not a change.
-    if ([...timers.keys()].every((key) => this.#reported.has(key))) return undefined;
-    this.#reported = timers;
+    if ([...timers.keys()].every((key) => this.#lastReportedTimers.has(key))) return undefined;
+    this.#lastReportedTimers = timers;
     return [...timers.values()];
   }
 }

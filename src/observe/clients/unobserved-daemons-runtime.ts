@@ -12,18 +12,18 @@ export function runsProgram(node: StartedNode, name: RegExp): boolean {
  * @param runsDaemon a test for each daemon name
  */
 export function reportUnobservedDaemons(
-  observed: readonly string[],
-  runsDaemon: ReadonlyMap<string, (node: StartedNode) => boolean>,
+  observedNodes: readonly string[],
+  daemonDetectors: ReadonlyMap<string, (node: StartedNode) => boolean>,
   onFound: (reason: string, tNs: number) => void,
   context: WatchContext,
 ): void {
   context.beforeTimeline(() => {
-    const others = context.lab.topology.nodes
-      .filter(({ name }) => !observed.includes(name))
+    const unobservedNodes = context.lab.topology.nodes
+      .filter(({ name }) => !observedNodes.includes(name))
       .map(({ name }) => context.lab.node(name))
       .filter(({ initPid }) => initPid !== null);
-    for (const [daemon, runs] of runsDaemon) {
-      const node = others.find(runs);
+    for (const [daemon, isRunningDaemon] of daemonDetectors) {
+      const node = unobservedNodes.find(isRunningDaemon);
       if (node === undefined) continue;
       onFound(
         `${node.name} runs ${daemon} but is not observed, so the totals are unknown. List the nodes to observe in \`nodes\``,

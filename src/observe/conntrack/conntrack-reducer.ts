@@ -6,7 +6,7 @@ import type { TableReducer } from '../tables/table-mirror.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { TCP_STATE, type TrackedConnection, type EgressSample } from './tracked-connection.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
-import { PairSessions } from './pair-sessions.ts';
+import { FirewallPairSessions } from './pair-sessions.ts';
 
 const UNSEEN_PACKETS_MESSAGE =
   'a session reached both firewalls but was not seen leaving both. Their packets are encrypted or encapsulated, or too many to sample (try a shorter `poll`)';
@@ -15,8 +15,8 @@ interface ConntrackTableState {
   /**
    * Whether each entry is a connection between other hosts, by key. It is decided only once, because addresses change.
    */
-  readonly entries: Map<string, boolean>;
-  readonly sessions: Set<string>;
+  readonly isTransitByKey: Map<string, boolean>;
+  readonly establishedSessions: Set<string>;
   /** All addresses that the node has ever had. A pair shares this set. */
   readonly addresses: Set<string>;
   /** The prefixes of local routes, by node. A pair shares this map. */
@@ -30,20 +30,20 @@ interface ConntrackTableState {
  */
 export class ConntrackReducer implements TableReducer<TrackedConnection> {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #reportUnknown: ReportUnknown;
   readonly #tables = new Map<string, ConntrackTableState>();
   readonly #pair: readonly string[];
-  readonly #sessions = new PairSessions();
+  readonly #sessions = new FirewallPairSessions();
   /** The time up to which the lag has been published. */
   #lagPublishedNs = 0;
   /**
    * When a table of the pair was last dumped after lost events. The age of sessions that were missing at that time is
    * unknown.
    */
-  #regainedNs = -Infinity;
-  #hasLost = false;
-  #isCounting = true;
+  #resyncedNs = -Infinity;
+  #hasLostEvents = false;
+  #isAccountingEnabled = true;
 
   constructor(
     id: string,
@@ -54,7 +54,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
   ) {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#pair = params.pair ?? [];
     const createAddressState = (): Pick<ConntrackTableState, 'addresses' | 'localPrefixes'> => ({
       addresses: new Set(),
@@ -63,8 +63,8 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     const pairAddressState = createAddressState();
     for (const node of getConntrackNodes(params, topology)) {
       this.#tables.set(node, {
-        entries: new Map(),
-        sessions: new Set(),
+        isTransitByKey: new Map(),
+        establishedSessions: new Set(),
         ...(this.#pair.includes(node) ? pairAddressState : createAddressState()),
         isKnown: false,
       });
@@ -88,20 +88,20 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
 
   /** Records that one node of the pair does not count packets, so it is unknown which sessions it carries. */
   onAccountingDisabled(): void {
-    this.#isCounting = false;
+    this.#isAccountingEnabled = false;
   }
 
   onEntry(node: string, entry: TrackedConnection, tNs: number): void {
     const table = this.#tables.get(node);
     if (table === undefined) return;
-    const { entries, sessions } = table;
+    const { isTransitByKey, establishedSessions } = table;
     const { key, client, server, tcpState, present } = entry;
     const isTransit =
-      entries.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
-    if (present) entries.set(key, isTransit);
-    else entries.delete(key);
-    if (present && isTransit && tcpState === TCP_STATE.ESTABLISHED) sessions.add(key);
-    else if (!present || tcpState !== null) sessions.delete(key);
+      isTransitByKey.get(key) ?? !(isLocalAddress(table, client) || isLocalAddress(table, server));
+    if (present) isTransitByKey.set(key, isTransit);
+    else isTransitByKey.delete(key);
+    if (present && isTransit && tcpState === TCP_STATE.ESTABLISHED) establishedSessions.add(key);
+    else if (!present || tcpState !== null) establishedSessions.delete(key);
     this.#publishTable(node, table, tNs);
     if (!isTransit || !this.#pair.includes(node)) return;
     const oldestNs = this.#sessions.missingSinceNs;
@@ -119,7 +119,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     const table = this.#tables.get(node);
     if (table === undefined) return;
     this.#publishLag(this.#sessions.missingSinceNs, tNs);
-    if (this.#hasLost && !this.#isPairKnown()) this.#regainedNs = tNs;
+    if (this.#hasLostEvents && !this.#isPairKnown()) this.#resyncedNs = tNs;
     table.isKnown = true;
     this.#publishTable(node, table, tNs);
     this.#publishPair(tNs);
@@ -130,7 +130,7 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     if (table === undefined) return;
     this.#publishLag(this.#sessions.missingSinceNs, tNs);
     table.isKnown = false;
-    this.#hasLost ||= this.#pair.includes(node);
+    this.#hasLostEvents ||= this.#pair.includes(node);
     this.#publishTable(node, table, tNs);
     this.#publishPair(tNs);
   }
@@ -141,23 +141,31 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
 
   #publishTable(
     node: string,
-    { entries, sessions, isKnown }: ConntrackTableState,
+    { isTransitByKey, establishedSessions, isKnown }: ConntrackTableState,
     tNs: number,
   ): void {
-    this.#set(instancePath(`${this.#id}.entries`, node), isKnown ? entries.size : null, tNs);
-    this.#set(instancePath(`${this.#id}.sessions`, node), isKnown ? sessions.size : null, tNs);
+    this.#setSignal(
+      instancePath(`${this.#id}.entries`, node),
+      isKnown ? isTransitByKey.size : null,
+      tNs,
+    );
+    this.#setSignal(
+      instancePath(`${this.#id}.sessions`, node),
+      isKnown ? establishedSessions.size : null,
+      tNs,
+    );
   }
 
   #publishPair(tNs: number): void {
     if (this.#pair.length === 0) return;
-    const { missing, survived } = this.#sessions;
+    const { missingCount, survived } = this.#sessions;
     const isKnown = this.#isPairKnown();
-    const isCounted = isKnown && this.#isCounting && !this.#hasLost;
-    this.#set(`${this.#id}.missing`, isKnown ? missing : null, tNs);
-    this.#set(`${this.#id}.survived`, isCounted ? survived : null, tNs);
+    const isCounted = isKnown && this.#isAccountingEnabled && !this.#hasLostEvents;
+    this.#setSignal(`${this.#id}.missing`, isKnown ? missingCount : null, tNs);
+    this.#setSignal(`${this.#id}.survived`, isCounted ? survived : null, tNs);
     this.#reportUnknown('survived', survived === null ? UNSEEN_PACKETS_MESSAGE : undefined);
-    if (!isKnown) this.#set(`${this.#id}.lag`, null, tNs);
-    else if (missing === 0) this.#set(`${this.#id}.lag`, 0, tNs);
+    if (!isKnown) this.#setSignal(`${this.#id}.lag`, null, tNs);
+    else if (missingCount === 0) this.#setSignal(`${this.#id}.lag`, 0, tNs);
   }
 
   /**
@@ -168,7 +176,12 @@ export class ConntrackReducer implements TableReducer<TrackedConnection> {
     const fromNs = this.#lagPublishedNs;
     this.#lagPublishedNs = Math.max(fromNs, tNs);
     if (oldestNs === undefined || tNs <= fromNs || !this.#isPairKnown()) return;
-    this.#set(`${this.#id}.lag`, oldestNs > this.#regainedNs ? tNs - oldestNs : null, tNs, fromNs);
+    this.#setSignal(
+      `${this.#id}.lag`,
+      oldestNs > this.#resyncedNs ? tNs - oldestNs : null,
+      tNs,
+      fromNs,
+    );
   }
 }
 

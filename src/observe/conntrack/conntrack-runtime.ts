@@ -24,7 +24,7 @@ import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
  * This table is also polled. No event reports packet counters, entries that have timed out, or entries older than all
  * listeners.
  */
-const CONNECTIONS: KernelTable<TrackedConnection> = {
+const CONNTRACK_TABLE: KernelTable<TrackedConnection> = {
   subscribe: subscribeToConnections,
   dump: listConnections,
   decode: (event) => [decodeConnection(event)],
@@ -36,17 +36,25 @@ const CONNECTIONS: KernelTable<TrackedConnection> = {
 export const startConntrack: StartWatch<ConntrackParams> = (params, context) => {
   const { id, lab, linkNamespace } = context;
   const nodes = getConntrackNodes(params, lab.topology);
-  const counters = nodes.map((node) => createInvalidPublisher(lab.node(node), context));
+  const invalidCountPublishers = nodes.map((node) =>
+    createInvalidCountPublisher(lab.node(node), context),
+  );
   const publishInvalidCounts = (): void => {
-    for (const publish of counters) publish();
+    for (const publish of invalidCountPublishers) publish();
   };
   context.every(params.poll, publishInvalidCounts, linkNamespace.now());
 
-  const unknowns = new UnknownReasons(context);
-  const reducer = new ConntrackReducer(id, params, lab.topology, context.set, unknowns.report);
-  const running = [...nodes];
+  const unknownReasons = new UnknownReasons(context);
+  const reducer = new ConntrackReducer(
+    id,
+    params,
+    lab.topology,
+    context.set,
+    unknownReasons.report,
+  );
+  const activeNodes = [...nodes];
   const readLocalRoutes = (): void => {
-    for (const node of running) reducer.onLocalRoutes(node, readLocalPrefixes(lab.node(node)));
+    for (const node of activeNodes) reducer.onLocalRoutes(node, readLocalPrefixes(lab.node(node)));
   };
   readLocalRoutes();
   context.every(params.poll, readLocalRoutes, linkNamespace.now());
@@ -69,7 +77,7 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
     });
   }
 
-  const tables = watchTables({ ...CONNECTIONS, pollNs: params.poll }, nodes, reducer, context);
+  const tables = watchTables({ ...CONNTRACK_TABLE, pollNs: params.poll }, nodes, reducer, context);
   return {
     onReport(report) {
       tables.onReport(report);
@@ -80,10 +88,10 @@ export const startConntrack: StartWatch<ConntrackParams> = (params, context) => 
       readTaps();
       return tables.waitUntilKnown(toNs);
     },
-    explain: () => unknowns.all,
+    explain: () => unknownReasons.all,
     stop() {
-      counters.length = 0;
-      running.length = 0;
+      invalidCountPublishers.length = 0;
+      activeNodes.length = 0;
       for (const tap of taps.splice(0)) tap.close();
       return tables.stop();
     },
@@ -97,41 +105,41 @@ function tapEgress(
   { linkNamespace }: WatchContext,
 ): { read(): void; close(): void } {
   const open = (): OutgoingFlowMonitor => node.inNet(() => new OutgoingFlowMonitor());
-  let packets = open();
-  const read = (): void => reducer.onEgress(node.name, packets.read(), linkNamespace.now());
+  let flowMonitor = open();
+  const read = (): void => reducer.onEgress(node.name, flowMonitor.read(), linkNamespace.now());
   const stopFollowing = node.onNetnsReplaced?.(() => {
     read();
-    packets.close();
-    packets = open();
+    flowMonitor.close();
+    flowMonitor = open();
   });
   return {
     read,
     close() {
       stopFollowing?.();
-      packets.close();
+      flowMonitor.close();
     },
   };
 }
 
 /** Returns a function that updates a node's `invalid` signal. */
-function createInvalidPublisher(
+function createInvalidCountPublisher(
   node: StartedNode,
   { id, linkNamespace, set }: WatchContext,
 ): () => void {
-  let last = readInvalid(node);
+  let last = readInvalidPacketCount(node);
   let total = 0;
   node.onNetnsReplaced?.(() => {
     last = 0;
   });
   return () => {
-    const count = readInvalid(node);
+    const count = readInvalidPacketCount(node);
     total += count - last;
     last = count;
     set(instancePath(`${id}.invalid`, node.name), total, linkNamespace.now());
   };
 }
 
-function readInvalid(node: StartedNode): number {
+function readInvalidPacketCount(node: StartedNode): number {
   try {
     return node.inNet(countInvalidPackets);
   } catch (cause) {

@@ -3,7 +3,7 @@ import type { Topology } from '../../lab/topology.ts';
 import type { ParamRejection } from '../../scenario/rejection.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 import { EVENT_RESOLUTION_NS } from '../time-resolution.ts';
-import { countSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
+import { createCountSignal, type ObserverKind, type SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
@@ -36,24 +36,24 @@ export const conntrack: ObserverKind<ConntrackParams> = {
   },
   signals: (id, params, topology) => [
     ...getConntrackNodes(params, topology).flatMap((node) => [
-      countSignal(
+      createCountSignal(
         instancePath(`${id}.entries`, node),
         'entries',
         `number of conntrack entries on ${node}, including its own connections`,
       ),
-      countSignal(
+      createCountSignal(
         instancePath(`${id}.sessions`, node),
         'sessions',
         `number of established TCP connections between other hosts that ${node} tracks`,
       ),
-      countSignal(
+      createCountSignal(
         instancePath(`${id}.invalid`, node),
         'packets',
         `number of packets that ${node} classified as invalid (neither part of a connection nor the start of one), since the start`,
         params.poll,
       ),
     ]),
-    ...pairSignals(id, params),
+    ...buildPairSignals(id, params),
   ],
   refuse: (params, topology) =>
     validateNodeNames(params.nodes, topology, ['nodes']) ??
@@ -74,10 +74,13 @@ export function getConntrackNodes(
     .map(({ name }) => name);
 }
 
-function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): readonly SignalSpec[] {
+function buildPairSignals(
+  id: string,
+  { pair, poll: pollNs }: ConntrackParams,
+): readonly SignalSpec[] {
   if (pair === undefined) return [];
   return [
-    countSignal(
+    createCountSignal(
       `${id}.missing`,
       'sessions',
       'number of sessions that only one node of the pair has',
@@ -90,7 +93,7 @@ function pairSignals(id: string, { pair, poll: pollNs }: ConntrackParams): reado
       about:
         'how long the oldest missing session has been missing, updated when that ends or at the next poll; 0 if none is missing',
     },
-    countSignal(
+    createCountSignal(
       `${id}.survived`,
       'sessions',
       'number of sessions that both nodes of the pair have forwarded in both directions, since the start',

@@ -13,7 +13,7 @@ export interface TrackedConnection extends TableEntry {
   readonly flows: readonly [string, string];
   readonly tcpState: number | null;
   readonly packets: readonly [number, number] | null;
-  readonly isByPacket: boolean;
+  readonly isCausedByPacket: boolean;
 }
 
 /** The TCP packets that have left a firewall since the last poll, as read by `OutgoingFlowMonitor`. */

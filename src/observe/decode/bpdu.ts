@@ -21,7 +21,7 @@ const OFFSET = {
 const MSTP = { version: 3, bytes: 102 } as const;
 const CONFIG_BYTES = 35;
 const TCN_BYTES = 4;
-const TYPES: Readonly<Record<number, BpduBody['bpduType']>> = {
+const BPDU_TYPES: Readonly<Record<number, BpduBody['bpduType']>> = {
   0x00: 'config',
   0x02: 'rst',
   0x80: 'tcn',
@@ -35,9 +35,9 @@ const FLAG_TOPOLOGY_CHANGE_ACK = 0x80;
  */
 export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   if (bytes.length < TCN_BYTES || readUint16Be(bytes, 0) !== 0) return undefined;
-  const bpduType = TYPES[bytes[OFFSET.type] ?? -1];
+  const bpduType = BPDU_TYPES[bytes[OFFSET.type] ?? -1];
   if (bpduType === undefined) return undefined;
-  if (bpduType === 'tcn') return { ...EMPTY, bpduType };
+  if (bpduType === 'tcn') return { ...EMPTY_BPDU, bpduType };
   if (bytes.length < CONFIG_BYTES) return undefined;
   const flags = bytes[OFFSET.flags] ?? 0;
   // For MSTP, decode the common tree. A region appears there as one bridge, and the real sender is in the internal
@@ -60,7 +60,7 @@ export function decodeBpdu(bytes: Uint8Array): BpduBody | undefined {
   };
 }
 
-const EMPTY: BpduBody = {
+const EMPTY_BPDU: BpduBody = {
   protocol: 'bpdu',
   bpduType: 'tcn',
   rootId: '',

@@ -21,7 +21,7 @@ const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
 const MAX_TAGS = 3;
 /** A tag with VLAN ID 0 carries only a priority (802.1Q 9.6). */
-const PRIORITY_ONLY = 0;
+const PRIORITY_ONLY_VLAN_ID = 0;
 const MAX_802_3_LENGTH = 1500;
 const LLC_BYTES = 3;
 const ETHER_TYPE = {
@@ -39,9 +39,9 @@ export function decodeFrame(captured: UndecodedFrame): ControlFrame | undefined 
   if (bytes.length < ETHERNET_BYTES) return undefined;
   const vlans: number[] = [];
   let offset = ETHERNET_BYTES - 2;
-  for (let tags = 0; tags < MAX_TAGS && isTag(readUint16Be(bytes, offset)); tags += 1) {
+  for (let tags = 0; tags < MAX_TAGS && isVlanTag(readUint16Be(bytes, offset)); tags += 1) {
     const vlan = readUint16Be(bytes, offset + 2) & 0x0fff;
-    if (vlan !== PRIORITY_ONLY) vlans.push(vlan);
+    if (vlan !== PRIORITY_ONLY_VLAN_ID) vlans.push(vlan);
     offset += TAG_BYTES;
   }
   const body = decodeBody(bytes, offset);
@@ -61,7 +61,7 @@ function decodeBody(bytes: Uint8Array, offset: number): FrameBody | undefined {
   return isIp ? decodeIpPayload(payload) : undefined;
 }
 
-function isTag(type: number): boolean {
+function isVlanTag(type: number): boolean {
   return type === ETHER_TYPE.tag || type === ETHER_TYPE.serviceTag;
 }
 

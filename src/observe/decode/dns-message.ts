@@ -4,7 +4,7 @@ import { readIpv4Address, readIpv6Address } from './bytes.ts';
 /* The subset of the DNS message format (RFC 1035, 4.1) that the `dns` fault and the `dns` probe need. */
 
 const HEADER_BYTES = 12;
-const TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
+const RECORD_TYPE = { A: 1, AAAA: 28, OPT: 41 } as const;
 const CLASS_IN = 1;
 const FLAG = {
   response: 0x8000,
@@ -27,7 +27,7 @@ export interface DnsQuestion {
   readonly name: string;
   readonly type: number;
   /** The offset at which the question section ends. */
-  readonly end: number;
+  readonly endOffset: number;
 }
 
 export interface DnsHeader {
@@ -64,18 +64,18 @@ export function readQuestion(message: Buffer): DnsQuestion | undefined {
   }
   if (offset + 4 > message.length) return undefined;
   const type = message.readUInt16BE(offset);
-  return { id: message.readUInt16BE(0), name: labels.join('.'), type, end: offset + 4 };
+  return { id: message.readUInt16BE(0), name: labels.join('.'), type, endOffset: offset + 4 };
 }
 
 /** Returns whether a name is the zone itself or a subdomain of it. */
 export function isInDnsZone(name: string, zone: string): boolean {
-  const top = zone.toLowerCase().replace(/\.$/u, '');
-  return name === top || name.endsWith(`.${top}`);
+  const zoneName = zone.toLowerCase().replace(/\.$/u, '');
+  return name === zoneName || name.endsWith(`.${zoneName}`);
 }
 
 /** Builds a response that has an error code and no records. */
-export function buildErrorAnswer(query: Buffer, { end }: DnsQuestion, rcode: number): Buffer {
-  return buildAnswer(query, end, rcode, Buffer.alloc(0), 0);
+export function buildErrorAnswer(query: Buffer, { endOffset }: DnsQuestion, rcode: number): Buffer {
+  return buildAnswer(query, endOffset, rcode, Buffer.alloc(0), 0);
 }
 
 /**
@@ -84,19 +84,19 @@ export function buildErrorAnswer(query: Buffer, { end }: DnsQuestion, rcode: num
  */
 export function buildAddressAnswer(
   query: Buffer,
-  { end, type }: DnsQuestion,
+  { endOffset, type }: DnsQuestion,
   address: string,
   ttlS: number,
 ): Buffer | undefined {
   const bytes = addressBytes(address);
-  if (type !== (bytes.length === 16 ? TYPE.AAAA : TYPE.A)) return undefined;
+  if (type !== (bytes.length === 16 ? RECORD_TYPE.AAAA : RECORD_TYPE.A)) return undefined;
   const head = Buffer.alloc(12);
   head.writeUInt16BE(0xc000 | HEADER_BYTES, 0); // A pointer to the name in the question.
   head.writeUInt16BE(type, 2);
   head.writeUInt16BE(CLASS_IN, 4);
   head.writeUInt32BE(ttlS, 6);
   head.writeUInt16BE(bytes.length, 10);
-  return buildAnswer(query, end, 0, Buffer.concat([head, bytes]), 1);
+  return buildAnswer(query, endOffset, 0, Buffer.concat([head, bytes]), 1);
 }
 
 function buildAnswer(
@@ -120,8 +120,8 @@ export function withTtl(message: Buffer, ttlS: number): Buffer {
   const question = readQuestion(message);
   if (question === undefined) return changed;
   const count = message.readUInt16BE(6) + message.readUInt16BE(8) + message.readUInt16BE(10);
-  for (const { type, ttlAt } of readRecords(message, question, count)) {
-    if (type !== TYPE.OPT) changed.writeUInt32BE(ttlS, ttlAt);
+  for (const { type, ttlOffset } of readRecords(message, question, count)) {
+    if (type !== RECORD_TYPE.OPT) changed.writeUInt32BE(ttlS, ttlOffset);
   }
   return changed;
 }
@@ -135,7 +135,7 @@ export function buildAddressQuery(id: number, name: string, type: AddressType): 
     .split('.')
     .filter((label) => label !== '')
     .map((label) => Buffer.from([label.length, ...Buffer.from(label)]));
-  return Buffer.concat([head, ...labels, Buffer.from([0, 0, TYPE[type], 0, CLASS_IN])]);
+  return Buffer.concat([head, ...labels, Buffer.from([0, 0, RECORD_TYPE[type], 0, CLASS_IN])]);
 }
 
 /**
@@ -146,13 +146,16 @@ export function readAddress(message: Buffer, question: DnsQuestion): DnsAddress 
   const flags = message.readUInt16BE(2) & (FLAG.response | FLAG.truncated | FLAG.rcode);
   if (flags !== FLAG.response) return undefined;
   const records = readRecords(message, question, message.readUInt16BE(6));
-  const bytes = question.type === TYPE.A ? 4 : 16;
+  const bytes = question.type === RECORD_TYPE.A ? 4 : 16;
   const first = records.find(({ type, data }) => type === question.type && data.length === bytes);
   if (first === undefined) return undefined;
   // An alias may expire before its address. A TTL with the top bit set counts as 0 (RFC 2181, 8).
-  const ttlS = Math.max(0, Math.min(...records.map(({ ttlAt }) => message.readInt32BE(ttlAt))));
+  const ttlS = Math.max(
+    0,
+    Math.min(...records.map(({ ttlOffset }) => message.readInt32BE(ttlOffset))),
+  );
   return {
-    address: (question.type === TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
+    address: (question.type === RECORD_TYPE.A ? readIpv4Address : readIpv6Address)(first.data, 0),
     ttlS,
   };
 }
@@ -170,27 +173,31 @@ export function isCompleteAnswer(message: Buffer, question: DnsQuestion): boolea
   const records = readRecords(message, question, count);
   return (
     records.length === count &&
-    records.every(({ ttlAt, data }) => data.length === message.readUInt16BE(ttlAt + 4))
+    records.every(({ ttlOffset, data }) => data.length === message.readUInt16BE(ttlOffset + 4))
   );
 }
 
 interface DnsRecord {
   readonly type: number;
   /** The offset of the TTL field in the message. */
-  readonly ttlAt: number;
+  readonly ttlOffset: number;
   readonly data: Buffer;
 }
 
 /** Returns the first `count` records, or fewer if the message ends earlier. */
-function readRecords(message: Buffer, { end }: DnsQuestion, count: number): readonly DnsRecord[] {
+function readRecords(
+  message: Buffer,
+  { endOffset }: DnsQuestion,
+  count: number,
+): readonly DnsRecord[] {
   const records: DnsRecord[] = [];
-  for (let next = end; records.length < count;) {
+  for (let next = endOffset; records.length < count;) {
     const offset = skipName(message, next);
     if (offset + 10 > message.length) break;
     next = offset + 10 + message.readUInt16BE(offset + 8);
     records.push({
       type: message.readUInt16BE(offset),
-      ttlAt: offset + 4,
+      ttlOffset: offset + 4,
       data: message.subarray(offset + 10, next),
     });
   }

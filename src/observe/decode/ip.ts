@@ -18,7 +18,13 @@ export interface IpPacket {
 
 const IPV4_HEADER_BYTES = 20;
 const IPV6_HEADER_BYTES = 40;
-const HEADER = { hopByHop: 0, routing: 43, fragment: 44, authentication: 51, options: 60 } as const;
+const EXTENSION_HEADER = {
+  hopByHop: 0,
+  routing: 43,
+  fragment: 44,
+  authentication: 51,
+  options: 60,
+} as const;
 
 /** Returns undefined for any fragment after the first, and for a header that the receiver would also drop. */
 export function decodeIp(bytes: Uint8Array): IpPacket | undefined {
@@ -53,7 +59,7 @@ function decodeIpv6(bytes: Uint8Array): IpPacket | undefined {
   const totalBytes = IPV6_HEADER_BYTES + readUint16Be(bytes, 4);
   const payload = bytes.subarray(IPV6_HEADER_BYTES, Math.min(totalBytes, bytes.length));
   const inner = skipExtensionHeaders(bytes[6] ?? 0, payload);
-  if (inner.ipProtocol === HEADER.fragment) return undefined;
+  if (inner.ipProtocol === EXTENSION_HEADER.fragment) return undefined;
   return {
     family: 'ipv6',
     source: readIpv6Address(bytes, 8),
@@ -80,14 +86,14 @@ function skipExtensionHeaders(
 
 function getExtensionHeaderBytes(ipProtocol: number, bytes: Uint8Array): number | undefined {
   switch (ipProtocol) {
-    case HEADER.hopByHop:
-    case HEADER.routing:
-    case HEADER.options:
+    case EXTENSION_HEADER.hopByHop:
+    case EXTENSION_HEADER.routing:
+    case EXTENSION_HEADER.options:
       return 8 + 8 * (bytes[1] ?? 0);
-    case HEADER.authentication:
+    case EXTENSION_HEADER.authentication:
       // See RFC 4302 2.2.
       return 8 + 4 * (bytes[1] ?? 0);
-    case HEADER.fragment:
+    case EXTENSION_HEADER.fragment:
       return (readUint16Be(bytes, 2) & 0xfff8) === 0 ? 8 : undefined;
     default:
       return undefined;

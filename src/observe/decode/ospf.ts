@@ -3,7 +3,7 @@ import type { OspfBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
 
 /** The packet types of RFC 2328 A.3.1, in numeric order from 1. */
-const TYPES = [
+const PACKET_TYPES = [
   'hello',
   'database-description',
   'link-state-request',
@@ -14,7 +14,7 @@ const TYPES = [
 const HEADER_BYTES = { 2: 24, 3: 16 } as const;
 /** The length of a hello before its neighbor list. It is the same in both versions. */
 const HELLO_BYTES = 20;
-const CRYPTOGRAPHIC = 2;
+const AUTH_TYPE_CRYPTOGRAPHIC = 2;
 
 /** Decodes an OSPF packet. For a hello, the neighbor list is limited to the captured bytes. */
 export function decodeOspf(packet: IpPacket): OspfBody | undefined {
@@ -22,7 +22,7 @@ export function decodeOspf(packet: IpPacket): OspfBody | undefined {
   const version = packet.family === 'ipv4' ? 2 : 3;
   const headerBytes = HEADER_BYTES[version];
   if (bytes.length < headerBytes || bytes[0] !== version) return undefined;
-  const packetType = TYPES[(bytes[1] ?? 0) - 1];
+  const packetType = PACKET_TYPES[(bytes[1] ?? 0) - 1];
   const length = readUint16Be(bytes, 2);
   if (packetType === undefined || length < headerBytes) return undefined;
   if (packet.isComplete && (bytes.length < length || !isChecksumValid(packet, length)))
@@ -60,20 +60,20 @@ function readAdjacencyParams(
     };
   }
   if (packetType !== 'hello') return {};
-  const interval = (seconds: number): string => `${String(seconds)} s`;
+  const formatSeconds = (seconds: number): string => `${String(seconds)} s`;
   if (version === 3) {
     return {
       adjacencyParams: {
-        'hello interval': interval(readUint16Be(bytes, offset + 8)),
-        'dead interval': interval(readUint16Be(bytes, offset + 10)),
+        'hello interval': formatSeconds(readUint16Be(bytes, offset + 8)),
+        'dead interval': formatSeconds(readUint16Be(bytes, offset + 10)),
       },
     };
   }
   return {
     adjacencyParams: {
       'network mask': readIpv4Address(bytes, offset),
-      'hello interval': interval(readUint16Be(bytes, offset + 4)),
-      'dead interval': interval(readUint32Be(bytes, offset + 8)),
+      'hello interval': formatSeconds(readUint16Be(bytes, offset + 4)),
+      'dead interval': formatSeconds(readUint32Be(bytes, offset + 8)),
       'authentication type': String(readUint16Be(bytes, 14)),
     },
   };
@@ -97,7 +97,7 @@ function isChecksumValid(packet: IpPacket, length: number): boolean {
       (to) => onesComplementSum(bytes, 0, to, packet.pseudoHeaderSum(to)) === 0xffff,
     );
   }
-  if (readUint16Be(bytes, 14) === CRYPTOGRAPHIC) return true;
+  if (readUint16Be(bytes, 14) === AUTH_TYPE_CRYPTOGRAPHIC) return true;
   const header = onesComplementSum(bytes, 0, 16);
   return onesComplementSum(bytes, HEADER_BYTES[2], length, header) === 0xffff;
 }

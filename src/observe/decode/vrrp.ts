@@ -3,11 +3,11 @@ import type { VrrpBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
 
 const HEADER_BYTES = 8;
-const ADVERTISEMENT = 1;
+const TYPE_ADVERTISEMENT = 1;
 /** Version 2 over IPv4 ends with authentication data (RFC 3768 5.3.10). */
 const AUTHENTICATION_BYTES = 8;
 /** The checksum contribution of the group address 224.0.0.18. */
-const GROUP_SUM = 0xe000 + 0x0012;
+const MULTICAST_ADDRESS_SUM = 0xe000 + 0x0012;
 
 /**
  * Decodes VRRPv2 (RFC 3768 5.1, interval in seconds) and VRRPv3 (RFC 9568 5.1, 12-bit interval in centiseconds), over
@@ -18,14 +18,17 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const first = bytes[0] ?? 0;
   const version = first >> 4;
-  if ((version !== 2 && version !== 3) || (first & 0x0f) !== ADVERTISEMENT) return undefined;
+  if ((version !== 2 && version !== 3) || (first & 0x0f) !== TYPE_ADVERTISEMENT) return undefined;
   const addressCount = bytes[3] ?? 0;
   const addressBytes = packet.family === 'ipv4' ? 4 : 16;
   const end = HEADER_BYTES + addressBytes * addressCount;
   if (packet.isComplete && (bytes.length < end || !isChecksumValid(packet, version, end)))
     return undefined;
-  const read = packet.family === 'ipv4' ? readIpv4Address : readIpv6Address;
-  const captured = Math.min(addressCount, Math.floor((bytes.length - HEADER_BYTES) / addressBytes));
+  const readAddress = packet.family === 'ipv4' ? readIpv4Address : readIpv6Address;
+  const capturedAddressCount = Math.min(
+    addressCount,
+    Math.floor((bytes.length - HEADER_BYTES) / addressBytes),
+  );
   return {
     protocol: 'vrrp',
     version,
@@ -35,8 +38,8 @@ export function decodeVrrp(packet: IpPacket): VrrpBody | undefined {
     advertIntervalMs:
       version === 2 ? (bytes[5] ?? 0) * 1000 : (readUint16Be(bytes, 4) & 0x0fff) * 10,
     source: packet.source,
-    addresses: Array.from({ length: captured }, (_, i) =>
-      read(bytes, HEADER_BYTES + addressBytes * i),
+    addresses: Array.from({ length: capturedAddressCount }, (_, i) =>
+      readAddress(bytes, HEADER_BYTES + addressBytes * i),
     ),
   };
 }
@@ -55,15 +58,15 @@ function isChecksumValid(packet: IpPacket, version: 2 | 3, end: number): boolean
   }
   if (version === 2)
     return isValid(Math.min(end + AUTHENTICATION_BYTES, bytes.length)) || isValid(end);
-  const toGroup = onesComplementSum(
+  const multicastAddressesSum = onesComplementSum(
     Uint8Array.from(packet.source.split('.').map(Number)),
     0,
     4,
-    GROUP_SUM,
+    MULTICAST_ADDRESS_SUM,
   );
   return (
     isValid(end, packet.pseudoHeaderSum(end)) ||
     isValid(end) ||
-    isValid(end, toGroup + packet.ipProtocol + end)
+    isValid(end, multicastAddressesSum + packet.ipProtocol + end)
   );
 }

@@ -17,7 +17,7 @@ const HEADING = /^(?:Area .*:|\s*|.*[Nn]ot enabled.*)$/;
 /** Six spaces, which isisd shows as the MAC address of a point-to-point neighbor. */
 const NO_SNPA = '2020.2020.2020';
 
-const STATE_NAMES: Readonly<Record<string, AdjacencyState>> = {
+const STATES_BY_NAME: Readonly<Record<string, AdjacencyState>> = {
   Unknown: 'none',
   Down: 'none',
   Initializing: 'initializing',
@@ -58,13 +58,13 @@ function parseIsisAdjacencies(text: string): readonly IsisAdjacency[] | undefine
     system,
     interface: name,
     uptimeNs: parseMinUptimeNs(uptime),
-    state: parseNeighborState(STATE_NAMES, state, 'IS-IS'),
+    state: parseNeighborState(STATES_BY_NAME, state, 'IS-IS'),
     ...(snpa !== NO_SNPA && { lan: { level: Number(level), mac: snpa.match(/\w\w/g)!.join(':') } }),
   }));
 }
 
 /** The values of enum isis_adj_state: unknown, initializing, up, down. */
-const STATES: readonly AdjacencyState[] = ['none', 'initializing', 'up', 'none'];
+const STATES_BY_NUMBER: readonly AdjacencyState[] = ['none', 'initializing', 'up', 'none'];
 const STATE_LINE = /^ISIS-Adj \(.*\): Adjacency state change (\d)->(\d): (.*)/;
 /** When a circuit goes down, isisd drops its adjacencies without logging each one. */
 const CIRCUIT_DOWN_LINE = /^CSM_EVENT for \S+: (?:IF_DOWN_FROM_Z|ISIS_DISABLE)/;
@@ -74,30 +74,34 @@ function parseLogLine(line: string): NeighborStateChange<IsisAdjacency> | undefi
   if (CIRCUIT_DOWN_LINE.test(line)) return { from: 'up', to: 'none', reason: 'interface down' };
   const [, from, to, reason] = STATE_LINE.exec(line) ?? [];
   if (reason === undefined) return undefined;
-  return { from: STATES[Number(from)] ?? 'none', to: STATES[Number(to)] ?? 'none', reason };
+  return {
+    from: STATES_BY_NUMBER[Number(from)] ?? 'none',
+    to: STATES_BY_NUMBER[Number(to)] ?? 'none',
+    reason,
+  };
 }
 
 /** The interval appears only in the configuration, which omits the default value. */
 const DEFAULT_LSP_GENERATION_NS = 30 * NS_PER_S;
-const configured = createTextTimerRule(
+const configuredLspGenerationRule = createTextTimerRule(
   'LSP generation',
   /^ lsp-.*gen-interval (?:level-\d )?(\d+)/gm,
   NS_PER_S,
 );
-const lspGeneration: RoutingTimerRule = {
-  ...configured,
-  readNs(text) {
-    const values = configured.readNs(text);
+const lspGenerationRule: RoutingTimerRule = {
+  ...configuredLspGenerationRule,
+  parseValuesNs(text) {
+    const values = configuredLspGenerationRule.parseValuesNs(text);
     return values.length === 0 && /^router isis/m.test(text) ? [DEFAULT_LSP_GENERATION_NS] : values;
   },
 };
 
-export const isisd: FrrDialect<IsisAdjacency> = {
+export const frrIsisDialect: FrrDialect<IsisAdjacency> = {
   daemon: 'isisd',
   protocol: 'isis',
-  otherSpeakers: [{ socket: /\/fabricd\.vty$/, name: 'OpenFabric (fabricd)' }],
+  otherSpeakers: [{ socketPattern: /\/fabricd\.vty$/, name: 'OpenFabric (fabricd)' }],
   table: {
-    debugs: ['debug isis adj-packets', 'debug isis events'],
+    debugSettings: ['debug isis adj-packets', 'debug isis events'],
     command: 'show isis vrf all neighbor detail',
     up: 'up',
     parse: parseIsisAdjacencies,
@@ -109,16 +113,16 @@ export const isisd: FrrDialect<IsisAdjacency> = {
     uptimeErrorNs: 2 * NS_PER_S,
     usesWallClock: true,
   },
-  stepDebugs: ['debug isis spf-events'],
+  stepDebugCommands: ['debug isis spf-events'],
   steps: [
     {
       stage: 'flooded',
-      line: /^ISIS-SPF \(.*\) L(\d) SPF schedule called.* Caller: lsp_/,
+      linePattern: /^ISIS-SPF \(.*\) L(\d) SPF schedule called.* Caller: lsp_/,
       describe: ([, level = '']) => `a level-${level} LSP changed`,
     },
     {
       stage: 'computed',
-      line: /^ISIS-SPF \(.*\) L(\d) SPF needed/,
+      linePattern: /^ISIS-SPF \(.*\) L(\d) SPF needed/,
       describe: ([, level = '']) => `level-${level} SPF ran`,
     },
   ],
@@ -131,7 +135,7 @@ export const isisd: FrrDialect<IsisAdjacency> = {
       createTextTimerRule('SPF interval', /minimum interval +: (\d+)$/gm, NS_PER_S),
     ],
     'write terminal': [
-      lspGeneration,
+      lspGenerationRule,
       createTextTimerRule('SPF delay', /^ spf-delay-ietf init-delay (\d+)/gm, NS_PER_MS),
     ],
   },

@@ -38,16 +38,16 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
         nodes,
         pairs: findConnectedPairs(nodes, topology),
         states: ADJACENCY_STATES,
-        signals: { count: 'neighbors', all: 'up' },
-        isConfigured: false,
+        totalSignalNames: { count: 'neighbors', all: 'up' },
+        listsConfiguredSessions: false,
         findPeers(node, { lan, system, interface: name }) {
-          const found = peers.findCandidates(node, {
+          const candidates = peers.findCandidates(node, {
             address: lan?.mac,
             interface: name,
             hostname: system,
           });
           // On a tunnel, only the host name identifies the neighbor.
-          return found.length === 0 && lan === undefined ? [system] : found;
+          return candidates.length === 0 && lan === undefined ? [system] : candidates;
         },
         getSharedId(node, row) {
           const [location = ''] = locator.locateInterface(node, row.interface);

@@ -4,29 +4,29 @@ import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { IsisReducer } from './isis-reducer.ts';
 import type { IsisParams } from './isis.ts';
-import { isisd } from './frr-isis.ts';
+import { frrIsisDialect } from './frr-isis.ts';
 
 export const startIsis: StartWatch<IsisParams> = (params, context) => {
   const { topology } = context.lab;
-  const unknowns = new UnknownReasons(context);
-  const reducer = new IsisReducer(context.id, params, topology, context.set, unknowns.report);
+  const unknownReasons = new UnknownReasons(context);
+  const reducer = new IsisReducer(context.id, params, topology, context.set, unknownReasons.report);
   context.beforeTimeline(() => reducer.resetFlaps(context.linkNamespace.now()));
   const nodes = getFrrNodes(params.nodes, topology);
   return {
     ...subscribeToRouters(
       {
         nodes,
-        dialect: isisd,
-        areListed: params.nodes !== undefined,
+        dialect: frrIsisDialect,
+        hasExplicitNodeList: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
-        reportUnknown: unknowns.report,
+        reportUnknown: unknownReasons.report,
       },
       context,
     ),
     onReport(report) {
       if (report.type === 'link') reducer.onLink(report);
     },
-    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
   };
 };

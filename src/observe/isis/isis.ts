@@ -3,7 +3,7 @@ import { getFrrNodes, validateFrrNodes } from '../clients/frr-nodes.ts';
 import { findConnectedPairs } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
-import { ROUTING_LOG_SIGNAL, sessionPairSignals } from '../session-signals.ts';
+import { ROUTING_LOG_SIGNAL, buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { isisChain } from './isis-chain.ts';
 
@@ -40,7 +40,7 @@ export const isis: ObserverKind<IsisParams> = {
       about: 'all adjacencies are Up, including every adjacency that was Up earlier',
     },
     ...findConnectedPairs(getFrrNodes(params.nodes, topology), topology).flatMap((pair) =>
-      sessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
+      buildSessionPairSignals(id, pair, 'adjacency', ADJACENCY_STATES),
     ),
   ],
   shows: (id, params, topology) =>

@@ -13,49 +13,52 @@ import { instancePath } from '../signal-path.ts';
  */
 export class LinkReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #linkByEndpoint = new Map<string, TopologyLink>();
-  readonly #carrier = new Map<string, boolean>();
+  readonly #carrierByEndpoint = new Map<string, boolean>();
   /** The number of endpoints that are down. */
   #downCount = 0;
 
   constructor(id: string, params: LinkParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     for (const link of getObservedLinks(params, topology)) {
-      for (const end of [link.a, link.b]) this.#linkByEndpoint.set(endpointName(end), link);
+      for (const endpoint of [link.a, link.b])
+        this.#linkByEndpoint.set(endpointName(endpoint), link);
     }
   }
 
   onLink(report: LinkObservation): void {
-    const end = `${report.node}:${report.interface}`;
-    const link = this.#linkByEndpoint.get(end);
+    const endpoint = `${report.node}:${report.interface}`;
+    const link = this.#linkByEndpoint.get(endpoint);
     if (link === undefined) return;
     const carrier = isLinkUp(report);
-    const before = this.#carrier.get(end);
+    const before = this.#carrierByEndpoint.get(endpoint);
     if (before === carrier) return;
     if (!carrier) this.#downCount += 1;
     else if (before === false) this.#downCount -= 1;
-    this.#carrier.set(end, carrier);
-    this.#set(instancePath(`${this.#id}.carrier`, end), carrier, report.tNs);
-    const ends = [link.a, link.b].map((each) => this.#carrier.get(endpointName(each)));
-    this.#setUp(instancePath(`${this.#id}.up`, link.id), report.tNs, {
-      isAnyDown: ends.includes(false),
-      isAllKnown: !ends.includes(undefined),
+    this.#carrierByEndpoint.set(endpoint, carrier);
+    this.#setSignal(instancePath(`${this.#id}.carrier`, endpoint), carrier, report.tNs);
+    const endpointCarriers = [link.a, link.b].map((each) =>
+      this.#carrierByEndpoint.get(endpointName(each)),
+    );
+    this.#publishUpSignal(instancePath(`${this.#id}.up`, link.id), report.tNs, {
+      isAnyDown: endpointCarriers.includes(false),
+      isAllKnown: !endpointCarriers.includes(undefined),
     });
-    this.#setUp(`${this.#id}.up`, report.tNs, {
+    this.#publishUpSignal(`${this.#id}.up`, report.tNs, {
       isAnyDown: this.#downCount > 0,
-      isAllKnown: this.#carrier.size === this.#linkByEndpoint.size,
+      isAllKnown: this.#carrierByEndpoint.size === this.#linkByEndpoint.size,
     });
   }
 
   /** One endpoint that is down makes the signal false, even if others are unknown. */
-  #setUp(
+  #publishUpSignal(
     path: string,
     tNs: number,
     { isAnyDown, isAllKnown }: { readonly isAnyDown: boolean; readonly isAllKnown: boolean },
   ): void {
-    if (isAnyDown) this.#set(path, false, tNs);
-    else if (isAllKnown) this.#set(path, true, tNs);
+    if (isAnyDown) this.#setSignal(path, false, tNs);
+    else if (isAllKnown) this.#setSignal(path, true, tNs);
   }
 }

@@ -26,23 +26,27 @@ export const link: ObserverKind<LinkParams> = {
   example: 'dci: { link: { link: dci } }',
   better: { up: 'higher', carrier: 'higher' },
   signals(id, params, topology) {
-    const flag = { valueType: 'boolean', unit: '', resolutionNs: EVENT_RESOLUTION_NS } as const;
+    const booleanSignal = {
+      valueType: 'boolean',
+      unit: '',
+      resolutionNs: EVENT_RESOLUTION_NS,
+    } as const;
     const links = getObservedLinks(params, topology);
     return [
       {
-        ...flag,
+        ...booleanSignal,
         path: `${id}.up`,
         about: 'all observed links are up and have carrier at both ends',
       },
       ...links.map((l) => ({
-        ...flag,
+        ...booleanSignal,
         path: instancePath(`${id}.up`, l.id),
         about: `${l.id} is up`,
       })),
       ...links
         .flatMap((l) => [endpointName(l.a), endpointName(l.b)])
         .map((end) => ({
-          ...flag,
+          ...booleanSignal,
           path: instancePath(`${id}.carrier`, end),
           about: `${end} is up and has carrier`,
         })),

@@ -17,7 +17,7 @@ interface BirdNeighbor extends OspfNeighbor {
 const NEIGHBOR_ROW = /^([\d.]+)\s+\d+\s+([\w-]+)\/\w+\s+\S+\s+(\S+)\s+(\S+)/;
 const STATE_LINE = /^(\S+): Neighbor (\S+) on (\S+) changed state from (\S+) to (\S+)/;
 /** The reasons, by the message that precedes the state change. */
-const REASONS: readonly (readonly [RegExp, string])[] = [
+const DOWN_REASON_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/: Inactivity timer expired/, 'dead interval expired'],
   [/: BFD session down/, 'BFD down'],
   [/: Removing interface/, 'interface down'],
@@ -55,11 +55,11 @@ function parseNeighbors(response: string, version: 2 | 3): readonly BirdNeighbor
 function createLogParser(): (line: string) => NeighborStateChange<BirdNeighbor> | undefined {
   let previous = '';
   return (line) => {
-    const cause = previous;
+    const previousLine = previous;
     previous = line;
     const [, instance, routerId, name, from = '', to = ''] = STATE_LINE.exec(line) ?? [];
     if (instance === undefined) return undefined;
-    const reason = REASONS.find(([pattern]) => pattern.test(cause))?.[1];
+    const reason = DOWN_REASON_PATTERNS.find(([pattern]) => pattern.test(previousLine))?.[1];
     return {
       key: [instance, routerId, name].join(' '),
       from: STATES[from] ?? 'none',
@@ -75,7 +75,7 @@ function interfaceTimerPattern(label: string): RegExp {
 }
 
 /** An instance with an IPv4 channel counts as OSPFv2. Only its neighbors' addresses show that it is really OSPFv3. */
-function findIpv4OverV3(v2Response: string): string | undefined {
+function describeIpv4OverOspfV3(v2Response: string): string | undefined {
   const hasIpv6Neighbor = /\sfe80:\S*\s*$/m.test(v2Response);
   return hasIpv6Neighbor ? 'runs OSPFv3 for IPv4 (RFC 5838), which is not observed' : undefined;
 }
@@ -83,9 +83,10 @@ function findIpv4OverV3(v2Response: string): string | undefined {
 export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor> {
   return {
     protocol: version === 2 ? 'ospf' : 'ospf6',
-    owns: ({ type, text }) => type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
+    matchesInstance: ({ type, text }) =>
+      type === 'OSPF' && /^ +Channel ipv6/m.test(text) === (version === 3),
     table: {
-      debugs: ['states', 'events'],
+      debugSettings: ['states', 'events'],
       command: 'show ospf neighbors',
       up: 'full',
       parse: (response) => parseNeighbors(response, version),
@@ -93,26 +94,26 @@ export function createBirdOspfDialect(version: 2 | 3): BirdDialect<BirdNeighbor>
       formatName: (row) => `neighbor ${row.routerId} on ${row.interface}`,
       createLogParser,
     },
-    findUnobserved: (getResponse) =>
-      version === 3 ? findIpv4OverV3(getResponse('ospf')) : undefined,
-    countdown: /(?<!Down)\/\w+\s+([\d.]+)\t/g,
-    tick: {
+    describeUnobservedNeighbors: (getResponse) =>
+      version === 3 ? describeIpv4OverOspfV3(getResponse('ospf')) : undefined,
+    countdownPattern: /(?<!Down)\/\w+\s+([\d.]+)\t/g,
+    tickRule: {
       scheduleLine: /: Scheduling routing table| changed state from /,
       tickLine: /: (?:Updating \w+ state|Starting routing table calculation)/,
     },
-    steps: [
+    stepRules: [
       {
         stage: 'flooded',
-        line: /: (?:Installing|Originating|Flushing) LSA: .* Rt: ([\d.]+)/,
+        linePattern: /: (?:Installing|Originating|Flushing) LSA: .* Rt: ([\d.]+)/,
         describe: ([, router = '']) => `an LSA of ${router} changed`,
       },
       {
         stage: 'computed',
-        line: /: Starting routing table calculation$/,
+        linePattern: /: Starting routing table calculation$/,
         describe: () => 'SPF ran',
       },
     ],
-    timers: {
+    timerRules: {
       'show ospf interface': [
         createTextTimerRule('hello', interfaceTimerPattern('Hello'), NS_PER_S),
         createTextTimerRule('dead', interfaceTimerPattern('Dead'), NS_PER_S),

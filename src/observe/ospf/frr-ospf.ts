@@ -9,7 +9,7 @@ import {
 } from './ospf-neighbors.ts';
 
 /** The events from RFC 2328 10.2 that end an adjacency. */
-const REASONS: Readonly<Record<string, string>> = {
+const DOWN_REASONS_BY_EVENT: Readonly<Record<string, string>> = {
   InactivityTimer: 'dead interval expired, or BFD down',
   KillNbr: 'interface down or neighbor reset',
   LLDown: 'link down',
@@ -32,7 +32,7 @@ function toChange(match: RegExpExecArray | null): NeighborStateChange<OspfNeighb
     from: FRR_OSPF_STATES[from] ?? 'none',
     // The tables omit neighbors that are Down.
     to: to === 'Down' ? 'none' : (FRR_OSPF_STATES[to] ?? 'none'),
-    reason: REASONS[event] ?? event,
+    reason: DOWN_REASONS_BY_EVENT[event] ?? event,
   };
 }
 
@@ -48,12 +48,12 @@ function sendsHellos({
 const formatNeighbor = (row: OspfNeighbor): string =>
   `neighbor ${row.routerId} on ${row.interface}`;
 
-export const ospfd: FrrDialect<OspfNeighbor> = {
+export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
   daemon: 'ospfd',
   protocol: 'ospf',
   otherSpeakers: [BIRD_SPEAKER],
   table: {
-    debugs: ['debug ospf nsm status'],
+    debugSettings: ['debug ospf nsm status'],
     command: 'show ip ospf vrf all neighbor json',
     up: 'full',
     parse: parseOspfNeighbors,
@@ -63,16 +63,16 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
     hasStayedUp: hasMinUptime,
   },
   // `debug ospf event` would log the start of SPF, but also several lines for each vertex and each hello.
-  stepDebugs: ['debug ospf lsa install', 'debug ospf zebra redistribute'],
+  stepDebugCommands: ['debug ospf lsa install', 'debug ospf zebra redistribute'],
   steps: [
     {
       stage: 'flooded',
-      line: /^LSA\[Type\d+,\S*ar\((\S+)\)\]: Install (\S+-LSA)/,
+      linePattern: /^LSA\[Type\d+,\S*ar\((\S+)\)\]: Install (\S+-LSA)/,
       describe: ([, router = '', type = '']) => `${type} of ${router} installed`,
     },
     {
       stage: 'computed',
-      line: /^Zebra: Route (add|delete) ([\d./]+)/,
+      linePattern: /^Zebra: Route (add|delete) ([\d./]+)/,
       describe: ([, action, prefix = '']) =>
         `SPF found ${action === 'add' ? 'a new' : 'no'} path to ${prefix}`,
     },
@@ -93,12 +93,12 @@ export const ospfd: FrrDialect<OspfNeighbor> = {
   },
 };
 
-export const ospf6d: FrrDialect<OspfNeighbor> = {
+export const frrOspf6Dialect: FrrDialect<OspfNeighbor> = {
   daemon: 'ospf6d',
   protocol: 'ospf6',
   otherSpeakers: [BIRD_SPEAKER],
   table: {
-    debugs: ['debug ospf6 neighbor state', 'debug ospf6 interface'],
+    debugSettings: ['debug ospf6 neighbor state', 'debug ospf6 interface'],
     command: 'show ipv6 ospf6 vrf all neighbor json',
     up: 'full',
     parse: parseOspf6Neighbors,
@@ -111,18 +111,18 @@ export const ospf6d: FrrDialect<OspfNeighbor> = {
     hasStayedUp: hasMinUptime,
     uptimeErrorNs: NS_PER_S,
   },
-  stepDebugs: ['debug ospf6 spf time'],
+  stepDebugCommands: ['debug ospf6 spf time'],
   steps: [
     {
       stage: 'flooded',
-      line: /^SPF: calculation timer scheduled/,
+      linePattern: /^SPF: calculation timer scheduled/,
       describe: () => 'an LSA changed',
     },
     {
       stage: 'computed',
-      line: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
+      linePattern: /^SPF processing: .*runtime: (\d+) sec (\d+) usec/,
       describe: () => 'SPF ran',
-      tookNs: ([, seconds, microseconds]) =>
+      getDurationNs: ([, seconds, microseconds]) =>
         Number(seconds) * NS_PER_S + Number(microseconds) * 1e3,
     },
   ],

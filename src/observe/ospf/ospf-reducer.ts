@@ -42,7 +42,7 @@ type AnnouncedOspfParams = OspfAdjacencyParams & { readonly area: string };
 /** Turns neighbor tables, addresses and hellos into the signals of the `ospf` observer. */
 export class OspfReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #pairs: readonly (readonly [string, string])[];
   /** The neighbor tables, by node. Null while the daemon does not respond. */
   readonly #tables = new Map<string, readonly OspfNeighbor[] | null>();
@@ -59,10 +59,10 @@ export class OspfReducer {
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #segmentByEndpoint = new Map<string, number>();
   /** The endpoints that have sent hellos, by segment, and by segment and location. */
-  readonly #speakers = new Map<string, Map<string, TopologyEndpoint>>();
-  readonly #lastHello = new Map<string, number>();
+  readonly #helloEndpointsByScope = new Map<string, Map<string, TopologyEndpoint>>();
+  readonly #lastHelloNsByEndpoint = new Map<string, number>();
   /** The last hello on any link and the published gap, by receiver and sender. */
-  readonly #hellos = new Map<
+  readonly #helloGaps = new Map<
     string,
     { readonly tNs: number; readonly usualNs: number; gapNs: number }
   >();
@@ -71,20 +71,20 @@ export class OspfReducer {
   /** Each node's endpoints that have sent hellos on a segment where another router did too. */
   readonly #helloSenders = new Map<string, HelloSender[]>();
   /** Each node's adjacencies that have ever been Full. */
-  readonly #everFull = new Map<string, Set<string>>();
+  readonly #everFullAdjacencies = new Map<string, Set<string>>();
   readonly #pairsByNode: ReadonlyMap<string, readonly (readonly [string, string])[]>;
   readonly #tally: SessionTally;
   /** The routers whose contribution to the totals must be recomputed. */
-  readonly #stale = new Set<string>();
+  readonly #dirtyNodes = new Set<string>();
 
   constructor(id: string, params: OspfParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#pairs = findConnectedPairs(getRouterNodes(params.nodes, topology), topology);
     this.#pairsByNode = groupBy(this.#pairs, ([from]) => from);
     this.#tally = new SessionTally(
       getRouterNodes(params.nodes, topology),
-      { count: `${id}.neighbors`, all: `${id}.full` },
+      { countSignal: `${id}.neighbors`, allUpSignal: `${id}.full` },
       set,
     );
     this.#locator = new LanLocator(topology);
@@ -98,13 +98,13 @@ export class OspfReducer {
 
   onLink(observed: LinkObservation): void {
     this.#locator.onLink(observed);
-    this.#markStale(observed.node);
+    this.#markDirty(observed.node);
   }
 
   onAddress(observed: AddressObservation): void {
     if (!this.#tables.has(observed.node)) return;
     const address = toHostAddress(observed.address);
-    this.#markStale(observed.node);
+    this.#markDirty(observed.node);
     for (const location of this.#getLocations(observed.node, observed.interface)) {
       const key = `${location} ${address}`;
       if (observed.present) this.#nodeByAddress.set(key, observed.node);
@@ -149,29 +149,29 @@ export class OspfReducer {
     if (!this.#tables.has(node)) return;
     if (!isSameTable(this.#tables.get(node), table)) {
       // Mark both the old and the new neighbors.
-      this.#markStale(node);
+      this.#markDirty(node);
       this.#tables.set(node, table);
-      this.#markStale(node);
+      this.#markDirty(node);
     }
     for (const [from, to] of this.#pairsByNode.get(node) ?? []) {
-      const state = table === null ? null : this.#bestState(from, table, to);
-      this.#set(instancePath(`${this.#id}.state`, from, to), state, tNs, sinceNs);
+      const state = table === null ? null : this.#getHighestState(from, table, to);
+      this.#setSignal(instancePath(`${this.#id}.state`, from, to), state, tNs, sinceNs);
       this.#publishGrowingGap(instancePath(`${this.#id}.hello-gap`, from, to), tNs);
     }
-    for (const stale of this.#stale) this.#tally.set(stale, this.#getContribution(stale));
-    this.#stale.clear();
+    for (const stale of this.#dirtyNodes) this.#tally.set(stale, this.#getContribution(stale));
+    this.#dirtyNodes.clear();
     if (table === null) this.#tally.retract(tNs, sinceNs);
     this.#tally.publish(tNs, sinceNs);
   }
 
   /** Marks a router and its neighbors for recomputation. A change in a router affects no other nodes. */
-  #markStale(node: string): void {
+  #markDirty(node: string): void {
     const neighbors = (this.#tables.get(node) ?? []).flatMap(
       (row) => this.#findNeighborNode(node, row) ?? [],
     );
     const connected = (this.#pairsByNode.get(node) ?? []).map(([, to]) => to);
     for (const each of [node, ...neighbors, ...connected]) {
-      if (this.#tables.has(each)) this.#stale.add(each);
+      if (this.#tables.has(each)) this.#dirtyNodes.add(each);
     }
   }
 
@@ -185,7 +185,7 @@ export class OspfReducer {
     );
     const problems = pairs.flatMap(([from, to]) => {
       const states = [this.#getState(from, to), this.#getState(to, from)];
-      if (states.every((state) => isSettled(state))) return [];
+      if (states.every((state) => isStableState(state))) return [];
       const reason = this.#explainNoAdjacency(from, to);
       const observed = [...new Set(states)].join(', ');
       return [
@@ -199,7 +199,7 @@ export class OspfReducer {
   }
 
   #getState(from: string, to: string): OspfNeighborState {
-    return this.#bestState(from, this.#tables.get(from) ?? [], to);
+    return this.#getHighestState(from, this.#tables.get(from) ?? [], to);
   }
 
   #explainNoAdjacency(from: string, to: string): string {
@@ -232,7 +232,7 @@ export class OspfReducer {
   #onHelloSent(end: TopologyEndpoint, location: LanLocation, routerId: string): void {
     if (!this.#tables.has(end.node)) return;
     const router = `${location} ${routerId}`;
-    if (this.#nodeByRouterId.get(router) !== end.node) this.#markStale(end.node);
+    if (this.#nodeByRouterId.get(router) !== end.node) this.#markDirty(end.node);
     this.#nodeByRouterId.set(router, end.node);
     const inLan = `${stripVlanTags(location)} ${routerId}`;
     this.#nodesInLan.set(inLan, (this.#nodesInLan.get(inLan) ?? new Set()).add(end.node));
@@ -245,16 +245,16 @@ export class OspfReducer {
     const segment = this.#segmentByEndpoint.get(name);
     if (segment === undefined) return;
     const scope = `${segment} ${location ?? ''}`;
-    const speakers = this.#speakers.get(scope) ?? new Map<string, TopologyEndpoint>();
+    const speakers = this.#helloEndpointsByScope.get(scope) ?? new Map<string, TopologyEndpoint>();
     if (speakers.has(name)) return;
-    this.#speakers.set(scope, speakers.set(name, end));
+    this.#helloEndpointsByScope.set(scope, speakers.set(name, end));
     if ([...speakers.values()].every(({ node }) => node === end.node)) return;
     for (const { node, interface: interfaceName } of speakers.values()) {
       const others = (this.#helloSenders.get(node) ?? []).filter(
         (each) => each.interface !== interfaceName || each.location !== location,
       );
       this.#helloSenders.set(node, [...others, { interface: interfaceName, location }]);
-      this.#stale.add(node);
+      this.#dirtyNodes.add(node);
     }
   }
 
@@ -262,14 +262,14 @@ export class OspfReducer {
     if (sender === undefined) return;
     if (!this.#pairsByNode.get(end.node)?.some(([, to]) => to === sender)) return;
     const key = `${endpointName(end)} ${sender}`;
-    const beforeNs = this.#lastHello.get(key);
-    this.#lastHello.set(key, tNs);
+    const beforeNs = this.#lastHelloNsByEndpoint.get(key);
+    this.#lastHelloNsByEndpoint.set(key, tNs);
     if (beforeNs === undefined) return;
     const path = instancePath(`${this.#id}.hello-gap`, end.node, sender);
     const gapNs = tNs - beforeNs;
-    const usualNs = Math.min(gapNs, this.#hellos.get(path)?.usualNs ?? Infinity);
-    this.#hellos.set(path, { tNs, usualNs, gapNs });
-    this.#set(path, gapNs, tNs);
+    const usualNs = Math.min(gapNs, this.#helloGaps.get(path)?.usualNs ?? Infinity);
+    this.#helloGaps.set(path, { tNs, usualNs, gapNs });
+    this.#setSignal(path, gapNs, tNs);
   }
 
   /**
@@ -277,13 +277,13 @@ export class OspfReducer {
    * it.
    */
   #publishGrowingGap(path: string, nowNs: number): void {
-    const last = this.#hellos.get(path);
+    const last = this.#helloGaps.get(path);
     if (last === undefined) return;
     const reportedUntilNs = nowNs - REPORT_DELAY_NS;
     const silentNs = reportedUntilNs - last.tNs;
     if (silentNs < last.gapNs + last.usualNs) return;
     last.gapNs = silentNs;
-    this.#set(path, silentNs, nowNs, reportedUntilNs);
+    this.#setSignal(path, silentNs, nowNs, reportedUntilNs);
   }
 
   /**
@@ -321,7 +321,7 @@ export class OspfReducer {
     return others.length === 0 ? first : undefined;
   }
 
-  #bestState(from: string, table: readonly OspfNeighbor[], to: string): OspfNeighborState {
+  #getHighestState(from: string, table: readonly OspfNeighbor[], to: string): OspfNeighborState {
     const ranks = table
       .filter((neighbor) => this.#findNeighborNode(from, neighbor) === to)
       .map((neighbor) => OSPF_NEIGHBOR_STATES.indexOf(neighbor.state));
@@ -329,7 +329,7 @@ export class OspfReducer {
   }
 
   /** Returns a router's adjacencies whose state matches at both ends, or at one end if the other is not observed. */
-  #adjacencies(
+  #listAdjacencies(
     node: string,
     matchesState: (state: OspfNeighborState) => boolean,
   ): ReadonlySet<string> {
@@ -398,24 +398,25 @@ export class OspfReducer {
   #getContribution(node: string): RouterContribution | null {
     const table = this.#tables.get(node);
     if (table == null) return null;
-    const up = [...this.#adjacencies(node, (state) => state === 'full')];
-    const everFull = new Set([...(this.#everFull.get(node) ?? []), ...up]);
-    this.#everFull.set(node, everFull);
-    const settled = this.#adjacencies(node, isSettled);
+    const up = [...this.#listAdjacencies(node, (state) => state === 'full')];
+    const everFull = new Set([...(this.#everFullAdjacencies.get(node) ?? []), ...up]);
+    this.#everFullAdjacencies.set(node, everFull);
+    const stableAdjacencies = this.#listAdjacencies(node, isStableState);
     const fullPorts = table.flatMap((row) =>
       row.state === 'full' ? this.#locator.getUnderlyingPorts(node, row.interface) : [],
     );
     const hasFull = (helloSender: HelloSender): boolean =>
-      fullPorts.some((port) => carries(port, helloSender));
+      fullPorts.some((port) => matchesHelloSender(port, helloSender));
     // An adjacency with an unresponsive router is not confirmed, but it is not known to be lost either.
     const unconfirmed = table.filter(
       (row) => this.#tables.get(this.#findNeighborNode(node, row) ?? '') === null,
     );
     const isComplete =
-      table.every((row) => isSettled(row.state) || this.#isDuplicate(node, row)) &&
-      [...everFull].filter((adjacency) => !settled.has(adjacency)).length <= unconfirmed.length &&
+      table.every((row) => isStableState(row.state) || this.#isDuplicate(node, row)) &&
+      [...everFull].filter((adjacency) => !stableAdjacencies.has(adjacency)).length <=
+        unconfirmed.length &&
       (this.#helloSenders.get(node) ?? []).every(hasFull);
-    return { up, isComplete };
+    return { upSessions: up, isComplete };
   }
 
   /**
@@ -435,7 +436,7 @@ export class OspfReducer {
   }
 }
 
-function carries(
+function matchesHelloSender(
   port: UnderlyingPort,
   { interface: name, location = port.location }: HelloSender,
 ): boolean {
@@ -445,15 +446,15 @@ function carries(
 type OspfNeighborTable = readonly OspfNeighbor[] | null | undefined;
 
 function isSameTable(a: OspfNeighborTable, b: OspfNeighborTable): boolean {
-  const text = (table: OspfNeighborTable): string =>
+  const serialize = (table: OspfNeighborTable): string =>
     JSON.stringify(table, ['routerId', 'address', 'interface', 'localAddress', 'state']);
-  return text(a) === text(b);
+  return serialize(a) === serialize(b);
 }
 
 /**
  * Returns whether the state is Full or 2-Way. Two routers that are neither DR nor BDR stay in 2-Way (RFC 2328 10.4).
  */
-function isSettled(state: OspfNeighborState): boolean {
+function isStableState(state: OspfNeighborState): boolean {
   return state === 'full' || state === 'two-way';
 }
 

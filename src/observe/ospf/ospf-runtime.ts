@@ -2,25 +2,25 @@ import { subscribeToRouters } from '../clients/router-client-runtime.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
-import { ospf6d, ospfd } from './frr-ospf.ts';
+import { frrOspf6Dialect, frrOspfDialect } from './frr-ospf.ts';
 import { OspfReducer } from './ospf-reducer.ts';
 import type { OspfParams } from './ospf.ts';
 
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
-  const unknowns = new UnknownReasons(context);
+  const unknownReasons = new UnknownReasons(context);
   const reducer = new OspfReducer(context.id, params, topology, context.set);
   const nodes = getRouterNodes(params.nodes, topology);
-  const dialect = params.version === 2 ? ospfd : ospf6d;
+  const dialect = params.version === 2 ? frrOspfDialect : frrOspf6Dialect;
   return Promise.resolve({
     ...subscribeToRouters(
       {
         nodes,
         dialect,
-        areListed: params.nodes !== undefined,
+        hasExplicitNodeList: params.nodes !== undefined,
         pollNs: params.poll,
         reducer,
-        reportUnknown: unknowns.report,
+        reportUnknown: unknownReasons.report,
       },
       context,
     ),
@@ -31,6 +31,6 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
     onFrame(frame) {
       reducer.onFrame(frame);
     },
-    explain: () => [...unknowns.all, ...reducer.describeMissing()],
+    explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
   });
 };

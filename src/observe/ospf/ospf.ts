@@ -41,7 +41,7 @@ export const ospf: ObserverKind<OspfParams> = {
   example: 'core: { ospf: { poll: 1s } }',
   better: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
   signals(id, params, topology) {
-    const all: SignalSpec[] = [
+    const specs: SignalSpec[] = [
       {
         ...ROUTING_LOG_SIGNAL,
         path: `${id}.neighbors`,
@@ -60,14 +60,14 @@ export const ospf: ObserverKind<OspfParams> = {
     for (const [from, to] of findConnectedPairs(getRouterNodes(params.nodes, topology), topology)) {
       const path = instancePath(`${id}.state`, from, to);
       const about = `state of neighbor ${to} on ${from}`;
-      all.push({
+      specs.push({
         ...ROUTING_LOG_SIGNAL,
         path,
         valueType: 'state',
         states: OSPF_NEIGHBOR_STATES,
         about,
       });
-      all.push({
+      specs.push({
         path: instancePath(`${id}.hello-gap`, from, to),
         about: `time between the last two hellos from ${to} that reached ${from}; it keeps growing while no hello arrives`,
         valueType: 'duration',
@@ -75,7 +75,7 @@ export const ospf: ObserverKind<OspfParams> = {
         resolutionNs: 1_000_000,
       });
     }
-    return all;
+    return specs;
   },
   shows: (id, params, topology) =>
     toNeighborDiagramSignals(

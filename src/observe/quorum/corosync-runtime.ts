@@ -15,7 +15,7 @@ const CONFIG_PATH = '/etc/corosync/corosync.conf';
  * Opens a session for a corosync member. Corosync has no leader. A membership is named after its representative and an
  * increasing number, and members that report quorum count as following that representative.
  */
-export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+export function openCorosyncSession(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const reader = new QuorumtoolReader();
   let monitor: ChildProcess | undefined;
   let clusterKeys: readonly string[] = [];
@@ -27,22 +27,22 @@ export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatu
       processesInNetns(node.netnsFd).find(({ command }) => command === 'corosync')?.pid ?? null
     );
   };
-  const start = (): void => {
+  const startMonitor = (): void => {
     reader.reset();
     clusterKeys = parseCorosyncClusterKeys(readConfig(node));
     const child = node.spawn(MONITOR_COMMAND, { stdio: ['ignore', 'pipe', 'ignore'] });
     monitor = child;
-    const end = (): void => {
+    const onMonitorEnded = (): void => {
       if (monitor === child) monitor = undefined;
     };
-    child.once('error', end);
-    child.once('exit', end);
+    child.once('error', onMonitorEnded);
+    child.once('exit', onMonitorEnded);
     if (child.stdout === null) return;
     createInterface({ input: child.stdout }).on('line', (line) => {
       if (monitor === child) reader.read(line);
     });
   };
-  const stop = (): void => {
+  const stopMonitor = (): void => {
     monitor?.kill('SIGKILL');
     monitor = undefined;
   };
@@ -50,16 +50,16 @@ export function openCorosync(node: StartedNode): DaemonSession<QuorumMemberStatu
     query() {
       const pid = findDaemonPid();
       if (pid === null) {
-        stop();
+        stopMonitor();
         return Promise.resolve('down');
       }
       // The monitor prints only changes, so a frozen daemon would keep its last status indefinitely.
       if (isSuspended(pid)) return Promise.resolve(null);
-      if (monitor === undefined) start();
+      if (monitor === undefined) startMonitor();
       return Promise.resolve(reader.status && { ...reader.status, clusterKeys });
     },
-    drop: stop,
-    close: stop,
+    cancelQuery: stopMonitor,
+    close: stopMonitor,
   };
 }
 

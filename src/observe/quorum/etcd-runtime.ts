@@ -18,7 +18,7 @@ const statusSchema = z.object({
 });
 
 /** Opens a session that queries an etcd member's status. A member reports its status even without a leader. */
-export function openEtcd(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+export function openEtcdSession(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   const listenAddress = getClientAddress(node.topology.env['ETCD_LISTEN_CLIENT_URLS']);
   const session = new JsonHttpSession(node, listenAddress);
   let hasListened = false;
@@ -33,8 +33,8 @@ export function openEtcd(node: StartedNode): DaemonSession<QuorumMemberStatus> {
       }
       return response === null || response === 'down' ? response : parseEtcdStatus(response.body);
     },
-    drop: () => {
-      session.drop();
+    cancelQuery: () => {
+      session.cancelQuery();
     },
     close: () => {
       session.close();

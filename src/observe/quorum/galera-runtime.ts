@@ -8,13 +8,13 @@ import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts
 import type { QuorumMemberStatus } from './quorum-reducer.ts';
 
 /** Matches the values of the `socket` setting that distributions and images use. */
-const SOCKET = /\/(mysqld?|mariadbd?)\.sock$/;
-const PORT = 3306;
+const SOCKET_PATTERN = /\/(mysqld?|mariadbd?)\.sock$/;
+const MYSQL_PORT = 3306;
 /** The errors that mean that the server is not listening or is shutting down. */
 const DOWN_ERROR_CODES = ['ENOENT', 'ECONNREFUSED', 'ER_SERVER_SHUTDOWN'];
 
 /** Opens a session that queries a Galera member through its Unix socket. A member responds even without quorum. */
-export function openGalera(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+export function openGaleraSession(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   return new GaleraSession(node);
 }
 
@@ -29,7 +29,7 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
     try {
       const connection = (this.#connection ??= await this.#connect());
       // Without a Unix socket, the server may still serve TCP clients.
-      if (connection === null) return isListening(this.node.initPid, PORT) ? null : 'down';
+      if (connection === null) return isListening(this.node.initPid, MYSQL_PORT) ? null : 'down';
       const [rows] = await connection.query({
         sql: "show status like 'wsrep%'",
         rowsAsArray: true,
@@ -45,7 +45,7 @@ class GaleraSession extends ReconnectingSession<QuorumMemberStatus> {
 
   /** Returns null if the server has no Unix socket. */
   async #connect(): Promise<Connection | null> {
-    const socketPath = findListeningSocket(this.node, SOCKET);
+    const socketPath = findListeningSocket(this.node, SOCKET_PATTERN);
     if (socketPath === null) return null;
     const connection = await createConnection({ socketPath, user: 'root' });
     // The next query detects the error.

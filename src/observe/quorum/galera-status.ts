@@ -8,25 +8,25 @@ export function parseGaleraStatus(status: ReadonlyMap<string, string>): QuorumMe
   const component = status.get('wsrep_cluster_status');
   if (id === undefined || component === undefined) return null;
   // Outside a primary component, the value is 2^64 - 1, which means "none".
-  const changes = Number(status.get('wsrep_cluster_conf_id'));
+  const membershipChangeCount = Number(status.get('wsrep_cluster_conf_id'));
   const isServing = component === 'Primary' && status.get('wsrep_ready') === 'ON';
-  const cluster = status.get('wsrep_cluster_state_uuid') ?? '';
+  const clusterUuid = status.get('wsrep_cluster_state_uuid') ?? '';
   const addresses = status.get('wsrep_incoming_addresses') ?? '';
   const members = addresses.split(',');
   // The address list and the other variables are not updated at the same time.
   const isListComplete = members.length === Number(status.get('wsrep_cluster_size'));
-  const self = isListComplete ? members[Number(status.get('wsrep_local_index'))] : undefined;
+  const ownAddress = isListComplete ? members[Number(status.get('wsrep_local_index'))] : undefined;
   return {
     id,
-    leader: isServing ? cluster : null,
-    term: Number.isSafeInteger(changes) ? changes : 0,
+    leader: isServing ? clusterUuid : null,
+    term: Number.isSafeInteger(membershipChangeCount) ? membershipChangeCount : 0,
     // If both halves of a split cluster are bootstrapped, their change counters can match. The member lists distinguish
     // them.
     view: {
-      name: `${cluster} ${addresses}`,
+      name: `${clusterUuid} ${addresses}`,
       // An arbitrator has no address.
       members: members.filter((address) => address !== ''),
-      ...(self !== undefined && { self }),
+      ...(ownAddress !== undefined && { ownName: ownAddress }),
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
-const ROLES: Readonly<Record<string, string>> = {
+const ROLE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   leader: 'reported that it is the leader',
   follower: 'reported that it is a member of the majority',
   'no-leader': 'reported no leader or no quorum',
@@ -9,7 +9,10 @@ const ROLES: Readonly<Record<string, string>> = {
 
 export function quorumChain(log: ChainLog): readonly ChainEvent[] {
   return [
-    ...log.changes('role', ({ keys: [node], to }) => `${node} ${ROLES[String(to)] ?? `was ${to}`}`),
+    ...log.changes(
+      'role',
+      ({ keys: [node], to }) => `${node} ${ROLE_DESCRIPTIONS[String(to)] ?? `was ${to}`}`,
+    ),
     ...log.changes('leader', ({ to }) =>
       to === 'none' ? 'no leader had a majority' : `a majority followed ${to}`,
     ),

@@ -12,7 +12,7 @@ export interface MemberView {
   /** The members, by their `id` or `self` value. */
   readonly members: readonly string[];
   /** This member's name in the list, if it differs from its ID. */
-  readonly self?: string;
+  readonly ownName?: string;
 }
 
 /** The status that a member reports for itself and its cluster. */
@@ -42,26 +42,26 @@ export interface QuorumContext {
 /** Turns the members' responses into the signals of the `quorum` observer. */
 export class QuorumReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #context: QuorumContext;
   readonly #responses: Map<string, DaemonResponse<QuorumMemberStatus>>;
   /** The node names, by member ID. */
-  readonly #names = new Map<string, string>();
+  readonly #nodeByMemberId = new Map<string, string>();
   readonly #hasLeader: boolean;
   /** The membership from each node's last response. A member that is down keeps its membership. */
   readonly #memberships = new Map<string, ClusterMembership>();
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
-  #term = 0;
+  #highestTerm = 0;
   /** The last leader that a majority followed, with its term. */
-  #elected: string | undefined;
-  #changes = 0;
+  #lastElectedLeader: string | undefined;
+  #leaderChangeCount = 0;
 
   constructor(id: string, members: readonly string[], set: SetSignal, context: QuorumContext = {}) {
     this.#context = context;
     this.#hasLeader = context.hasLeader ?? true;
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#responses = new Map(members.map((node) => [node, null]));
   }
 
@@ -75,7 +75,7 @@ export class QuorumReducer {
     this.#responses.set(node, response);
     if (hasResponseData(response)) this.#recordMember(node, response);
     const role = response === null ? null : getRole(response);
-    this.#set(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
+    this.#setSignal(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
   }
 
   #recordMember(
@@ -86,11 +86,11 @@ export class QuorumReducer {
     this.#memberships.set(node, {
       node,
       clusterKeys: [...(getClusterKeys?.(node) ?? []), ...clusterKeys],
-      self: id,
+      memberId: id,
     });
-    this.#names.set(id, node);
+    this.#nodeByMemberId.set(id, node);
     const found = leaderAddress === undefined ? undefined : findNodeByAddress?.(leaderAddress);
-    if (leader !== null && found !== undefined) this.#names.set(leader, found);
+    if (leader !== null && found !== undefined) this.#nodeByMemberId.set(leader, found);
   }
 
   /** Records that an unobserved node runs the same daemon, so the totals are unknown. */
@@ -111,7 +111,7 @@ export class QuorumReducer {
    */
   onRound(tNs: number, sinceNs: number = tNs): void {
     const publish = (name: string, value: SignalValue): void => {
-      this.#set(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
+      this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? sinceNs : tNs);
     };
     this.#groupingProblem =
       this.#unobservedReason ?? describeClusterMismatch([...this.#memberships.values()]);
@@ -130,13 +130,17 @@ export class QuorumReducer {
     const responses = [...this.#responses.values()];
     const isKnown = !responses.includes(null);
     const statuses = responses.filter(hasResponseData);
-    const following = statuses.filter(({ leader }) => leader !== null);
-    const majorities = countGroups(following);
-    const areSentinels = following.some(({ leaderAddress }) => leaderAddress !== undefined);
+    const membersWithLeader = statuses.filter(({ leader }) => leader !== null);
+    const majorities = countQuorateGroups(membersWithLeader);
+    const areSentinels = membersWithLeader.some(({ leaderAddress }) => leaderAddress !== undefined);
     const leaders = areSentinels
-      ? new Set(following.map(({ leader }) => leader)).size
+      ? new Set(membersWithLeader.map(({ leader }) => leader)).size
       : statuses.filter(({ id, leader }) => id === leader).length;
-    const counts = { quorate: following.length, majorities, ...(this.#hasLeader && { leaders }) };
+    const counts = {
+      quorate: membersWithLeader.length,
+      majorities,
+      ...(this.#hasLeader && { leaders }),
+    };
     for (const [name, count] of Object.entries(counts)) {
       publish(name, isKnown ? count : null);
     }
@@ -146,14 +150,14 @@ export class QuorumReducer {
   #publishTerm(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
     const terms = responses.filter(hasResponseData).map(({ term }) => term);
-    this.#term = Math.max(this.#term, ...terms);
-    publish('term', responses.includes(null) || this.#term === 0 ? null : this.#term);
+    this.#highestTerm = Math.max(this.#highestTerm, ...terms);
+    publish('term', responses.includes(null) || this.#highestTerm === 0 ? null : this.#highestTerm);
   }
 
   /** A majority determines the leader, regardless of the other members. */
   #publishLeader(publish: PublishQuorumSignal): void {
     const responses = [...this.#responses.values()];
-    const needed = Math.floor(responses.length / 2) + 1;
+    const majoritySize = Math.floor(responses.length / 2) + 1;
     const unknownCount = responses.filter((response) => response === null).length;
     const votes = new Map<string, { count: number; term: number }>();
     for (const { leader, term } of responses.filter(hasResponseData)) {
@@ -161,20 +165,21 @@ export class QuorumReducer {
       const before = votes.get(leader) ?? { count: 0, term: 0 };
       votes.set(leader, { count: before.count + 1, term: Math.max(before.term, term) });
     }
-    const found = [...votes].find(([, { count }]) => count >= needed);
+    const found = [...votes].find(([, { count }]) => count >= majoritySize);
     if (found === undefined) {
       const maxVotes = Math.max(0, ...[...votes.values()].map(({ count }) => count));
-      const isUndecided = maxVotes + unknownCount >= needed;
+      const isUndecided = maxVotes + unknownCount >= majoritySize;
       publish('leader', isUndecided ? null : 'none');
       if (isUndecided) publish('changes', null);
       return;
     }
     const [leader, { term }] = found;
-    publish('leader', this.#names.get(leader) ?? null);
+    publish('leader', this.#nodeByMemberId.get(leader) ?? null);
     const elected = `${leader} ${String(term)}`;
-    if (this.#elected !== undefined && this.#elected !== elected) this.#changes += 1;
-    this.#elected = elected;
-    publish('changes', this.#changes);
+    if (this.#lastElectedLeader !== undefined && this.#lastElectedLeader !== elected)
+      this.#leaderChangeCount += 1;
+    this.#lastElectedLeader = elected;
+    publish('changes', this.#leaderChangeCount);
   }
 }
 
@@ -182,9 +187,9 @@ export class QuorumReducer {
  * Counts the groups that claim quorum. A member that a later membership includes is about to join it, and is not a
  * separate group. A member that the later membership excludes, and that keeps its old one, is a separate group.
  */
-function countGroups(members: readonly QuorumMemberStatus[]): number {
+function countQuorateGroups(members: readonly QuorumMemberStatus[]): number {
   const groups = members.map((member) => {
-    const self = member.view?.self ?? member.id;
+    const self = member.view?.ownName ?? member.id;
     const later = members.filter(
       ({ term, view }) => term > member.term && view?.members.includes(self) === true,
     );

@@ -44,12 +44,14 @@ export const quorum: ObserverKind<QuorumParams> = {
     role: { bad: ['no-leader'] },
   },
   signals(id, params, topology) {
-    const polled = { resolutionNs: params.poll, unit: '' } as const;
-    const members = getMemberNodes(params, topology);
+    const polledSignal = { resolutionNs: params.poll, unit: '' } as const;
+    const members = getQuorumMemberNodes(params, topology);
     return [
-      ...(hasLeader(members, topology) ? leaderSignals(id, members, topology, polled) : []),
+      ...(hasLeader(members, topology)
+        ? buildLeaderSignals(id, members, topology, polledSignal)
+        : []),
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.quorate`,
         valueType: 'count',
         unit: 'members',
@@ -57,14 +59,14 @@ export const quorum: ObserverKind<QuorumParams> = {
         about: 'number of members that report having quorum',
       },
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.majorities`,
         valueType: 'count',
         unit: 'groups',
         about: 'number of groups that each claim to be the majority; more than 1 means split brain',
       },
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.term`,
         valueType: 'count',
         unit: 'terms',
@@ -72,7 +74,7 @@ export const quorum: ObserverKind<QuorumParams> = {
           'the highest term of any member; it increases with each election attempt (in Galera, with each membership change)',
       },
       ...members.map((node): SignalSpec => ({
-        ...polled,
+        ...polledSignal,
         path: instancePath(`${id}.role`, node),
         valueType: 'state',
         states: MEMBER_ROLES,
@@ -83,7 +85,7 @@ export const quorum: ObserverKind<QuorumParams> = {
   shows: (id, params, topology) =>
     toNodeDiagramSignals(
       `${id}.role`,
-      getMemberNodes(params, topology),
+      getQuorumMemberNodes(params, topology),
       {
         leader: { say: 'leader', look: 'lead' },
         'no-leader': { say: 'no quorum', look: 'bad' },
@@ -98,7 +100,7 @@ export const quorum: ObserverKind<QuorumParams> = {
         : undefined,
     );
     if (rejection !== undefined) return rejection;
-    const members = getMemberNodes(params, topology);
+    const members = getQuorumMemberNodes(params, topology);
     if (members.length === 0) {
       return { message: `no node in the lab runs ${QUORUM_IMAGES.join(' or ')}` };
     }
@@ -122,18 +124,21 @@ export function getConfiguredMembership({
     .flatMap((list) => list.split(','))
     .map((entry) => entry.trim())
     .filter((entry) => entry !== '');
-  return { clusterKeys, self: urls === '' ? env['GALERA_ADDRESS'] : (env['ETCD_NAME'] ?? name) };
+  return {
+    clusterKeys,
+    memberId: urls === '' ? env['GALERA_ADDRESS'] : (env['ETCD_NAME'] ?? name),
+  };
 }
 
-function leaderSignals(
+function buildLeaderSignals(
   id: string,
   members: readonly string[],
   topology: Topology,
-  polled: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
+  polledSignal: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
 ): readonly SignalSpec[] {
   return [
     {
-      ...polled,
+      ...polledSignal,
       path: `${id}.leaders`,
       valueType: 'count',
       unit: 'members',
@@ -141,14 +146,14 @@ function leaderSignals(
         'number of members that claim to be the leader (for Sentinel, the number of different masters reported); more than 1 means that an old leader has not stepped down',
     },
     {
-      ...polled,
+      ...polledSignal,
       path: `${id}.leader`,
       valueType: 'state',
       states: [...new Set([...members, ...getRedisServers(topology)]), 'none'],
       about: "the leader that a majority of all members follows, or 'none'",
     },
     {
-      ...polled,
+      ...polledSignal,
       path: `${id}.changes`,
       valueType: 'count',
       unit: 'elections',
@@ -164,7 +169,7 @@ export function hasLeader(members: readonly string[], { nodes }: Topology): bool
   return members.some((member) => !galera.some(({ name }) => name === member));
 }
 
-export function getMemberNodes(params: QuorumParams, topology: Topology): readonly string[] {
+export function getQuorumMemberNodes(params: QuorumParams, topology: Topology): readonly string[] {
   if (params.nodes !== undefined) return params.nodes;
   return topology.nodes
     .filter((node) => getQuorumImage(node) !== undefined)

@@ -7,7 +7,7 @@ import type { QuorumMemberStatus } from './quorum-reducer.ts';
 import { readSentinelField, toSentinelStatus } from './sentinel-status.ts';
 
 /** Opens a session that queries a sentinel for its current master, and for whether it has the quorum for a failover. */
-export function openSentinel(node: StartedNode): DaemonSession<QuorumMemberStatus> {
+export function openSentinelSession(node: StartedNode): DaemonSession<QuorumMemberStatus> {
   return new RedisSession(node, 'sentinel', async (client) => {
     const masters = (await client.call('SENTINEL', 'MASTERS')) as readonly (readonly string[])[];
     const [master] = masters;
@@ -23,10 +23,14 @@ export function openSentinel(node: StartedNode): DaemonSession<QuorumMemberStatu
     const address = await client.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name);
     return toSentinelStatus(node.name, {
       ...{
-        address: address as readonly [string, string],
+        masterAddress: address as readonly [string, string],
         epoch: readSentinelField(master, 'config-epoch'),
       },
-      ...{ others, id: await readSentinelId(client), isQuorate: await isQuorate(client, name) },
+      ...{
+        otherSentinels: others,
+        id: await readSentinelId(client),
+        isQuorate: await isQuorate(client, name),
+      },
     });
   });
 }

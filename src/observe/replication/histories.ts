@@ -2,18 +2,19 @@ import type { ReplicationStatus } from './replication-status.ts';
 
 /** Tracks the ancestry of histories, because a server may know only the parent of its current history. */
 export class ReplicationHistories {
-  readonly #branches = new Map<string, ReadonlyMap<string, number>>();
+  readonly #branchesByHistoryId = new Map<string, ReadonlyMap<string, number>>();
 
   /** Adds the branch positions of all earlier histories that any server has ever reported. */
-  complete(status: ReplicationStatus): ReplicationStatus {
-    const branches = new Map(status.branches);
-    for (const [earlier, branchPosition] of status.branches) {
-      for (const [first, at] of this.#branches.get(earlier) ?? []) {
-        if (!branches.has(first)) branches.set(first, Math.min(at, branchPosition));
+  addKnownAncestors(status: ReplicationStatus): ReplicationStatus {
+    const branches = new Map(status.branchPositions);
+    for (const [parentHistory, branchPosition] of status.branchPositions) {
+      for (const [ancestorHistory, at] of this.#branchesByHistoryId.get(parentHistory) ?? []) {
+        if (!branches.has(ancestorHistory))
+          branches.set(ancestorHistory, Math.min(at, branchPosition));
       }
     }
-    if (branches.size > 0) this.#branches.set(status.history, branches);
-    return { ...status, branches };
+    if (branches.size > 0) this.#branchesByHistoryId.set(status.historyId, branches);
+    return { ...status, branchPositions: branches };
   }
 }
 
@@ -22,12 +23,12 @@ export function findSharedPosition(
   server: ReplicationStatus,
   primary: ReplicationStatus,
 ): number | null {
-  if (server.history !== primary.history) {
-    const branchPosition = primary.branches.get(server.history);
+  if (server.historyId !== primary.historyId) {
+    const branchPosition = primary.branchPositions.get(server.historyId);
     return branchPosition === undefined ? null : Math.min(server.position, branchPosition);
   }
   if (server.role === 'replica') return Math.min(server.position, primary.position);
-  return findSplitPosition(server.branches, primary.branches);
+  return findSplitPosition(server.branchPositions, primary.branchPositions);
 }
 
 /**
@@ -36,11 +37,11 @@ export function findSharedPosition(
  * differs.
  */
 function findSplitPosition(
-  one: ReadonlyMap<string, number>,
-  other: ReadonlyMap<string, number>,
+  firstBranches: ReadonlyMap<string, number>,
+  secondBranches: ReadonlyMap<string, number>,
 ): number | null {
-  const common = [...one].flatMap(([history, at]) => {
-    const branchPosition = other.get(history);
+  const common = [...firstBranches].flatMap(([history, at]) => {
+    const branchPosition = secondBranches.get(history);
     return branchPosition === undefined ? [] : [{ at, branchPosition }];
   });
   const different = common.filter(({ at, branchPosition }) => at !== branchPosition);

@@ -8,8 +8,8 @@ import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts
 import type { ReplicationStatus } from './replication-status.ts';
 
 /** The socket is in one of the unix_socket_directories, and is named after the port. */
-const SOCKET = /\/\.s\.PGSQL\.\d+$/;
-const PORT = 5432;
+const SOCKET_PATTERN = /\/\.s\.PGSQL\.\d+$/;
+const POSTGRES_PORT = 5432;
 
 /**
  * The errors that mean that the server is not listening, is starting or is shutting down (errcodes-appendix, 57P0x).
@@ -43,16 +43,19 @@ interface PostgresStatusRow {
  * Opens a session that queries a PostgreSQL server through its Unix socket. This needs no process per query, and adds
  * no path around a partition.
  */
-export function openPostgres(node: StartedNode): DaemonSession<ReplicationStatus> {
+export function openPostgresSession(node: StartedNode): DaemonSession<ReplicationStatus> {
   return new PostgresStatusSession(node);
 }
 
 class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
   #client: pg.Client | null = null;
   /** The cached history of the primary's timeline. A history file never changes. */
-  #history: { readonly timeline: number; readonly branches: ReadonlyMap<string, number> } = {
+  #cachedHistory: {
+    readonly timeline: number;
+    readonly readBranches: ReadonlyMap<string, number>;
+  } = {
     timeline: 1,
-    branches: new Map(),
+    readBranches: new Map(),
   };
 
   protected isOpen(): boolean {
@@ -63,17 +66,23 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
     try {
       const client = (this.#client ??= await this.#connect());
       // Without a Unix socket, the server may still serve TCP clients.
-      if (client === null) return isListening(this.node.initPid, PORT) ? null : 'down';
+      if (client === null) return isListening(this.node.initPid, POSTGRES_PORT) ? null : 'down';
       const { rows } = await client.query<PostgresStatusRow>(STATUS_QUERY);
       const [row] = rows;
       if (row === undefined) return null;
       const { database, timeline, position } = row;
       const branches = row.replica
         ? new Map<string, number>()
-        : await this.#branches(client, timeline);
+        : await this.#readBranches(client, timeline);
       return {
         role: row.replica ? 'replica' : 'primary',
-        ...{ database, history: String(timeline), timeline, position, branches },
+        ...{
+          databaseId: database,
+          historyId: String(timeline),
+          timeline,
+          position,
+          branchPositions: branches,
+        },
       };
     } catch (error) {
       this.disconnect();
@@ -92,7 +101,7 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
 
   /** Returns null if the server has no Unix socket. */
   async #connect(): Promise<pg.Client | null> {
-    const socket = findListeningSocket(this.node, SOCKET);
+    const socket = findListeningSocket(this.node, SOCKET_PATTERN);
     if (socket === null) return null;
     const client = new pg.Client({
       ...{ host: dirname(socket), port: Number(extname(socket).slice(1)) },
@@ -107,15 +116,15 @@ class PostgresStatusSession extends ReconnectingSession<ReplicationStatus> {
     return client;
   }
 
-  async #branches(client: pg.Client, timeline: number): Promise<ReadonlyMap<string, number>> {
-    if (this.#history.timeline === timeline) return this.#history.branches;
+  async #readBranches(client: pg.Client, timeline: number): Promise<ReadonlyMap<string, number>> {
+    if (this.#cachedHistory.timeline === timeline) return this.#cachedHistory.readBranches;
     const file = `pg_wal/${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
     const { rows } = await client.query<{ readonly text: string }>(
       'select pg_read_file($1) as text',
       [file],
     );
-    this.#history = { timeline, branches: parseTimelineHistory(rows[0]?.text ?? '') };
-    return this.#history.branches;
+    this.#cachedHistory = { timeline, readBranches: parseTimelineHistory(rows[0]?.text ?? '') };
+    return this.#cachedHistory.readBranches;
   }
 }
 

@@ -18,13 +18,14 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
   const position = Number(info.get(isPrimary ? 'master_repl_offset' : 'slave_repl_offset'));
   if (history === undefined || !Number.isFinite(position)) return null;
   const branchOffset = Number(info.get('second_repl_offset') ?? -1);
-  const before = info.get('master_replid2') ?? '';
+  const previousReplicationId = info.get('master_replid2') ?? '';
   return {
     role: isPrimary ? 'primary' : 'replica',
-    history,
+    historyId: history,
     position,
     // The offset is the first byte that is not part of the previous history.
-    branches: branchOffset > 0 ? new Map([[before, branchOffset - 1]]) : new Map(),
+    branchPositions:
+      branchOffset > 0 ? new Map([[previousReplicationId, branchOffset - 1]]) : new Map(),
   };
 }
 
@@ -33,8 +34,9 @@ export function toRedisServerStatus(info: ReadonlyMap<string, string>): Replicat
  * counter, and a write command may change nothing. Expired keys are ignored, because they expire on every server.
  */
 export class RedisWriteDetector {
-  #count = 0;
-  #before: { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
+  #writeVersion = 0;
+  #previousSample:
+    { readonly run: string; readonly calls: number; readonly changes: string } | undefined;
 
   /**
    * @param info the 'server', 'persistence' and 'commandstats' sections
@@ -51,10 +53,10 @@ export class RedisWriteDetector {
     const changes = counters.map((name) => info.get(name)).join(' ');
     // The counters start from zero after a restart.
     const run = info.get('run_id') ?? '';
-    const before = this.#before;
+    const before = this.#previousSample;
     const isSame = before?.run === run && (before.calls === calls || before.changes === changes);
-    if (!isSame) this.#count += 1;
-    this.#before = { run, calls, changes };
-    return this.#count;
+    if (!isSame) this.#writeVersion += 1;
+    this.#previousSample = { run, calls, changes };
+    return this.#writeVersion;
   }
 }

@@ -6,7 +6,7 @@ import { parseRedisInfo, toRedisServerStatus, RedisWriteDetector } from './redis
 import type { ReplicationStatus } from './replication-status.ts';
 
 /** Opens a session that queries a Redis server for its replication status, and for whether it has written data. */
-export function openRedis(node: StartedNode): DaemonSession<ReplicationStatus> {
+export function openRedisSession(node: StartedNode): DaemonSession<ReplicationStatus> {
   const writeDetector = new RedisWriteDetector();
   let lastClient: Redis | undefined;
   let writeCommands: ReadonlySet<string> | null = null;
@@ -23,7 +23,7 @@ export function openRedis(node: StartedNode): DaemonSession<ReplicationStatus> {
     const info = parseRedisInfo(replies.map(([, text]) => String(text)).join('\n'));
     const status = toRedisServerStatus(info);
     return status && writeCommands
-      ? { ...status, writes: writeDetector.read(info, writeCommands) }
+      ? { ...status, writeVersion: writeDetector.read(info, writeCommands) }
       : status;
   });
 }

@@ -6,7 +6,7 @@ import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.
 import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 import { instancePath } from '../signal-path.ts';
-import { WrittenData } from './written-data.ts';
+import { WrittenRangeTracker } from './written-data.ts';
 
 interface PositionSample {
   readonly tNs: number;
@@ -16,22 +16,22 @@ interface PositionSample {
 /** Turns the servers' responses into the signals of the `replication` observer. */
 export class ReplicationReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #responses: Map<string, DaemonResponse<ReplicationStatus>>;
   /**
    * Each server's position at each round, oldest first, starting from the position that all servers have. A server that
    * was down lacks the writes of that period, and a new primary received them while it was still a replica.
    */
-  readonly #positions: ReadonlyMap<string, PositionSample[]>;
+  readonly #positionSamples: ReadonlyMap<string, PositionSample[]>;
   /** The last status of each server. A server that is down comes back with this state. */
-  readonly #last = new Map<string, ReplicationStatus>();
-  readonly #written: ReadonlyMap<string, WrittenData>;
+  readonly #lastStatus = new Map<string, ReplicationStatus>();
+  readonly #writtenRanges: ReadonlyMap<string, WrittenRangeTracker>;
   /** The primary in the previous round. */
   #previousPrimary: NamedReplicationStatus | undefined;
   /** Whether two primaries write different data under the same history ID. */
   #hasDuplicateHistory = false;
   readonly #histories = new ReplicationHistories();
-  readonly #numbered = new Set<string>();
+  readonly #nodesWithTimeline = new Set<string>();
   readonly #databases: DatabaseGroups;
   #groupingProblem: string | undefined;
   #unobservedReason: string | undefined;
@@ -39,13 +39,18 @@ export class ReplicationReducer {
   #roundStartNs = 0;
 
   /** @param areListed true if the scenario lists the servers of one database */
-  constructor(id: string, servers: readonly string[], set: SetSignal, areListed = false) {
+  constructor(
+    id: string,
+    servers: readonly string[],
+    set: SetSignal,
+    hasExplicitServerList = false,
+  ) {
     this.#id = id;
-    this.#databases = new DatabaseGroups(areListed);
-    this.#set = withMonotonicTime(set);
+    this.#databases = new DatabaseGroups(hasExplicitServerList);
+    this.#setSignal = withMonotonicTime(set);
     this.#responses = new Map(servers.map((node) => [node, null]));
-    this.#positions = new Map(servers.map((node) => [node, []]));
-    this.#written = new Map(servers.map((node) => [node, new WrittenData()]));
+    this.#positionSamples = new Map(servers.map((node) => [node, []]));
+    this.#writtenRanges = new Map(servers.map((node) => [node, new WrittenRangeTracker()]));
   }
 
   /** @param sinceNs if there is no response, the time since which it has been missing */
@@ -56,22 +61,22 @@ export class ReplicationReducer {
     sinceNs: number = tNs,
   ): void {
     const response = hasResponseData(rawResponse)
-      ? this.#histories.complete(rawResponse)
+      ? this.#histories.addKnownAncestors(rawResponse)
       : rawResponse;
     this.#responses.set(node, response);
     if (hasResponseData(response)) {
       this.#databases.record(node, response);
-      this.#written.get(node)?.record(response);
-      this.#last.set(node, response);
+      this.#writtenRanges.get(node)?.record(response);
+      this.#lastStatus.set(node, response);
     }
     const role = hasResponseData(response) ? response.role : response;
-    this.#set(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
+    this.#setSignal(instancePath(`${this.#id}.role`, node), role, tNs, sinceNs);
     const timeline = hasResponseData(response) ? response.timeline : null;
     if (timeline === undefined) return;
     // Databases without numbered timelines do not have this signal.
-    if (timeline !== null) this.#numbered.add(node);
-    if (this.#numbered.has(node)) {
-      this.#set(instancePath(`${this.#id}.timeline`, node), timeline, tNs, sinceNs);
+    if (timeline !== null) this.#nodesWithTimeline.add(node);
+    if (this.#nodesWithTimeline.has(node)) {
+      this.#setSignal(instancePath(`${this.#id}.timeline`, node), timeline, tNs, sinceNs);
     }
   }
 
@@ -92,10 +97,14 @@ export class ReplicationReducer {
       hasResponseData(response) && response.role === 'primary' ? [{ node, ...response }] : [],
     );
     const [primary, ...otherPrimaries] = primaries.sort(compareLatestFirst);
-    this.#hasDuplicateHistory = otherPrimaries.some(({ history }) => history === primary?.history);
+    this.#hasDuplicateHistory = otherPrimaries.some(
+      ({ historyId }) => historyId === primary?.historyId,
+    );
     this.#publish('primaries', isKnown ? primaries.length : null, tNs);
     // A server that does not respond may have been promoted in the meantime.
-    const isLatest = otherPrimaries.every(({ history }) => primary?.branches.has(history) === true);
+    const isLatest = otherPrimaries.every(
+      ({ historyId }) => primary?.branchPositions.has(historyId) === true,
+    );
     this.#publish('primary', isKnown && isLatest ? (primary?.node ?? 'none') : null, tNs);
     const before = isSameWriter(this.#previousPrimary, primary) ? this.#previousPrimary : undefined;
     this.#previousPrimary = primary;
@@ -108,7 +117,7 @@ export class ReplicationReducer {
       this.#publishGap(node, gap, { primary, tNs });
       return { node, gap };
     });
-    const divergedCount = others.filter(({ gap }) => gap !== null && gap.partedBytes > 0).length;
+    const divergedCount = others.filter(({ gap }) => gap !== null && gap.divergedBytes > 0).length;
     const areAllKnown = primary !== undefined && others.every(({ gap }) => gap !== null);
     this.#publish('diverged', areAllKnown ? divergedCount : null, tNs);
     const isInSync =
@@ -118,7 +127,7 @@ export class ReplicationReducer {
         ([node, response]) =>
           node === primary?.node ||
           (hasResponseData(response) &&
-            response.history === primary?.history &&
+            response.historyId === primary?.historyId &&
             this.#bytesWritten(primary, response.position, before.position) === 0),
       );
     this.#publish('in-sync', isKnown ? isInSync : null, tNs);
@@ -147,18 +156,20 @@ export class ReplicationReducer {
 
   #describeDatabaseMismatch(): string | undefined {
     // Sort the servers, because the order of the responses is random.
-    const [first = [], ...others] = this.#databases.all.map((nodes) => [...nodes].sort()).sort();
+    const [first = [], ...others] = this.#databases.serverGroups
+      .map((nodes) => [...nodes].sort())
+      .sort();
     if (others.length === 0) return undefined;
     const each = [first, ...others].map((nodes) => nodes.join(', ')).join(' and ');
     return `${each} have different databases; list the servers of one database: nodes: [${first.join(', ')}]`;
   }
 
   #publish(name: string, value: SignalValue, tNs: number): void {
-    this.#set(`${this.#id}.${name}`, value, tNs, value === null ? this.#roundStartNs : tNs);
+    this.#setSignal(`${this.#id}.${name}`, value, tNs, value === null ? this.#roundStartNs : tNs);
   }
 
   #recordPositions(primary: NamedReplicationStatus | undefined, tNs: number): void {
-    for (const [node, samples] of this.#positions) {
+    for (const [node, samples] of this.#positionSamples) {
       const response = this.#responses.get(node) ?? null;
       if (!hasResponseData(response)) continue;
       const { position } = response;
@@ -166,17 +177,17 @@ export class ReplicationReducer {
       while ((samples.at(-1)?.position ?? -1) > position) samples.pop();
       if (samples.at(-1)?.position !== position) samples.push({ tNs, position });
     }
-    if (primary === undefined || this.#last.size < this.#positions.size) return;
+    if (primary === undefined || this.#lastStatus.size < this.#positionSamples.size) return;
     // For a diverged server, use the position where it left the primary's history, not its current position.
-    const shared = [...this.#last].map(
+    const shared = [...this.#lastStatus].map(
       ([node, status]) => this.#computeGap({ node, ...status }, primary)?.sharedPosition ?? -1,
     );
     const minShared = Math.min(...shared);
     // Keep the last sample that all servers have reached, because it gives the start time.
-    for (const samples of this.#positions.values()) {
+    for (const samples of this.#positionSamples.values()) {
       samples.splice(0, findFirstAfter(samples, minShared) - 1);
     }
-    for (const written of this.#written.values()) written.forgetUntil(minShared);
+    for (const written of this.#writtenRanges.values()) written.forgetUntil(minShared);
   }
 
   #publishGap(
@@ -187,26 +198,28 @@ export class ReplicationReducer {
       tNs,
     }: { readonly primary: NamedReplicationStatus | undefined; readonly tNs: number },
   ): void {
-    const lagNs = gap === null || primary === undefined ? null : this.#lagNs(gap, primary, tNs);
+    const lagNs =
+      gap === null || primary === undefined ? null : this.#computeLagNs(gap, primary, tNs);
     this.#publish(instancePath('lag', node), lagNs, tNs);
     this.#publish(instancePath('behind', node), gap && gap.behindBytes, tNs);
-    this.#publish(instancePath('parted', node), gap && gap.partedBytes, tNs);
+    this.#publish(instancePath('parted', node), gap && gap.divergedBytes, tNs);
   }
 
   /** Returns null if the primary wrote the missing data before the first poll. */
-  #lagNs(
+  #computeLagNs(
     { sharedPosition, behindBytes }: ReplicationGap,
     primary: NamedReplicationStatus,
     tNs: number,
   ): number | null {
     if (behindBytes === 0) return 0;
-    const samples = this.#positions.get(primary.node) ?? [];
-    let missing = findFirstAfter(samples, sharedPosition);
+    const samples = this.#positionSamples.get(primary.node) ?? [];
+    let firstMissingIndex = findFirstAfter(samples, sharedPosition);
     const isWritten = ({ position }: PositionSample): boolean =>
       this.#bytesWritten(primary, sharedPosition, position) > 0;
-    while (missing < samples.length && !isWritten(samples[missing]!)) missing += 1;
-    const first = samples[missing];
-    return missing === 0 || first === undefined ? null : tNs - first.tNs;
+    while (firstMissingIndex < samples.length && !isWritten(samples[firstMissingIndex]!))
+      firstMissingIndex += 1;
+    const first = samples[firstMissingIndex];
+    return firstMissingIndex === 0 || first === undefined ? null : tNs - first.tNs;
   }
 
   /** Returns null if the shared position is unknown. */
@@ -217,18 +230,21 @@ export class ReplicationReducer {
     const isPrimary = server.node === primary.node;
     const sharedPosition = isPrimary ? server.position : findSharedPosition(server, primary);
     if (sharedPosition === null) return null;
-    const isSame = server.history === primary.history && (isPrimary || server.role === 'replica');
+    const isOnSameHistory =
+      server.historyId === primary.historyId && (isPrimary || server.role === 'replica');
     // The replica may follow either primary.
-    if (isSame && !isPrimary && this.#hasDuplicateHistory) return null;
+    if (isOnSameHistory && !isPrimary && this.#hasDuplicateHistory) return null;
     return {
       sharedPosition,
       behindBytes: this.#bytesWritten(primary, sharedPosition, primary.position),
-      partedBytes: isSame ? 0 : this.#bytesWritten(server, sharedPosition, server.position),
+      divergedBytes: isOnSameHistory
+        ? 0
+        : this.#bytesWritten(server, sharedPosition, server.position),
     };
   }
 
   #bytesWritten({ node }: NamedReplicationStatus, from: number, to: number): number {
-    return this.#written.get(node)?.bytesBetween(from, to) ?? 0;
+    return this.#writtenRanges.get(node)?.bytesBetween(from, to) ?? 0;
   }
 }
 
@@ -238,7 +254,7 @@ function isSameWriter(
   a: NamedReplicationStatus | undefined,
   b: NamedReplicationStatus | undefined,
 ): boolean {
-  return a?.node === b?.node && a?.history === b?.history;
+  return a?.node === b?.node && a?.historyId === b?.historyId;
 }
 
 /** Returns the index of the first sample after a position. The samples are in ascending order. */
@@ -248,13 +264,13 @@ function findFirstAfter(samples: readonly PositionSample[], position: number): n
 
 /** A history that branched from another one is the later of the two. */
 function compareLatestFirst(a: ReplicationStatus, b: ReplicationStatus): number {
-  if (a.branches.has(b.history)) return -1;
-  return b.branches.has(a.history) ? 1 : b.position - a.position;
+  if (a.branchPositions.has(b.historyId)) return -1;
+  return b.branchPositions.has(a.historyId) ? 1 : b.position - a.position;
 }
 
 interface ReplicationGap {
   /** The position up to which both servers have the same data. */
   readonly sharedPosition: number;
   readonly behindBytes: number;
-  readonly partedBytes: number;
+  readonly divergedBytes: number;
 }

@@ -3,8 +3,8 @@ import type { DaemonSession } from '../clients/daemon-session.ts';
 import { findRedisAddress } from '../clients/listening-sockets-runtime.ts';
 import { reportUnobservedDaemons, runsProgram } from '../clients/unobserved-daemons-runtime.ts';
 import type { StartWatch } from '../watch.ts';
-import { openPostgres } from './postgres-runtime.ts';
-import { openRedis } from './redis-runtime.ts';
+import { openPostgresSession } from './postgres-runtime.ts';
+import { openRedisSession } from './redis-runtime.ts';
 import { ReplicationReducer } from './replication-reducer.ts';
 import {
   getReplicatingImage,
@@ -15,22 +15,22 @@ import {
 import { startPolling } from '../clients/polling-runtime.ts';
 import type { ReplicationStatus } from './replication-status.ts';
 
-const SESSIONS: Readonly<
+const SESSION_OPENERS: Readonly<
   Record<ReplicatingImage, (node: StartedNode) => DaemonSession<ReplicationStatus>>
-> = { postgres: openPostgres, redis: openRedis };
+> = { postgres: openPostgresSession, redis: openRedisSession };
 
-const RUNS_SERVER: Readonly<Record<ReplicatingImage, (node: StartedNode) => boolean>> = {
+const SERVER_DETECTORS: Readonly<Record<ReplicatingImage, (node: StartedNode) => boolean>> = {
   postgres: (node) => runsProgram(node, /^(?:postgres|postmaster)$/),
   redis: (node) => findRedisAddress(node, 'server') !== null,
 };
 
 export const startReplication: StartWatch<ReplicationParams> = (params, context) => {
   const nodes = getServerNodes(params, context.lab.topology);
-  const areListed = params.nodes !== undefined;
-  const reducer = new ReplicationReducer(context.id, nodes, context.set, areListed);
-  if (!areListed) {
+  const hasExplicitServerList = params.nodes !== undefined;
+  const reducer = new ReplicationReducer(context.id, nodes, context.set, hasExplicitServerList);
+  if (!hasExplicitServerList) {
     const images = nodes.map((name) => getReplicatingImage(context.lab.node(name).topology)!);
-    const daemons = new Map(images.map((image) => [image, RUNS_SERVER[image]]));
+    const daemons = new Map(images.map((image) => [image, SERVER_DETECTORS[image]]));
     reportUnobservedDaemons(nodes, daemons, reducer.onUnobserved.bind(reducer), context);
   }
   return Promise.resolve(
@@ -38,7 +38,7 @@ export const startReplication: StartWatch<ReplicationParams> = (params, context)
       {
         nodes,
         pollNs: params.poll,
-        open: (node) => SESSIONS[getReplicatingImage(node.topology)!](node),
+        openSession: (node) => SESSION_OPENERS[getReplicatingImage(node.topology)!](node),
         reducer,
       },
       context,

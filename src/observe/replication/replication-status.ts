@@ -9,15 +9,15 @@ export interface ReplicationStatus {
    * The database ID, if there is one. Replicas copy it. It is needed because different databases use the same timeline
    * numbers.
    */
-  readonly database?: string;
+  readonly databaseId?: string;
   /** The ID of the history that the server writes or follows. A promotion starts a new history. */
-  readonly history: string;
+  readonly historyId: string;
   /** Set if the histories are numbered. */
   readonly timeline?: number;
   /** The position that a primary has written, or that a replica has received. */
   readonly position: number;
   /** A number that changes if data was written since the last poll. Absent if only writes advance the position. */
-  readonly writes?: number;
+  readonly writeVersion?: number;
   /** For a primary, the position at which its history branched from each earlier history. */
-  readonly branches: ReadonlyMap<string, number>;
+  readonly branchPositions: ReadonlyMap<string, number>;
 }

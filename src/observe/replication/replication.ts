@@ -44,43 +44,43 @@ export const replication: ObserverKind<ReplicationParams> = {
     timeline: 'depends',
   },
   signals(id, params, topology) {
-    const polled = { resolutionNs: params.poll, unit: '' } as const;
+    const polledSignal = { resolutionNs: params.poll, unit: '' } as const;
     const servers = getServerNodes(params, topology);
     return [
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.primaries`,
         valueType: 'count',
         unit: 'servers',
         about: 'number of servers that accept writes; more than 1 means split brain',
       },
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.primary`,
         valueType: 'state',
         states: [...servers, 'none'],
         about: "the primary on the latest timeline; 'none' if no server accepts writes",
       },
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.in-sync`,
         valueType: 'boolean',
         about:
           'there is exactly one primary, and the other servers have all the data that it had at the previous poll',
       },
       {
-        ...polled,
+        ...polledSignal,
         path: `${id}.diverged`,
         valueType: 'count',
         unit: 'servers',
         about:
           'number of servers with writes that the primary does not have and will never receive',
       },
-      ...servers.flatMap((node) => serverSignals(id, node, polled)),
+      ...servers.flatMap((node) => buildServerSignals(id, node, polledSignal)),
       ...servers
         .filter((node) => hasNumberedTimelines(node, topology))
         .map((node): SignalSpec => ({
-          ...polled,
+          ...polledSignal,
           path: instancePath(`${id}.timeline`, node),
           valueType: 'count',
           unit: 'timelines',
@@ -114,35 +114,35 @@ export const replication: ObserverKind<ReplicationParams> = {
   load: async () => (await import('./replication-runtime.ts')).startReplication,
 };
 
-function serverSignals(
+function buildServerSignals(
   id: string,
   node: string,
-  polled: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
+  polledSignal: Pick<SignalSpec, 'resolutionNs' | 'unit'>,
 ): readonly SignalSpec[] {
   return [
     {
-      ...polled,
+      ...polledSignal,
       path: instancePath(`${id}.role`, node),
       valueType: 'state',
       states: SERVER_ROLES,
       about: `the role that ${node} reports`,
     },
     {
-      ...polled,
+      ...polledSignal,
       path: instancePath(`${id}.lag`, node),
       valueType: 'duration',
       unit: 'ms',
       about: `replication lag of ${node}: the age of the oldest data on the primary that it does not have yet`,
     },
     {
-      ...polled,
+      ...polledSignal,
       path: instancePath(`${id}.behind`, node),
       valueType: 'count',
       unit: 'bytes',
       about: `amount of data that the primary has written and ${node} does not have yet`,
     },
     {
-      ...polled,
+      ...polledSignal,
       path: instancePath(`${id}.parted`, node),
       valueType: 'count',
       unit: 'bytes',

@@ -24,7 +24,7 @@ export const NO_ROUTE_FORWARDING: Forwarding = {
 interface ForwardingVertex {
   readonly node: string;
   forwarding: Forwarding;
-  previous: readonly ForwardingVertex[];
+  predecessors: readonly ForwardingVertex[];
   problems: number;
 }
 
@@ -36,25 +36,27 @@ export class ForwardingGraph {
   set(forwardings: readonly (readonly [node: string, Forwarding])[]): readonly string[] {
     const upstream = new Set<ForwardingVertex>();
     for (const [node, forwarding] of forwardings) {
-      const changed = this.#vertex(node);
-      for (const next of this.#successors(changed)) {
-        next.previous = next.previous.filter((vertex) => vertex !== changed);
+      const changed = this.#getOrCreateVertex(node);
+      for (const next of this.#getSuccessors(changed)) {
+        next.predecessors = next.predecessors.filter((vertex) => vertex !== changed);
       }
       changed.forwarding = forwarding;
-      for (const next of this.#successors(changed)) next.previous = [...next.previous, changed];
+      for (const next of this.#getSuccessors(changed))
+        next.predecessors = [...next.predecessors, changed];
       upstream.add(changed);
     }
-    for (const { previous } of upstream) for (const vertex of previous) upstream.add(vertex);
+    for (const { predecessors } of upstream)
+      for (const vertex of predecessors) upstream.add(vertex);
     this.#propagate(upstream);
     return [...upstream].map((vertex) => vertex.node);
   }
 
-  via(node: string): string | null {
-    return this.#vertex(node).forwarding.via;
+  getVia(node: string): string | null {
+    return this.#getOrCreateVertex(node).forwarding.via;
   }
 
   getOutcome(node: string): RoutingOutcome | null {
-    const { forwarding, problems } = this.#vertex(node);
+    const { forwarding, problems } = this.#getOrCreateVertex(node);
     if (forwarding === NO_ROUTE_FORWARDING) return 'no-route';
     if (problems & PATH_PROBLEM.UNKNOWN) return null;
     if (problems & PATH_PROBLEM.LOOP) return 'loop';
@@ -62,10 +64,10 @@ export class ForwardingGraph {
   }
 
   /** Returns the constructs that make the outcome for these nodes unknown. */
-  unsupported(nodes: readonly string[]): readonly string[] {
-    const downstream = new Set(nodes.map((node) => this.#vertex(node)));
+  listUnsupportedFeatures(nodes: readonly string[]): readonly string[] {
+    const downstream = new Set(nodes.map((node) => this.#getOrCreateVertex(node)));
     for (const vertex of downstream) {
-      for (const next of this.#successors(vertex))
+      for (const next of this.#getSuccessors(vertex))
         if (next.problems & PATH_PROBLEM.UNKNOWN) downstream.add(next);
     }
     return [...downstream].flatMap(({ forwarding }) => forwarding.unsupported ?? []);
@@ -77,12 +79,12 @@ export class ForwardingGraph {
     for (const vertex of upstream) {
       pendingSuccessors.set(
         vertex,
-        this.#successors(vertex).filter((next) => upstream.has(next)).length,
+        this.#getSuccessors(vertex).filter((next) => upstream.has(next)).length,
       );
     }
     const sorted = new Set([...upstream].filter((vertex) => pendingSuccessors.get(vertex) === 0));
-    for (const { previous } of sorted) {
-      for (const vertex of previous) {
+    for (const { predecessors } of sorted) {
+      for (const vertex of predecessors) {
         pendingSuccessors.set(vertex, (pendingSuccessors.get(vertex) ?? 0) - 1);
         if (pendingSuccessors.get(vertex) === 0) sorted.add(vertex);
       }
@@ -94,22 +96,22 @@ export class ForwardingGraph {
     for (const vertex of waiting) {
       waiting.delete(vertex);
       const before = vertex.problems;
-      for (const next of this.#successors(vertex)) vertex.problems |= next.problems;
-      if (vertex.problems !== before) for (const each of vertex.previous) waiting.add(each);
+      for (const next of this.#getSuccessors(vertex)) vertex.problems |= next.problems;
+      if (vertex.problems !== before) for (const each of vertex.predecessors) waiting.add(each);
     }
   }
 
-  #successors({ forwarding }: ForwardingVertex): readonly ForwardingVertex[] {
-    return forwarding.next.map((node) => this.#vertex(node));
+  #getSuccessors({ forwarding }: ForwardingVertex): readonly ForwardingVertex[] {
+    return forwarding.next.map((node) => this.#getOrCreateVertex(node));
   }
 
-  #vertex(node: string): ForwardingVertex {
+  #getOrCreateVertex(node: string): ForwardingVertex {
     let vertex = this.#vertices.get(node);
     if (vertex === undefined) {
       vertex = {
         node,
         forwarding: NO_ROUTE_FORWARDING,
-        previous: [],
+        predecessors: [],
         problems: NO_ROUTE_FORWARDING.problems,
       };
       this.#vertices.set(node, vertex);

@@ -7,7 +7,7 @@ import type { LabNetwork, NodeKernelState, DevicePort } from './lab-network.ts';
 import { findNextNodes } from './next-nodes.ts';
 import { toTraceDestination, type TraceDestination, type RouteMatch } from './route-tables.ts';
 
-const LOCAL: Forwarding = { next: [], problems: 0, via: 'local' };
+const DELIVERED_LOCALLY: Forwarding = { next: [], problems: 0, via: 'local' };
 const DISCARDED: Forwarding = { next: [], problems: PATH_PROBLEM.DROP, via: 'none' };
 
 /** How a packet entered a node. Each ingress is a vertex of the forwarding graph. */
@@ -19,9 +19,9 @@ interface PacketIngress {
 }
 
 interface ResolvedHop {
-  readonly resolve: () => { forwarding: Forwarding; visited: ReadonlySet<string> };
+  readonly resolve: () => { forwarding: Forwarding; dependencies: ReadonlySet<string> };
   forwarding: Forwarding;
-  visited: ReadonlySet<string>;
+  dependencies: ReadonlySet<string>;
 }
 
 export function toVertexKey(node: string, { table, mayForward }: PacketIngress): string {
@@ -38,7 +38,7 @@ export class ForwardingTable {
   readonly #node: NodeKernelState;
   readonly #lab: LabNetwork;
   /** A cache, because thousands of routes share a few next hops. */
-  readonly #hops = new Map<string, ResolvedHop>();
+  readonly #resolvedHops = new Map<string, ResolvedHop>();
 
   constructor(node: NodeKernelState, lab: LabNetwork) {
     this.#node = node;
@@ -46,10 +46,10 @@ export class ForwardingTable {
   }
 
   /** Call this after these nodes or table entries have changed. Returns whether any next hop now leads elsewhere. */
-  resolveAgain(changed: readonly string[]): boolean {
+  refreshNextHops(changed: readonly string[]): boolean {
     let hasChanged = false;
-    for (const hop of this.#hops.values()) {
-      if (!changed.some((each) => hop.visited.has(each))) continue;
+    for (const hop of this.#resolvedHops.values()) {
+      if (!changed.some((each) => hop.dependencies.has(each))) continue;
       const before = JSON.stringify(hop.forwarding);
       Object.assign(hop, hop.resolve());
       hasChanged ||= JSON.stringify(hop.forwarding) !== before;
@@ -58,14 +58,14 @@ export class ForwardingTable {
   }
 
   /** Returns the node's vertices in the forwarding graph of a destination. */
-  vertices(destination: TraceDestination): readonly (readonly [string, Forwarding])[] {
+  listVertices(destination: TraceDestination): readonly (readonly [string, Forwarding])[] {
     const node = this.#node;
     const vrfs = node.devices.flatMap(({ type }) => (type.kind === 'vrf' ? [type.table] : []));
-    const forwardsAll = node.devices.every((device) =>
-      forwards({ node, device }, destination.family),
+    const allDevicesForward = node.devices.every((device) =>
+      isForwardingEnabled({ node, device }, destination.family),
     );
     return [ROUTE_TABLE.MAIN, ...vrfs].flatMap((table) =>
-      (forwardsAll ? [true] : [true, false]).map((mayForward) => {
+      (allDevicesForward ? [true] : [true, false]).map((mayForward) => {
         const ingress = { table, mayForward };
         return [
           toVertexKey(node.name, ingress),
@@ -77,10 +77,12 @@ export class ForwardingTable {
 
   #routeWithFilters(ingress: PacketIngress, destination: TraceDestination): Forwarding {
     const { isReadable, network } = this.#node;
-    if (!isReadable) return this.#unknown('a node that cannot be read');
+    if (!isReadable) return this.#createUnknownForwarding('a node that cannot be read');
     const forwarding = this.#route(ingress, destination);
     const filter = network?.settings.filters[destination.family];
-    return filter === undefined ? forwarding : { ...this.#unknown(filter), via: forwarding.via };
+    return filter === undefined
+      ? forwarding
+      : { ...this.#createUnknownForwarding(filter), via: forwarding.via };
   }
 
   #route(ingress: PacketIngress, destination: TraceDestination, isLeaked = false): Forwarding {
@@ -88,33 +90,37 @@ export class ForwardingTable {
     const match = routes.lookUp(network?.rules ?? [], ingress.table, destination);
     if (match === undefined) return isLeaked ? DISCARDED : NO_ROUTE_FORWARDING;
     const { action, hops, unsupported = 'an unknown kind of route' } = match.route;
-    if (action === 'other') return this.#unknown(unsupported);
+    if (action === 'other') return this.#createUnknownForwarding(unsupported);
     if (action === 'broadcast' || action === 'anycast')
-      return this.#unknown(`a route of type ${action}`);
+      return this.#createUnknownForwarding(`a route of type ${action}`);
     if (action === 'local') {
       // The kernel accepts the packet, but delivers it only to sockets that accept packets from all VRFs.
       const isForeign = match.table === ROUTE_TABLE.LOCAL && ingress.table !== ROUTE_TABLE.MAIN;
       return isForeign
-        ? this.#unknown('an address of the default VRF that is used from another VRF')
-        : LOCAL;
+        ? this.#createUnknownForwarding(
+            'an address of the default VRF that is used from another VRF',
+          )
+        : DELIVERED_LOCALLY;
     }
     if (action !== 'forward') return DISCARDED;
     const paths = hops.map((hop): Forwarding => {
-      const device = this.#node.device(hop.ifindex);
+      const device = this.#node.findDevice(hop.ifindex);
       if (device === undefined) return DISCARDED;
       const { type } = device;
       if (type.kind !== 'vrf' || hop.gateway !== null)
         return this.#forwardViaHop(ingress, device, hop, match, destination);
       if (!ingress.mayForward || !device.isUp) return DISCARDED;
-      if (isLeaked) return this.#unknown('a chain of routes between VRFs');
+      if (isLeaked) return this.#createUnknownForwarding('a chain of routes between VRFs');
       return this.#route({ ...ingress, table: type.table }, destination, true);
     });
     const all = mergeEcmpPaths(paths);
     const fallback =
       ingress.mayForward && paths.some(dropsPackets)
-        ? this.#fallback(match, destination)
+        ? this.#findGatewayFallback(match, destination)
         : undefined;
-    return fallback === undefined ? all : { ...this.#unknown(fallback), via: all.via };
+    return fallback === undefined
+      ? all
+      : { ...this.#createUnknownForwarding(fallback), via: all.via };
   }
 
   #forwardViaHop(
@@ -130,18 +136,20 @@ export class ForwardingTable {
       if (!ingress.mayForward) return DISCARDED;
       // IPv6 turns a route over the loopback interface into a reject route.
       if (kind === 'loopback' && destination.family === 'ipv6') return DISCARDED;
-      return this.#toNeighbor(device.index, neighbor, destination.family);
+      return this.#forwardToNeighbor(device.index, neighbor, destination.family);
     }
     // A network counts as reached at a node that is attached to it.
     if (!device.isUp) return DISCARDED;
     if (!device.addresses.some((address) => toNetworkPrefix(address) === match.prefix)) {
-      return this.#unknown(`a route without a gateway for ${match.prefix}`);
+      return this.#createUnknownForwarding(`a route without a gateway for ${match.prefix}`);
     }
-    return ingress.mayForward || kind === 'loopback' || kind === 'dummy' ? LOCAL : DISCARDED;
+    return ingress.mayForward || kind === 'loopback' || kind === 'dummy'
+      ? DELIVERED_LOCALLY
+      : DISCARDED;
   }
 
   /** Names a mechanism by which the kernel stops using a gateway that does not answer, without changing the route. */
-  #fallback(match: RouteMatch, destination: TraceDestination): string | undefined {
+  #findGatewayFallback(match: RouteMatch, destination: TraceDestination): string | undefined {
     const { network, routes } = this.#node;
     const { hops, hasBackup = false } = match.route;
     if (destination.family === 'ipv4') {
@@ -157,14 +165,14 @@ export class ForwardingTable {
       : undefined;
   }
 
-  #toNeighbor(ifindex: number, address: string, family: IpFamily): Forwarding {
+  #forwardToNeighbor(ifindex: number, address: string, family: IpFamily): Forwarding {
     const key = `${ifindex} ${address} ${family}`;
-    let hop = this.#hops.get(key);
+    let hop = this.#resolvedHops.get(key);
     if (hop === undefined) {
       const neighbor = toTraceDestination(toNetworkPrefix(address));
       const resolve: ResolvedHop['resolve'] = () => this.#resolve(ifindex, neighbor, family);
       hop = { resolve, ...resolve() };
-      this.#hops.set(key, hop);
+      this.#resolvedHops.set(key, hop);
     }
     return hop.forwarding;
   }
@@ -175,26 +183,32 @@ export class ForwardingTable {
     family: IpFamily,
   ): ReturnType<ResolvedHop['resolve']> {
     const node = this.#node;
-    const device = node.device(ifindex);
-    if (device === undefined) return { forwarding: DISCARDED, visited: new Set([node.name]) };
-    const { ends, hasLoss, unsupported, holders, visited } = findNextNodes(
+    const device = node.findDevice(ifindex);
+    if (device === undefined) return { forwarding: DISCARDED, dependencies: new Set([node.name]) };
+    const { reachedPorts, hasLoss, unsupportedFeature, holders, visited } = findNextNodes(
       this.#lab,
       { node, device },
       neighbor,
       family,
     );
-    const nodes = ends.length > 0 ? [...new Set(ends.map((end) => end.node.name))] : holders;
-    if (unsupported !== undefined) {
-      const via = ends.length > 0 ? summarizeVia(nodes) : null;
+    const nodes =
+      reachedPorts.length > 0 ? [...new Set(reachedPorts.map((end) => end.node.name))] : holders;
+    if (unsupportedFeature !== undefined) {
+      const via = reachedPorts.length > 0 ? summarizeVia(nodes) : null;
       return {
-        forwarding: { next: [], problems: PATH_PROBLEM.UNKNOWN, via, unsupported },
-        visited,
+        forwarding: {
+          next: [],
+          problems: PATH_PROBLEM.UNKNOWN,
+          via,
+          unsupported: unsupportedFeature,
+        },
+        dependencies: visited,
       };
     }
-    const next = ends.map((end) =>
+    const next = reachedPorts.map((end) =>
       toVertexKey(end.node.name, {
         table: end.node.getIngressTable(end.device),
-        mayForward: forwards(end, family),
+        mayForward: isForwardingEnabled(end, family),
       }),
     );
     return {
@@ -203,21 +217,21 @@ export class ForwardingTable {
         problems: hasLoss ? PATH_PROBLEM.DROP : 0,
         via: summarizeVia(nodes),
       },
-      visited,
+      dependencies: visited,
     };
   }
 
-  #unknown(construct: string): Forwarding {
+  #createUnknownForwarding(feature: string): Forwarding {
     return {
       next: [],
       problems: PATH_PROBLEM.UNKNOWN,
       via: null,
-      unsupported: `${construct} (${this.#node.name})`,
+      unsupported: `${feature} (${this.#node.name})`,
     };
   }
 }
 
-function forwards({ node, device }: DevicePort, family: IpFamily): boolean {
+function isForwardingEnabled({ node, device }: DevicePort, family: IpFamily): boolean {
   return device.ip.forwards[family] || node.network?.settings.all.forwards[family] === true;
 }
 

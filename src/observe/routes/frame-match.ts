@@ -21,14 +21,14 @@ const CONTROL_PROTOCOLS: ReadonlySet<string> = new Set(
 
 /** Returns how many of the traced frames belong to a fault's frame class. An unsupported class matches `some`. */
 export function matchTracedFrames(match: FrameClass, frame: TracedFrame): FrameMatchExtent {
-  const { protocol, sourceMacs, ...others } = match;
+  const { protocol, sourceMacs, ...otherCriteria } = match;
   if (sourceMacs?.includes(frame.source) === false) return 'none';
   const addresses = [match.flow?.source, match.flow?.destination].filter(
     (each) => each !== undefined,
   );
   if (addresses.some((address) => getIpFamily(address) !== frame.family)) return 'none';
   const extent = protocol === undefined ? 'all' : matchProtocol(protocol, frame);
-  return extent === 'all' && Object.keys(others).length > 0 ? 'some' : extent;
+  return extent === 'all' && Object.keys(otherCriteria).length > 0 ? 'some' : extent;
 }
 
 function matchProtocol(protocol: string, { kind, family }: TracedFrame): FrameMatchExtent {

@@ -1,16 +1,16 @@
 import { endpointName } from '../../lab/topology.ts';
 import type { Bond, NetworkDevice } from '../../net/node-network.ts';
 import { macKey } from '../tables/neighbor-entries.ts';
-import { enterVlan, leaveVlan } from './bridge-vlans.ts';
+import { applyVlanIngress, applyVlanEgress } from './bridge-vlans.ts';
 import { matchTracedFrames, type TracedFrame } from './frame-match.ts';
 import type { LabNetwork, NodeKernelState, DevicePort, DirectedLink } from './lab-network.ts';
 import { toDependencyKey } from './neighbor-tables.ts';
 import {
   mergeFloodedPaths,
   NOT_DELIVERED,
-  mayDrop,
+  withPossibleDrop,
   mergeBalancedPaths,
-  untraceable,
+  createUntraceableDelivery,
   type FrameDelivery,
 } from './frame-delivery.ts';
 
@@ -34,16 +34,16 @@ export function traceFrame(
 ): FrameDelivery {
   const trace = new FrameTrace(options);
   const delivery = trace.send(from, frame);
-  return trace.loopAt === undefined
+  return trace.loopBridge === undefined
     ? delivery
-    : untraceable(`a layer 2 loop through ${trace.loopAt}`);
+    : createUntraceableDelivery(`a layer 2 loop through ${trace.loopBridge}`);
 }
 
 class FrameTrace {
-  loopAt: string | undefined;
+  loopBridge: string | undefined;
   readonly #options: TraceOptions;
   /** The bridges and VLANs on the frame's current path. */
-  readonly #bridges = new Set<string>();
+  readonly #bridgesOnPath = new Set<string>();
 
   constructor(options: TraceOptions) {
     this.#options = options;
@@ -58,7 +58,7 @@ class FrameTrace {
     const { type } = device;
     switch (type.kind) {
       case 'veth':
-        return this.#overVeth(port, type.peer, frame);
+        return this.#sendOverVeth(port, type.peer, frame);
       case 'vlan':
         return this.#sendTo(node, type.lower, { ...frame, tags: [type.tag, ...frame.tags] });
       case 'macvlan': {
@@ -72,15 +72,15 @@ class FrameTrace {
         return mergeFloodedPaths([...local, this.#sendTo(node, type.lower, frame)]);
       }
       case 'bond':
-        return this.#overBond(port, type, frame);
+        return this.#sendOverBond(port, type, frame);
       case 'bridge':
-        return this.#bridge(port, device, frame);
+        return this.#floodBridge(port, device, frame);
       case 'dummy':
         return NOT_DELIVERED;
       case 'loopback':
       case 'vrf':
       case 'other':
-        return untraceable(`a next hop on ${formatDevicePort(port)}`);
+        return createUntraceableDelivery(`a next hop on ${formatDevicePort(port)}`);
       default:
         return type satisfies never;
     }
@@ -98,20 +98,22 @@ class FrameTrace {
     if (!device.isUp) return NOT_DELIVERED;
     const { filters = {}, trafficControl = {} } = node.network?.settings ?? {};
     const unsupported = device.unsupported ?? trafficControl[device.index];
-    if (unsupported !== undefined) return untraceable(`${unsupported} (${formatDevicePort(port)})`);
-    if (filters.link !== undefined) return untraceable(`${filters.link} (${node.name})`);
+    if (unsupported !== undefined)
+      return createUntraceableDelivery(`${unsupported} (${formatDevicePort(port)})`);
+    if (filters.link !== undefined)
+      return createUntraceableDelivery(`${filters.link} (${node.name})`);
     // With br_netfilter, IP filters also see bridged packets.
     const isArp = frame.kind !== 'data' && frame.family === 'ipv4';
     const filter = isArp ? undefined : filters[frame.family];
-    return mayDrop(proceed(), filter && `${filter} (${node.name})`);
+    return withPossibleDrop(proceed(), filter && `${filter} (${node.name})`);
   }
 
   #sendTo(node: NodeKernelState, index: number, frame: TracedFrame): FrameDelivery {
-    const device = node.device(index);
+    const device = node.findDevice(index);
     return device === undefined ? NOT_DELIVERED : this.send({ node, device }, frame);
   }
 
-  #overBond(port: DevicePort, { sharing }: Bond, frame: TracedFrame): FrameDelivery {
+  #sendOverBond(port: DevicePort, { sharing }: Bond, frame: TracedFrame): FrameDelivery {
     const { node, device } = port;
     const { ignoresState = false } = this.#options;
     const paths = getMembers(node, device)
@@ -120,51 +122,58 @@ class FrameTrace {
     if (sharing === 'copy' || ignoresState) return mergeFloodedPaths(paths);
     const all = mergeBalancedPaths(paths);
     if (sharing === 'spread' || !all.hasLoss) return all;
-    return mayDrop(
+    return withPossibleDrop(
       all,
       `a bond that hashes by MAC address and has a failed member (${formatDevicePort(port)})`,
     );
   }
 
-  #overVeth(port: DevicePort, peer: number | undefined, frame: TracedFrame): FrameDelivery {
+  #sendOverVeth(port: DevicePort, peer: number | undefined, frame: TracedFrame): FrameDelivery {
     const { lab, ignoresState = false } = this.#options;
-    const wire = lab.wireFrom(port);
+    const wire = lab.getOutgoingLink(port);
     if (wire === undefined) {
-      const device = peer === undefined ? undefined : port.node.device(peer);
+      const device = peer === undefined ? undefined : port.node.findDevice(peer);
       if (device === undefined)
-        return untraceable(
+        return createUntraceableDelivery(
           `an interface that is not a link of the lab (${formatDevicePort(port)})`,
         );
       return this.#receive({ node: port.node, device }, frame);
     }
-    const obstacle = ignoresState ? undefined : lab.obstacle(wire);
-    if (obstacle === undefined) return this.#toRemoteEnd(wire, frame);
-    const copies = obstacle.copiedTo
-      .flatMap((to) => lab.wire(to) ?? [])
-      .map((to) => this.#toRemoteEnd(to, frame));
-    if (obstacle.lost.some((match) => matchTracedFrames(match, frame) === 'all')) {
-      return mayDrop(mergeFloodedPaths(copies), `two faults that join and cut link ${wire.link}`);
+    const linkFaults = ignoresState ? undefined : lab.getObstacle(wire);
+    if (linkFaults === undefined) return this.#deliverToRemoteEnd(wire, frame);
+    const copies = linkFaults.copiedTo
+      .flatMap((to) => lab.getDirectedLink(to) ?? [])
+      .map((to) => this.#deliverToRemoteEnd(to, frame));
+    if (linkFaults.lost.some((match) => matchTracedFrames(match, frame) === 'all')) {
+      return withPossibleDrop(
+        mergeFloodedPaths(copies),
+        `two faults that join and cut link ${wire.link}`,
+      );
     }
-    const isAffected = [...obstacle.lost, ...obstacle.mayBeLost].some(
+    const isAffected = [...linkFaults.lost, ...linkFaults.mayBeLost].some(
       (match) => matchTracedFrames(match, frame) !== 'none',
     );
     const fault = isAffected
       ? `a fault on link ${wire.link} that stops only some kinds of packets`
       : undefined;
-    return mayDrop(mergeFloodedPaths([this.#toRemoteEnd(wire, frame), ...copies]), fault);
+    return withPossibleDrop(
+      mergeFloodedPaths([this.#deliverToRemoteEnd(wire, frame), ...copies]),
+      fault,
+    );
   }
 
-  #toRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {
+  #deliverToRemoteEnd({ to }: DirectedLink, frame: TracedFrame): FrameDelivery {
     const node = this.#options.lab.nodes.get(to.node);
     this.#options.visited.add(to.node);
-    if (node?.isReadable !== true) return untraceable(`a node that cannot be read (${to.node})`);
+    if (node?.isReadable !== true)
+      return createUntraceableDelivery(`a node that cannot be read (${to.node})`);
     const device = node.devices.find(({ name }) => name === to.interface);
     if (device !== undefined) return this.#receive({ node, device }, frame);
     // A stopped node has no interface that is up.
     const isStopped = !node.devices.some(({ isUp, type }) => isUp && type.kind !== 'loopback');
     return isStopped
       ? NOT_DELIVERED
-      : untraceable(`an interface that was renamed or moved (${endpointName(to)})`);
+      : createUntraceableDelivery(`an interface that was renamed or moved (${endpointName(to)})`);
   }
 
   #receive(port: DevicePort, frame: TracedFrame): FrameDelivery {
@@ -182,15 +191,15 @@ class FrameTrace {
       ({ type }) => type.kind === 'vlan' && type.lower === device.index && type.tag === outer,
     );
     if (vlan !== undefined) return this.#receive({ node, device: vlan }, { ...frame, tags });
-    const master = node.device(device.master);
+    const master = node.findDevice(device.master);
     if (master !== undefined && device.bondMember !== undefined) {
       const receives = device.bondMember.receives || this.#options.ignoresState === true;
       return receives ? this.#receive({ node, device: master }, frame) : NOT_DELIVERED;
     }
     if (master !== undefined && device.bridgePort !== undefined) {
       const bridge = { node, device: master };
-      return this.#forwards(device)
-        ? this.#checkInterface(bridge, frame, () => this.#bridge(bridge, device, frame))
+      return this.#isPortForwarding(device)
+        ? this.#checkInterface(bridge, frame, () => this.#floodBridge(bridge, device, frame))
         : NOT_DELIVERED;
     }
     const macvlans = getMacvlans(node, device.index).filter((each) => isAddressedTo(each, frame));
@@ -202,38 +211,40 @@ class FrameTrace {
     ]);
   }
 
-  #forwards({ bridgePort }: NetworkDevice): boolean {
+  #isPortForwarding({ bridgePort }: NetworkDevice): boolean {
     return this.#options.ignoresState === true || bridgePort?.forwards === true;
   }
 
   /** Floods a frame that enters a bridge from a port, or from the bridge's own interface. */
-  #bridge(bridge: DevicePort, entry: NetworkDevice, frame: TracedFrame): FrameDelivery {
+  #floodBridge(bridge: DevicePort, entry: NetworkDevice, frame: TracedFrame): FrameDelivery {
     const { node, device } = bridge;
     const filtersVlans = 'filtersVlans' in device.type && device.type.filtersVlans;
-    const inside = filtersVlans ? enterVlan(entry, frame.tags) : { vlan: 0, tags: frame.tags };
-    if (inside === undefined || this.loopAt !== undefined) return NOT_DELIVERED;
-    const key = `${formatDevicePort(bridge)} ${inside.vlan} ${inside.tags.join('.')}`;
+    const bridgedVlan = filtersVlans
+      ? applyVlanIngress(entry, frame.tags)
+      : { vlan: 0, tags: frame.tags };
+    if (bridgedVlan === undefined || this.loopBridge !== undefined) return NOT_DELIVERED;
+    const key = `${formatDevicePort(bridge)} ${bridgedVlan.vlan} ${bridgedVlan.tags.join('.')}`;
     const { ignoresState = false } = this.#options;
-    if (this.#bridges.has(key)) {
-      if (!ignoresState) this.loopAt = formatDevicePort(bridge);
+    if (this.#bridgesOnPath.has(key)) {
+      if (!ignoresState) this.loopBridge = formatDevicePort(bridge);
       return NOT_DELIVERED;
     }
-    this.#bridges.add(key);
+    this.#bridgesOnPath.add(key);
     const ports = getMembers(node, device).filter(
-      (port) => this.#forwards(port) && mayLeave(entry, port),
+      (port) => this.#isPortForwarding(port) && canBridgeBetween(entry, port),
     );
     const paths = [...ports, ...(entry === device ? [] : [device])].map((exit) => {
-      const tags = filtersVlans ? leaveVlan(exit, inside) : inside.tags;
+      const tags = filtersVlans ? applyVlanEgress(exit, bridgedVlan) : bridgedVlan.tags;
       if (tags === undefined) return NOT_DELIVERED;
       const leaving = { ...frame, tags };
       if (exit === device) return this.#passUp(bridge, leaving);
-      return mayDrop(
+      return withPossibleDrop(
         this.send({ node, device: exit }, leaving),
-        this.#findMacTableProblem(bridge, inside.vlan, exit, frame),
+        this.#findMacTableProblem(bridge, bridgedVlan.vlan, exit, frame),
       );
     });
     // Redundant links look like loops when port states are ignored. Each bridge is then visited only once.
-    if (!ignoresState) this.#bridges.delete(key);
+    if (!ignoresState) this.#bridgesOnPath.delete(key);
     return mergeFloodedPaths(paths);
   }
 
@@ -274,7 +285,7 @@ function getMacvlans({ devices }: NodeKernelState, lower: number): readonly Netw
   return devices.filter(({ type }) => type.kind === 'macvlan' && type.lower === lower);
 }
 
-function mayLeave(entry: NetworkDevice, exit: NetworkDevice): boolean {
+function canBridgeBetween(entry: NetworkDevice, exit: NetworkDevice): boolean {
   if (entry.bridgePort?.isIsolated === true && exit.bridgePort?.isIsolated === true) return false;
   return exit !== entry || entry.bridgePort?.hairpin === true;
 }

@@ -44,13 +44,13 @@ export class NodeKernelState {
     return this.network?.devices ?? [];
   }
 
-  device(index: number): NetworkDevice | undefined {
+  findDevice(index: number): NetworkDevice | undefined {
     return this.devices.find((device) => device.index === index);
   }
 
   /** Returns the routing table for packets that arrive on an interface: the table of its VRF, or the main table. */
   getIngressTable({ master }: NetworkDevice): number {
-    const type = this.device(master)?.type;
+    const type = this.findDevice(master)?.type;
     return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
   }
 }
@@ -58,8 +58,8 @@ export class NodeKernelState {
 /** The nodes, links and active link faults of a lab. */
 export class LabNetwork {
   readonly nodes: ReadonlyMap<string, NodeKernelState>;
-  readonly #wires = new Map<string, DirectedLink>();
-  readonly #wiresByEndpoint = new Map<string, DirectedLink>();
+  readonly #linksByDirection = new Map<string, DirectedLink>();
+  readonly #linksBySender = new Map<string, DirectedLink>();
   #obstacles: ReadonlyMap<string, Obstacle> = new Map();
 
   constructor({ nodes, links }: Topology) {
@@ -69,20 +69,20 @@ export class LabNetwork {
       { link: id, direction: 'b>a', from: b, to: a },
     ]);
     for (const wire of wires) {
-      this.#wires.set(directionKey(wire), wire);
-      this.#wiresByEndpoint.set(endpointName(wire.from), wire);
+      this.#linksByDirection.set(directionKey(wire), wire);
+      this.#linksBySender.set(endpointName(wire.from), wire);
     }
   }
 
-  wire(direction: WireDirection): DirectedLink | undefined {
-    return this.#wires.get(directionKey(direction));
+  getDirectedLink(direction: WireDirection): DirectedLink | undefined {
+    return this.#linksByDirection.get(directionKey(direction));
   }
 
-  wireFrom({ node, device }: DevicePort): DirectedLink | undefined {
-    return this.#wiresByEndpoint.get(`${node.name}:${device.name}`);
+  getOutgoingLink({ node, device }: DevicePort): DirectedLink | undefined {
+    return this.#linksBySender.get(`${node.name}:${device.name}`);
   }
 
-  obstacle(direction: WireDirection): Obstacle | undefined {
+  getObstacle(direction: WireDirection): Obstacle | undefined {
     return this.#obstacles.get(directionKey(direction));
   }
 
@@ -95,13 +95,13 @@ export class LabNetwork {
     this.#obstacles = after;
     return [...new Set([...before.keys(), ...after.keys()])]
       .filter((key) => JSON.stringify(before.get(key)) !== JSON.stringify(after.get(key)))
-      .flatMap((key) => this.#wires.get(key)?.from.node ?? []);
+      .flatMap((key) => this.#linksByDirection.get(key)?.from.node ?? []);
   }
 
   /** Returns whether none of a node's links has carrier, because it is off or unplugged. */
   isIsolated(node: NodeKernelState): boolean {
     return !node.devices.some(
-      (device) => device.isUp && this.wireFrom({ node, device }) !== undefined,
+      (device) => device.isUp && this.getOutgoingLink({ node, device }) !== undefined,
     );
   }
 }

@@ -6,11 +6,11 @@ import { formatDevicePort, traceFrame, type TraceOptions } from './frame-trace.t
 import type { LabNetwork, DevicePort } from './lab-network.ts';
 import { toDependencyKey } from './neighbor-tables.ts';
 import {
-  isCertain,
+  isCertainlyDelivered,
   NOT_DELIVERED,
-  mayDrop,
+  withPossibleDrop,
   mergeBalancedPaths,
-  untraceable,
+  createUntraceableDelivery,
   type FrameDelivery,
 } from './frame-delivery.ts';
 import type { TraceDestination } from './route-tables.ts';
@@ -34,7 +34,7 @@ export function findNextNodes(
   family: IpFamily,
 ): NextNodes {
   const search = new NeighborSearch(lab, from, neighbor, family);
-  const delivery = search.follow();
+  const delivery = search.traceToNeighbor();
   const holders = [...new Set(search.holders.map(({ node }) => node.name))];
   return { ...delivery, holders, visited: search.visited };
 }
@@ -55,13 +55,13 @@ class NeighborSearch {
     this.#address = toHostAddress(neighbor.prefix);
     this.#family = family;
     const collect = (port: DevicePort): FrameDelivery => {
-      if (port.device !== from.device && this.#answers(port)) this.holders.push(port);
+      if (port.device !== from.device && this.#answersForAddress(port)) this.holders.push(port);
       return NOT_DELIVERED;
     };
     this.#trace(from, 'request', undefined, { arrive: collect, ignoresState: true });
   }
 
-  follow(): FrameDelivery {
+  traceToNeighbor(): FrameDelivery {
     const { node, device } = this.#from;
     const key = neighborKey(device.index, this.#address);
     this.visited.add(toDependencyKey(node.name, key));
@@ -70,31 +70,34 @@ class NeighborSearch {
     if (cached !== undefined && node.neighbors.isKnown) {
       const delivery = this.#traceData(cached.mac, true);
       if (cached.isPermanent) return delivery;
-      if (delivery.ends.length > 0 && macs.has(cached.mac))
+      if (delivery.reachedPorts.length > 0 && macs.has(cached.mac))
         return this.#checkResolution(delivery, true);
       // Packets follow the old entry until the kernel resolves the address again. That happens only while there is
       // traffic.
       const others = [...macs].map((mac) => this.#traceData(mac, false));
-      if ([delivery, ...others].some(({ ends }) => ends.length > 0)) {
-        return untraceable(
+      if ([delivery, ...others].some(({ reachedPorts }) => reachedPorts.length > 0)) {
+        return createUntraceableDelivery(
           `an outdated neighbor entry for ${this.#address} (${formatDevicePort(this.#from)})`,
         );
       }
-      return delivery.unsupported === undefined ? this.#traceUnanswered() : delivery;
+      return delivery.unsupportedFeature === undefined ? this.#traceUnanswered() : delivery;
     }
     const paths = [...macs]
       .map((mac) => this.#traceData(mac, false))
-      .filter(({ ends }) => ends.length > 0);
+      .filter(({ reachedPorts }) => reachedPorts.length > 0);
     const delivery =
       paths.length > 0
         ? this.#checkResolution(mergeBalancedPaths(paths), false)
         : this.#traceUnanswered();
     if (node.neighbors.isKnown || !device.isUp) return delivery;
-    return { unsupported: `a neighbor cache that cannot be read (${node.name})`, ...delivery };
+    return {
+      unsupportedFeature: `a neighbor cache that cannot be read (${node.name})`,
+      ...delivery,
+    };
   }
 
   #traceData(mac: string, usesMacTables: boolean): FrameDelivery {
-    return this.#trace(this.#from, 'data', mac, { arrive: reach, usesMacTables });
+    return this.#trace(this.#from, 'data', mac, { arrive: deliverToPort, usesMacTables });
   }
 
   /**
@@ -110,12 +113,16 @@ class NeighborSearch {
         devices.some(({ type }) => type.kind === 'other') &&
         !devices.some(({ bridgePort }) => bridgePort)
       ) {
-        return untraceable(`a switch that does not use a Linux bridge (${port.node.name})`);
+        return createUntraceableDelivery(
+          `a switch that does not use a Linux bridge (${port.node.name})`,
+        );
       }
       const isProxy =
         port.device.ip.proxies[family] || port.node.network?.settings.all.proxies[family] === true;
       return isProxy
-        ? untraceable(`proxy ${getResolutionProtocol(family)} (${formatDevicePort(port)})`)
+        ? createUntraceableDelivery(
+            `proxy ${getResolutionProtocol(family)} (${formatDevicePort(port)})`,
+          )
         : NOT_DELIVERED;
     };
     return this.#trace(this.#from, 'request', undefined, { arrive });
@@ -123,26 +130,27 @@ class NeighborSearch {
 
   /** Packets keep arriving only while address resolution works in both directions. */
   #checkResolution(delivery: FrameDelivery, isCached: boolean): FrameDelivery {
-    if (delivery.unsupported !== undefined) return delivery;
+    if (delivery.unsupportedFeature !== undefined) return delivery;
     const from = this.#from;
-    const only = (target: DevicePort): Pick<TraceOptions, 'arrive'> => ({
-      arrive: (port) => (port.device === target.device ? reach(port) : NOT_DELIVERED),
+    const acceptOnlyAt = (target: DevicePort): Pick<TraceOptions, 'arrive'> => ({
+      arrive: (port) => (port.device === target.device ? deliverToPort(port) : NOT_DELIVERED),
     });
-    for (const end of delivery.ends) {
-      const request = this.#trace(from, 'request', undefined, only(end));
-      const reply = this.#trace(end, 'reply', from.device.mac, only(from));
+    for (const end of delivery.reachedPorts) {
+      const request = this.#trace(from, 'request', undefined, acceptOnlyAt(end));
+      const reply = this.#trace(end, 'reply', from.device.mac, acceptOnlyAt(from));
       // If some packets are already lost on the forward path, a broken exchange only loses more.
-      if (!delivery.hasLoss && ![request, reply].every(isCertain)) {
+      if (!delivery.hasLoss && ![request, reply].every(isCertainlyDelivered)) {
         const exchange = `${getResolutionProtocol(this.#neighbor.family)} between ${formatDevicePort(from)} and ${formatDevicePort(end)}`;
-        return mayDrop(
+        return withPossibleDrop(
           delivery,
-          request.unsupported ??
-            reply.unsupported ??
+          request.unsupportedFeature ??
+            reply.unsupportedFeature ??
             `a fault that stops ${exchange}, but not other packets`,
         );
       }
       const setting = this.#findSourceFilter(end, isCached);
-      if (setting !== undefined) return mayDrop(delivery, `${setting} (${formatDevicePort(end)})`);
+      if (setting !== undefined)
+        return withPossibleDrop(delivery, `${setting} (${formatDevicePort(end)})`);
     }
     return delivery;
   }
@@ -163,7 +171,7 @@ class NeighborSearch {
    * IPv4 answers for every local address of the VRF unless arp_ignore is set. IPv6 answers only for addresses on the
    * interface.
    */
-  #answers(port: DevicePort): boolean {
+  #answersForAddress(port: DevicePort): boolean {
     if (this.#hasAddress(port)) return true;
     const { node, device } = port;
     const match = node.routes.lookUp(
@@ -192,8 +200,8 @@ class NeighborSearch {
   }
 }
 
-function reach(port: DevicePort): FrameDelivery {
-  return { ends: [port], hasLoss: false };
+function deliverToPort(port: DevicePort): FrameDelivery {
+  return { reachedPorts: [port], hasLoss: false };
 }
 
 function getArpIgnore({ node, device }: DevicePort): number {

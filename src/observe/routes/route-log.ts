@@ -20,9 +20,10 @@ export function describeRouteChanges(
   changes: readonly RouteChange[],
 ): RoutesChanged['routes'] {
   const routes: { via: string | null; prefixes: string[]; table?: number }[] = [];
-  for (const [number, prefix, route] of changes) {
+  for (const [tableId, prefix, route] of changes) {
     const via = route === null ? null : formatRoute(node, route);
-    const table = number === ROUTE_TABLE.MAIN || number === ROUTE_TABLE.RULES ? undefined : number;
+    const table =
+      tableId === ROUTE_TABLE.MAIN || tableId === ROUTE_TABLE.RULES ? undefined : tableId;
     const last = routes.at(-1);
     if (last?.via === via && last.table === table) last.prefixes.push(prefix);
     else routes.push({ via, prefixes: [prefix], ...(table !== undefined && { table }) });
@@ -34,7 +35,7 @@ function formatRoute(node: NodeKernelState, { action, hops }: Route): string {
   if (hops.length === 0) return action;
   return hops
     .map(({ ifindex, gateway }) =>
-      `${gateway ?? ''} ${node.device(ifindex)?.name ?? `if${ifindex}`}`.trim(),
+      `${gateway ?? ''} ${node.findDevice(ifindex)?.name ?? `if${ifindex}`}`.trim(),
     )
     .join(', ');
 }

@@ -28,7 +28,7 @@ export interface RouteMatch {
 export class RouteTables {
   readonly #tables = new Map<number, Map<string, Route>>();
 
-  routesIn(table: number): ReadonlyMap<string, Route> {
+  getRoutes(table: number): ReadonlyMap<string, Route> {
     return this.#tables.get(table) ?? new Map();
   }
 
@@ -61,7 +61,7 @@ export class RouteTables {
       if (action === 'discard')
         return { table: ROUTE_TABLE.RULES, prefix, route: { action: 'deny', hops: [] } };
       if (action === 'vrf' && vrfTable === ROUTE_TABLE.MAIN) continue;
-      const match = this.#longestMatch(action === 'vrf' ? vrfTable : action, covering);
+      const match = this.#findLongestMatch(action === 'vrf' ? vrfTable : action, covering);
       if (match === undefined || match.route.action === 'throw') continue;
       const isSuppressed = Number(match.prefix.split('/')[1]) <= rule.suppressLength;
       if (isSuppressed && match.route.action !== 'discard') continue;
@@ -77,10 +77,12 @@ export class RouteTables {
 
   /** Returns whether the table of a match also has a less specific route for the destination. */
   hasShorterMatch({ table, prefix }: RouteMatch, { covering }: TraceDestination): boolean {
-    return this.#longestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined;
+    return (
+      this.#findLongestMatch(table, covering.slice(covering.indexOf(prefix) + 1)) !== undefined
+    );
   }
 
-  #longestMatch(table: number, covering: readonly string[]): RouteMatch | undefined {
+  #findLongestMatch(table: number, covering: readonly string[]): RouteMatch | undefined {
     const routes = this.#tables.get(table);
     if (routes === undefined) return undefined;
     for (const prefix of covering) {
@@ -102,7 +104,7 @@ export class RouteTables {
     if (family !== 'ipv4' || rules.filter((rule) => rule.family === family).length !== 3)
       return false;
     return (
-      this.#longestMatch(ROUTE_TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !==
+      this.#findLongestMatch(ROUTE_TABLE.MAIN, covering.slice(0, covering.indexOf(prefix))) !==
       undefined
     );
   }

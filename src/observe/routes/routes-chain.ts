@@ -1,6 +1,6 @@
 import type { ChainEvent, ChainLog } from '../chain.ts';
 
-const NEXT_HOPS: ReadonlyMap<unknown, string> = new Map([
+const SPECIAL_NEXT_HOP_LABELS: ReadonlyMap<unknown, string> = new Map([
   ['none', 'no next hop'],
   ['several', 'several next hops'],
   ['local', 'a direct route'],
@@ -16,7 +16,7 @@ export function routesChain(log: ChainLog): readonly ChainEvent[] {
     ...log.changes(
       'via',
       ({ keys: [node, prefix], to }) =>
-        `${node} now has ${NEXT_HOPS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
+        `${node} now has ${SPECIAL_NEXT_HOP_LABELS.get(to) ?? `the next hop ${to}`} for ${prefix}`,
     ),
     ...problemEvents('black-holes', 'routing black hole'),
     ...problemEvents('loops', 'routing loop'),

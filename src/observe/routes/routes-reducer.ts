@@ -27,16 +27,16 @@ const PROBLEM_DESCRIPTIONS: Readonly<Record<RoutingProblem, string>> = {
   unknown: 'cannot be traced',
 };
 const PROBLEMS = Object.keys(PROBLEM_DESCRIPTIONS) as RoutingProblem[];
-const WORST_FIRST = [null, 'loop', 'black-hole', 'no-route'] as const;
+const OUTCOMES_WORST_FIRST = [null, 'loop', 'black-hole', 'no-route'] as const;
 
 /** Turns routes, interfaces, neighbor tables and link faults into the signals of the `routes` observer. */
 export class RoutesReducer implements TableReducer<NeighborEntry> {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #lab: LabNetwork;
   readonly #vrf: string | undefined;
-  readonly #senders: ReadonlySet<string>;
-  readonly #areListed: boolean;
+  readonly #sourceNodes: ReadonlySet<string>;
+  readonly #hasExplicitPrefixList: boolean;
   readonly #tables: ReadonlyMap<string, ForwardingTable>;
   /** The nodes whose first table has not arrived yet. */
   readonly #pendingNodes: Set<string>;
@@ -44,24 +44,24 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   /** The senders that cannot reach each prefix, and how many of them count toward `unreachable`. */
   readonly #tallies = new Map<TrackedPrefix, { nodes: SetsByProblem<string>; pairs: number }>();
   readonly #prefixesByProblem = createSetsByProblem<TrackedPrefix>();
-  readonly #incomplete = new Set<TrackedPrefix>();
+  readonly #unreachablePrefixes = new Set<TrackedPrefix>();
   /** The nodes that have had an address of each family. Other nodes send no packets of that family. */
   readonly #nodesByFamily = { ipv4: new Set<string>(), ipv6: new Set<string>() };
-  readonly #noticed = new Set<string>();
+  readonly #reportedFeatures = new Set<string>();
   #notify: ((message: string, tNs: number) => void) | undefined;
   /** Whether any node has had the VRF that the scenario names. */
   #isVrfFound: boolean;
-  #changes = 0;
-  #unreachable = 0;
+  #routeChangeCount = 0;
+  #unreachablePairCount = 0;
 
   constructor(id: string, params: RoutesParams, topology: Topology, set: SetSignal) {
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#lab = new LabNetwork(topology);
     this.#vrf = params.vrf;
     this.#isVrfFound = params.vrf === undefined;
-    this.#senders = new Set(getSourceNodes(params, topology));
-    this.#areListed = params.prefixes !== undefined;
+    this.#sourceNodes = new Set(getSourceNodes(params, topology));
+    this.#hasExplicitPrefixList = params.prefixes !== undefined;
     const nodes = [...this.#lab.nodes.values()];
     this.#tables = new Map(nodes.map((node) => [node.name, new ForwardingTable(node, this.#lab)]));
     this.#pendingNodes = new Set(this.#lab.nodes.keys());
@@ -72,18 +72,18 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   onEntry(node: string, entry: NeighborEntry, tNs: number): void {
-    const { neighbors } = this.#node(node);
+    const { neighbors } = this.#getNode(node);
     if (neighbors.apply(entry) && neighbors.isKnown)
       this.#onPathsChanged([toDependencyKey(node, entry.key)], tNs);
   }
 
   onKnown(node: string, tNs: number): void {
-    this.#node(node).neighbors.isKnown = true;
+    this.#getNode(node).neighbors.isKnown = true;
     this.#onPathsChanged([node], tNs);
   }
 
   onLost(node: string, tNs: number): void {
-    this.#node(node).neighbors.isKnown = false;
+    this.#getNode(node).neighbors.isKnown = false;
     this.#onPathsChanged([node], tNs);
   }
 
@@ -99,22 +99,22 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     const wasVrfFound = this.#isVrfFound;
     node.isReadable = state === 'read';
     node.network = network ?? node.network;
-    if (isReconfigured) this.#noteDevices(node);
+    if (isReconfigured) this.#recordDevices(node);
     const touched = new Set<TracedPrefix>();
     const logged = changes.flatMap((change) => this.#applyRoute(node, change, touched));
-    this.#changes += logged.length;
+    this.#routeChangeCount += logged.length;
     this.#pendingNodes.delete(name);
-    if (this.#senders.has(name)) {
-      const size = node.isReadable ? node.routes.routesIn(this.#sendersTable(node)).size : null;
-      this.#set(instancePath(`${this.#id}.size`, name), size, tNs);
+    if (this.#sourceNodes.has(name)) {
+      const size = node.isReadable ? node.routes.getRoutes(this.#getSourceTable(node)).size : null;
+      this.#setSignal(instancePath(`${this.#id}.size`, name), size, tNs);
     }
     if (this.#pendingNodes.size === 0) {
       // A node answers ARP for the addresses in its local routes.
       const mayMoveHops = isReconfigured || changes.some(([table]) => table !== ROUTE_TABLE.MAIN);
-      const moved = mayMoveHops ? this.#resolveAgain([name]) : [];
+      const moved = mayMoveHops ? this.#refreshNextHops([name]) : [];
       const nodes = wasVrfFound === this.#isVrfFound ? [name, ...moved] : [...this.#tables.keys()];
-      const isAll = isReconfigured || moved.length > 0;
-      this.#trace(isAll ? this.#prefixes.traced : touched, [...new Set(nodes)], tNs);
+      const affectsAllPrefixes = isReconfigured || moved.length > 0;
+      this.#trace(affectsAllPrefixes ? this.#prefixes.traced : touched, [...new Set(nodes)], tNs);
     }
     if (logged.length === 0) return undefined;
     return {
@@ -131,9 +131,10 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
    */
   startNotices(tNs: number, notify: (message: string, tNs: number) => void): void {
     this.#notify = notify;
-    for (const tracked of this.#prefixesByProblem.unknown) this.#notice(tracked, tNs);
-    if (this.#areListed || this.#vrf !== undefined) return;
-    const devices = [...this.#senders].flatMap((node) => this.#node(node).devices);
+    for (const tracked of this.#prefixesByProblem.unknown)
+      this.#reportUnsupportedFeatures(tracked, tNs);
+    if (this.#hasExplicitPrefixList || this.#vrf !== undefined) return;
+    const devices = [...this.#sourceNodes].flatMap((node) => this.#getNode(node).devices);
     const vrfs = new Set(devices.filter(({ type }) => type.kind === 'vrf').map(({ name }) => name));
     for (const vrf of vrfs) {
       notify(
@@ -148,40 +149,45 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     if (!this.#isVrfFound) return [`no node has a VRF named ${this.#vrf ?? ''}`];
     if (this.#prefixes.tracked.size === 0)
       return ['no node has a route via a gateway, except for default routes'];
-    const unreached = new Set([...this.#prefixesByProblem.unknown, ...this.#incomplete]);
+    const unreached = new Set([...this.#prefixesByProblem.unknown, ...this.#unreachablePrefixes]);
     return [...unreached].slice(0, 3).flatMap((tracked) =>
       PROBLEMS.flatMap((problem) => {
         const [first, ...others] = this.#tallies.get(tracked)?.nodes[problem] ?? [];
         if (first === undefined) return [];
         const sources = others.length === 0 ? first : `${first} and ${others.length} more`;
         const cause =
-          problem === 'unknown' ? ` because of ${this.#unsupported(tracked).join(', ')}` : '';
+          problem === 'unknown'
+            ? ` because of ${this.#listUnsupportedFeatures(tracked).join(', ')}`
+            : '';
         return `packets from ${sources} to ${tracked.base.prefix} ${PROBLEM_DESCRIPTIONS[problem]}${cause}`;
       }),
     );
   }
 
-  #node(name: string): NodeKernelState {
+  #getNode(name: string): NodeKernelState {
     return this.#lab.nodes.get(name)!;
   }
 
   /** Returns the table in which a node's traced packets start. */
-  #sendersTable({ devices }: NodeKernelState): number {
+  #getSourceTable({ devices }: NodeKernelState): number {
     const type =
       this.#vrf === undefined ? undefined : devices.find(({ name }) => name === this.#vrf)?.type;
     return type?.kind === 'vrf' ? type.table : ROUTE_TABLE.MAIN;
   }
 
   #getStartVertex(node: string): string {
-    return toVertexKey(node, { table: this.#sendersTable(this.#node(node)), mayForward: true });
+    return toVertexKey(node, {
+      table: this.#getSourceTable(this.#getNode(node)),
+      mayForward: true,
+    });
   }
 
-  #noteDevices(node: NodeKernelState): void {
+  #recordDevices(node: NodeKernelState): void {
     for (const address of node.devices.flatMap(({ addresses }) => addresses)) {
       if (!/^(127\.|::1\/|fe80:)/.test(address))
         this.#nodesByFamily[getIpFamily(address)].add(node.name);
     }
-    this.#isVrfFound ||= this.#sendersTable(node) !== ROUTE_TABLE.MAIN;
+    this.#isVrfFound ||= this.#getSourceTable(node) !== ROUTE_TABLE.MAIN;
   }
 
   /** Applies a route change, and returns it if it belongs in the log. */
@@ -196,11 +202,11 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       `${node.name} ${table}`,
       prefix,
       forwardingRoute,
-      table === this.#sendersTable(node),
+      table === this.#getSourceTable(node),
     );
-    const matched = this.#prefixes.matchedBy(prefix);
+    const matched = this.#prefixes.findMatchedBy(prefix);
     for (const traced of matched) touched.add(traced);
-    if (this.#areListed && matched.length === 0) return [];
+    if (this.#hasExplicitPrefixList && matched.length === 0) return [];
     const [oldRoute, newRoute] = [
       isLoggedRoute(table, before) ? before : null,
       isLoggedRoute(table, route) ? route : null,
@@ -212,14 +218,14 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
   }
 
   /** Returns the nodes that have a next hop that now leads elsewhere. */
-  #resolveAgain(changed: readonly string[]): readonly string[] {
+  #refreshNextHops(changed: readonly string[]): readonly string[] {
     return [...this.#tables]
-      .filter(([, table]) => table.resolveAgain(changed))
+      .filter(([, table]) => table.refreshNextHops(changed))
       .map(([node]) => node);
   }
 
   #onPathsChanged(changed: readonly string[], tNs: number): void {
-    const moved = this.#resolveAgain(changed);
+    const moved = this.#refreshNextHops(changed);
     if (moved.length > 0) this.#trace(this.#prefixes.traced, moved, tNs);
   }
 
@@ -230,7 +236,7 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     for (const traced of new Set([...untraced, ...touched])) {
       const changed = untraced.has(traced) ? [...this.#tables.keys()] : nodes;
       const upstream = traced.graph.set(
-        changed.flatMap((node) => this.#tables.get(node)!.vertices(traced)),
+        changed.flatMap((node) => this.#tables.get(node)!.listVertices(traced)),
       );
       for (const parent of traced.parents) {
         const affected = moved.get(parent) ?? new Set();
@@ -250,24 +256,26 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
     const graphs = getGraphs(tracked);
     const nodesWithFamily = this.#nodesByFamily[base.family];
     for (const node of nodes) {
-      if (!this.#senders.has(node)) continue;
+      if (!this.#sourceNodes.has(node)) continue;
       const start = this.#getStartVertex(node);
       const outcomes = this.#isVrfFound ? graphs.map((graph) => graph.getOutcome(start)) : [null];
-      const [outcome = 'delivered'] = WORST_FIRST.filter((each) => outcomes.includes(each));
+      const [outcome = 'delivered'] = OUTCOMES_WORST_FIRST.filter((each) =>
+        outcomes.includes(each),
+      );
       // If no node has an address of this family, a listed prefix still counts as unreachable.
-      const counts =
+      const isCounted =
         nodesWithFamily.has(node) || nodesWithFamily.size === 0 || outcome !== 'no-route';
-      const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#node(node));
+      const isIsolated = outcome === 'no-route' && this.#lab.isIsolated(this.#getNode(node));
       const encountered = isIsolated ? 'isolated' : (outcome ?? 'unknown');
       for (const problem of PROBLEMS)
-        toggle(nodesByProblem[problem], node, counts && encountered === problem);
+        setMembership(nodesByProblem[problem], node, isCounted && encountered === problem);
       if (listedAs === undefined) continue;
-      this.#set(
+      this.#setSignal(
         instancePath(`${this.#id}.via`, node, listedAs),
-        this.#isVrfFound ? base.graph.via(start) : null,
+        this.#isVrfFound ? base.graph.getVia(start) : null,
         tNs,
       );
-      this.#set(instancePath(`${this.#id}.fate`, node, listedAs), outcome, tNs);
+      this.#setSignal(instancePath(`${this.#id}.fate`, node, listedAs), outcome, tNs);
     }
     // A prefix that all routers have withdrawn is not a black hole, although default routes still lead toward it.
     const isWithdrawn = listedAs === undefined && base.routers.size === 0;
@@ -275,47 +283,57 @@ export class RoutesReducer implements TableReducer<NeighborEntry> {
       ? 0
       : nodesByProblem['no-route'].size + nodesByProblem['black-hole'].size;
     const pairs = lost + nodesByProblem.loop.size;
-    this.#unreachable += pairs - tally.pairs;
+    this.#unreachablePairCount += pairs - tally.pairs;
     tally.pairs = pairs;
     const encountered = PROBLEMS.filter((problem) => nodesByProblem[problem].size > 0);
     for (const problem of PROBLEMS) {
-      const counts = problem !== 'black-hole' || !isWithdrawn;
-      toggle(this.#prefixesByProblem[problem], tracked, counts && encountered.includes(problem));
+      const isCounted = problem !== 'black-hole' || !isWithdrawn;
+      setMembership(
+        this.#prefixesByProblem[problem],
+        tracked,
+        isCounted && encountered.includes(problem),
+      );
     }
-    toggle(this.#incomplete, tracked, encountered.some((problem) => problem !== 'unknown')); // prettier-ignore
-    if (nodesByProblem.unknown.size > 0) this.#notice(tracked, tNs);
+    setMembership(this.#unreachablePrefixes, tracked, encountered.some((problem) => problem !== 'unknown')); // prettier-ignore
+    if (nodesByProblem.unknown.size > 0) this.#reportUnsupportedFeatures(tracked, tNs);
   }
 
   /** Returns the constructs that make the outcome for a prefix unknown. */
-  #unsupported(tracked: TrackedPrefix): readonly string[] {
+  #listUnsupportedFeatures(tracked: TrackedPrefix): readonly string[] {
     if (!this.#isVrfFound) return [`the missing VRF ${this.#vrf ?? ''}`];
     const starts = [...(this.#tallies.get(tracked)?.nodes.unknown ?? [])].map((node) =>
       this.#getStartVertex(node),
     );
-    return [...new Set(getGraphs(tracked).flatMap((graph) => graph.unsupported(starts)))];
+    return [
+      ...new Set(getGraphs(tracked).flatMap((graph) => graph.listUnsupportedFeatures(starts))),
+    ];
   }
 
-  #notice(tracked: TrackedPrefix, tNs: number): void {
+  #reportUnsupportedFeatures(tracked: TrackedPrefix, tNs: number): void {
     if (this.#notify === undefined) return;
-    for (const construct of this.#unsupported(tracked)) {
-      if (this.#noticed.has(construct)) continue;
-      this.#noticed.add(construct);
+    for (const feature of this.#listUnsupportedFeatures(tracked)) {
+      if (this.#reportedFeatures.has(feature)) continue;
+      this.#reportedFeatures.add(feature);
       const { prefix } = tracked.base;
       this.#notify(
-        `${this.#id} cannot trace packets to ${prefix} because of ${construct}. It is unknown whether they arrive; use a probe to test this path.`,
+        `${this.#id} cannot trace packets to ${prefix} because of ${feature}. It is unknown whether they arrive; use a probe to test this path.`,
         tNs,
       );
     }
   }
 
   #publishTotals(tNs: number): void {
-    const { unknown, loop, 'black-hole': holes } = this.#prefixesByProblem;
+    const { unknown, loop, 'black-hole': blackHoles } = this.#prefixesByProblem;
     const isKnown = unknown.size === 0 && this.#prefixes.tracked.size > 0;
-    this.#set(`${this.#id}.complete`, this.#incomplete.size > 0 ? false : isKnown || null, tNs);
-    this.#set(`${this.#id}.black-holes`, isKnown ? holes.size : null, tNs);
-    this.#set(`${this.#id}.unreachable`, isKnown ? this.#unreachable : null, tNs);
-    this.#set(`${this.#id}.loops`, isKnown ? loop.size : null, tNs);
-    this.#set(`${this.#id}.changes`, this.#changes, tNs);
+    this.#setSignal(
+      `${this.#id}.complete`,
+      this.#unreachablePrefixes.size > 0 ? false : isKnown || null,
+      tNs,
+    );
+    this.#setSignal(`${this.#id}.black-holes`, isKnown ? blackHoles.size : null, tNs);
+    this.#setSignal(`${this.#id}.unreachable`, isKnown ? this.#unreachablePairCount : null, tNs);
+    this.#setSignal(`${this.#id}.loops`, isKnown ? loop.size : null, tNs);
+    this.#setSignal(`${this.#id}.changes`, this.#routeChangeCount, tNs);
   }
 }
 
@@ -334,7 +352,7 @@ function createSetsByProblem<T>(): SetsByProblem<T> {
   };
 }
 
-function toggle<T>(set: Set<T>, member: T, isIn: boolean): void {
+function setMembership<T>(set: Set<T>, member: T, isIn: boolean): void {
   if (isIn) set.add(member);
   else set.delete(member);
 }

@@ -11,7 +11,7 @@ import type { StartWatch } from '../watch.ts';
 import { RoutesReducer } from './routes-reducer.ts';
 import type { RoutesParams } from './routes.ts';
 
-const NEIGHBORS: KernelTable<NeighborEntry> = {
+const NEIGHBOR_TABLE: KernelTable<NeighborEntry> = {
   subscribe: subscribeToNeighbors,
   dump: () =>
     listNeighbors()
@@ -27,14 +27,14 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   const { topology } = context.lab;
   const reducer = new RoutesReducer(id, params, topology, set);
   const nodes = topology.nodes.map(({ name }) => name);
-  const neighbors = watchTables(NEIGHBORS, nodes, reducer, context);
+  const neighborWatch = watchTables(NEIGHBOR_TABLE, nodes, reducer, context);
   // The daemons' routing steps give the phases of a convergence.
-  const routers = monitorRouters(getRouterNodes(undefined, topology), context);
+  const routerWatch = monitorRouters(getRouterNodes(undefined, topology), context);
   context.beforeTimeline(async () => {
     // Read the state again. Startup scripts change some sysctls and legacy iptables rules, for which the kernel sends
     // no events.
     await linkNamespace.watchRoutes();
-    await neighbors.waitUntilKnown(linkNamespace.now());
+    await neighborWatch.waitUntilKnown(linkNamespace.now());
     reducer.startNotices(linkNamespace.now(), (message, tNs) => {
       context.emit(tNs, { type: 'notice', message });
     });
@@ -42,7 +42,7 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
   await linkNamespace.watchRoutes();
   return {
     onReport(report) {
-      neighbors.onReport(report);
+      neighborWatch.onReport(report);
       if (report.type === 'boundary') reducer.onObstacles(report.obstacles, report.toNs);
       else if (report.type === 'routes') {
         const event = reducer.onRoutes(report);
@@ -50,10 +50,10 @@ export const startRoutes: StartWatch<RoutesParams> = async (params, context) => 
       }
     },
     explain: () => reducer.explain(),
-    waitUntilKnown: neighbors.waitUntilKnown,
+    waitUntilKnown: neighborWatch.waitUntilKnown,
     async stop() {
-      await neighbors.stop();
-      await routers.stop();
+      await neighborWatch.stop();
+      await routerWatch.stop();
     },
   };
 };

@@ -61,61 +61,71 @@ export const routes: ObserverKind<RoutesParams> = {
     size: 'depends',
   },
   signals(id, params, topology) {
-    const exact = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const count = (path: string, unit: string, about: string, max?: number): SignalSpec => ({
-      ...{ ...exact, path, unit, about },
+    const eventSignal = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
+    const buildCountSignal = (
+      path: string,
+      unit: string,
+      about: string,
+      max?: number,
+    ): SignalSpec => ({
+      ...{ ...eventSignal, path, unit, about },
       valueType: 'count',
       ...(max !== undefined && { range: { min: 0, max, isInteger: true } }),
     });
     // The number of discovered prefixes is not known before the run.
     const prefixCount = params.prefixes?.length;
     const pairCount = prefixCount && prefixCount * getSourceNodes(params, topology).length;
-    const vias = [
+    const viaStates = [
       ...new Set(['local', 'none', 'several', ...topology.nodes.map(({ name }) => name)]),
     ];
-    const prefixSignals = (node: string, to: string): readonly SignalSpec[] => [
+    const buildPrefixSignals = (node: string, to: string): readonly SignalSpec[] => [
       {
-        ...{ ...exact, valueType: 'state', states: vias },
+        ...{ ...eventSignal, valueType: 'state', states: viaStates },
         path: instancePath(`${id}.via`, node, to),
         about: `the next-hop node of ${node} for ${to}`,
       },
       {
-        ...{ ...exact, valueType: 'state', states: ROUTING_OUTCOMES },
+        ...{ ...eventSignal, valueType: 'state', states: ROUTING_OUTCOMES },
         path: instancePath(`${id}.fate`, node, to),
         about: `what happens to packets from ${node} to ${to}; the worst outcome if it differs between paths or parts of the prefix`,
       },
     ];
     return [
       {
-        ...{ ...exact, path: `${id}.complete`, valueType: 'boolean' },
+        ...{ ...eventSignal, path: `${id}.complete`, valueType: 'boolean' },
         about:
           'every node has a working route to every prefix, including prefixes that were routed earlier',
       },
-      count(
+      buildCountSignal(
         `${id}.black-holes`,
         'prefixes',
         'number of prefixes with a route that leads into a black hole',
         prefixCount,
       ),
-      count(`${id}.loops`, 'prefixes', 'number of prefixes with a routing loop', prefixCount),
-      count(
+      buildCountSignal(
+        `${id}.loops`,
+        'prefixes',
+        'number of prefixes with a routing loop',
+        prefixCount,
+      ),
+      buildCountSignal(
         `${id}.unreachable`,
         'pairs',
         'number of node and prefix pairs where the node cannot reach the prefix; counts only nodes with a link up, and prefixes that are listed or still routed',
         pairCount,
       ),
-      count(
+      buildCountSignal(
         `${id}.changes`,
         'changes',
         'number of routes added, removed or changed, since the start',
       ),
       ...getSourceNodes(params, topology).flatMap((node) => [
-        count(
+        buildCountSignal(
           instancePath(`${id}.size`, node),
           'prefixes',
           `number of prefixes in the routing table of ${node}`,
         ),
-        ...(params.prefixes ?? []).flatMap((to) => prefixSignals(node, to)),
+        ...(params.prefixes ?? []).flatMap((to) => buildPrefixSignals(node, to)),
       ]),
     ];
   },

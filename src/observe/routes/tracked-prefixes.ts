@@ -27,36 +27,36 @@ export class TrackedPrefixes {
   readonly tracked: Map<string, TrackedPrefix> = new Map();
   /** The tracked prefixes and their parts. */
   readonly traced: Set<TracedPrefix> = new Set();
-  readonly #areListed: boolean;
-  readonly #known = new Map<string, TracedPrefix>();
+  readonly #hasExplicitPrefixList: boolean;
+  readonly #knownPrefixes = new Map<string, TracedPrefix>();
   /** The prefixes that a route can match, by the route's prefix. */
-  readonly #covered = new Map<string, TracedPrefix[]>();
+  readonly #coveredByPrefix = new Map<string, TracedPrefix[]>();
   readonly #untraced: TracedPrefix[] = [];
 
   constructor(listed: readonly string[] | undefined) {
-    this.#areListed = listed !== undefined;
+    this.#hasExplicitPrefixList = listed !== undefined;
     for (const listedAs of listed ?? [])
       this.#track(this.#getOrCreate(toNetworkPrefix(listedAs)), listedAs);
   }
 
   /** @param isSendersTable whether the traced packets start in this table, so that its prefixes are discovered */
-  onRoute(table: string, prefix: string, route: Route | null, isSendersTable: boolean): void {
+  onRoute(table: string, prefix: string, route: Route | null, isSourceTable: boolean): void {
     const isRouted = route?.hops.some(({ gateway }) => gateway !== null) === true;
     const hasExplicitRoute = isRouted || (route !== null && route.action !== 'forward');
-    const known = hasExplicitRoute ? this.#getOrCreate(prefix) : this.#known.get(prefix);
+    const known = hasExplicitRoute ? this.#getOrCreate(prefix) : this.#knownPrefixes.get(prefix);
     if (known === undefined) return;
     const hadRouters = known.routers.size > 0;
     if (hasExplicitRoute) known.routers.add(table);
     else known.routers.delete(table);
-    const isDiscovered = isRouted && isSendersTable && !this.#areListed;
+    const isDiscovered = isRouted && isSourceTable && !this.#hasExplicitPrefixList;
     if (isDiscovered && !this.tracked.has(prefix) && !prefix.endsWith('/0')) {
       this.#track(known, undefined);
     }
     if (hadRouters !== known.routers.size > 0 && this.traced.has(known)) this.#untraced.push(known);
   }
 
-  matchedBy(prefix: string): readonly TracedPrefix[] {
-    return (this.#covered.get(prefix) ?? []).filter((each) => this.traced.has(each));
+  findMatchedBy(prefix: string): readonly TracedPrefix[] {
+    return (this.#coveredByPrefix.get(prefix) ?? []).filter((each) => this.traced.has(each));
   }
 
   /** Returns the prefixes that are new, or have become routed or unrouted, since the last call. */
@@ -65,19 +65,19 @@ export class TrackedPrefixes {
   }
 
   #getOrCreate(prefix: string): TracedPrefix {
-    const known = this.#known.get(prefix);
+    const known = this.#knownPrefixes.get(prefix);
     if (known !== undefined) return known;
     const created: TracedPrefix = {
       ...toTraceDestination(prefix),
       ...{ graph: new ForwardingGraph(), routers: new Set(), parents: [] },
     };
-    this.#known.set(prefix, created);
+    this.#knownPrefixes.set(prefix, created);
     for (const cover of created.covering) {
-      const covered = this.#covered.get(cover) ?? [];
+      const covered = this.#coveredByPrefix.get(cover) ?? [];
       covered.push(created);
-      this.#covered.set(cover, covered);
+      this.#coveredByPrefix.set(cover, covered);
       const tracked = this.tracked.get(cover);
-      if (tracked !== undefined) this.#join(created, tracked);
+      if (tracked !== undefined) this.#attachToTracked(created, tracked);
     }
     return created;
   }
@@ -85,10 +85,11 @@ export class TrackedPrefixes {
   #track(base: TracedPrefix, listedAs: string | undefined): void {
     const tracked: TrackedPrefix = { base, parts: [], listedAs };
     this.tracked.set(base.prefix, tracked);
-    for (const part of this.#covered.get(base.prefix) ?? []) this.#join(part, tracked);
+    for (const part of this.#coveredByPrefix.get(base.prefix) ?? [])
+      this.#attachToTracked(part, tracked);
   }
 
-  #join(part: TracedPrefix, tracked: TrackedPrefix): void {
+  #attachToTracked(part: TracedPrefix, tracked: TrackedPrefix): void {
     if (part !== tracked.base) tracked.parts.push(part);
     part.parents.push(tracked);
     this.traced.add(part);

@@ -1,15 +1,15 @@
 import { isPoweredOff, type StartedNode } from '../../lab/lab.ts';
 import type { DaemonResponse } from '../clients/daemon-session.ts';
 import { findListeningSocket } from '../clients/listening-sockets-runtime.ts';
-import { OvsRpc } from './ovs-rpc-runtime.ts';
+import { OvsRpcClient } from './ovs-rpc-runtime.ts';
 import { MONITOR_REQUESTS, OvsTables, type OvsStpStatus } from './ovs-tables.ts';
 
 const DATABASE_SOCKET = /\/db\.sock$/;
 const SWITCH_SOCKET = /\/ovs-vswitchd[.\d]*\.ctl$/;
 
 interface OvsConnections {
-  readonly database: OvsRpc;
-  readonly vswitchd: OvsRpc;
+  readonly database: OvsRpcClient;
+  readonly vswitchd: OvsRpcClient;
   readonly tables: OvsTables;
 }
 
@@ -25,10 +25,10 @@ export class OvsMonitor {
   readonly node: StartedNode;
   readonly #now: () => number;
   readonly #onStatus: OvsStatusListener;
-  #session: OvsConnections | null = null;
-  #isPending = false;
+  #connections: OvsConnections | null = null;
+  #isCheckPending = false;
   /** When the switch was last known to be alive. Null if it is not alive. */
-  #aliveNs: number | null = null;
+  #lastAliveNs: number | null = null;
 
   constructor(node: StartedNode, now: () => number, onStatus: OvsStatusListener) {
     this.node = node;
@@ -37,21 +37,21 @@ export class OvsMonitor {
   }
 
   get isAlive(): boolean {
-    return this.#aliveNs !== null;
+    return this.#lastAliveNs !== null;
   }
 
   /** Checks that both daemons respond. Call it periodically. The interval is also the response timeout. */
   check(): void {
-    const session = (this.#session ??= this.#open());
-    if (session === null || this.#isPending) {
-      this.#reportUnknown(this.#aliveNs ?? undefined);
+    const session = (this.#connections ??= this.#open());
+    if (session === null || this.#isCheckPending) {
+      this.#reportUnknown(this.#lastAliveNs ?? undefined);
       return;
     }
-    this.#isPending = true;
+    this.#isCheckPending = true;
     session.vswitchd.call('ofproto/list', [], (bridges) => {
       // All updates that the switch has written so far arrive before the reply to this echo.
       session.database.call('echo', [], () => {
-        this.#isPending = false;
+        this.#isCheckPending = false;
         // A switch that has just started has no bridge yet, and has not replaced the status of the previous process.
         if (typeof bridges === 'string' && bridges !== '') this.#reportStatus(session.tables);
       });
@@ -59,10 +59,10 @@ export class OvsMonitor {
   }
 
   close(): void {
-    this.#session?.database.close();
-    this.#session?.vswitchd.close();
-    this.#session = null;
-    this.#isPending = false;
+    this.#connections?.database.close();
+    this.#connections?.vswitchd.close();
+    this.#connections = null;
+    this.#isCheckPending = false;
   }
 
   #open(): OvsConnections | null {
@@ -78,18 +78,18 @@ export class OvsMonitor {
       if (!tables.update(updates)) onClose();
       else if (this.isAlive) this.#reportStatus(tables);
     };
-    const database = new OvsRpc(databasePath, { onUpdate, onClose });
+    const database = new OvsRpcClient(databasePath, { onUpdate, onClose });
     database.call('monitor', ['Open_vSwitch', null, MONITOR_REQUESTS], onUpdate);
-    return { database, vswitchd: new OvsRpc(switchPath, { onClose }), tables };
+    return { database, vswitchd: new OvsRpcClient(switchPath, { onClose }), tables };
   }
 
   #reportStatus(tables: OvsTables): void {
-    this.#aliveNs = this.#now();
+    this.#lastAliveNs = this.#now();
     this.#onStatus(tables.getStatus());
   }
 
   #reportUnknown(sinceNs?: number): void {
-    this.#aliveNs = null;
+    this.#lastAliveNs = null;
     this.#onStatus(isPoweredOff(this.node) ? 'down' : null, sinceNs);
   }
 }

@@ -18,12 +18,12 @@ interface RpcListener {
  * A JSON-RPC 1.0 client for the Open vSwitch daemons (RFC 7047 4). Results go to callbacks instead of promises, so that
  * they stay in order with the updates that follow them.
  */
-export class OvsRpc {
+export class OvsRpcClient {
   readonly #socket: Socket;
   readonly #listener: RpcListener;
-  readonly #pending = new Map<unknown, (result: unknown) => void>();
+  readonly #pendingCalls = new Map<unknown, (result: unknown) => void>();
   #lastId = 0;
-  #received = '';
+  #incompleteInput = '';
 
   constructor(path: string, listener: RpcListener) {
     this.#listener = listener;
@@ -36,7 +36,7 @@ export class OvsRpc {
 
   call(method: string, params: readonly unknown[], onResult: (result: unknown) => void): void {
     this.#lastId += 1;
-    this.#pending.set(this.#lastId, onResult);
+    this.#pendingCalls.set(this.#lastId, onResult);
     this.#socket.write(JSON.stringify({ id: this.#lastId, method, params }));
   }
 
@@ -46,8 +46,8 @@ export class OvsRpc {
   }
 
   #receive(text: string): void {
-    const { objects, rest } = splitJsonObjects(this.#received + text);
-    this.#received = rest;
+    const { objects, rest } = splitJsonObjects(this.#incompleteInput + text);
+    this.#incompleteInput = rest;
     for (const object of objects) {
       const { data } = messageSchema.safeParse(parseDaemonJson(object));
       if (data === undefined || this.#socket.destroyed) {
@@ -55,8 +55,8 @@ export class OvsRpc {
         return;
       }
       if (data.method === 'update') this.#listener.onUpdate?.(data.params[1]);
-      this.#pending.get(data.id)?.(data.result);
-      this.#pending.delete(data.id);
+      this.#pendingCalls.get(data.id)?.(data.result);
+      this.#pendingCalls.delete(data.id);
     }
   }
 }

@@ -18,43 +18,47 @@ export interface OvsStpStatus {
 }
 
 // The value notation of RFC 7047 5.1.
-const uuid = z.tuple([z.literal('uuid'), z.string()]).transform(([, id]) => id);
-const map = z
+const uuidSchema = z.tuple([z.literal('uuid'), z.string()]).transform(([, id]) => id);
+const mapSchema = z
   .tuple([z.literal('map'), z.array(z.tuple([z.string(), z.string()]))])
   .transform(([, pairs]) => new Map(pairs));
-const setOf = (atom: z.ZodType<string>): z.ZodType<string[]> =>
+const createSetSchema = (atom: z.ZodType<string>): z.ZodType<string[]> =>
   z.union([
     z.tuple([z.literal('set'), z.array(atom)]).transform(([, atoms]) => atoms),
     atom.transform((only) => [only]),
   ]);
 
 // Columns from ovs-vswitchd.conf.db(5).
-const bridgeRow = z.object({
-  ports: setOf(uuid),
+const bridgeRowSchema = z.object({
+  ports: createSetSchema(uuidSchema),
   rstp_enable: z.boolean(),
-  rstp_status: map,
+  rstp_status: mapSchema,
   stp_enable: z.boolean(),
-  status: map,
+  status: mapSchema,
 });
-const portRow = z.object({ interfaces: setOf(uuid), rstp_status: map, status: map });
-const interfaceRow = z.object({ name: z.string(), link_state: setOf(z.string()) });
-type BridgeRow = z.infer<typeof bridgeRow>;
-type PortRow = z.infer<typeof portRow>;
-type InterfaceRow = z.infer<typeof interfaceRow>;
+const portRowSchema = z.object({
+  interfaces: createSetSchema(uuidSchema),
+  rstp_status: mapSchema,
+  status: mapSchema,
+});
+const interfaceRowSchema = z.object({ name: z.string(), link_state: createSetSchema(z.string()) });
+type BridgeRow = z.infer<typeof bridgeRowSchema>;
+type PortRow = z.infer<typeof portRowSchema>;
+type InterfaceRow = z.infer<typeof interfaceRowSchema>;
 
 type RowUpdates<Row> = Record<string, { new?: Row | undefined }>;
-const updatesOf = <Row>(row: z.ZodType<Row>): z.ZodType<RowUpdates<Row>> =>
+const createUpdatesSchema = <Row>(row: z.ZodType<Row>): z.ZodType<RowUpdates<Row>> =>
   z.record(z.string(), z.object({ new: row.optional() })).default({});
-const tableUpdates = z.object({
-  Bridge: updatesOf(bridgeRow),
-  Port: updatesOf(portRow),
-  Interface: updatesOf(interfaceRow),
+const tableUpdatesSchema = z.object({
+  Bridge: createUpdatesSchema(bridgeRowSchema),
+  Port: createUpdatesSchema(portRowSchema),
+  Interface: createUpdatesSchema(interfaceRowSchema),
 });
 
 export const MONITOR_REQUESTS: Readonly<Record<string, { columns: string[] }>> = {
-  Bridge: { columns: Object.keys(bridgeRow.shape) },
-  Port: { columns: Object.keys(portRow.shape) },
-  Interface: { columns: Object.keys(interfaceRow.shape) },
+  Bridge: { columns: Object.keys(bridgeRowSchema.shape) },
+  Port: { columns: Object.keys(portRowSchema.shape) },
+  Interface: { columns: Object.keys(interfaceRowSchema.shape) },
 };
 
 /** A replica of the spanning tree data in a switch's database. */
@@ -65,7 +69,7 @@ export class OvsTables {
 
   /** Applies table updates. Returns false if they are invalid, in which case the replica is out of date. */
   update(updates: unknown): boolean {
-    const { data } = tableUpdates.safeParse(updates);
+    const { data } = tableUpdatesSchema.safeParse(updates);
     if (data === undefined) return false;
     applyUpdates(data.Bridge, this.#bridges);
     applyUpdates(data.Port, this.#ports);
@@ -80,7 +84,7 @@ export class OvsTables {
       const hasStatus = !isStpEnabled(bridge) || readIdentifiers(bridge).rootId !== null;
       for (const port of lookUpRows(bridge.ports, this.#ports)) {
         for (const member of lookUpRows(port.interfaces, this.#interfaces)) {
-          const portStatus = readRstpPort(port) ?? readStpPort(port) ?? readPlainPort(member);
+          const portStatus = readRstpPort(port) ?? readStpPort(port) ?? readNonStpPort(member);
           ports.set(member.name, hasStatus ? portStatus : UNKNOWN_PORT);
         }
       }
@@ -109,18 +113,19 @@ function isStpEnabled(bridge: BridgeRow): boolean {
 
 /** RSTP separates the priority from the system ID extension: '8.000.aac1ab000001'. */
 function readIdentifiers({
-  rstp_status: rapid,
+  rstp_status: rstpStatus,
   status,
 }: BridgeRow): OvsStpStatus['bridges'][number] {
   return {
-    bridgeId: rapid.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
+    bridgeId:
+      rstpStatus.get('rstp_bridge_id')?.replace('.', '') ?? status.get('stp_bridge_id') ?? null,
     rootId:
-      rapid.get('rstp_root_id')?.replace('.', '') ?? status.get('stp_designated_root') ?? null,
+      rstpStatus.get('rstp_root_id')?.replace('.', '') ?? status.get('stp_designated_root') ?? null,
   };
 }
 
 /** RSTP's Discarding state covers three STP states, which the role distinguishes (802.1D-2004 table 17-1). */
-const DISCARDING: Readonly<Record<PortRole, PortState>> = {
+const DISCARDING_STATE_BY_ROLE: Readonly<Record<PortRole, PortState>> = {
   root: 'listening',
   designated: 'listening',
   alternate: 'blocking',
@@ -131,24 +136,33 @@ const DISCARDING: Readonly<Record<PortRole, PortState>> = {
 function readRstpPort({ rstp_status: status }: PortRow): OvsPort | undefined {
   const state = status.get('rstp_port_state');
   if (state === undefined) return undefined;
-  const role = oneOf(PORT_ROLES, status.get('rstp_port_role'));
+  const role = parseEnum(PORT_ROLES, status.get('rstp_port_role'));
   const isDiscarding = state === 'Discarding' && role !== null;
-  return { state: isDiscarding ? DISCARDING[role] : oneOf(PORT_STATES, state), role };
+  return {
+    state: isDiscarding ? DISCARDING_STATE_BY_ROLE[role] : parseEnum(PORT_STATES, state),
+    role,
+  };
 }
 
 function readStpPort({ status }: PortRow): OvsPort | undefined {
   const state = status.get('stp_state');
   if (state === undefined) return undefined;
   if (state === 'disabled') return DISABLED_PORT;
-  return { state: oneOf(PORT_STATES, state), role: oneOf(PORT_ROLES, status.get('stp_role')) };
+  return {
+    state: parseEnum(PORT_STATES, state),
+    role: parseEnum(PORT_ROLES, status.get('stp_role')),
+  };
 }
 
 /** A port outside the tree forwards whenever its link is up. */
-function readPlainPort({ link_state: [link] }: InterfaceRow): OvsPort {
+function readNonStpPort({ link_state: [link] }: InterfaceRow): OvsPort {
   if (link === undefined) return UNKNOWN_PORT;
   return link === 'up' ? { state: 'forwarding', role: 'disabled' } : DISABLED_PORT;
 }
 
-function oneOf<Name extends string>(names: readonly Name[], text: string | undefined): Name | null {
+function parseEnum<Name extends string>(
+  names: readonly Name[],
+  text: string | undefined,
+): Name | null {
   return names.find((name) => name === text?.toLowerCase()) ?? null;
 }

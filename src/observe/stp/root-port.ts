@@ -4,30 +4,30 @@ import type { PortState } from './stp.ts';
  * The priority vector of a configuration BPDU (802.1D-2004 17.5, in the same order as in 802.1D-1998), and its
  * lifetime.
  */
-export interface RootVector {
+export interface StpPriorityVector {
   readonly rootId: string;
   readonly rootPathCost: number;
   readonly bridgeId: string;
   readonly portId: number;
   /** When the BPDU was sent or received, and when it expires, in lab time. */
   readonly seenNs: number;
-  readonly untilNs: number;
+  readonly expiresNs: number;
   readonly helloNs: number;
 }
 
 export interface StpPortInfo {
   state: PortState | null;
   /** The last BPDU that the port received. */
-  received: RootVector | null;
+  received: StpPriorityVector | null;
 }
 
-const SILENT_HELLOS = 3;
+const MAX_MISSED_HELLOS = 3;
 
 /**
  * Returns a negative number if `a` is better. The identifiers are fixed-length hexadecimal, so they can be compared as
  * strings.
  */
-export function compareVectors(a: RootVector, b: RootVector): number {
+export function compareVectors(a: StpPriorityVector, b: StpPriorityVector): number {
   return (
     compareText(a.rootId, b.rootId) ||
     a.rootPathCost - b.rootPathCost ||
@@ -48,7 +48,7 @@ function compareText(a: string, b: string): number {
  * still receives BPDUs is chosen.
  */
 export function inferRootPort(
-  advertised: RootVector | null,
+  advertised: StpPriorityVector | null,
   ports: ReadonlyMap<string, StpPortInfo>,
 ): string | null {
   if (advertised !== null && advertised.rootId === advertised.bridgeId) return 'none';
@@ -59,15 +59,15 @@ export function inferRootPort(
   );
   const newestNs = Math.max(...candidates.map(({ received }) => received.seenNs));
   const [best] = candidates
-    .filter(({ received }) => newestNs - received.seenNs < SILENT_HELLOS * received.helloNs)
+    .filter(({ received }) => newestNs - received.seenNs < MAX_MISSED_HELLOS * received.helloNs)
     .sort((a, b) => compareVectors(a.received, b.received));
   if (best !== undefined) return best.port;
   // The real port is a bond or a VLAN on top of this interface.
-  const isHidden = [...ports.values()].some(
+  const isRootPortStacked = [...ports.values()].some(
     ({ state, received }) =>
       state === null && received !== null && leadsToRoot(received, advertised),
   );
-  return isHidden ? null : 'none';
+  return isRootPortStacked ? null : 'none';
 }
 
 function isActive(state: PortState | null): boolean {
@@ -75,7 +75,7 @@ function isActive(state: PortState | null): boolean {
 }
 
 /** On its root port, a bridge receives a vector that has the same root and is better than the one it advertises. */
-function leadsToRoot(received: RootVector, advertised: RootVector | null): boolean {
+function leadsToRoot(received: StpPriorityVector, advertised: StpPriorityVector | null): boolean {
   return (
     advertised === null ||
     (received.rootId === advertised.rootId && compareVectors(received, advertised) < 0)

@@ -9,7 +9,7 @@ import { withMonotonicTime, type LinkObservation, type SetSignal } from '../obse
 import { instancePath } from '../signal-path.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { DISABLED_PORT, UNKNOWN_PORT, type OvsStpStatus } from './ovs-tables.ts';
-import { inferRootPort, type StpPortInfo, type RootVector } from './root-port.ts';
+import { inferRootPort, type StpPortInfo, type StpPriorityVector } from './root-port.ts';
 import {
   getOvsBridges,
   PORT_STATES,
@@ -27,9 +27,9 @@ interface StpTreeMember {
   /** Whether the bridge has sent or received a BPDU in this tree. */
   hasBpdu: boolean;
   /** The vector in the bridge's own BPDUs. */
-  advertised: RootVector | null;
+  advertised: StpPriorityVector | null;
   /** Whether the bridge is a root and sets the topology change flag. */
-  flagsChange: boolean;
+  setsTopologyChangeFlag: boolean;
 }
 
 /** A node that runs Open vSwitch, which reports its spanning tree status directly. */
@@ -40,7 +40,7 @@ interface OvsSwitchState {
 }
 
 const HELLO_JITTER_NS = 100_000_000;
-const WITHOUT_POWER: OvsStpStatus = { ports: new Map(), bridges: [] };
+const POWERED_OFF_STATUS: OvsStpStatus = { ports: new Map(), bridges: [] };
 
 /**
  * Derives port states from link reports, and roots, root ports and topology changes from BPDUs. A BPDU is valid for as
@@ -48,28 +48,28 @@ const WITHOUT_POWER: OvsStpStatus = { ports: new Map(), bridges: [] };
  */
 export class StpReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #totals: Readonly<Record<'forwarding' | 'changing' | 'roots' | 'root', AggregateSignal>>;
   /** The port states, by bridge. */
-  readonly #states: ReadonlyMap<string, Map<string, PortState | null>>;
+  readonly #portStates: ReadonlyMap<string, Map<string, PortState | null>>;
   readonly #locator: LanLocator;
   readonly #vlan: string | undefined;
   /** Each connected group of bridges has a separate tree, and so does each VLAN with tagged BPDUs. */
   readonly #trees = new Map<LanLocation, Map<string, StpTreeMember>>();
   readonly #nodeByMac = new Map<string, string>();
   readonly #getLinkEnds: LinkEndsLookup;
-  readonly #switches = new Map<string, OvsSwitchState>();
+  readonly #ovsSwitches = new Map<string, OvsSwitchState>();
   /** The states of bridge ports that are bonds or VLANs on top of links, by 'node:interface'. */
-  readonly #stacked = new Map<string, PortState>();
+  readonly #stackedPortStates = new Map<string, PortState>();
   readonly #reportUnknown: ReportUnknown;
   /** The MAC addresses of unobserved nodes, as 'node address'. Undefined if the scenario lists its bridges. */
-  readonly #otherMacs: Set<string> | undefined;
+  readonly #unobservedMacs: Set<string> | undefined;
   /** Whether an unobserved node runs spanning tree, which makes the totals unknown. */
   #isIncomplete = false;
   /** The time until which RSTP flags a topology change. Null if it flags none. */
-  #rapidChangeUntilNs: number | null = null;
-  #changes = 0;
-  #tcns = 0;
+  #rstpChangeUntilNs: number | null = null;
+  #topologyChangeCount = 0;
+  #tcnCount = 0;
   #isInitialized = false;
 
   constructor(
@@ -80,9 +80,9 @@ export class StpReducer {
     reportUnknown: ReportUnknown = () => undefined,
   ) {
     this.#reportUnknown = reportUnknown;
-    this.#otherMacs = params.bridges === undefined ? new Set() : undefined;
+    this.#unobservedMacs = params.bridges === undefined ? new Set() : undefined;
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     const aggregate = (name: string): AggregateSignal => new AggregateSignal(`${id}.${name}`, set);
     this.#totals = {
       forwarding: aggregate('forwarding'),
@@ -92,7 +92,7 @@ export class StpReducer {
     };
     this.#locator = new LanLocator(withOvsAsBridges(topology));
     this.#vlan = params.vlan;
-    this.#states = new Map(
+    this.#portStates = new Map(
       getStpBridges(params, topology).map((bridge) => [
         bridge,
         new Map(getBridgeLinkPorts(bridge, topology).map((port) => [port, null])),
@@ -103,20 +103,20 @@ export class StpReducer {
       const [location = ''] = getBridgeLinkPorts(node, topology).flatMap((port) =>
         this.#locator.locateInterface(node, port),
       );
-      this.#switches.set(node, { location, rootIds: null });
+      this.#ovsSwitches.set(node, { location, rootIds: null });
     }
   }
 
   onLink(observed: LinkObservation): void {
-    const ports = this.#states.get(observed.node);
+    const ports = this.#portStates.get(observed.node);
     if (ports === undefined)
-      this.#otherMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
-    if (ports === undefined || this.#switches.has(observed.node)) return;
+      this.#unobservedMacs?.add(`${observed.node} ${observed.mac.replaceAll(':', '')}`);
+    if (ports === undefined || this.#ovsSwitches.has(observed.node)) return;
     this.#locator.onLink(observed);
     this.#nodeByMac.set(observed.mac.replaceAll(':', ''), observed.node);
     const before = ports.get(observed.interface);
     if (before === undefined) return this.#onStackedLink(observed);
-    const state = this.#portState(observed, before);
+    const state = this.#getPortState(observed, before);
     if (state === null || state === before) return;
     this.#initialize(observed.tNs);
     ports.set(observed.interface, state);
@@ -124,7 +124,7 @@ export class StpReducer {
       const port = tree.get(observed.node)?.ports.get(observed.interface);
       if (port !== undefined) port.state = state;
     }
-    this.#set(
+    this.#setSignal(
       instancePath(`${this.#id}.state`, observed.node, observed.interface),
       state,
       observed.tNs,
@@ -137,30 +137,30 @@ export class StpReducer {
     const key = `${node}:${name}`;
     const state = gone || portState === null ? undefined : PORT_STATES[portState];
     const isOnLinks =
-      this.#stacked.has(key) || this.#locator.getUnderlyingPorts(node, name).length > 0;
-    if (!isOnLinks || this.#stacked.get(key) === state) return;
-    if (state === undefined) this.#stacked.delete(key);
-    else this.#stacked.set(key, state);
+      this.#stackedPortStates.has(key) || this.#locator.getUnderlyingPorts(node, name).length > 0;
+    if (!isOnLinks || this.#stackedPortStates.get(key) === state) return;
+    if (state === undefined) this.#stackedPortStates.delete(key);
+    else this.#stackedPortStates.set(key, state);
     this.#setCounts(tNs);
   }
 
-  onOvs(
+  onOvsStatus(
     node: string,
     response: DaemonResponse<OvsStpStatus>,
     atNs: number,
     sinceNs: number = atNs,
   ): void {
-    const states = this.#states.get(node);
-    const ovsSwitch = this.#switches.get(node);
+    const states = this.#portStates.get(node);
+    const ovsSwitch = this.#ovsSwitches.get(node);
     if (states === undefined || ovsSwitch === undefined) return;
     this.#initialize(atNs);
-    const observed = response === 'down' ? WITHOUT_POWER : response;
+    const observed = response === 'down' ? POWERED_OFF_STATUS : response;
     for (const name of states.keys()) {
       const { state, role } =
         observed === null ? UNKNOWN_PORT : (observed.ports.get(name) ?? DISABLED_PORT);
       states.set(name, state);
-      this.#set(instancePath(`${this.#id}.state`, node, name), state, atNs, sinceNs);
-      this.#set(instancePath(`${this.#id}.role`, node, name), role, atNs, sinceNs);
+      this.#setSignal(instancePath(`${this.#id}.state`, node, name), state, atNs, sinceNs);
+      this.#setSignal(instancePath(`${this.#id}.role`, node, name), role, atNs, sinceNs);
     }
     for (const { bridgeId } of observed?.bridges ?? []) {
       if (bridgeId !== null) this.#nodeByMac.set(getBridgeMac(bridgeId), node);
@@ -169,7 +169,7 @@ export class StpReducer {
     ovsSwitch.rootIds = rootIds?.every((rootId) => rootId !== null) ? rootIds : null;
     const rootPort =
       observed === null || ovsSwitch.rootIds === null ? null : findOvsRootPort(observed, states);
-    this.#set(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
+    this.#setSignal(rootPortPath(this.#id, node), rootPort, atNs, sinceNs);
     if (observed === null)
       for (const signal of Object.values(this.#totals)) signal.retract(atNs, sinceNs);
     this.#setCounts(atNs, sinceNs);
@@ -197,25 +197,30 @@ export class StpReducer {
   #initialize(tNs: number): void {
     if (this.#isInitialized) return;
     this.#isInitialized = true;
-    this.#set(`${this.#id}.topology-change`, false, tNs);
-    this.#set(`${this.#id}.topology-changes`, 0, tNs);
-    this.#set(`${this.#id}.tcns`, 0, tNs);
+    this.#setSignal(`${this.#id}.topology-change`, false, tNs);
+    this.#setSignal(`${this.#id}.topology-changes`, 0, tNs);
+    this.#setSignal(`${this.#id}.tcns`, 0, tNs);
   }
 
   #getTreeMember(location: LanLocation, node: string): StpTreeMember | undefined {
-    const states = this.#states.get(node);
+    const states = this.#portStates.get(node);
     if (states === undefined) return undefined;
     const tree = this.#trees.get(location) ?? new Map<string, StpTreeMember>();
     this.#trees.set(location, tree);
     const known = tree.get(node);
     if (known !== undefined) return known;
     const ports = new Map([...states].map(([port, state]) => [port, { state, received: null }]));
-    const bridge: StpTreeMember = { ports, hasBpdu: false, advertised: null, flagsChange: false };
+    const bridge: StpTreeMember = {
+      ports,
+      hasBpdu: false,
+      advertised: null,
+      setsTopologyChangeFlag: false,
+    };
     tree.set(node, bridge);
     return bridge;
   }
 
-  #portState(observed: LinkObservation, before: PortState | null): PortState | null {
+  #getPortState(observed: LinkObservation, before: PortState | null): PortState | null {
     if (observed.gone) return 'disabled';
     if (observed.portState !== null) return PORT_STATES[observed.portState] ?? null;
     // The interface is not a bridge port, or not yet.
@@ -224,27 +229,27 @@ export class StpReducer {
 
   #onBpduSent(end: TopologyEndpoint, location: LanLocation, bpdu: BpduBody, tNs: number): void {
     const bridge = this.#getTreeMember(location, end.node);
-    if (bridge === undefined) return this.#checkSender(end.node, bpdu, tNs);
+    if (bridge === undefined) return this.#detectUnobservedBridge(end.node, bpdu, tNs);
     if (bpdu.bpduType === 'tcn') {
-      this.#tcns += 1;
-      this.#set(`${this.#id}.tcns`, this.#tcns, tNs);
+      this.#tcnCount += 1;
+      this.#setSignal(`${this.#id}.tcns`, this.#tcnCount, tNs);
       return;
     }
     this.#nodeByMac.set(getBridgeMac(bpdu.bridgeId), end.node);
     bridge.hasBpdu = true;
     bridge.advertised = toRootVector(bpdu, tNs);
     const isRapid = bpdu.bpduType === 'rst';
-    if (isRapid && bpdu.topologyChange) this.#flagRapidChange(bridge.advertised);
+    if (isRapid && bpdu.topologyChange) this.#onRstpTopologyChange(bridge.advertised);
     const flagsChange = bpdu.topologyChange && !isRapid && bpdu.bridgeId === bpdu.rootId;
-    if (flagsChange && !bridge.flagsChange) this.#changes += 1;
-    bridge.flagsChange = flagsChange;
+    if (flagsChange && !bridge.setsTopologyChangeFlag) this.#topologyChangeCount += 1;
+    bridge.setsTopologyChangeFlag = flagsChange;
     this.#setRoots(tNs);
     this.#setRootPort(end.node, tNs);
   }
 
   /** The default of `bridges` misses a node whose bridge is created by a script or a configuration file. */
-  #checkSender(node: string, bpdu: BpduBody, tNs: number): void {
-    if (this.#otherMacs?.has(`${node} ${getBridgeMac(bpdu.bridgeId)}`) !== true) return;
+  #detectUnobservedBridge(node: string, bpdu: BpduBody, tNs: number): void {
+    if (this.#unobservedMacs?.has(`${node} ${getBridgeMac(bpdu.bridgeId)}`) !== true) return;
     this.#isIncomplete = true;
     this.#reportUnknown(
       node,
@@ -258,9 +263,9 @@ export class StpReducer {
    * In RSTP, any bridge can flag a change, and a root port just stops sending afterward. The flag therefore lasts one
    * hello time.
    */
-  #flagRapidChange({ seenNs, helloNs }: RootVector): void {
-    if (this.#rapidChangeUntilNs === null) this.#changes += 1;
-    this.#rapidChangeUntilNs = seenNs + helloNs + HELLO_JITTER_NS;
+  #onRstpTopologyChange({ seenNs, helloNs }: StpPriorityVector): void {
+    if (this.#rstpChangeUntilNs === null) this.#topologyChangeCount += 1;
+    this.#rstpChangeUntilNs = seenNs + helloNs + HELLO_JITTER_NS;
   }
 
   #onBpduReceived(end: TopologyEndpoint, location: LanLocation, bpdu: BpduBody, tNs: number): void {
@@ -276,29 +281,29 @@ export class StpReducer {
     const expired: { readonly untilNs: number; readonly expire: () => void }[] = [];
     for (const [node, bridge] of [...this.#trees.values()].flatMap((tree) => [...tree])) {
       const { advertised } = bridge;
-      if (advertised !== null && advertised.untilNs <= cutoffNs) {
+      if (advertised !== null && advertised.expiresNs <= cutoffNs) {
         const expire = (): void => {
           bridge.advertised = null;
-          bridge.flagsChange = false;
-          this.#setRoots(atNs, advertised.untilNs);
-          this.#setRootPort(node, atNs, advertised.untilNs);
+          bridge.setsTopologyChangeFlag = false;
+          this.#setRoots(atNs, advertised.expiresNs);
+          this.#setRootPort(node, atNs, advertised.expiresNs);
         };
-        expired.push({ untilNs: advertised.untilNs, expire });
+        expired.push({ untilNs: advertised.expiresNs, expire });
       }
       for (const port of bridge.ports.values()) {
         const { received } = port;
-        if (received === null || received.untilNs > cutoffNs) continue;
+        if (received === null || received.expiresNs > cutoffNs) continue;
         const expire = (): void => {
           port.received = null;
-          this.#setRootPort(node, atNs, received.untilNs);
+          this.#setRootPort(node, atNs, received.expiresNs);
         };
-        expired.push({ untilNs: received.untilNs, expire });
+        expired.push({ untilNs: received.expiresNs, expire });
       }
     }
-    const untilNs = this.#rapidChangeUntilNs;
+    const untilNs = this.#rstpChangeUntilNs;
     if (untilNs !== null && untilNs <= cutoffNs) {
       const expire = (): void => {
-        this.#rapidChangeUntilNs = null;
+        this.#rstpChangeUntilNs = null;
         this.#setRoots(atNs, untilNs);
       };
       expired.push({ untilNs, expire });
@@ -309,12 +314,15 @@ export class StpReducer {
 
   #setCounts(atNs: number, sinceNs: number = atNs): void {
     const getPortStates = (node: string): (PortState | null)[] => [
-      ...(this.#states.get(node)?.values() ?? []),
+      ...(this.#portStates.get(node)?.values() ?? []),
     ];
     // On a Linux bridge, an interface without a state is not a port.
     const isKnown =
-      !this.#isIncomplete && ![...this.#switches.keys()].flatMap(getPortStates).includes(null);
-    const states = [...[...this.#states.keys()].flatMap(getPortStates), ...this.#stacked.values()];
+      !this.#isIncomplete && ![...this.#ovsSwitches.keys()].flatMap(getPortStates).includes(null);
+    const states = [
+      ...[...this.#portStates.keys()].flatMap(getPortStates),
+      ...this.#stackedPortStates.values(),
+    ];
     const count = (...wantedStates: readonly PortState[]): number | null =>
       isKnown ? states.filter((each) => each !== null && wantedStates.includes(each)).length : null;
     this.#totals.forwarding.set(count('forwarding'), atNs, sinceNs);
@@ -322,7 +330,7 @@ export class StpReducer {
   }
 
   /** Returns the advertised roots of each tree that has any. Returns null if a switch does not report its root. */
-  #roots(): readonly ReadonlySet<string>[] | null {
+  #listRoots(): readonly ReadonlySet<string>[] | null {
     if (this.#isIncomplete) return null;
     const roots = new Map<LanLocation, Set<string>>();
     const add = (location: LanLocation, rootId: string): void => {
@@ -330,12 +338,12 @@ export class StpReducer {
     };
     for (const [location, tree] of this.#trees) {
       for (const [node, { advertised }] of tree) {
-        if (advertised !== null && !this.#switches.has(node)) add(location, advertised.rootId);
+        if (advertised !== null && !this.#ovsSwitches.has(node)) add(location, advertised.rootId);
       }
     }
     // Open vSwitch has one tree, whose BPDUs are untagged.
     if ((this.#vlan ?? '0') !== '0') return [...roots.values()];
-    for (const { location, rootIds } of this.#switches.values()) {
+    for (const { location, rootIds } of this.#ovsSwitches.values()) {
       if (rootIds === null) return null;
       for (const rootId of rootIds) add(location, rootId);
     }
@@ -344,7 +352,7 @@ export class StpReducer {
 
   /** With several trees, publishes the highest root count of any tree, and the root only if it is the same in all. */
   #setRoots(atNs: number, sinceNs: number = atNs): void {
-    const roots = this.#roots();
+    const roots = this.#listRoots();
     const names = (roots ?? []).map(([root = '', ...more]) =>
       more.length > 0 ? 'several' : (this.#nodeByMac.get(getBridgeMac(root)) ?? 'other'),
     );
@@ -352,40 +360,40 @@ export class StpReducer {
     this.#totals.root.set(roots?.length === 0 ? 'none' : getCommonValue(names), atNs, sinceNs);
     const bridges = [...this.#trees.values()].flatMap((tree) => [...tree.values()]);
     const flagged =
-      this.#rapidChangeUntilNs !== null || bridges.some((bridge) => bridge.flagsChange);
-    this.#set(`${this.#id}.topology-change`, flagged, atNs, sinceNs);
-    this.#set(`${this.#id}.topology-changes`, this.#changes, atNs, sinceNs);
+      this.#rstpChangeUntilNs !== null || bridges.some((bridge) => bridge.setsTopologyChangeFlag);
+    this.#setSignal(`${this.#id}.topology-change`, flagged, atNs, sinceNs);
+    this.#setSignal(`${this.#id}.topology-changes`, this.#topologyChangeCount, atNs, sinceNs);
   }
 
   #setRootPort(node: string, atNs: number, sinceNs?: number): void {
-    if (this.#switches.has(node)) return;
-    const paths = [...this.#trees.values()].flatMap((tree) => {
+    if (this.#ovsSwitches.has(node)) return;
+    const rootPorts = [...this.#trees.values()].flatMap((tree) => {
       const bridge = tree.get(node);
       return bridge?.hasBpdu === true ? [inferRootPort(bridge.advertised, bridge.ports)] : [];
     });
     const reason = `the root port of ${node} is a bond or a VLAN, not the end of a link`;
-    this.#reportUnknown(`root port of ${node}`, paths.includes(null) ? reason : undefined);
-    if (paths.length > 0)
-      this.#set(rootPortPath(this.#id, node), getCommonValue(paths), atNs, sinceNs);
+    this.#reportUnknown(`root port of ${node}`, rootPorts.includes(null) ? reason : undefined);
+    if (rootPorts.length > 0)
+      this.#setSignal(rootPortPath(this.#id, node), getCommonValue(rootPorts), atNs, sinceNs);
   }
 }
 
 /** Returns null if the switch has several root ports, or one that is not a link endpoint, such as a tunnel. */
 function findOvsRootPort(
   { ports }: OvsStpStatus,
-  linked: ReadonlyMap<string, unknown>,
+  linkPorts: ReadonlyMap<string, unknown>,
 ): string | null {
   const names = [...ports].filter(([, { role }]) => role === 'root').map(([name]) => name);
   if (names.length === 0) return 'none';
-  return names.every((name) => linked.has(name)) ? getCommonValue(names) : null;
+  return names.every((name) => linkPorts.has(name)) ? getCommonValue(names) : null;
 }
 
-function toRootVector(bpdu: BpduBody, tNs: number): RootVector {
+function toRootVector(bpdu: BpduBody, tNs: number): StpPriorityVector {
   const lifeMs = bpdu.maxAgeMs - bpdu.messageAgeMs + bpdu.helloTimeMs;
   const { rootId, rootPathCost, bridgeId, portId } = bpdu;
   const times = {
     seenNs: tNs,
-    untilNs: tNs + Math.round(lifeMs * 1e6),
+    expiresNs: tNs + Math.round(lifeMs * 1e6),
     helloNs: bpdu.helloTimeMs * 1e6,
   };
   return { rootId, rootPathCost, bridgeId, portId, ...times };

@@ -9,12 +9,12 @@ const TICK_NS = 1_000_000_000;
 export const startStp: StartWatch<StpParams> = (params, context) => {
   const { id, lab, linkNamespace } = context;
   const now = (): number => linkNamespace.now();
-  const unknowns = new UnknownReasons(context);
-  const reducer = new StpReducer(id, params, lab.topology, context.set, unknowns.report);
+  const unknownReasons = new UnknownReasons(context);
+  const reducer = new StpReducer(id, params, lab.topology, context.set, unknownReasons.report);
   const monitors = getOvsBridges(params, lab.topology).map(
     (node) =>
       new OvsMonitor(lab.node(node), now, (response, sinceNs) => {
-        reducer.onOvs(node, response, now(), sinceNs);
+        reducer.onOvsStatus(node, response, now(), sinceNs);
       }),
   );
   context.every(TICK_NS, () => {
@@ -29,7 +29,7 @@ export const startStp: StartWatch<StpParams> = (params, context) => {
       reducer.onFrame(frame);
     },
     explain: () => [
-      ...unknowns.all,
+      ...unknownReasons.all,
       ...monitors.flatMap(({ node, isAlive }) =>
         isAlive ? [] : [`Open vSwitch on ${node.name} does not respond`],
       ),

@@ -68,49 +68,49 @@ export const stp: ObserverKind<StpParams> = {
       resolutionNs: ovs.size > 0 ? OVS_RESOLUTION_NS : EVENT_RESOLUTION_NS,
       unit: '',
     } as const;
-    const number = { ...common, valueType: 'count' } as const;
-    const flag = { ...common, valueType: 'boolean' } as const;
-    const state = { ...common, valueType: 'state' } as const;
+    const countFields = { ...common, valueType: 'count' } as const;
+    const booleanFields = { ...common, valueType: 'boolean' } as const;
+    const stateFields = { ...common, valueType: 'state' } as const;
     const rootStates = [...bridges, 'none', 'several', 'other'];
     const all: SignalSpec[] = [
       {
-        ...number,
+        ...countFields,
         path: `${id}.roots`,
         unit: 'roots',
         about: 'number of different root bridges that the bridges of one tree report',
       },
       {
-        ...state,
+        ...stateFields,
         path: `${id}.root`,
         states: rootStates,
         about:
           "the root bridge, if all bridges agree; 'other' if the root is not an observed bridge",
       },
       {
-        ...number,
+        ...countFields,
         path: `${id}.forwarding`,
         unit: 'ports',
         about: 'number of ports in the forwarding state',
       },
       {
-        ...number,
+        ...countFields,
         path: `${id}.changing`,
         unit: 'ports',
         about: 'number of ports in the listening or learning state',
       },
       {
-        ...flag,
+        ...booleanFields,
         path: `${id}.topology-change`,
         about: 'a root bridge has the topology change flag set',
       },
       {
-        ...number,
+        ...countFields,
         path: `${id}.topology-changes`,
         unit: 'changes',
         about: 'number of times that a root bridge set the topology change flag, since the start',
       },
       {
-        ...number,
+        ...countFields,
         path: `${id}.tcns`,
         unit: 'frames',
         about: 'number of topology change notifications sent, since the start',
@@ -121,14 +121,14 @@ export const stp: ObserverKind<StpParams> = {
       const about = `the root port of ${bridge}; 'none' if it is the root or has no path to the root`;
       const states = [...ports, 'none'];
       const resolutionNs = ovs.has(bridge) ? OVS_RESOLUTION_NS : HELLO_RESOLUTION_NS;
-      all.push({ ...state, path: rootPortPath(id, bridge), resolutionNs, states, about });
+      all.push({ ...stateFields, path: rootPortPath(id, bridge), resolutionNs, states, about });
       for (const port of ports) {
         const portAbout = `STP state of port ${port} on ${bridge}`;
         const path = instancePath(`${id}.state`, bridge, port);
-        all.push({ ...state, path, states: PORT_STATES, about: portAbout });
+        all.push({ ...stateFields, path, states: PORT_STATES, about: portAbout });
         if (!ovs.has(bridge)) continue;
         all.push({
-          ...state,
+          ...stateFields,
           path: instancePath(`${id}.role`, bridge, port),
           states: PORT_ROLES,
           about: `STP role of port ${port} on ${bridge}`,
@@ -209,6 +209,6 @@ export function getBridgeLinkPorts(bridge: string, topology: Topology): readonly
  * `tree.root-port["sw.3"]`.
  */
 export function rootPortPath(id: string, bridge: string): string {
-  const plain = /^[A-Za-z][\w-]*$/.test(bridge);
-  return plain ? `${id}.${bridge}.root-port` : instancePath(`${id}.root-port`, bridge);
+  const isPlainName = /^[A-Za-z][\w-]*$/.test(bridge);
+  return isPlainName ? `${id}.${bridge}.root-port` : instancePath(`${id}.root-port`, bridge);
 }

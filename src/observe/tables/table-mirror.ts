@@ -25,7 +25,7 @@ export class TableMirror<E extends TableEntry> {
   readonly #entries = new Map<string, E>();
   readonly #hasChanged: (before: E, after: E) => boolean;
   /** The keys that have had an event since the dump began. Null if no dump is in progress. */
-  #touched: Set<string> | null = null;
+  #keysChangedDuringDump: Set<string> | null = null;
 
   /** @param hasChanged returns whether the two entries differ in a way that should have caused an event */
   constructor(hasChanged: (before: E, after: E) => boolean) {
@@ -33,13 +33,13 @@ export class TableMirror<E extends TableEntry> {
   }
 
   apply(entry: E): void {
-    this.#touched?.add(entry.key);
+    this.#keysChangedDuringDump?.add(entry.key);
     if (entry.present) this.#entries.set(entry.key, entry);
     else this.#entries.delete(entry.key);
   }
 
   beginDump(): void {
-    this.#touched = new Set();
+    this.#keysChangedDuringDump = new Set();
   }
 
   /**
@@ -47,19 +47,19 @@ export class TableMirror<E extends TableEntry> {
    * to, including deleted ones, and the number that were added, deleted or changed without an event.
    */
   endDump(dump: readonly E[]): { readonly entries: readonly E[]; readonly missed: number } {
-    const touched = this.#touched ?? new Set();
-    this.#touched = null;
+    const touched = this.#keysChangedDuringDump ?? new Set();
+    this.#keysChangedDuringDump = null;
     const keys = new Set(dump.map(({ key }) => key));
-    const listed = dump.filter(({ key }) => !touched.has(key));
-    const gone = [...this.#entries.values()]
+    const dumpedEntries = dump.filter(({ key }) => !touched.has(key));
+    const deletedEntries = [...this.#entries.values()]
       .filter(({ key }) => !keys.has(key) && !touched.has(key))
       .map((entry) => ({ ...entry, present: false }));
-    const changed = listed.filter((entry) => {
+    const changed = dumpedEntries.filter((entry) => {
       const before = this.#entries.get(entry.key);
       return before === undefined || this.#hasChanged(before, entry);
     });
-    const entries = [...gone, ...listed];
+    const entries = [...deletedEntries, ...dumpedEntries];
     for (const entry of entries) this.apply(entry);
-    return { entries, missed: gone.length + changed.length };
+    return { entries, missed: deletedEntries.length + changed.length };
   }
 }

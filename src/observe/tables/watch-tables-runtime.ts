@@ -26,14 +26,14 @@ export function watchTables<E extends TableEntry>(
   reducer: TableReducer<E>,
   context: WatchContext,
 ): Required<Pick<Watch, 'onReport' | 'waitUntilKnown' | 'stop'>> {
-  const bySubscription = new Map<string, NodeTable<E>>();
+  const bySubscription = new Map<string, NodeTableWatcher<E>>();
   const tables = nodes.map(
-    (node) => new NodeTable(node, { table, reducer, context, bySubscription }),
+    (node) => new NodeTableWatcher(node, { table, reducer, context, bySubscription }),
   );
-  let refreshed: Promise<unknown> = Promise.resolve();
+  let lastRefresh: Promise<unknown> = Promise.resolve();
   const refresh = async (): Promise<void> => {
-    refreshed = refreshed.then(() => Promise.all(tables.map((each) => each.refresh())));
-    await refreshed;
+    lastRefresh = lastRefresh.then(() => Promise.all(tables.map((each) => each.refresh())));
+    await lastRefresh;
   };
   let hasStarted = false;
   return {
@@ -57,7 +57,7 @@ interface TableWatchContext<E extends TableEntry> {
   readonly table: KernelTable<E>;
   readonly reducer: TableReducer<E>;
   readonly context: WatchContext;
-  readonly bySubscription: Map<string, NodeTable<E>>;
+  readonly bySubscription: Map<string, NodeTableWatcher<E>>;
 }
 
 interface TableSubscription {
@@ -67,16 +67,16 @@ interface TableSubscription {
   dumpedNs: number | null;
 }
 
-class NodeTable<E extends TableEntry> {
+class NodeTableWatcher<E extends TableEntry> {
   readonly #node: string;
   readonly #shared: TableWatchContext<E>;
   readonly #mirror: TableMirror<E>;
-  readonly #stopFollowing: (() => void) | undefined;
+  readonly #removeNetnsListener: (() => void) | undefined;
   #subscription: TableSubscription | null = null;
-  #subscriptions = 0;
+  #subscriptionCount = 0;
   /** No event was lost before this time. */
   #completeUntilNs = 0;
-  #window = { fromNs: 0, events: 0 };
+  #rateWindow = { fromNs: 0, events: 0 };
 
   constructor(node: string, shared: TableWatchContext<E>) {
     this.#node = node;
@@ -84,7 +84,7 @@ class NodeTable<E extends TableEntry> {
     this.#mirror = new TableMirror(shared.table.hasChanged);
     this.#subscribe();
     // The old namespace was emptied and the new one is still empty, so no change is missed.
-    this.#stopFollowing = shared.context.lab.node(node).onNetnsReplaced?.(() => {
+    this.#removeNetnsListener = shared.context.lab.node(node).onNetnsReplaced?.(() => {
       this.#unsubscribe();
       this.#subscribe();
     });
@@ -93,9 +93,9 @@ class NodeTable<E extends TableEntry> {
   onEvents({ bytes, isComplete, tNs }: NetlinkReport): void {
     const { table, reducer } = this.#shared;
     const events = [...decodeMessages(Buffer.from(bytes), bytes.length)];
-    if (tNs >= this.#window.fromNs + NS_PER_S) this.#window = { fromNs: tNs, events: 0 };
-    this.#window.events += events.length;
-    if (!isComplete || this.#window.events > table.maxEventsPerSecond) {
+    if (tNs >= this.#rateWindow.fromNs + NS_PER_S) this.#rateWindow = { fromNs: tNs, events: 0 };
+    this.#rateWindow.events += events.length;
+    if (!isComplete || this.#rateWindow.events > table.maxEventsPerSecond) {
       this.#unsubscribe();
       if (isComplete) this.#reportFlood(tNs);
       else this.#reportGap(1, this.#completeUntilNs, tNs);
@@ -131,7 +131,7 @@ class NodeTable<E extends TableEntry> {
   }
 
   stop(): void {
-    this.#stopFollowing?.();
+    this.#removeNetnsListener?.();
     this.#unsubscribe();
   }
 
@@ -142,15 +142,15 @@ class NodeTable<E extends TableEntry> {
   }
 
   /** Reports a gap. Checks treat all of the observer's signals as unknown during it. */
-  #reportGap(lost: number, sinceNs: number, tNs: number): void {
+  #reportGap(lostCount: number, sinceNs: number, tNs: number): void {
     const { context } = this.#shared;
-    context.emit(tNs, { type: 'gap', source: context.id, lost, since: sinceNs });
+    context.emit(tNs, { type: 'gap', source: context.id, lost: lostCount, since: sinceNs });
   }
 
   #subscribe(): TableSubscription {
     const { table, context, bySubscription } = this.#shared;
     // Use a new ID, because reports from the previous socket may still arrive, and file descriptors are reused.
-    const id = `${context.id} ${this.#node} ${++this.#subscriptions}`;
+    const id = `${context.id} ${this.#node} ${++this.#subscriptionCount}`;
     const fd = context.lab.node(this.#node).inNet(() => table.subscribe());
     bySubscription.set(id, this);
     context.linkNamespace.watchNetlink(id, fd);

@@ -2,14 +2,22 @@ import type { ChainEvent, ChainLog } from '../chain.ts';
 
 export function trafficChain(log: ChainLog): readonly ChainEvent[] {
   /** Rates change at every sample, so only changes from and to zero are reported. */
-  const bounds = (name: string, began: string, ended: string): readonly ChainEvent[] =>
+  const listStartsAndStops = (
+    name: string,
+    startText: string,
+    stopText: string,
+  ): readonly ChainEvent[] =>
     log.changes(name, ({ keys: [link], from, to }) => {
       if (link === '' || (from !== 0 && to !== 0)) return undefined;
-      return `${link} ${from === 0 ? began : ended}`;
+      return `${link} ${from === 0 ? startText : stopText}`;
     });
   return [
-    ...bounds('storm-rate', 'started to carry storm frames', 'stopped carrying storm frames'),
-    ...bounds(
+    ...listStartsAndStops(
+      'storm-rate',
+      'started to carry storm frames',
+      'stopped carrying storm frames',
+    ),
+    ...listStartsAndStops(
       'overflow',
       'started to drop frames (queue full)',
       'stopped dropping frames from its queue',

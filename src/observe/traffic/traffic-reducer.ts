@@ -23,40 +23,45 @@ const RATE_COUNTERS = [
 export class TrafficReducer {
   readonly #id: string;
   readonly #links: readonly string[];
-  readonly #set: SetSignal;
-  #last: TrafficSample | undefined;
+  readonly #setSignal: SetSignal;
+  #previousSample: TrafficSample | undefined;
 
   constructor(id: string, links: readonly string[], set: SetSignal) {
     this.#id = id;
     this.#links = links;
-    this.#set = set;
+    this.#setSignal = set;
   }
 
   onTraffic(sample: TrafficSample): void {
-    const last = this.#last;
-    this.#last = sample;
+    const previous = this.#previousSample;
+    this.#previousSample = sample;
     this.#publishAmplification(sample);
-    if (last === undefined || sample.tNs <= last.tNs) return;
-    const seconds = (sample.tNs - last.tNs) / 1e9;
+    if (previous === undefined || sample.tNs <= previous.tNs) return;
+    const seconds = (sample.tNs - previous.tNs) / 1e9;
     for (const [name, counter] of RATE_COUNTERS) {
       let total = 0;
       for (const link of this.#links) {
-        const frames = sumCounter(sample, link, counter) - sumCounter(last, link, counter);
+        const frames = sumCounter(sample, link, counter) - sumCounter(previous, link, counter);
         total += frames;
         this.#publishRate(
           instancePath(`${this.#id}.${name}`, link),
           frames / seconds,
           sample,
-          last,
+          previous,
         );
       }
-      this.#publishRate(`${this.#id}.${name}`, total / seconds, sample, last);
+      this.#publishRate(`${this.#id}.${name}`, total / seconds, sample, previous);
     }
   }
 
   /** Publishes an average rate, dated from the start of its interval. */
-  #publishRate(path: string, perSecond: number, sample: TrafficSample, last: TrafficSample): void {
-    this.#set(path, roundToThousandths(perSecond), sample.tNs, last.tNs);
+  #publishRate(
+    path: string,
+    perSecond: number,
+    sample: TrafficSample,
+    previous: TrafficSample,
+  ): void {
+    this.#setSignal(path, roundToThousandths(perSecond), sample.tNs, previous.tNs);
   }
 
   /** Amplification is measured per direction. A frame that crosses a segment and comes back on it has looped. */
@@ -68,13 +73,13 @@ export class TrafficReducer {
         .map((each) => each.amplification);
       const amplification = Math.max(0, ...values);
       max = Math.max(max, amplification);
-      this.#set(
+      this.#setSignal(
         instancePath(`${this.#id}.amplification`, link),
         roundToThousandths(amplification),
         tNs,
       );
     }
-    this.#set(`${this.#id}.amplification`, roundToThousandths(max), tNs);
+    this.#setSignal(`${this.#id}.amplification`, roundToThousandths(max), tNs);
   }
 }
 

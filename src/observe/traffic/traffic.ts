@@ -27,8 +27,8 @@ export const traffic: ObserverKind<TrafficParams> = {
   better: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
   signals(id, params, topology) {
     const { every } = params;
-    const perSecond = { valueType: 'rate', unit: '/s', resolutionNs: every } as const;
-    const times = {
+    const rateFields = { valueType: 'rate', unit: '/s', resolutionNs: every } as const;
+    const amplificationFields = {
       valueType: 'count',
       unit: 'times',
       resolutionNs: every,
@@ -37,44 +37,44 @@ export const traffic: ObserverKind<TrafficParams> = {
     const linkPath = (path: string, link: string): string => instancePath(`${id}.${path}`, link);
     return [
       {
-        ...perSecond,
+        ...rateFields,
         path: `${id}.rate`,
         about: 'frames per second that enter the observed links',
       },
       {
-        ...perSecond,
+        ...rateFields,
         path: `${id}.storm-rate`,
         about: 'storm frames per second that enter the observed links',
       },
       {
-        ...perSecond,
+        ...rateFields,
         path: `${id}.overflow`,
         about: 'frames per second that are dropped because a link queue is full',
       },
       {
-        ...times,
+        ...amplificationFields,
         path: `${id}.amplification`,
         about:
           'number of times that storm frames crossed the busiest segment, divided by the number of storm frames sent so far',
       },
       ...getTrafficLinks(params, topology).flatMap((link): SignalSpec[] => [
         {
-          ...perSecond,
+          ...rateFields,
           path: linkPath('rate', link),
           about: `frames per second that enter ${link}, in both directions`,
         },
         {
-          ...perSecond,
+          ...rateFields,
           path: linkPath('storm-rate', link),
           about: `storm frames per second that enter ${link}`,
         },
         {
-          ...perSecond,
+          ...rateFields,
           path: linkPath('overflow', link),
           about: `frames per second that are dropped because the queue of ${link} is full`,
         },
         {
-          ...times,
+          ...amplificationFields,
           path: linkPath('amplification', link),
           about: `storm amplification on ${link}`,
         },

@@ -47,13 +47,14 @@ export class VrrpGroups {
    * The group of the address that the scenario names. Advertisements may omit this address
    * (`virtual_ipaddress_excluded`).
    */
-  readonly #named: VrrpGroup | null;
-  #isNamedAdvertised = false;
+  readonly #configuredGroup: VrrpGroup | null;
+  #isConfiguredAddressAdvertised = false;
   #all: VrrpGroup[];
 
   constructor(address: string | undefined) {
-    this.#named = address === undefined ? null : createGroup(getIpFamily(address), [address]);
-    this.#all = this.#named === null ? [] : [this.#named];
+    this.#configuredGroup =
+      address === undefined ? null : createGroup(getIpFamily(address), [address]);
+    this.#all = this.#configuredGroup === null ? [] : [this.#configuredGroup];
   }
 
   get all(): readonly VrrpGroup[] {
@@ -70,7 +71,8 @@ export class VrrpGroups {
     location: LanLocation,
   ): { group: VrrpGroup; isNew: boolean } {
     const known = this.#findGroup(location, advert.family);
-    const group = this.#matchNamedGroup(advert, known) ?? known ?? createGroup(advert.family, []);
+    const group =
+      this.#matchConfiguredGroup(advert, known) ?? known ?? createGroup(advert.family, []);
     const before = group.addresses.size;
     if (!this.#all.includes(group)) {
       this.#all.push(group);
@@ -78,7 +80,8 @@ export class VrrpGroups {
     }
     if (group.link === '') group.link = frame.link;
     group.locations.add(location);
-    if (group !== this.#named) for (const each of advert.addresses) group.addresses.add(each);
+    if (group !== this.#configuredGroup)
+      for (const each of advert.addresses) group.addresses.add(each);
     return { group, isNew: group.addresses.size !== before || known !== group };
   }
 
@@ -105,24 +108,25 @@ export class VrrpGroups {
    * The named group is in the location where its address is advertised. Until the address is advertised, any location
    * with the VRID matches.
    */
-  #matchNamedGroup(advert: VrrpBody, known: VrrpGroup | undefined): VrrpGroup | undefined {
-    const named = this.#named;
-    if (named === null || advert.family !== named.family) return undefined;
-    const isListed = advert.addresses.some((address) => named.addresses.has(address));
-    if (!isListed) return this.#isNamedAdvertised ? undefined : named;
-    if (!this.#isNamedAdvertised) {
-      this.#isNamedAdvertised = true;
-      named.locations.clear();
-      named.claims.clear();
-      named.link = '';
+  #matchConfiguredGroup(advert: VrrpBody, known: VrrpGroup | undefined): VrrpGroup | undefined {
+    const configured = this.#configuredGroup;
+    if (configured === null || advert.family !== configured.family) return undefined;
+    const isListed = advert.addresses.some((address) => configured.addresses.has(address));
+    if (!isListed) return this.#isConfiguredAddressAdvertised ? undefined : configured;
+    if (!this.#isConfiguredAddressAdvertised) {
+      this.#isConfiguredAddressAdvertised = true;
+      configured.locations.clear();
+      configured.claims.clear();
+      configured.link = '';
     }
-    return known ?? (named.locations.size === 0 ? named : undefined);
+    return known ?? (configured.locations.size === 0 ? configured : undefined);
   }
 
   #merge(into: VrrpGroup, from: VrrpGroup): void {
-    const [kept, merged] = from === this.#named ? [from, into] : [into, from];
+    const [kept, merged] = from === this.#configuredGroup ? [from, into] : [into, from];
     for (const location of merged.locations) kept.locations.add(location);
-    if (kept !== this.#named) for (const each of merged.addresses) kept.addresses.add(each);
+    if (kept !== this.#configuredGroup)
+      for (const each of merged.addresses) kept.addresses.add(each);
     for (const [router, claim] of merged.claims) kept.claims.set(router, claim);
     kept.transitions = Math.max(kept.transitions, merged.transitions);
     this.#all = this.#all.filter((group) => group !== merged);

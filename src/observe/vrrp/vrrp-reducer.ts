@@ -26,14 +26,14 @@ interface VrrpRouterState {
   /** The addresses without prefix length, by interface name. */
   readonly addresses: Map<string, Set<string>>;
   /** The interfaces that are down or have no carrier, and therefore cannot answer. */
-  readonly down: Set<string>;
+  readonly downInterfaces: Set<string>;
 }
 
 /**
  * The delay before a warning about several groups. Routers come up one by one, and two groups may still turn out to be
  * one.
  */
-const SETTLED_NS = 5_000_000_000;
+const AMBIGUITY_WARNING_DELAY_NS = 5_000_000_000;
 
 /**
  * Turns address reports, link reports and advertisements into the signals of the `vrrp` observer. A router holds the
@@ -43,7 +43,7 @@ const SETTLED_NS = 5_000_000_000;
  */
 export class VrrpReducer {
   readonly #id: string;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #params: VrrpParams;
   readonly #address: string | undefined;
   readonly #routers: ReadonlyMap<string, VrrpRouterState>;
@@ -54,7 +54,7 @@ export class VrrpReducer {
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #reportUnknown: ReportUnknown;
   /** The addresses of nodes that are not observed, as 'node address'. */
-  readonly #otherAddresses = new Set<string>();
+  readonly #unobservedAddresses = new Set<string>();
   /** Whether an unobserved node is a router of the group, which makes the totals unknown. */
   #isIncomplete = false;
   #isInitialized = false;
@@ -69,7 +69,7 @@ export class VrrpReducer {
   ) {
     this.#reportUnknown = reportUnknown;
     this.#id = id;
-    this.#set = withMonotonicTime(set);
+    this.#setSignal = withMonotonicTime(set);
     this.#params = params;
     this.#address = params.address === undefined ? undefined : canonicalAddress(params.address);
     this.#groups = new VrrpGroups(this.#address);
@@ -78,7 +78,7 @@ export class VrrpReducer {
     this.#routers = new Map(
       getVrrpNodes(params, topology).map((node) => [
         node,
-        { addresses: new Map(), down: new Set() },
+        { addresses: new Map(), downInterfaces: new Set() },
       ]),
     );
     this.#getLinkEnds = createLinkEndsLookup(topology);
@@ -87,7 +87,7 @@ export class VrrpReducer {
   onAddress(report: AddressObservation): void {
     const router = this.#routers.get(report.node);
     if (router === undefined) {
-      this.#otherAddresses.add(`${report.node} ${toHostAddress(report.address)}`);
+      this.#unobservedAddresses.add(`${report.node} ${toHostAddress(report.address)}`);
       return;
     }
     const entries = router.addresses.get(report.interface) ?? new Set();
@@ -96,7 +96,7 @@ export class VrrpReducer {
     if (report.present) entries.add(address);
     else entries.delete(address);
     this.#initialize(report.tNs);
-    this.#update(report.tNs);
+    this.#updateHolders(report.tNs);
   }
 
   onLink(report: LinkObservation): void {
@@ -104,10 +104,11 @@ export class VrrpReducer {
     if (router === undefined) return;
     this.#locator.onLink(report);
     if (report.gone) router.addresses.delete(report.interface);
-    if (report.gone || (report.adminUp && report.carrier)) router.down.delete(report.interface);
-    else router.down.add(report.interface);
+    if (report.gone || (report.adminUp && report.carrier))
+      router.downInterfaces.delete(report.interface);
+    else router.downInterfaces.add(report.interface);
     this.#initialize(report.tNs);
-    this.#update(report.tNs);
+    this.#updateHolders(report.tNs);
   }
 
   /** Frames must arrive in chronological order. */
@@ -120,12 +121,12 @@ export class VrrpReducer {
     if (node === undefined || frame.stage !== 'in' || !this.#routers.has(node)) {
       if (this.#groups.onForwarded(body, location)) this.#onGroupsChanged(frame.tNs);
       if (node !== undefined && frame.stage === 'in')
-        this.#checkSender(node, body, location, frame.tNs);
+        this.#detectUnobservedRouter(node, body, location, frame.tNs);
       return;
     }
     this.#initialize(frame.tNs);
     const { group, isNew } = this.#groups.onSent(frame, body, location);
-    if (isNew) this.#update(frame.tNs);
+    if (isNew) this.#updateHolders(frame.tNs);
     const wasClaiming = group.claims.has(node);
     const intervalNs = body.advertIntervalMs * 1e6;
     const claim = { dueNs: frame.tNs + intervalNs, graceNs: intervalNs / 2 };
@@ -141,25 +142,31 @@ export class VrrpReducer {
    */
   tick(nowNs: number): string | undefined {
     this.#expire(nowNs - REPORT_DELAY_NS, nowNs);
-    const groups = this.#selected().filter(({ locations }) => locations.size > 0);
-    const isSettled = groups.every(({ sinceNs }) => nowNs - sinceNs >= SETTLED_NS);
+    const groups = this.#getSelectedGroups().filter(({ locations }) => locations.size > 0);
+    const isSettled = groups.every(({ sinceNs }) => nowNs - sinceNs >= AMBIGUITY_WARNING_DELAY_NS);
     if (this.#hasWarned || groups.length < 2 || !isSettled) return undefined;
     this.#hasWarned = true;
     return formatAmbiguousGroups(this.#id, this.#params.group, groups);
   }
 
   /** The default of `nodes` misses a router that runs something other than keepalived, such as FRR's vrrpd. */
-  #checkSender(node: string, advert: VrrpBody, location: LanLocation, tNs: number): void {
-    const has = (address: string): boolean => this.#otherAddresses.has(`${node} ${address}`);
+  #detectUnobservedRouter(
+    node: string,
+    advert: VrrpBody,
+    location: LanLocation,
+    tNs: number,
+  ): void {
+    const hasAddress = (address: string): boolean =>
+      this.#unobservedAddresses.has(`${node} ${address}`);
     // A fault can forge the source address, but only a real router acquires the virtual address.
-    const isOwnAdvert = has(advert.source) && advert.addresses.some(has);
+    const isOwnAdvert = hasAddress(advert.source) && advert.addresses.some(hasAddress);
     if (this.#params.nodes !== undefined || !isOwnAdvert) return;
     const group = {
       family: advert.family,
       locations: new Set([location]),
       addresses: new Set(advert.addresses),
     };
-    const joinsSelected = this.#selected().some(
+    const joinsSelected = this.#getSelectedGroups().some(
       ({ family, locations }) => family === advert.family && locations.has(location),
     );
     if (!joinsSelected && !this.#isSelected(group)) return;
@@ -173,25 +180,25 @@ export class VrrpReducer {
   }
 
   #setTotal(name: string, value: SignalValue, atNs: number, sinceNs?: number): void {
-    this.#set(`${this.#id}.${name}`, this.#isIncomplete ? null : value, atNs, sinceNs);
+    this.#setSignal(`${this.#id}.${name}`, this.#isIncomplete ? null : value, atNs, sinceNs);
   }
 
   /** Returns the groups that match the parameters. */
-  #selected(): readonly VrrpGroup[] {
+  #getSelectedGroups(): readonly VrrpGroup[] {
     return this.#groups.all.filter((group) => this.#isSelected(group));
   }
 
   #isSelected(group: Pick<VrrpGroup, 'family' | 'locations' | 'addresses'>): boolean {
     const { family, vlan } = this.#params;
-    const isIn = (matches: (lan: string, vlans: string) => boolean): boolean =>
+    const isInLocation = (matches: (lan: string, vlans: string) => boolean): boolean =>
       [...group.locations].some((location) => {
         const [lan = '', vlans = '0'] = location.split('/');
         return matches(lan, vlans);
       });
     if (family !== undefined && family !== group.family) return false;
     if (this.#address !== undefined && !group.addresses.has(this.#address)) return false;
-    if (this.#lan !== undefined && !isIn((lan) => lan === this.#lan)) return false;
-    return vlan === undefined || isIn((_, vlans) => vlans === vlan);
+    if (this.#lan !== undefined && !isInLocation((lan) => lan === this.#lan)) return false;
+    return vlan === undefined || isInLocation((_, vlans) => vlans === vlan);
   }
 
   /**
@@ -213,26 +220,26 @@ export class VrrpReducer {
     if (this.#isInitialized) return;
     this.#isInitialized = true;
     for (const node of this.#routers.keys()) {
-      this.#set(instancePath(`${this.#id}.advertising`, node), false, tNs);
+      this.#setSignal(instancePath(`${this.#id}.advertising`, node), false, tNs);
     }
     this.#setTotal('claimants', 0, tNs);
   }
 
   #onGroupsChanged(tNs: number): void {
-    this.#update(tNs);
+    this.#updateHolders(tNs);
     this.#setClaims(tNs);
   }
 
   #setClaims(atNs: number, sinceNs?: number): void {
-    const claims = this.#selected().map((group) => group.claims);
+    const claims = this.#getSelectedGroups().map((group) => group.claims);
     for (const node of this.#routers.keys()) {
       const claiming = getCommonValue(claims.map((entries) => entries.has(node)));
-      this.#set(instancePath(`${this.#id}.advertising`, node), claiming, atNs, sinceNs);
+      this.#setSignal(instancePath(`${this.#id}.advertising`, node), claiming, atNs, sinceNs);
     }
     this.#setTotal('claimants', getWorstCount(claims.map(({ size }) => size)), atNs, sinceNs);
   }
 
-  #update(tNs: number): void {
+  #updateHolders(tNs: number): void {
     for (const group of this.#groups.all) {
       const holders = [...this.#routers].flatMap(([node, router]) =>
         this.#holdsAddress(node, router, group) ? [node] : [],
@@ -240,11 +247,11 @@ export class VrrpReducer {
       group.transitions += holders.filter((node) => !group.holders.has(node)).length;
       group.holders = new Set(holders);
     }
-    const groups = this.#selected().filter(({ addresses }) => addresses.size > 0);
+    const groups = this.#getSelectedGroups().filter(({ addresses }) => addresses.size > 0);
     if (groups.length === 0) return;
     for (const node of this.#routers.keys()) {
       const holds = getCommonValue(groups.map(({ holders }) => holders.has(node)));
-      this.#set(instancePath(`${this.#id}.holds`, node), holds, tNs);
+      this.#setSignal(instancePath(`${this.#id}.holds`, node), holds, tNs);
     }
     const masters = groups.map(({ holders: [first, ...others] }) =>
       others.length > 0 ? 'several' : (first ?? 'none'),
@@ -257,7 +264,7 @@ export class VrrpReducer {
 
   #holdsAddress(node: string, router: VrrpRouterState, group: VrrpGroup): boolean {
     for (const [name, addresses] of router.addresses) {
-      if (router.down.has(name)) continue;
+      if (router.downInterfaces.has(name)) continue;
       for (const address of addresses) {
         if (group.addresses.has(address) && this.#belongsToGroup(group, address, node, name))
           return true;

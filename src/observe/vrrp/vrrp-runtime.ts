@@ -6,13 +6,13 @@ import type { VrrpParams } from './vrrp.ts';
 const TICK_NS = 1_000_000_000;
 
 export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
-  const unknowns = new UnknownReasons(context);
+  const unknownReasons = new UnknownReasons(context);
   const reducer = new VrrpReducer(
     context.id,
     params,
     context.lab.topology,
     context.set,
-    unknowns.report,
+    unknownReasons.report,
   );
   context.every(TICK_NS, () => {
     const nowNs = context.linkNamespace.now();
@@ -27,7 +27,7 @@ export const startVrrp: StartWatch<VrrpParams> = (params, context) => {
     onFrame(frame) {
       reducer.onFrame(frame);
     },
-    explain: () => unknowns.all,
+    explain: () => unknownReasons.all,
     stop: () => Promise.resolve(),
   });
 };

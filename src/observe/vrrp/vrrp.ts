@@ -57,41 +57,45 @@ export const vrrp: ObserverKind<VrrpParams> = {
   signals(id, params, topology) {
     const nodes = getVrrpNodes(params, topology);
     const common = { resolutionNs: EVENT_RESOLUTION_NS, unit: '' } as const;
-    const state = { ...common, valueType: 'state', states: [...nodes, 'none', 'several'] } as const;
-    const flag = { ...common, valueType: 'boolean' } as const;
-    const claims = { resolutionNs: ADVERT_RESOLUTION_NS };
-    const number = { ...common, valueType: 'count' } as const;
+    const stateFields = {
+      ...common,
+      valueType: 'state',
+      states: [...nodes, 'none', 'several'],
+    } as const;
+    const booleanFields = { ...common, valueType: 'boolean' } as const;
+    const advertResolution = { resolutionNs: ADVERT_RESOLUTION_NS };
+    const countFields = { ...common, valueType: 'count' } as const;
     return [
       {
-        ...number,
+        ...countFields,
         path: `${id}.masters`,
         unit: 'masters',
         range: { min: 0, max: nodes.length, isInteger: true },
         about: 'number of routers that hold the virtual address',
       },
-      { ...state, path: `${id}.master`, about: 'the router that holds the virtual address' },
+      { ...stateFields, path: `${id}.master`, about: 'the router that holds the virtual address' },
       {
-        ...number,
+        ...countFields,
         path: `${id}.transitions`,
         unit: 'transitions',
         about: 'number of times that a router acquired the virtual address, since the start',
       },
       {
-        ...number,
-        ...claims,
+        ...countFields,
+        ...advertResolution,
         path: `${id}.claimants`,
         unit: 'routers',
         about: 'number of routers that advertise as master',
       },
       ...nodes.flatMap((node) => [
         {
-          ...flag,
+          ...booleanFields,
           path: instancePath(`${id}.holds`, node),
           about: `${node} holds the virtual address`,
         },
         {
-          ...flag,
-          ...claims,
+          ...booleanFields,
+          ...advertResolution,
           path: instancePath(`${id}.advertising`, node),
           about: `${node} advertises as master`,
         },

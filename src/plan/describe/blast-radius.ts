@@ -9,7 +9,7 @@ import {
 import { iterateActiveSteps, findConcurrentSets } from '../steps/concurrent-steps.ts';
 import type { PluginKinds } from '../kinds.ts';
 import type { PlannedStep } from '../plan.ts';
-import { Reachability, type BlockedDirection, type SeveredGroup } from './reachability.ts';
+import { Reachability, type BlockedDirection, type DisconnectedGroup } from './reachability.ts';
 import { getPossibleTargets } from '../../fault/planned-fault.ts';
 
 /** The effects that a fault can have on one direction of a link, most severe first. */
@@ -35,12 +35,12 @@ export interface BlastRadius {
   /** The concurrent steps that disconnect the most node pairs, or null if no steps disconnect any. */
   readonly worst: {
     readonly steps: readonly string[];
-    readonly severed: readonly SeveredGroup[];
+    readonly severed: readonly DisconnectedGroup[];
   } | null;
 }
 
 /** One effect of a fault on one link direction. */
-interface DirectionHit {
+interface DirectionImpact {
   readonly link: string;
   readonly direction: Direction;
   readonly effect: LinkEffect;
@@ -56,21 +56,21 @@ export function computeBlastRadius(
 ): BlastRadius {
   const withFaults = steps.filter((step) => step.faults.length > 0).map((step) => ({ step }));
   const concurrentSets = new Map<string, readonly PlannedStep[]>();
-  for (const moment of iterateActiveSteps(withFaults)) {
-    for (const together of findConcurrentSets(moment)) {
+  for (const activeSteps of iterateActiveSteps(withFaults)) {
+    for (const together of findConcurrentSets(activeSteps)) {
       const set = together.map(({ step }) => step);
       concurrentSets.set(getStepNames(set).join('\0'), set);
     }
   }
   const reachability = new Reachability(topology);
-  const getHits = (fault: PlannedFault, target: FaultTarget): readonly DirectionHit[] =>
-    findHits(fault, target, faults[fault.kind], topology);
+  const getImpacts = (fault: PlannedFault, target: FaultTarget): readonly DirectionImpact[] =>
+    findImpacts(fault, target, faults[fault.kind], topology);
   let worst: BlastRadius['worst'] = null;
-  let pairs = 0;
+  let maxDisconnectedPairs = 0;
   for (const set of concurrentSets.values()) {
-    const found = findSevered(set, reachability, getHits);
-    if (found.pairs <= pairs) continue;
-    pairs = found.pairs;
+    const found = findSevered(set, reachability, getImpacts);
+    if (found.pairs <= maxDisconnectedPairs) continue;
+    maxDisconnectedPairs = found.pairs;
     worst = { steps: getStepNames(set), severed: found.severed };
   }
   const largestSet = [...concurrentSets.values()].reduce<readonly string[]>((best, set) => {
@@ -78,7 +78,7 @@ export function computeBlastRadius(
     return names.length > best.length ? names : best;
   }, []);
   return {
-    directions: findAffectedDirections(steps, topology, getHits),
+    directions: findAffectedDirections(steps, topology, getImpacts),
     nodes: findAffectedNodes(steps, topology),
     concurrentSteps: largestSet,
     worst,
@@ -90,22 +90,22 @@ function getStepNames(steps: readonly PlannedStep[]): readonly string[] {
   return [...new Set(steps.map(({ id }) => id.replace(/\[\d+\]$/u, '')))];
 }
 
-type HitFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionHit[];
+type ImpactFinder = (fault: PlannedFault, target: FaultTarget) => readonly DirectionImpact[];
 
 function findSevered(
   steps: readonly PlannedStep[],
   reachability: Reachability,
-  getHits: HitFinder,
+  getImpacts: ImpactFinder,
 ): ReturnType<Reachability['without']> {
   const all = steps.flatMap((step) => step.faults);
   let blocked: readonly BlockedDirection[] = all
     .filter(({ live }) => live === undefined)
-    .flatMap((fault) => filterCuts(getHits(fault, fault.target)));
+    .flatMap((fault) => filterCuts(getImpacts(fault, fault.target)));
   let found = reachability.without(blocked);
   // A signal selects only one of the choices, so assume the worst one.
   for (const fault of all.filter(({ live }) => live !== undefined)) {
     const options = getPossibleTargets(fault).map((target) => {
-      const together = [...blocked, ...filterCuts(getHits(fault, target))];
+      const together = [...blocked, ...filterCuts(getImpacts(fault, target))];
       return { together, result: reachability.without(together) };
     });
     const worst = options.reduce<(typeof options)[number] | undefined>(
@@ -119,58 +119,62 @@ function findSevered(
   return found;
 }
 
-function filterCuts(all: readonly DirectionHit[]): readonly BlockedDirection[] {
+function filterCuts(all: readonly DirectionImpact[]): readonly BlockedDirection[] {
   return all.filter(({ effect }) => effect === 'cut');
 }
 
-function findHits(
+function findImpacts(
   fault: PlannedFault,
   { directions, endpoints, nodes = [] }: FaultTarget,
   kind: FaultKind<unknown> | undefined,
   topology: Topology,
-): readonly DirectionHit[] {
+): readonly DirectionImpact[] {
   if (kind === undefined) return [];
-  const desiredStates = directions.flatMap((at) => kind.wants?.(fault.params, at, '') ?? []);
-  const takes = kind.acts === 'node' ? kind.takes : undefined;
-  const downNames = new Set(takes === 'node' ? nodes : takes === 'end' ? endpoints : []);
-  const getName = takes === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
+  const desiredEffects = directions.flatMap(
+    (wireDirection) => kind.wants?.(fault.params, wireDirection, '') ?? [],
+  );
+  const disabledPart = kind.acts === 'node' ? kind.takes : undefined;
+  const downNames = new Set(
+    disabledPart === 'node' ? nodes : disabledPart === 'end' ? endpoints : [],
+  );
+  const getName = disabledPart === 'node' ? ({ node }: TopologyEndpoint) => node : endpointName;
   const downLinks =
     downNames.size === 0
       ? []
       : topology.links.filter(({ a, b }) => [a, b].some((end) => downNames.has(getName(end))));
-  const bothDirections = downLinks.flatMap(({ id: link }): readonly DirectionHit[] => [
+  const bothDirections = downLinks.flatMap(({ id: link }): readonly DirectionImpact[] => [
     { link, direction: 'a>b', effect: 'cut' },
     { link, direction: 'b>a', effect: 'cut' },
   ]);
-  return [...desiredStates.flatMap(toHits), ...bothDirections];
+  return [...desiredEffects.flatMap(toImpacts), ...bothDirections];
 }
 
-function toHits(desired: DesiredEffect): readonly DirectionHit[] {
-  const at = { link: desired.link, direction: desired.direction };
+function toImpacts(desired: DesiredEffect): readonly DirectionImpact[] {
+  const wireDirection = { link: desired.link, direction: desired.direction };
   switch (desired.kind) {
     case 'cut':
-      return [{ ...at, effect: 'cut' }];
+      return [{ ...wireDirection, effect: 'cut' }];
     case 'carrier':
       // An interface without carrier neither sends nor receives.
       return [
-        { ...at, effect: 'cut' },
-        { ...at, direction: oppositeDirection(desired.direction), effect: 'cut' },
+        { ...wireDirection, effect: 'cut' },
+        { ...wireDirection, direction: oppositeDirection(desired.direction), effect: 'cut' },
       ];
     case 'drop': {
       const { sourceMacs, ...others } = desired.match;
       if (desired.ratio < 1 || Object.keys(others).length > 0)
-        return [{ ...at, effect: 'impaired' }];
-      return [{ ...at, effect: 'cut', ...(sourceMacs && { sources: sourceMacs }) }];
+        return [{ ...wireDirection, effect: 'impaired' }];
+      return [{ ...wireDirection, effect: 'cut', ...(sourceMacs && { sources: sourceMacs }) }];
     }
     case 'impair': {
       const matchesAll = Object.keys(desired.match).length === 0;
       const isCut = matchesAll && (desired.impairment.lossRatio ?? 0) >= 1;
-      return [{ ...at, effect: isCut ? 'cut' : 'impaired' }];
+      return [{ ...wireDirection, effect: isCut ? 'cut' : 'impaired' }];
     }
     case 'send':
-      return [{ ...at, effect: 'sent into' }];
+      return [{ ...wireDirection, effect: 'sent into' }];
     case 'join':
-      return [{ ...at, effect: 'joined' }];
+      return [{ ...wireDirection, effect: 'joined' }];
     default:
       return desired satisfies never;
   }
@@ -179,15 +183,17 @@ function toHits(desired: DesiredEffect): readonly DirectionHit[] {
 function findAffectedDirections(
   steps: readonly PlannedStep[],
   topology: Topology,
-  getHits: HitFinder,
+  getImpacts: ImpactFinder,
 ): readonly AffectedDirection[] {
   const found = new Map<string, { effects: Set<LinkEffect>; steps: PlannedStep[] }>();
   for (const step of steps) {
     for (const fault of step.faults) {
-      for (const hit of getPossibleTargets(fault).flatMap((target) => getHits(fault, target))) {
-        const key = `${hit.link} ${hit.direction}`;
+      for (const impact of getPossibleTargets(fault).flatMap((target) =>
+        getImpacts(fault, target),
+      )) {
+        const key = `${impact.link} ${impact.direction}`;
         const entry = found.get(key) ?? { effects: new Set(), steps: [] };
-        entry.effects.add(hit.effect);
+        entry.effects.add(impact.effect);
         entry.steps.push(step);
         found.set(key, entry);
       }

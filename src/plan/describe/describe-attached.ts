@@ -20,9 +20,9 @@ export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): r
 /** Describes the limitations of this lab. Endpoints with the same reason share a line. */
 function describeLabLimitations({ limits }: AttachedLab): readonly string[] {
   const endpointsByMessage = new Map<string, string[]>();
-  for (const { end, bars, why: reason } of limits) {
+  for (const { end, bars: unsupportedFaults, why: reason } of limits) {
     const message =
-      bars === 'all'
+      unsupportedFaults === 'all'
         ? `faults are not supported: ${reason}`
         : `delay, jitter and rate are not supported: ${reason}`;
     endpointsByMessage.set(message, [...(endpointsByMessage.get(message) ?? []), end]);

@@ -5,14 +5,14 @@ import {
   type LinkEffect,
   type AffectedDirection,
 } from './blast-radius.ts';
-import type { SeveredGroup } from './reachability.ts';
+import type { DisconnectedGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
 import { formatCount } from '../../scenario/format-count.ts';
 
 /** Longer lists do not help the reader. */
 const MAX_NAMES = 6;
 const MAX_LINKS = 6;
-const MAX_SEVERED = 4;
+const MAX_DISCONNECTED_GROUPS = 4;
 
 const EFFECT_LABELS: Readonly<Record<LinkEffect, string>> = {
   cut: 'cut',
@@ -46,7 +46,7 @@ export function describeBlastRadius(radius: BlastRadius, topology: Topology): re
       : []),
     ...(worst === null
       ? ['link faults never disconnect two nodes completely']
-      : describeSevered(worst.steps, worst.severed)),
+      : describeDisconnectedGroups(worst.steps, worst.severed)),
     'chaos keeps control of the lab during faults, because it does not use the links of the lab',
   ];
 }
@@ -65,8 +65,8 @@ function describeLinks(
     const affected = second === undefined ? [first] : [first, second];
     return `${id}: ${affected.map((direction) => `${formatNodeDirection(link, direction)} ${formatEffects(direction)}`).join('; ')}`;
   });
-  const rest = links.length - MAX_LINKS;
-  return rest > 0 ? [...lines, formatMore(rest, 'link')] : lines;
+  const omittedCount = links.length - MAX_LINKS;
+  return omittedCount > 0 ? [...lines, formatMore(omittedCount, 'link')] : lines;
 }
 
 /** Formats 'cut or impaired by steps ...'. */
@@ -76,22 +76,22 @@ function formatEffects({ effects, steps }: AffectedDirection): string {
     .join(' or ')} by ${formatSteps(steps)}`;
 }
 
-function describeSevered(
+function describeDisconnectedGroups(
   steps: readonly string[],
-  severed: readonly SeveredGroup[],
+  severed: readonly DisconnectedGroup[],
 ): readonly string[] {
   const lines = severed
-    .slice(0, MAX_SEVERED)
+    .slice(0, MAX_DISCONNECTED_GROUPS)
     .map(({ from, to, isMutual }) =>
       isMutual
         ? `${formatGroup(from)} and ${formatGroup(to)} cannot reach each other`
         : `${formatGroup(from)} cannot reach ${formatGroup(to)}`,
     );
-  const rest = severed.length - MAX_SEVERED;
+  const omittedCount = severed.length - MAX_DISCONNECTED_GROUPS;
   return [
     `worst case, during ${formatSteps(steps)}:`,
     ...lines.map((line) => `  ${line}`),
-    ...(rest > 0 ? [`  ${formatMore(rest, 'group')}`] : []),
+    ...(omittedCount > 0 ? [`  ${formatMore(omittedCount, 'group')}`] : []),
   ];
 }
 
@@ -114,7 +114,7 @@ function formatMore(count: number, noun: string): string {
 }
 
 function formatNames(names: readonly string[]): string {
-  const rest = names.length - MAX_NAMES;
-  const shown = names.slice(0, MAX_NAMES).join(', ');
-  return rest > 0 ? `${shown} and ${String(rest)} more` : shown;
+  const omittedCount = names.length - MAX_NAMES;
+  const listedNames = names.slice(0, MAX_NAMES).join(', ');
+  return omittedCount > 0 ? `${listedNames} and ${String(omittedCount)} more` : listedNames;
 }

@@ -24,17 +24,17 @@ function formatSlowerLinkNote(
   kind: FaultKind<unknown> | undefined,
 ): string {
   const [first] = target.directions;
-  const desiredStates = (first === undefined ? undefined : kind?.wants?.(params, first, '')) ?? [];
-  const rates = desiredStates.flatMap((desired) =>
+  const desiredEffects = (first === undefined ? undefined : kind?.wants?.(params, first, '')) ?? [];
+  const rates = desiredEffects.flatMap((desired) =>
     desired.kind === 'impair' ? (desired.impairment.rateBitPerSec ?? []) : [],
   );
   const linkIds = new Set(target.directions.map(({ link }) => link));
-  const slower = links.find(
+  const slowerLink = links.find(
     ({ id, rateBitPerSec }) => linkIds.has(id) && rates.some((rate) => rate > rateBitPerSec),
   );
-  if (slower === undefined) return '';
-  const value = formatQuantity({ dimension: 'bit-rate', value: slower.rateBitPerSec });
-  return ` (${slower.id} is already limited to ${value} by vars.chaos.rate in the lab)`;
+  if (slowerLink === undefined) return '';
+  const value = formatQuantity({ dimension: 'bit-rate', value: slowerLink.rateBitPerSec });
+  return ` (${slowerLink.id} is already limited to ${value} by vars.chaos.rate in the lab)`;
 }
 
 function formatRandomPicks({ picked = [] }: PlannedFault): string {

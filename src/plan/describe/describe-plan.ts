@@ -98,12 +98,12 @@ function describeSteps(steps: readonly PlannedStep[], kinds: PluginKinds): reado
   const margin = ' '.repeat(width + idWidth + 4);
   return steps.flatMap((step, index) => {
     const when = `${(times[index] ?? '').padEnd(width)}  ${step.id.padEnd(idWidth)}`;
-    const more = [
+    const detailLines = [
       ...describeTriggers(step),
       ...describeFlapping(step),
       ...describeRoundTrips(step, kinds),
     ].map((line) => `${margin}${line}`);
-    return [`${when}  ${step.describe}`, ...more];
+    return [`${when}  ${step.describe}`, ...detailLines];
   });
 }
 

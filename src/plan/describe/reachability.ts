@@ -5,7 +5,7 @@ import type { WireDirection } from '../../desired-state/desired-effect.ts';
 export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };
 
 /** The nodes in `from` have no path left to the nodes in `to`. */
-export interface SeveredGroup {
+export interface DisconnectedGroup {
   readonly from: readonly string[];
   readonly to: readonly string[];
   /** Whether the reverse direction is severed too. */
@@ -51,21 +51,21 @@ export class Reachability {
     }
     this.#edges = edges;
     this.#macs = macs;
-    const before: (readonly number[])[] = [];
+    const connectedByNode: (readonly number[])[] = [];
     for (const from of this.#names.keys()) {
-      if (before[from] !== undefined) continue;
+      if (connectedByNode[from] !== undefined) continue;
       const connected = [...this.#findReachable(from, () => false)].sort(
         (one, other) => one - other,
       );
-      for (const node of connected) before[node] = connected;
+      for (const node of connected) connectedByNode[node] = connected;
     }
-    this.#initiallyConnected = before;
+    this.#initiallyConnected = connectedByNode;
   }
 
   /** Returns the number of ordered pairs that these blocks sever, and the severed groups. */
   without(blocked: readonly BlockedDirection[]): {
     readonly pairs: number;
-    readonly severed: readonly SeveredGroup[];
+    readonly severed: readonly DisconnectedGroup[];
   } {
     const fullyBlocked = new Set<string>();
     const bySource = new Map<string, Set<string>>();
@@ -88,22 +88,23 @@ export class Reachability {
     fullyBlocked: ReadonlySet<string>,
     bySource: ReadonlyMap<string, ReadonlySet<string>>,
   ): readonly LostReachability[] {
-    const silenced = new Set([...bySource.values()].flatMap((macs) => [...macs]));
-    const isSilenced = (node: number): boolean =>
-      silenced.size > 0 && [...(this.#macs[node] ?? [])].some((mac) => silenced.has(mac));
+    const blockedMacs = new Set([...bySource.values()].flatMap((macs) => [...macs]));
+    const hasBlockedMac = (node: number): boolean =>
+      blockedMacs.size > 0 && [...(this.#macs[node] ?? [])].some((mac) => blockedMacs.has(mac));
     const visited = new Set<number>();
     const lost: LostReachability[] = [];
     for (const node of this.#names.keys()) {
       if (visited.has(node)) continue;
-      const silencedMacs = isSilenced(node) ? [...(this.#macs[node] ?? [])] : [];
+      const blockedNodeMacs = hasBlockedMac(node) ? [...(this.#macs[node] ?? [])] : [];
       const isBlocked = (key: string): boolean =>
-        fullyBlocked.has(key) || silencedMacs.some((mac) => bySource.get(key)?.has(mac) === true);
+        fullyBlocked.has(key) ||
+        blockedNodeMacs.some((mac) => bySource.get(key)?.has(mac) === true);
       const reachable = this.#findReachable(node, isBlocked);
       const component =
-        silencedMacs.length > 0
+        blockedNodeMacs.length > 0
           ? [node]
           : [...this.#findReachable(node, isBlocked, 'reverse')].filter(
-              (other) => reachable.has(other) && !isSilenced(other),
+              (other) => reachable.has(other) && !hasBlockedMac(other),
             );
       for (const other of component) visited.add(other);
       const to = (this.#initiallyConnected[node] ?? []).filter((other) => !reachable.has(other));
@@ -120,8 +121,8 @@ export class Reachability {
   ): ReadonlySet<number> {
     const reached = new Set([from]);
     const pending = [from];
-    for (let at = pending.pop(); at !== undefined; at = pending.pop()) {
-      for (const { to, [direction]: key } of this.#edges[at] ?? []) {
+    for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+      for (const { to, [direction]: key } of this.#edges[node] ?? []) {
         if (reached.has(to) || isBlocked(key)) continue;
         reached.add(to);
         pending.push(to);
@@ -131,7 +132,7 @@ export class Reachability {
   }
 
   /** Groups the nodes that lost the same destinations. Two groups that lost each other are reported once. */
-  #toGroups(lost: readonly LostReachability[]): readonly SeveredGroup[] {
+  #toGroups(lost: readonly LostReachability[]): readonly DisconnectedGroup[] {
     const groups = new Map<string, LostReachability>();
     for (const { from, to } of lost) {
       const key = to.join(' ');
@@ -141,7 +142,7 @@ export class Reachability {
     const names = (numbers: readonly number[]): readonly string[] =>
       numbers.map((number) => this.#names[number] ?? '');
     const reported = new Set<string>();
-    return [...groups.values()].flatMap(({ from, to }): readonly SeveredGroup[] => {
+    return [...groups.values()].flatMap(({ from, to }): readonly DisconnectedGroup[] => {
       const [fromKey, toKey] = [from.join(' '), to.join(' ')];
       if (reported.has(fromKey)) return [];
       // Check whether the other group lost exactly this group.

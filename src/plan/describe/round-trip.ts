@@ -24,14 +24,14 @@ export function describeRoundTrips(step: PlannedStep, kinds: PluginKinds): reado
       const before = link.get(direction.direction);
       link.set(
         direction.direction,
-        before === undefined ? impairment : combine(before, impairment),
+        before === undefined ? impairment : combineImpairments(before, impairment),
       );
     }
   }
   return [...byLink].map(([link, directions]) => {
-    const both = [...directions.values()].reduce(combine);
+    const roundTrip = [...directions.values()].reduce(combineImpairments);
     const oneWayNote = directions.size === 1 ? ' (only one direction is affected)' : '';
-    return `round trip over ${link}: ${formatImpairment(both)}${oneWayNote}`;
+    return `round trip over ${link}: ${formatImpairment(roundTrip)}${oneWayNote}`;
   });
 }
 
@@ -63,7 +63,7 @@ function getImpairment(
   return impairment.delayNs > 0 || impairment.lossRatio > 0 ? impairment : undefined;
 }
 
-function combine(a: PathImpairment, b: PathImpairment): PathImpairment {
+function combineImpairments(a: PathImpairment, b: PathImpairment): PathImpairment {
   return {
     delayNs: a.delayNs + b.delayNs,
     // The jitters are independent, so their variances add.

@@ -1,6 +1,6 @@
 import { substituteParams } from '../../scenario/params.ts';
 import { rejectUnknownName } from '../../scenario/rejection.ts';
-import { addIssues } from '../../scenario/schema-problems.ts';
+import { addSchemaIssues } from '../../scenario/schema-problems.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import { commandLine } from '../../scenario/units.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
@@ -8,7 +8,7 @@ import { parseConditionsAt } from '../conditions.ts';
 import type { PlannedAction, PlannedGuard } from '../plan.ts';
 import { parseDurationAt } from '../plan-context.ts';
 import type { SignalPlanContext } from '../plan-context.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 
 const argvSchema = commandLine();
 
@@ -49,9 +49,9 @@ function resolveCommand(
   const problemCount = problems.count;
   const substituted = substituteParams(problems, path, argv, params);
   if (problems.count > problemCount) return undefined;
-  const result = argvSchema.safeParse(substituted, PLAIN_MESSAGES);
+  const result = argvSchema.safeParse(substituted, USER_ERROR_MESSAGES);
   if (result.success) return result.data;
-  addIssues(problems, path, result.error, argvSchema);
+  addSchemaIssues(problems, path, result.error, argvSchema);
   return undefined;
 }
 

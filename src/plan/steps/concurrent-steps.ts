@@ -1,6 +1,6 @@
 import type { PlannedStep, WindowBoundary } from '../plan.ts';
 
-export interface WithStep {
+export interface StepContainer {
   readonly step: PlannedStep;
 }
 
@@ -8,11 +8,11 @@ export interface WithStep {
  * Yields the steps that may be active at each time when a fault becomes active, in plan order. These are the active
  * steps with fixed times, plus all steps that are timed at run time.
  */
-export function* iterateActiveSteps<T extends WithStep>(
+export function* iterateActiveSteps<T extends StepContainer>(
   items: readonly T[],
 ): Generator<readonly T[]> {
-  const live = items.filter(({ step }) => step.starts !== undefined);
-  if (live.length > 0) yield live;
+  const runtimeTimedItems = items.filter(({ step }) => step.starts !== undefined);
+  if (runtimeTimedItems.length > 0) yield runtimeTimedItems;
   const spans = items
     .filter(({ step }) => step.starts === undefined)
     .flatMap((item) => item.step.active.map(({ fromNs, toNs }) => ({ item, fromNs, toNs })))
@@ -23,13 +23,13 @@ export function* iterateActiveSteps<T extends WithStep>(
   let activeSpans: typeof spans = [];
   for (const span of spans) {
     activeSpans = [...activeSpans.filter(({ toNs }) => toNs > span.fromNs), span];
-    const current = new Set([...activeSpans.map(({ item }) => item), ...live]);
+    const current = new Set([...activeSpans.map(({ item }) => item), ...runtimeTimedItems]);
     yield [...current].sort((a, b) => indexOfItem(a) - indexOfItem(b));
   }
 }
 
 /** Returns the maximal subsets of these steps that may all be active at the same time. */
-export function findConcurrentSets<T extends WithStep>(
+export function findConcurrentSets<T extends StepContainer>(
   items: readonly T[],
 ): readonly (readonly T[])[] {
   // The steps with fixed times are all active at this point.
@@ -44,12 +44,12 @@ export function findConcurrentSets<T extends WithStep>(
       found.push(items.filter((item) => set.includes(item)));
       return;
     }
-    let [rest, tried] = [candidates, excluded];
+    let [rest, triedItems] = [candidates, excluded];
     for (const item of candidates.filter((other) => !canOverlap(pivot, other))) {
       const isNeighbor = (other: T): boolean => canOverlap(item, other);
-      extend([...set, item], rest.filter(isNeighbor), tried.filter(isNeighbor));
+      extend([...set, item], rest.filter(isNeighbor), triedItems.filter(isNeighbor));
       rest = rest.filter((other) => other !== item);
-      tried = [...tried, item];
+      triedItems = [...triedItems, item];
     }
   };
   extend([], items, []);

@@ -1,6 +1,6 @@
 import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
 import { exponential, uniform } from '../../fault/random.ts';
-import { foldParams } from '../../scenario/expression/type-check.ts';
+import { evaluateParamExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import { evaluateDuration } from '../../scenario/expression/time.ts';
@@ -103,7 +103,7 @@ export function parseDistributionAt(
 /** @throws ExpressionError */
 function parseArgument({ params }: PlanContext, text: string, type: DistributionArgument): number {
   if (type === 'duration') return evaluateDuration(parseExpression(text), params);
-  const value = foldParams(parseExpression(text), params);
+  const value = evaluateParamExpression(parseExpression(text), params);
   if (typeof value === 'object' && value.dimension === 'count') return value.value;
   throw new ExpressionError(0, `'${text.trim()}' is not a number without a unit`);
 }

@@ -1,24 +1,24 @@
 import { formatFaultName } from '../../fault/fault-name.ts';
 import type { DesiredEffect } from '../../desired-state/desired-effect.ts';
 import { findFaultConflict } from '../../desired-state/conflicts.ts';
-import { iterateActiveSteps, findConcurrentSets, type WithStep } from './concurrent-steps.ts';
+import { iterateActiveSteps, findConcurrentSets, type StepContainer } from './concurrent-steps.ts';
 import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 
 /** A step with its link impairments. Only impairments can conflict, because of the limits of netem. */
-interface StepImpairments extends WithStep {
+interface StepImpairments extends StepContainer {
   readonly step: PlannedStep;
   readonly impairments: readonly DesiredEffect[];
 }
 
 /** Reports incompatible faults that are active at the same time, whether they belong to one step or several. */
 export function reportFaultConflicts(context: PlanContext, steps: readonly PlannedStep[]): void {
-  const impairing: StepImpairments[] = steps
+  const impairingSteps: StepImpairments[] = steps
     .map((step) => ({ step, impairments: getStepImpairments(context, step) }))
     .filter(({ impairments }) => impairments.length > 0);
   const reported = new Set<string>();
   const visited = new Set<string>();
-  for (const candidates of iterateActiveSteps(impairing)) {
+  for (const candidates of iterateActiveSteps(impairingSteps)) {
     // A flap produces the same set of steps many times.
     const key = candidates.map(({ step }) => step.id).join('\0');
     if (visited.has(key)) continue;
@@ -48,8 +48,8 @@ function findMinimalConflict(concurrent: readonly StepImpairments[]): readonly S
   if (getConflictReason(concurrent) === undefined) return [];
   let subset = concurrent;
   for (const item of concurrent.toReversed()) {
-    const without = subset.filter((other) => other !== item);
-    if (getConflictReason(without) !== undefined) subset = without;
+    const withoutItem = subset.filter((other) => other !== item);
+    if (getConflictReason(withoutItem) !== undefined) subset = withoutItem;
   }
   return subset;
 }

@@ -26,10 +26,10 @@ export function planActivePeriods(
 ): readonly FaultSpan[] | undefined {
   if (step.flap === undefined) return [{ fromNs: startNs, toNs: endNs }];
   const flapPath = [...path, 'flap'];
-  const on = parsePeriod(context, [...flapPath, 'on'], step.flap.on);
-  const off = parsePeriod(context, [...flapPath, 'off'], step.flap.off);
-  if (on === undefined || off === undefined) return undefined;
-  if (typeof on === 'number' && on >= endNs - startNs) {
+  const onDuration = parsePeriod(context, [...flapPath, 'on'], step.flap.on);
+  const offDuration = parsePeriod(context, [...flapPath, 'off'], step.flap.off);
+  if (onDuration === undefined || offDuration === undefined) return undefined;
+  if (typeof onDuration === 'number' && onDuration >= endNs - startNs) {
     context.problems.add(
       [...flapPath, 'on'],
       `the fault would not flap: the step ends before the first 'off' period`,
@@ -46,9 +46,9 @@ export function planActivePeriods(
       );
       return undefined;
     }
-    const toNs = fromNs + drawDuration(on, random);
+    const toNs = fromNs + drawDuration(onDuration, random);
     spans.push({ fromNs, toNs: Math.min(toNs, endNs) });
-    fromNs = toNs + drawDuration(off, random);
+    fromNs = toNs + drawDuration(offDuration, random);
   }
   return spans;
 }

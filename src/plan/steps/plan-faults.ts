@@ -4,14 +4,14 @@ import type { PlannedFault } from '../../fault/planned-fault.ts';
 import { createRandomStream } from '../../fault/random.ts';
 import { substituteParams } from '../../scenario/params.ts';
 import { getFaultKeys, rejectMultipleFaults } from '../../scenario/rules.ts';
-import { addIssues, addUnknownKey } from '../../scenario/schema-problems.ts';
+import { addSchemaIssues, addUnknownKey } from '../../scenario/schema-problems.ts';
 import { stepKeys } from '../../scenario/schema-step.ts';
 import type { StepData } from '../../scenario/schema-step.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import { planFaultTarget } from '../target/dynamic-target.ts';
 import type { PlanContext, SignalPlanContext } from '../plan-context.ts';
 import { targetKeys } from '../target/resolve-target.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 import { isMap } from '../../scenario/is-map.ts';
 
 /**
@@ -26,7 +26,7 @@ export function createFaultPlanner(
   let faults: readonly PlannedFault[] | undefined;
   return (window) => {
     const needsPlanning = faults === undefined || faults.some(({ picked }) => picked !== undefined);
-    faults = needsPlanning ? planFaults({ context, window }, path, step) : faults;
+    faults = needsPlanning ? planFaults({ context, windowId: window }, path, step) : faults;
     return faults ?? [];
   };
 }
@@ -34,7 +34,7 @@ export function createFaultPlanner(
 interface FaultPlanScope {
   readonly context: SignalPlanContext;
   /** The ID of the step's window. */
-  readonly window: string;
+  readonly windowId: string;
 }
 
 function planFaults(
@@ -46,17 +46,17 @@ function planFaults(
   // A key that is not a fault kind is a different mistake, which is reported below.
   const areKinds = keys.every((key) => Object.hasOwn(scope.context.kinds.faults, key));
   if (areKinds) rejectMultipleFaults(scope.context.problems, path, keys);
-  const single = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
-  const several = (step.faults ?? []).flatMap((fault, index) =>
+  const inlineFaults = keys.map((kind) => planFault(scope, path, kind, step[kind], stepKeys));
+  const listedFaults = (step.faults ?? []).flatMap((fault, index) =>
     Object.entries(fault).map(([kind, value]) =>
       planFault(scope, [...path, 'faults', index], kind, value, []),
     ),
   );
-  return [...single, ...several].filter((fault) => fault !== undefined);
+  return [...inlineFaults, ...listedFaults].filter((fault) => fault !== undefined);
 }
 
 function planFault(
-  { context, window }: FaultPlanScope,
+  { context, windowId }: FaultPlanScope,
   parent: YamlPath,
   name: string,
   value: unknown,
@@ -87,14 +87,14 @@ function planFault(
   const faultParams = Object.fromEntries(
     Object.entries(substituted).filter((entry) => !isTarget(entry)),
   );
-  const unfolded = kind.unfold?.(faultParams) ?? { written: faultParams };
-  if (!('written' in unfolded)) {
-    problems.addRejection(path, unfolded);
+  const expanded = kind.unfold?.(faultParams) ?? { written: faultParams };
+  if (!('written' in expanded)) {
+    problems.addRejection(path, expanded);
     return undefined;
   }
-  const result = kind.schema.safeParse(unfolded.written, PLAIN_MESSAGES);
+  const result = kind.schema.safeParse(expanded.written, USER_ERROR_MESSAGES);
   if (!result.success) {
-    addIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
+    addSchemaIssues(problems, path, result.error, kind.schema, kind.saysWhere ? [] : targetKeys);
     return undefined;
   }
   const problem = kind.refuse?.(result.data);
@@ -109,7 +109,7 @@ function planFault(
     return { kind: name, params: resolved.params, target };
   }
   const targetData = Object.fromEntries(Object.entries(substituted).filter(isTarget));
-  const random = createRandomStream(context.seed, 'pick', window, ...path.map(String));
+  const random = createRandomStream(context.seed, 'pick', windowId, ...path.map(String));
   const resolvedTarget = planFaultTarget(context, path, {
     kind,
     params: resolved.params,
@@ -140,12 +140,12 @@ function resolveLabReferences(
 }
 
 function readReferencedFile(
-  { files, problems }: PlanContext,
+  { readFile, problems }: PlanContext,
   name: string,
   subPath: YamlPath,
 ): ReferencedFile | undefined {
   try {
-    const { path: file, text } = files(name);
+    const { path: file, text } = readFile(name);
     return {
       text,
       refuse: ({ line, column }, { message, ...extra }) => {

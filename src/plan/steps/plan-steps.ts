@@ -40,9 +40,17 @@ export function planSteps(context: SignalPlanContext): readonly PlannedStep[] {
         const describe = descriptions.join('; ');
         if (act !== undefined)
           return [{ ...window, position, active: [], faults, act, describe: describeAction(act) }];
-        const several = descriptions.length > 1 && { describeEach: descriptions };
+        const perFaultDescriptions = descriptions.length > 1 && { describeEach: descriptions };
         return [
-          { ...window, position, active, faults, ...(guard && { guard }), describe, ...several },
+          {
+            ...window,
+            position,
+            active,
+            faults,
+            ...(guard && { guard }),
+            describe,
+            ...perFaultDescriptions,
+          },
         ];
       });
     },
@@ -58,8 +66,8 @@ function describeAction({ node, argv, rc }: PlannedAction): string {
 
 /** Steps whose start is decided at run time come last, ordered by their latest possible start. */
 function compareByStart(a: PlannedStep, b: PlannedStep): number {
-  const [liveA, liveB] = [a.starts !== undefined, b.starts !== undefined];
-  if (liveA !== liveB) return liveA ? 1 : -1;
+  const [isRuntimeTimedA, isRuntimeTimedB] = [a.starts !== undefined, b.starts !== undefined];
+  if (isRuntimeTimedA !== isRuntimeTimedB) return isRuntimeTimedA ? 1 : -1;
   return (a.latest ?? a).startNs - (b.latest ?? b).startNs;
 }
 
@@ -72,14 +80,14 @@ function isTooLong(
 ): boolean {
   const activeNs = Math.max(...active.map(({ fromNs, toNs }) => toNs - fromNs));
   for (const { kind, params } of faults) {
-    const longest = kinds.faults[kind]?.longest?.(params);
-    if (longest === undefined || activeNs <= longest.ns) continue;
+    const maxDuration = kinds.faults[kind]?.longest?.(params);
+    if (maxDuration === undefined || activeNs <= maxDuration.ns) continue;
     problems.add(
       [...path, 'id'],
       `${kind} would be active for ${formatDuration(activeNs)}, which is too long`,
       {
-        expected: `at most ${formatDuration(longest.ns)}`,
-        hint: longest.hint(formatDuration(activeNs)),
+        expected: `at most ${formatDuration(maxDuration.ns)}`,
+        hint: maxDuration.hint(formatDuration(activeNs)),
       },
     );
     return true;

@@ -1,4 +1,4 @@
-import { foldParams } from '../../scenario/expression/type-check.ts';
+import { evaluateParamExpression } from '../../scenario/expression/type-check.ts';
 import { ExpressionError } from '../../scenario/expression/expression-error.ts';
 import { parseExpression } from '../../scenario/expression/parse.ts';
 import type { Params } from '../../scenario/params.ts';
@@ -65,7 +65,7 @@ export function getRepetitionNames({ id, times }: StepData, params: Params): rea
 
 /** @throws ExpressionError */
 function parseRepetitionCount(times: string, params: Params): number {
-  const count = foldParams(parseExpression(times), params);
+  const count = evaluateParamExpression(parseExpression(times), params);
   const n = typeof count === 'object' && count.dimension === 'count' ? count.value : NaN;
   if (Number.isInteger(n) && n >= 1 && n <= MAX_REPETITIONS) return n;
   throw new ExpressionError(0, `'${times}' is not a valid number of repetitions`, {

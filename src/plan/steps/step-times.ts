@@ -76,14 +76,14 @@ class StepTimeResolver {
   /** The steps that are being resolved, used to detect cycles. */
   readonly #inProgress: number[] = [];
   /** The index of each step by name. */
-  readonly #indices: ReadonlyMap<string, number>;
+  readonly #indexById: ReadonlyMap<string, number>;
   /** The names of all windows. Cached because there may be many, and every time expression needs them. */
-  #names: ReadonlySet<string> | undefined;
+  #cachedSpanNames: ReadonlySet<string> | undefined;
 
   constructor(context: SignalPlanContext, steps: ReadonlyMap<number, StepData>) {
     this.#context = context;
     this.#steps = steps;
-    this.#indices = new Map([...steps].map(([index, { id }]) => [id, index]));
+    this.#indexById = new Map([...steps].map(([index, { id }]) => [id, index]));
   }
 
   resolveAll(): readonly TimedStep[] {
@@ -101,12 +101,12 @@ class StepTimeResolver {
     const visited = new Set<number>();
     const stack = [...this.#steps.keys()].reverse();
     for (let index = stack.at(-1); index !== undefined; index = stack.at(-1)) {
-      const needed = visited.has(index)
+      const unvisitedDependencies = visited.has(index)
         ? []
         : this.#getDependencies(index).filter((at) => !visited.has(at));
       visited.add(index);
-      stack.push(...needed);
-      if (needed.length > 0) continue;
+      stack.push(...unvisitedDependencies);
+      if (unvisitedDependencies.length > 0) continue;
       // Steps in a cycle are left out here. They are resolved in file order, which reports the cycle.
       if (this.#getDependencies(index).every((at) => order.has(at))) order.add(index);
       stack.pop();
@@ -118,13 +118,13 @@ class StepTimeResolver {
     const { at, after, until, when } = this.#steps.get(index) ?? {};
     const texts = [at, after, when?.after, typeof until === 'string' ? until : undefined];
     const names = texts.flatMap((text) => text?.match(/[A-Za-z_][\w-]*/gu) ?? []);
-    return names.flatMap((name) => this.#indices.get(name) ?? []);
+    return names.flatMap((name) => this.#indexById.get(name) ?? []);
   }
 
   #getWindows(index: number): readonly StepWindow[] {
-    const before = this.#resolved.get(index);
+    const cached = this.#resolved.get(index);
     const step = this.#steps.get(index);
-    if (before !== undefined || step === undefined) return before ?? [];
+    if (cached !== undefined || step === undefined) return cached ?? [];
     this.#inProgress.push(index);
     const windows = this.#computeWindows(['timeline', index], step);
     this.#inProgress.pop();
@@ -154,14 +154,16 @@ class StepTimeResolver {
       context.problems.add([...path, key], `step '${step.id}' would end at or before its start`);
       return undefined;
     }
-    const guarded = step.guard === undefined ? undefined : ({ type: 'guard' } as const);
-    const ends = end.ends ?? guarded;
-    const isLive = typeof start !== 'number' || ends !== undefined;
+    const guardEnd = step.guard === undefined ? undefined : ({ type: 'guard' } as const);
+    const ends = end.ends ?? guardEnd;
+    const isRuntimeTimed = typeof start !== 'number' || ends !== undefined;
     return {
       id: step.id,
       ...(typeof start !== 'number' && { starts: start }),
       ...(ends !== undefined && { ends }),
-      ...(isLive && { latest: { startNs: latestStartNs, endNs: latestStartNs + end.lengthNs } }),
+      ...(isRuntimeTimed && {
+        latest: { startNs: latestStartNs, endNs: latestStartNs + end.lengthNs },
+      }),
       startNs,
       endNs: startNs + end.lengthNs,
     };
@@ -213,9 +215,9 @@ class StepTimeResolver {
   }
 
   /** Returns the latest possible time, in ns since ready. */
-  #latestNs(moment: PlannedTimePoint): number {
-    if (typeof moment === 'number') return moment;
-    const { of, edge, offsetNs } = moment;
+  #latestNs(timePoint: PlannedTimePoint): number {
+    if (typeof timePoint === 'number') return timePoint;
+    const { of, edge, offsetNs } = timePoint;
     const window = of === 'ready' ? undefined : this.#findSpan(of);
     if (window === undefined) return offsetNs;
     const { startNs, endNs } = window.latest ?? window;
@@ -280,7 +282,7 @@ class StepTimeResolver {
 
   #findSpan(name: string): StepSpan | undefined {
     const [base = name] = name.split('[');
-    const index = this.#indices.get(base);
+    const index = this.#indexById.get(base);
     if (index === undefined) return undefined;
     const from = this.#inProgress.indexOf(index);
     if (from >= 0) {
@@ -293,9 +295,9 @@ class StepTimeResolver {
 
   #getSpanNames(): ReadonlySet<string> {
     const { params } = this.#context;
-    this.#names ??= new Set(
+    this.#cachedSpanNames ??= new Set(
       [...this.#steps.values()].flatMap((step) => [step.id, ...getRepetitionNames(step, params)]),
     );
-    return this.#names;
+    return this.#cachedSpanNames;
   }
 }

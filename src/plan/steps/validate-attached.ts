@@ -58,13 +58,13 @@ function findUnsupportedReasons(
     .filter((node) => !lab.attached.nodes.some((item) => item.name === node))
     .map((node) => `cannot be applied to '${String(node)}', which is not a container`);
   const directions = targets.flatMap((target) => target.directions);
-  const desiredStates = directions.flatMap(
+  const desiredEffects = directions.flatMap(
     (direction) => kind.wants?.(fault.params, direction, name) ?? [],
   );
   return [
     ...(kindReason === null ? [] : [kindReason]),
     ...missingNodes,
-    ...desiredStates.flatMap(
+    ...desiredEffects.flatMap(
       (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, lab) ?? [],
     ),
   ];

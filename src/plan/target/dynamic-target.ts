@@ -34,7 +34,7 @@ export function planFaultTarget(
   const { kind, params, random } = target;
   const written: Record<string, unknown> = { ...target.written };
   const picked: PickedTarget[] = [];
-  const liveKeys: string[] = [];
+  const signalSelectedKeys: string[] = [];
   for (const key of targetKeys) {
     const value = written[key];
     if (isMapWith(value, 'pick')) {
@@ -43,12 +43,15 @@ export function planFaultTarget(
       picked.push(found);
       const [only] = found.names;
       written[key] = found.names.length === 1 ? only : found.names;
-    } else if (isMapWith(value, 'now')) liveKeys.push(key);
+    } else if (isMapWith(value, 'now')) signalSelectedKeys.push(key);
   }
   const pickedField = picked.length === 0 ? {} : { picked };
-  const [key, second] = liveKeys;
+  const [key, second] = signalSelectedKeys;
   if (second !== undefined) {
-    context.problems.addKey([...path, second], "a fault can use 'now' for only one of its targets");
+    context.problems.addAtKey(
+      [...path, second],
+      "a fault can use 'now' for only one of its targets",
+    );
     return undefined;
   }
   if (key !== undefined) {
@@ -67,9 +70,9 @@ function pickTargets(
   { pick: requested, of, ...others }: Readonly<Record<string, unknown>>,
   random: RandomGenerator,
 ): PickedTarget | undefined {
-  const [other] = Object.keys(others);
-  if (other !== undefined) {
-    problems.addKey([...path, other], `'${other}' cannot be used with 'pick'`, {
+  const [unknownKey] = Object.keys(others);
+  if (unknownKey !== undefined) {
+    problems.addAtKey([...path, unknownKey], `'${unknownKey}' cannot be used with 'pick'`, {
       expected: "only the keys 'pick' and 'of'",
     });
     return undefined;
@@ -114,8 +117,8 @@ function planLiveTarget(
 ): LiveTarget | undefined {
   const nowPath = [...path, key, 'now'];
   const { now, ...others } = written[key] as Readonly<Record<string, unknown>>;
-  const [other] = Object.keys(others);
-  if (other !== undefined || typeof now !== 'string') {
+  const [unknownKey] = Object.keys(others);
+  if (unknownKey !== undefined || typeof now !== 'string') {
     const message = "'now' takes the name of a signal and cannot be combined with other keys";
     context.problems.add([...path, key], message, { expected: '{now: gw.master}' });
     return undefined;

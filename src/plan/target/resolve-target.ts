@@ -4,12 +4,12 @@ import type { FaultTarget } from '../../fault/planned-fault.ts';
 import { endpointName, findLinksByName } from '../../lab/topology.ts';
 import type { TopologyLink } from '../../lab/topology.ts';
 import { validateLinkNames } from '../../observe/topology-queries.ts';
-import { addIssues } from '../../scenario/schema-problems.ts';
+import { addSchemaIssues } from '../../scenario/schema-problems.ts';
 import type { YamlPath } from '../../scenario/yaml.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 import { findLinkEnd, resolveDirectionToward } from './link-ends.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { PLAIN_MESSAGES } from '../../scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../scenario/issue-messages.ts';
 
 interface TargetSpec {
   readonly node?: string | readonly string[] | undefined;
@@ -88,9 +88,9 @@ export function resolveTarget(
   data: Readonly<Record<string, unknown>>,
 ): FaultTarget | undefined {
   const { problems } = context;
-  const result = targetSchema.safeParse(data, PLAIN_MESSAGES);
+  const result = targetSchema.safeParse(data, USER_ERROR_MESSAGES);
   if (!result.success) {
-    addIssues(problems, path, result.error, targetSchema);
+    addSchemaIssues(problems, path, result.error, targetSchema);
     return undefined;
   }
   const spec = result.data;
@@ -107,11 +107,11 @@ export function resolveTarget(
   }
   if (spec.direction !== undefined && spec.end === undefined) {
     const hint = "use 'toward' to choose a direction of a link";
-    problems.addKey([...path, 'direction'], "'direction' can only be used with 'end'", { hint });
+    problems.addAtKey([...path, 'direction'], "'direction' can only be used with 'end'", { hint });
     return undefined;
   }
   if (spec.direction !== undefined && spec.toward !== undefined) {
-    problems.addKey([...path, 'toward'], "'direction' and 'toward' cannot be used together");
+    problems.addAtKey([...path, 'toward'], "'direction' and 'toward' cannot be used together");
     return undefined;
   }
   return spec.end === undefined ? resolveLinksTarget(input) : resolveEndsTarget(input);
@@ -127,7 +127,7 @@ function resolveNodesTarget(
 ): FaultTarget | undefined {
   for (const key of ['link', 'end', 'toward', 'direction'] as const) {
     if (spec[key] === undefined) continue;
-    problems.addKey([...path, key], `'${kind.name}' is a node fault and does not take '${key}'`, {
+    problems.addAtKey([...path, key], `'${kind.name}' is a node fault and does not take '${key}'`, {
       expected: 'node: r1',
     });
     return undefined;
@@ -155,14 +155,14 @@ function findNodeEnds({
   for (const key of ['link', 'end', 'toward'] as const) {
     if (spec[key] === undefined) continue;
     const hint = `'node' already selects all link ends of the node; remove one of the two keys`;
-    problems.addKey([...path, key], `'${kind.name}' has both 'node' and '${key}'`, { hint });
+    problems.addAtKey([...path, key], `'${kind.name}' has both 'node' and '${key}'`, { hint });
     return undefined;
   }
   const nodes = groups.findAll(spec.node ?? [], problems, [...path, 'node']);
   if (nodes === undefined) return undefined;
   const ends = topology.links.flatMap(({ a, b }) => [a, b]).filter(({ node }) => nodes.has(node));
   if (ends.length > 0) return ends.map(endpointName);
-  problems.addKey([...path, 'node'], `'${asList(spec.node).join(', ')}' has no links`);
+  problems.addAtKey([...path, 'node'], `'${asList(spec.node).join(', ')}' has no links`);
   return undefined;
 }
 
@@ -175,7 +175,7 @@ function resolveLinksTarget(input: TargetResolutionInput): FaultTarget | undefin
     if (kind.acts === 'node') return { directions: [], endpoints: ends };
     return { directions: links.flatMap(bothDirections), endpoints: [] };
   }
-  if (rejectsDirection(input, 'toward')) return undefined;
+  if (reportIfDirectionUnsupported(input, 'toward')) return undefined;
   const directions = links.map((link) =>
     resolveDirectionToward(context, [...path, 'toward'], link, spec.toward ?? ''),
   );
@@ -188,7 +188,7 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   const { topology, problems } = context;
   if (spec.toward !== undefined) {
     const hint = "with 'end', use 'direction: in' or 'direction: out'";
-    problems.addKey([...path, 'toward'], "'toward' can only be used with 'link'", { hint });
+    problems.addAtKey([...path, 'toward'], "'toward' can only be used with 'link'", { hint });
     return undefined;
   }
   const candidateLinks = spec.link === undefined ? topology.links : resolveLinks(input);
@@ -198,18 +198,19 @@ function resolveEndsTarget(input: TargetResolutionInput): FaultTarget | undefine
   );
   const found = ends.filter((end) => end !== undefined);
   if (found.length < ends.length) return undefined;
-  if (spec.direction !== undefined && rejectsDirection(input, 'direction')) return undefined;
+  if (spec.direction !== undefined && reportIfDirectionUnsupported(input, 'direction'))
+    return undefined;
   if (kind.acts === 'node') {
     const endpoints = new Set(found.map(({ link, side }) => endpointName(link[side])));
     return { directions: [], endpoints: [...endpoints] };
   }
   const directions = found.flatMap(({ link, side }): readonly WireDirection[] => {
     const [forward, backward] = bothDirections(link);
-    const [out, into] = side === 'a' ? [forward, backward] : [backward, forward];
-    if (spec.direction === 'out') return [out];
-    if (spec.direction === 'in') return [into];
+    const [outgoing, incoming] = side === 'a' ? [forward, backward] : [backward, forward];
+    if (spec.direction === 'out') return [outgoing];
+    if (spec.direction === 'in') return [incoming];
     // Carrier belongs to the end at which a direction enters the link, so one end maps to one direction.
-    return isCarrierFault(kind, params) ? [out] : [out, into];
+    return isCarrierFault(kind, params) ? [outgoing] : [outgoing, incoming];
   });
   // Both ends of a link give the same two directions, so remove duplicates.
   const unique = new Map(
@@ -233,13 +234,13 @@ function resolveLinks({
   return problems.count === problemCount ? [...new Set(links)] : undefined;
 }
 
-function rejectsDirection(
+function reportIfDirectionUnsupported(
   { context: { problems }, path, kind, params }: TargetResolutionInput,
   key: 'toward' | 'direction',
 ): boolean {
   if (kind.acts === 'wire' && !isCarrierFault(kind, params)) return false;
   const hint = "to affect only one side, name that end, for example end: 'leaf1:eth1'";
-  problems.addKey([...path, key], `'${kind.name}' affects link ends and has no direction`, {
+  problems.addAtKey([...path, key], `'${kind.name}' affects link ends and has no direction`, {
     hint,
   });
   return true;
@@ -247,8 +248,8 @@ function rejectsDirection(
 
 function isCarrierFault(kind: FaultKind<unknown>, params: unknown): boolean {
   if (kind.acts !== 'wire') return false;
-  const desiredStates = kind.wants(params, { link: '', direction: 'a>b' }, '');
-  return desiredStates.some((desired) => desired.kind === 'carrier');
+  const desiredEffects = kind.wants(params, { link: '', direction: 'a>b' }, '');
+  return desiredEffects.some((desired) => desired.kind === 'carrier');
 }
 
 function bothDirections({ id: link }: TopologyLink): readonly [WireDirection, WireDirection] {

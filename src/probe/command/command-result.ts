@@ -1,5 +1,5 @@
-import { outputTail, type RequestFailure } from '../requests/failure.ts';
-import { matchResponse, matchTruncated } from '../requests/match-response.ts';
+import { getTrimmedTail, type RequestFailure } from '../requests/failure.ts';
+import { checkResponse, checkTruncatedResponse } from '../requests/match-response.ts';
 
 interface FinishedCommand {
   /** Null if a signal terminated the program. */
@@ -44,7 +44,7 @@ const WRAPPER_ERRORS: readonly RegExp[] = [
   /^(?:\S*\/)?(?:env|nice|xargs): .+: (?:No such file or directory|Permission denied)$/m,
 ];
 
-const START_ERRORS: readonly RegExp[] = [SHELL_ERROR, ...SCRIPT_ERRORS, ...WRAPPER_ERRORS];
+const START_ERROR_PATTERNS: readonly RegExp[] = [SHELL_ERROR, ...SCRIPT_ERRORS, ...WRAPPER_ERRORS];
 
 /** Evaluates one run of a `command` probe. Returns null if it succeeded. */
 export function evaluateCommand(
@@ -52,7 +52,7 @@ export function evaluateCommand(
   { exit, expect }: { readonly exit: number; readonly expect?: string | undefined },
 ): RequestFailure | null {
   const { code, signal, stdout, stderr } = result;
-  const output = outputTail(stdout + stderr);
+  const output = getTrimmedTail(stdout + stderr);
   if (code === null) {
     return {
       problem: 'crashed',
@@ -63,7 +63,7 @@ export function evaluateCommand(
   const failure =
     detectStartFailure(code, stderr, exit) ??
     checkExitCode(code, exit) ??
-    matchOutput(result, expect);
+    checkOutput(result, expect);
   if (failure === null) return null;
   const detail = `exit code ${code}, ${failure.detail ?? ''}`;
   return {
@@ -74,24 +74,30 @@ export function evaluateCommand(
   };
 }
 
-function detectStartFailure(code: number, stderr: string, exit: number): RequestFailure | null {
+function detectStartFailure(
+  code: number,
+  stderr: string,
+  expectedCode: number,
+): RequestFailure | null {
   // A scenario with `exit: 127` tests whether a program is missing.
-  if (code === exit && NOT_STARTED_CODES.has(exit)) return null;
-  const [message] = START_ERRORS.flatMap((pattern) => pattern.exec(stderr)?.[0] ?? []);
+  if (code === expectedCode && NOT_STARTED_CODES.has(expectedCode)) return null;
+  const [message] = START_ERROR_PATTERNS.flatMap((pattern) => pattern.exec(stderr)?.[0] ?? []);
   const detail =
     NOT_STARTED_CODES.get(code) ??
-    (message === undefined ? undefined : `a program did not start: "${outputTail(message) ?? ''}"`);
+    (message === undefined
+      ? undefined
+      : `a program did not start: "${getTrimmedTail(message) ?? ''}"`);
   return detail === undefined ? null : { problem: 'not-started', detail };
 }
 
-function checkExitCode(code: number, exit: number): RequestFailure | null {
-  return code === exit ? null : { problem: 'exit', detail: `expected ${exit}` };
+function checkExitCode(code: number, expectedCode: number): RequestFailure | null {
+  return code === expectedCode ? null : { problem: 'exit', detail: `expected ${expectedCode}` };
 }
 
-function matchOutput({ stdout, stderr }: FinishedCommand, expect?: string): RequestFailure | null {
-  if (isTruncated(stdout)) return matchTruncated(stdout, expect, MAX_OUTPUT_BYTES);
-  if (isTruncated(stderr)) return matchTruncated(stdout + stderr, expect, MAX_OUTPUT_BYTES);
-  return matchResponse(stdout + stderr, expect);
+function checkOutput({ stdout, stderr }: FinishedCommand, expect?: string): RequestFailure | null {
+  if (isTruncated(stdout)) return checkTruncatedResponse(stdout, expect, MAX_OUTPUT_BYTES);
+  if (isTruncated(stderr)) return checkTruncatedResponse(stdout + stderr, expect, MAX_OUTPUT_BYTES);
+  return checkResponse(stdout + stderr, expect);
 }
 
 function isTruncated(output: string): boolean {

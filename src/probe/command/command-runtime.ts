@@ -2,13 +2,13 @@ import { errorMessage } from '../../errors/chaos-error.ts';
 import { isPoweredOff } from '../../lab/lab.ts';
 import { diagnoseStartFailure } from '../../lab/diagnose-start-failure.ts';
 import type { StartProbe } from '../probe.ts';
-import { startRequests } from '../requests/requests-runtime.ts';
+import { startRequestProbe } from '../requests/requests-runtime.ts';
 import { evaluateCommand } from './command-result.ts';
 import type { CommandParams } from './command.ts';
 
 export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context) => {
   const node = context.lab.node(params.from);
-  return startRequests(params, ok, context, {
+  return startRequestProbe(params, ok, context, {
     async sendRequest(signal) {
       if (isPoweredOff(node))
         return { problem: 'not-started', detail: `node ${node.name} is stopped` };

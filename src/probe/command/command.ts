@@ -3,7 +3,7 @@ import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { count } from '../../scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
-  REQUEST_DIRECTIONS,
+  REQUEST_SIGNAL_PREFERENCES,
   regexSchema,
   requestShape,
   requestSignals,
@@ -31,7 +31,7 @@ export const command: ProbeKind<CommandParams> = {
   about: 'runs a program in a node repeatedly, and checks its exit code, output and duration',
   schema,
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
-  better: REQUEST_DIRECTIONS,
+  better: REQUEST_SIGNAL_PREFERENCES,
   signals: (id, params) => requestSignals(id, params, `'${params.run.join(' ')}'`),
   refuse: ({ from }, topology) => validateNodeNames(from, topology, ['from']),
   chain: requestsChain,

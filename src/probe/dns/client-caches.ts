@@ -13,17 +13,17 @@ export interface ClientCache {
 
 /** Tracks the cached address of each simulated DNS client. Clients are numbered from 0. */
 export class ClientCaches {
-  readonly #policy: DnsProbeParams['cache'];
+  readonly #cachePolicy: DnsProbeParams['cache'];
   /** An entry is undefined until the client's first lookup ends. */
   readonly #caches: (ClientCache | undefined)[];
 
   constructor({ clients, cache }: Pick<DnsProbeParams, 'clients' | 'cache'>) {
-    this.#policy = cache;
+    this.#cachePolicy = cache;
     this.#caches = Array.from({ length: clients }, () => undefined);
   }
 
   /** Returns the clients that need a new lookup. */
-  findExpired(nowNs: number): readonly number[] {
+  findExpiredClients(nowNs: number): readonly number[] {
     return [...this.#caches.keys()].filter(
       (client) => (this.#caches[client]?.expiresNs ?? nowNs) <= nowNs,
     );
@@ -73,7 +73,7 @@ export class ClientCaches {
   }
 
   #lifetimeNs({ ttlS }: DnsAddress): number {
-    if (typeof this.#policy === 'number') return this.#policy;
-    return { none: 0, ttl: ttlS * NS_PER_S, forever: Infinity }[this.#policy];
+    if (typeof this.#cachePolicy === 'number') return this.#cachePolicy;
+    return { none: 0, ttl: ttlS * NS_PER_S, forever: Infinity }[this.#cachePolicy];
   }
 }

@@ -19,7 +19,10 @@ export interface DnsResponse {
 export function evaluateDnsResponse(message: Buffer): DnsResponse {
   const header = readHeader(message);
   if (header?.isResponse !== true) {
-    return { id: undefined, result: notUnderstood('the response is not a DNS response') };
+    return {
+      id: undefined,
+      result: createNotUnderstoodFailure('the response is not a DNS response'),
+    };
   }
   const { id, isTruncated, rcode } = header;
   // A server may omit the question from an error response.
@@ -33,12 +36,12 @@ export function evaluateDnsResponse(message: Buffer): DnsResponse {
   }
   const question = readQuestion(message);
   if (question === undefined || !isCompleteAnswer(message, question)) {
-    return { id, result: notUnderstood('the DNS response is malformed') };
+    return { id, result: createNotUnderstoodFailure('the DNS response is malformed') };
   }
   const noAddress: RequestFailure = { problem: 'answer', detail: 'the response has no address' };
   return { id, result: readAddress(message, question) ?? noAddress };
 }
 
-function notUnderstood(detail: string): RequestFailure {
+function createNotUnderstoodFailure(detail: string): RequestFailure {
   return { problem: 'not-understood', detail };
 }

@@ -8,31 +8,35 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import { resolveSocketPath } from '../endpoints-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import { classifyRequestError } from '../requests/classify-error-runtime.ts';
-import { isUnknownProblem, type RequestFailure } from '../requests/failure.ts';
-import { startRequests, type SendRequest } from '../requests/requests-runtime.ts';
+import { isInconclusiveProblem, type RequestFailure } from '../requests/failure.ts';
+import { startRequestProbe, type SendRequest } from '../requests/requests-runtime.ts';
 import { ClientCaches } from './client-caches.ts';
 import { evaluateDnsResponse, type DnsResponse } from './dns-response.ts';
 import type { DnsProbeParams } from './dns.ts';
 
 export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   const { id, lab, linkNamespace, set } = context;
-  const from = lab.node(params.from);
-  const path = resolveSocketPath(lab, params, params.port);
+  const clientNode = lab.node(params.from);
+  const endpoints = resolveSocketPath(lab, params, params.port);
   const caches = new ClientCaches(params);
   const sites = Object.entries(params.sites).map(([site, address]) => ({
     signal: instancePath(`${id}.share`, site),
     address: canonicalAddress(address),
   }));
   const intervalNs = Math.round(NS_PER_S / params.rate);
-  let firstNs: number | undefined;
+  let firstRequestNs: number | undefined;
   let latestQueriedNs = -Infinity;
   let isClosed = false;
   let hadResult = false;
 
-  const store = (client: number, queriedNs: number, result: DnsAddress | RequestFailure): void => {
+  const recordLookup = (
+    client: number,
+    queriedNs: number,
+    result: DnsAddress | RequestFailure,
+  ): void => {
     if (isClosed) return;
     const answer = 'address' in result ? result : undefined;
-    const isUnknown = 'problem' in result && isUnknownProblem(result.problem);
+    const isUnknown = 'problem' in result && isInconclusiveProblem(result.problem);
     hadResult ||= !isUnknown;
     if (isUnknown) caches.storeUnknown(client, queriedNs);
     else caches.store(client, queriedNs, answer);
@@ -40,10 +44,10 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
     latestQueriedNs = Math.max(latestQueriedNs, queriedNs);
     if (queriedNs === latestQueriedNs)
       set(`${id}.answer`, isUnknown ? null : (answer?.address ?? 'none'), nowNs);
-    const moved = caches.ratioWhere(
+    const movedRatio = caches.ratioWhere(
       ({ address, firstAddress }) => address !== undefined && address !== firstAddress,
     );
-    set(`${id}.moved`, moved, nowNs);
+    set(`${id}.moved`, movedRatio, nowNs);
     for (const site of sites) {
       const ratio = caches.ratioWhere(({ address }) => address === site.address);
       set(site.signal, ratio, nowNs);
@@ -53,34 +57,39 @@ export const startDns: StartProbe<DnsProbeParams> = (params, ok, context) => {
   const sendQueries: SendRequest = async (signal) => {
     // Caches use the scheduled time of a request. Otherwise, a timer that fires slightly early would keep an answer for
     // one extra request.
-    firstNs ??= linkNamespace.now();
-    const queriedNs = Math.round((linkNamespace.now() - firstNs) / intervalNs) * intervalNs;
-    const waiting = new Set(caches.findExpired(queriedNs));
-    if (waiting.size === 0) return null;
+    firstRequestNs ??= linkNamespace.now();
+    const queriedNs = Math.round((linkNamespace.now() - firstRequestNs) / intervalNs) * intervalNs;
+    const waitingClients = new Set(caches.findExpiredClients(queriedNs));
+    if (waitingClients.size === 0) return null;
     let failure: RequestFailure | null = null;
     try {
-      const socket = connectUdpFrom(from, path);
-      for await (const { id: query, result } of lookUp(socket, [...waiting], params, signal)) {
+      const socket = connectUdpFrom(clientNode, endpoints);
+      for await (const { id: query, result } of lookUp(
+        socket,
+        [...waitingClients],
+        params,
+        signal,
+      )) {
         // A message without a query ID could be the response to any open query.
-        for (const client of query === undefined ? [...waiting] : [query]) {
-          if (!waiting.delete(client)) continue;
-          store(client, queriedNs, result);
+        for (const client of query === undefined ? [...waitingClients] : [query]) {
+          if (!waitingClients.delete(client)) continue;
+          recordLookup(client, queriedNs, result);
           // One failed lookup fails the request, even if other lookups have no result.
           if ('problem' in result && failure?.problem !== 'answer') failure = result;
         }
-        if (waiting.size === 0) break;
+        if (waitingClients.size === 0) break;
       }
     } catch (error) {
       const result: RequestFailure = signal.aborted
         ? { problem: 'timeout' }
         : classifyRequestError(error, hadResult);
-      for (const client of waiting) store(client, queriedNs, result);
+      for (const client of waitingClients) recordLookup(client, queriedNs, result);
       throw error;
     }
     return failure;
   };
 
-  return startRequests(params, ok, context, {
+  return startRequestProbe(params, ok, context, {
     sendRequest: sendQueries,
     close() {
       isClosed = true;

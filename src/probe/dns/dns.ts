@@ -9,7 +9,7 @@ import {
   getFlowDisplay,
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
-import { REQUEST_DIRECTIONS, requestShape, requestSignals } from '../requests/requests.ts';
+import { REQUEST_SIGNAL_PREFERENCES, requestShape, requestSignals } from '../requests/requests.ts';
 import { dnsChain } from './dns-chain.ts';
 import type { TextFormat } from '../../scenario/expression/scope.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
@@ -63,7 +63,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
     'simulates clients that resolve and cache a DNS name, and reports which address they use and when they switch',
   schema,
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
-  better: { ...REQUEST_DIRECTIONS, answer: { bad: ['none'] }, moved: 'depends' },
+  better: { ...REQUEST_SIGNAL_PREFERENCES, answer: { bad: ['none'] }, moved: 'depends' },
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const ratioSpec = { valueType: 'ratio', unit: '%', resolutionNs } as const;
@@ -125,7 +125,7 @@ function createAnswerFormat(
       const addresses = Object.entries(sites).map(
         ([site, address]) => [site, canonicalAddress(address)] as const,
       );
-      const meanings = new Map([
+      const suggestions = new Map([
         ['none', 'none'],
         ...addresses,
         ...addresses.map(([, address]) => [address, address] as const),
@@ -137,7 +137,9 @@ function createAnswerFormat(
             : `write the address '${text}' in its canonical form, as the signal does`,
         expected: about,
         near:
-          canonical ?? meanings.get(text) ?? meanings.get(suggestName(text, meanings.keys()) ?? ''),
+          canonical ??
+          suggestions.get(text) ??
+          suggestions.get(suggestName(text, suggestions.keys()) ?? ''),
       };
     },
   };

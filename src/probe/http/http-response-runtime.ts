@@ -3,8 +3,12 @@ import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { errorMessage } from '../../errors/chaos-error.ts';
 import { hasErrorCode } from '../../linux/socket/tcp-socket.ts';
 import { ResponseText } from '../requests/response-text.ts';
-import { outputTail, type RequestFailure } from '../requests/failure.ts';
-import { matchResponse, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import { getTrimmedTail, type RequestFailure } from '../requests/failure.ts';
+import {
+  checkResponse,
+  checkTruncatedResponse,
+  MAX_RESPONSE_BYTES,
+} from '../requests/match-response.ts';
 import type { HttpParams } from './http.ts';
 
 const FIRST_REDIRECT_STATUS = 300;
@@ -18,7 +22,7 @@ const DECOMPRESSORS = new Map([
   ['br', brotliDecompressSync],
 ]);
 
-const TOO_LARGE: RequestFailure = {
+const TOO_LARGE_FAILURE: RequestFailure = {
   problem: 'truncated',
   detail: `the compressed response contains more than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`,
 };
@@ -32,7 +36,7 @@ interface DecodedBody {
 type ExpectedHttpResponse = Pick<HttpParams, 'status' | 'expect'>;
 
 /** Sends the request, and resolves to null if it succeeded. Rejects with connection errors and HTTP parser errors. */
-export function sendRequest(
+export function sendHttpRequest(
   request: ClientRequest,
   expected: ExpectedHttpResponse,
 ): Promise<RequestFailure | null> {
@@ -65,13 +69,13 @@ async function evaluateResponse(
     return {
       problem: 'answer',
       detail,
-      output: 'text' in body ? outputTail(body.text) : undefined,
+      output: 'text' in body ? getTrimmedTail(body.text) : undefined,
     };
   }
   if (!('text' in body)) return body;
   const failure = body.isTruncated
-    ? matchTruncated(body.text, expect, MAX_RESPONSE_BYTES)
-    : matchResponse(body.text, expect);
+    ? checkTruncatedResponse(body.text, expect, MAX_RESPONSE_BYTES)
+    : checkResponse(body.text, expect);
   if (failure === null) return null;
   if (status === undefined && statusCode >= FIRST_REDIRECT_STATUS) {
     const detail = `status ${statusCode} redirects to ${headers.location ?? 'another page'}, and the probe does not follow redirects`;
@@ -95,16 +99,16 @@ function decodeBody(received: Buffer, { headers }: IncomingMessage): DecodedBody
     if (decompress === undefined) {
       return { problem: 'not-understood', detail: `the encoding '${coding}' is not supported` };
     }
-    if (isTruncated) return TOO_LARGE;
+    if (isTruncated) return TOO_LARGE_FAILURE;
     try {
       data = decompress(data, { maxOutputLength: MAX_RESPONSE_BYTES });
     } catch (error) {
-      if (hasErrorCode(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE;
+      if (hasErrorCode(error) && error.code === 'ERR_BUFFER_TOO_LARGE') return TOO_LARGE_FAILURE;
       const detail = `the response is not valid ${coding} data: ${errorMessage(error)}`;
       return { problem: 'not-understood', detail };
     }
   }
-  const answer = new ResponseText(headers['content-type']);
-  answer.add(data);
-  return { text: answer.text, isTruncated, hasKnownCharset: answer.hasKnownCharset };
+  const responseText = new ResponseText(headers['content-type']);
+  responseText.add(data);
+  return { text: responseText.text, isTruncated, hasKnownCharset: responseText.hasKnownCharset };
 }

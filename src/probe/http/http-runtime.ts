@@ -4,9 +4,9 @@ import type { SocketAddress } from '../../linux/socket/socket-address.ts';
 import { connectTcpFrom } from '../../linux/socket/tcp-socket.ts';
 import { resolveSocketPath } from '../endpoints-runtime.ts';
 import type { StartProbe } from '../probe.ts';
-import { startRequests, type SendRequest } from '../requests/requests-runtime.ts';
+import { startRequestProbe, type SendRequest } from '../requests/requests-runtime.ts';
 import { ProbeSession } from '../requests/session-runtime.ts';
-import { sendRequest } from './http-response-runtime.ts';
+import { sendHttpRequest } from './http-response-runtime.ts';
 import type { HttpParams } from './http.ts';
 
 const DEFAULT_PORT = 80;
@@ -27,9 +27,9 @@ export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
       ...(session === undefined ? { createConnection: connect } : { agent }),
     });
     if (session === undefined) signal.addEventListener('abort', () => httpRequest.destroy());
-    return sendRequest(httpRequest, params);
+    return sendHttpRequest(httpRequest, params);
   };
-  return startRequests(params, ok, context, {
+  return startRequestProbe(params, ok, context, {
     sendRequest: session?.serialize(send) ?? send,
     close() {
       session?.close();

@@ -3,7 +3,7 @@ import { count } from '../../scenario/units.ts';
 import { endpointsShape, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
-  REQUEST_DIRECTIONS,
+  REQUEST_SIGNAL_PREFERENCES,
   regexSchema,
   requestShape,
   requestSignals,
@@ -40,7 +40,7 @@ export const http: ProbeKind<HttpParams> = {
     'sends HTTP requests to a server in the lab, and measures failures, latency and session survival',
   schema,
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
-  better: REQUEST_DIRECTIONS,
+  better: REQUEST_SIGNAL_PREFERENCES,
   signals: (id, params) => requestSignals(id, params, `GET ${params.path} on ${params.to}`),
   shows: getFlowDisplay,
   refuse: validateEndpoints,

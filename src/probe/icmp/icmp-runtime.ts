@@ -1,6 +1,6 @@
 import { connectDatagramSocket, openPingSocket } from '../../linux/socket/datagram-socket.ts';
 import { resolveSocketPath } from '../endpoints-runtime.ts';
-import { getPayloadBytes, startPackets } from '../packets/packets-runtime.ts';
+import { getPayloadBytes, startPacketProbe } from '../packets/packets-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import type { IcmpParams } from './icmp.ts';
 
@@ -18,7 +18,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const socket = openPingSocket(from, target.family);
   const packet = new Uint8Array(getPayloadBytes(params, target.family));
   packet[0] = ECHO_REQUEST[target.family];
-  return startPackets(params, ok, context, {
+  return startPacketProbe(params, ok, context, {
     from,
     sender: socket,
     to: target.address,
@@ -27,6 +27,6 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
     packet,
     sendOffset: ICMP_HEADER_BYTES,
     receiveOffset: ICMP_HEADER_BYTES,
-    delayName: 'rtt',
+    delaySignalName: 'rtt',
   });
 };

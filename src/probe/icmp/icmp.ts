@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import {
-  PACKET_DIRECTIONS,
+  PACKET_SIGNAL_PREFERENCES,
   packetProbeShape,
   packetSignals,
   validatePacketParams,
@@ -19,7 +19,7 @@ export const icmp: ProbeKind<IcmpParams> = {
   about: 'sends ICMP echo requests (pings) at a fixed rate, and measures loss and round-trip time',
   schema: z.strictObject(packetProbeShape),
   example: 'ping: { icmp: { from: client-a, to: server, rate: 100/s } }',
-  better: { ...PACKET_DIRECTIONS, rtt: 'lower', 'rtt-max': 'lower' },
+  better: { ...PACKET_SIGNAL_PREFERENCES, rtt: 'lower', 'rtt-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'rtt', 'round-trip time'),
   shows: getFlowDisplay,
   refuse: validatePacketParams,

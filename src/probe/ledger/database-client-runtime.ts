@@ -17,10 +17,10 @@ export interface DatabaseClientOptions {
   readonly params: LedgerParams;
   readonly adapter: DatabaseAdapter;
   /** The key under which the records are stored. */
-  readonly ledger: string;
+  readonly ledgerKey: string;
   readonly context: WatchContext;
   /** Called when a request begins. Returns a callback for its outcome. */
-  readonly onBegin: () => (done: CompletedRequest) => void;
+  readonly onRequestStart: () => (done: CompletedRequest) => void;
   /** Called when a request is due but the previous one is still pending. */
   readonly onStalled: () => void;
   /** Called when a request is due but the client's node is powered off. */
@@ -55,18 +55,18 @@ export class DatabaseClient {
   readonly #connection: DatabaseConnection;
   readonly #targets: readonly MemberTarget[];
   #isStopped = false;
-  #pending: Promise<void> | null = null;
+  #pendingRequest: Promise<void> | null = null;
   /** The current target is at this index, modulo the number of targets. */
   #targetIndex = 0;
-  #turn = 0;
-  #record = 1;
+  #operationCount = 0;
+  #nextRecordNumber = 1;
 
   constructor(options: DatabaseClientOptions) {
-    const { name, port, params, adapter, ledger, context } = options;
+    const { name, port, params, adapter, ledgerKey, context } = options;
     const { lab } = context;
     this.#options = options;
     this.#node = lab.node(name);
-    this.#connection = new DatabaseConnection(this.#node, adapter, ledger);
+    this.#connection = new DatabaseConnection(this.#node, adapter, ledgerKey);
     this.#targets = getClientTargets(params, name).map((member) => ({
       member,
       paths: resolveMemberPaths(lab, name, member, port),
@@ -79,7 +79,7 @@ export class DatabaseClient {
   /** Stops sending requests, and waits for the pending one. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#pending;
+    await this.#pendingRequest;
     this.#connection.close();
   }
 
@@ -87,9 +87,9 @@ export class DatabaseClient {
     if (isPoweredOff(this.#node)) {
       this.#connection.close();
       this.#options.onPoweredOff(this.#options.name);
-    } else if (this.#pending === null) {
-      this.#pending = this.#send(this.#nextOperation()).finally(() => {
-        this.#pending = null;
+    } else if (this.#pendingRequest === null) {
+      this.#pendingRequest = this.#send(this.#nextOperation()).finally(() => {
+        this.#pendingRequest = null;
       });
     } else this.#options.onStalled();
   }
@@ -100,31 +100,32 @@ export class DatabaseClient {
    */
   #nextOperation(): DatabaseOperation {
     const { name, index, params } = this.#options;
-    const turn = this.#turn++;
+    const operationIndex = this.#operationCount++;
     if (isReadOnlyClient(params, name)) {
       return {
         does: 'read',
-        register: `r${String((turn + index) % params.registers)}`,
+        register: `r${String((operationIndex + index) % params.registers)}`,
         value: null,
       };
     }
-    const round = Math.floor(turn / 3);
-    if (params.registers === 0 || turn % 3 === 0) return { does: 'append', record: this.#record };
+    const round = Math.floor(operationIndex / 3);
+    if (params.registers === 0 || operationIndex % 3 === 0)
+      return { does: 'append', record: this.#nextRecordNumber };
     const register = `r${String((round + index) % params.registers)}`;
-    return turn % 3 === 1
+    return operationIndex % 3 === 1
       ? { does: 'write', register, value: `${name}/${String(round)}` }
       : { does: 'read', register, value: null };
   }
 
   async #send(operation: DatabaseOperation): Promise<void> {
-    const { name, params, context, onBegin } = this.#options;
+    const { name, params, context, onRequestStart } = this.#options;
     const target = this.#targets[this.#targetIndex % this.#targets.length]!;
-    const done = onBegin();
+    const reportOutcome = onRequestStart();
     const invokedNs = context.linkNamespace.now();
     const outcome = await this.#execute(operation, target);
-    done({ client: name, member: target.member, invokedNs, ...outcome });
+    reportOutcome({ client: name, member: target.member, invokedNs, ...outcome });
     const isAcked = outcome.told === 'acked';
-    if (operation.does === 'append' && (isAcked || !params.retry)) this.#record += 1;
+    if (operation.does === 'append' && (isAcked || !params.retry)) this.#nextRecordNumber += 1;
     const shouldSwitchTarget = !isAcked && this.#targets.length > 1;
     if (shouldSwitchTarget) this.#targetIndex += 1;
     if (shouldSwitchTarget || params.reconnect) this.#connection.close();
@@ -140,7 +141,7 @@ export class DatabaseClient {
         const session = await this.#connection.session(paths);
         if (isFinished) return { told: 'failed', operation };
         isSent = true;
-        return { told: 'acked', operation: await perform(session, operation, name) };
+        return { told: 'acked', operation: await performOperation(session, operation, name) };
       } catch (error) {
         const { isAnswer, told, problem } = this.#connection.classifyError(error);
         if (!isAnswer && !isFinished) this.#connection.close();
@@ -177,7 +178,7 @@ function resolveMemberPaths(
 }
 
 /** Performs the operation, and returns it with the value that was read. */
-async function perform(
+async function performOperation(
   session: DatabaseSession,
   operation: DatabaseOperation,
   client: string,
@@ -201,5 +202,5 @@ async function perform(
 }
 
 function getRevision(session: DatabaseSession): { readonly revision?: number } {
-  return session.lastRevision === undefined ? {} : { revision: session.lastRevision() };
+  return session.getLastRevision === undefined ? {} : { revision: session.getLastRevision() };
 }

@@ -17,7 +17,7 @@ import type {
 export class DatabaseConnection {
   readonly #node: StartedNode;
   readonly #adapter: DatabaseAdapter;
-  readonly #ledger: string;
+  readonly #ledgerKey: string;
   #socket: Socket | null = null;
   #session: DatabaseSession | null = null;
   #closeCount = 0;
@@ -25,7 +25,7 @@ export class DatabaseConnection {
   constructor(node: StartedNode, adapter: DatabaseAdapter, ledger: string) {
     this.#node = node;
     this.#adapter = adapter;
-    this.#ledger = ledger;
+    this.#ledgerKey = ledger;
   }
 
   /** Returns the current session, or connects over the first of `paths` that works. */
@@ -33,12 +33,12 @@ export class DatabaseConnection {
     if (this.#session !== null && this.#socket?.destroyed === false) return this.#session;
     this.close();
     const socket = await this.#connect(paths);
-    const session = await this.#adapter.open(socket, this.#ledger);
+    const session = await this.#adapter.open(socket, this.#ledgerKey);
     if (this.#socket === socket) this.#session = session;
     return session;
   }
 
-  async #connect([path, ...others]: readonly SocketEndpoints[]): Promise<Socket> {
+  async #connect([path, ...remainingPaths]: readonly SocketEndpoints[]): Promise<Socket> {
     const closeCount = this.#closeCount;
     try {
       const socket = connectTcpFrom(this.#node, path!);
@@ -47,9 +47,9 @@ export class DatabaseConnection {
       return socket;
     } catch (error) {
       const wasClosed = this.#closeCount !== closeCount;
-      if (wasClosed || others.length === 0) throw error;
+      if (wasClosed || remainingPaths.length === 0) throw error;
       this.#socket?.destroy();
-      return this.#connect(others);
+      return this.#connect(remainingPaths);
     }
   }
 
@@ -62,8 +62,8 @@ export class DatabaseConnection {
 
   /** Classifies an error. `isAnswer` is true if the database sent the error, so the connection is still usable. */
   classifyError(error: unknown): DatabaseErrorInfo & { readonly isAnswer: boolean } {
-    const answer = this.#adapter.classifyError(error);
-    if (answer !== undefined) return { ...answer, isAnswer: true };
+    const databaseError = this.#adapter.classifyError(error);
+    if (databaseError !== undefined) return { ...databaseError, isAnswer: true };
     const problem = hasErrorCode(error) ? classifyConnectionError(error) : (error as Error).message;
     return { told: 'unknown', problem, isAnswer: false };
   }

@@ -17,18 +17,18 @@ import type { RunEvent } from '../../events/events.ts';
 /** Finds the requests behind a signal that is only known at the end of the run. */
 export function findLedgerOrigin(
   id: string,
-  name: string,
+  signalName: string,
   events: readonly RunEvent[],
 ): SignalOrigin | undefined {
   const log = extractLedgerLogs(events).find(({ ledger }) => ledger === id);
   if (log === undefined) return undefined;
   const recordsInClass = (recordClass: RecordOutcome['class']): readonly RecordOutcome[] =>
     classifyRecords(log).filter((outcome) => outcome.class === recordClass);
-  switch (name) {
+  switch (signalName) {
     case 'stale':
       return findStaleOrigin(log);
     case 'linearizable':
-      return findOperationsOrigin(computeRegisterStats(log)?.proof ?? []);
+      return findLinearizabilityOrigin(computeRegisterStats(log)?.proof ?? []);
     case 'lost':
     case 'lost-span':
       return findRecordsOrigin(recordsInClass('lost'), 'was acknowledged and later lost');
@@ -68,7 +68,7 @@ function findStaleOrigin(log: LedgerLog): SignalOrigin | undefined {
 }
 
 /** The violation is complete with the last response. Earlier operations may be arbitrarily old. */
-function findOperationsOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
+function findLinearizabilityOrigin(proof: readonly RegisterOperation[]): SignalOrigin | undefined {
   const last = proof
     .filter(({ completedNs }) => completedNs !== Infinity)
     .sort((a, b) => a.completedNs - b.completedNs)
@@ -89,7 +89,7 @@ function toOperationEvent(operation: RegisterOperation): ChainEvent {
 /** A crash or a resync can change the outcome of a record long after its write, so later events stay relevant. */
 function findRecordsOrigin(
   records: readonly RecordOutcome[],
-  outcome: string,
+  description: string,
 ): SignalOrigin | undefined {
   const sorted = records.toSorted((a, b) => a.completedNs - b.completedNs);
   const [first, last] = [sorted[0], sorted.at(-1)];
@@ -99,7 +99,7 @@ function findRecordsOrigin(
     suffix: string,
   ): ChainEvent => ({
     atNs: completedNs,
-    text: `record ${String(record)} from ${client} to ${member} ${outcome}${suffix}`,
+    text: `record ${String(record)} from ${client} to ${member} ${description}${suffix}`,
   });
   const count = String(sorted.length);
   return {

@@ -10,7 +10,7 @@ import { NS_PER_S } from '../../scenario/units.ts';
 import { databaseKinds, type DatabaseName } from '../../database/registry.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import type { UndoActionOf } from '../../undo/undo-action.ts';
-import type { ProbeOk, StartProbe } from '../probe.ts';
+import type { ProbeOkThreshold, StartProbe } from '../probe.ts';
 import { RequestTracker } from '../requests/request-tracker-runtime.ts';
 import { isReadOnlyClient, getLedgerMembers, type LedgerParams } from './ledger.ts';
 import { DatabaseClient, type CompletedRequest } from './database-client-runtime.ts';
@@ -22,7 +22,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
   const recorder = new LedgerRecorder(params, ok, context);
   const { port = database.port, 'member-port': memberPort = port, settle } = params;
   const members = getLedgerMembers(params);
-  const ledger = createLedgerKey(
+  const ledgerKey = createLedgerKey(
     context.id,
     members.map((member) => context.lab.node(member)),
   );
@@ -35,7 +35,7 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
       about: `remove records of ${context.id} from ${members.join(', ')}`,
       undo: createRemoveRecordsAction(
         params.store,
-        { members, port: memberPort, ledger },
+        { members, port: memberPort, ledger: ledgerKey },
         context.lab,
       ),
       apply: () => undefined,
@@ -43,21 +43,32 @@ export const startLedger: StartProbe<LedgerParams> = async (params, ok, context)
     });
   }
   for (const [index, name] of params.from.entries()) {
-    const { begin: onBegin, stalled: onStalled, poweredOff: onPoweredOff } = recorder;
+    const {
+      beginRequest: onBegin,
+      recordStalledRequest: onStalled,
+      recordPoweredOffClient: onPoweredOff,
+    } = recorder;
     clients.push(
       new DatabaseClient({
-        ...{ name, index, port, params, adapter, ledger, context },
-        ...{ onBegin, onStalled, onPoweredOff },
+        ...{ name, index, port, params, adapter, ledgerKey, context },
+        ...{ onRequestStart: onBegin, onStalled, onPoweredOff },
       }),
     );
   }
   return {
-    waitUntilKnown: (toNs) => recorder.known(toNs),
+    waitUntilKnown: (toNs) => recorder.waitUntilKnown(toNs),
     async stop() {
       await stopClients();
-      recorder.close();
-      recorder.end(
-        await readMembers({ members, port: memberPort, settle, adapter, ledger, context }),
+      recorder.recordClientsStopped();
+      recorder.publishFinalSignals(
+        await readMembers({
+          members,
+          port: memberPort,
+          settleTimeoutNs: settle,
+          adapter,
+          ledgerKey,
+          context,
+        }),
       );
     },
   };
@@ -100,17 +111,17 @@ class LedgerRecorder {
   readonly #lastSuccessNs = new Map<string, number>();
   #closedNs: number | null = null;
   /** The number of writes acknowledged in the current second. */
-  #writes = 0;
+  #writesThisSecond = 0;
 
-  constructor(params: LedgerParams, ok: ProbeOk, context: WatchContext) {
+  constructor(params: LedgerParams, ok: ProbeOkThreshold, context: WatchContext) {
     this.#params = params;
     this.#context = context;
     this.#tracker = new RequestTracker(params, ok, context);
     context.every(NS_PER_S, () => {
       if (this.#closedNs !== null) return;
       const nowNs = context.linkNamespace.now();
-      context.set(`${context.id}.writes`, this.#writes, nowNs);
-      this.#writes = 0;
+      context.set(`${context.id}.writes`, this.#writesThisSecond, nowNs);
+      this.#writesThisSecond = 0;
       // The length of an outage is only known when it ends, so the signal is unknown until then.
       for (const [client, sinceNs] of this.#lastSuccessNs) {
         if (!this.#isOutage(nowNs - sinceNs)) continue;
@@ -119,23 +130,23 @@ class LedgerRecorder {
     });
   }
 
-  readonly begin = (): ((done: CompletedRequest) => void) => {
-    const sequence = this.#tracker.begin();
-    return (done) => {
-      if (done.told === 'acked') this.#tracker.answered(sequence);
-      else if (done.problem !== 'timeout') this.#tracker.failed(sequence);
-      this.#record(done);
+  readonly beginRequest = (): ((request: CompletedRequest) => void) => {
+    const sequence = this.#tracker.recordStart();
+    return (request) => {
+      if (request.told === 'acked') this.#tracker.answered(sequence);
+      else if (request.problem !== 'timeout') this.#tracker.failed(sequence);
+      this.#record(request);
     };
   };
 
   /** Counts a request that could not be sent as failed. Otherwise, `ok` would not notice a client that is waiting. */
-  readonly stalled = (): void => {
-    this.#tracker.failed(this.#tracker.begin());
+  readonly recordStalledRequest = (): void => {
+    this.#tracker.failed(this.#tracker.recordStart());
   };
 
   /** Counts a request of a powered-off client as failed, with no outcome for the client. */
-  readonly poweredOff = (client: string): void => {
-    this.stalled();
+  readonly recordPoweredOffClient = (client: string): void => {
+    this.recordStalledRequest();
     const { id, linkNamespace, set } = this.#context;
     set(instancePath(`${id}.told`, client), null, linkNamespace.now());
   };
@@ -158,7 +169,7 @@ class LedgerRecorder {
     set(instancePath(`${id}.told`, client), told, nowNs, invokedNs);
     if (!this.#lastSuccessNs.has(client)) this.#lastSuccessNs.set(client, invokedNs);
     if (told !== 'acked') return;
-    if (operation.does !== 'read') this.#writes += 1;
+    if (operation.does !== 'read') this.#writesThisSecond += 1;
     else if (!isReadOnlyClient(this.#params, client)) return;
     this.#publishOutage(client, nowNs);
     set(instancePath(`${id}.outage`, client), 0, nowNs);
@@ -177,12 +188,12 @@ class LedgerRecorder {
     return ns >= Math.max(NS_PER_S, (2 * NS_PER_S) / this.#params.rate);
   }
 
-  known(toNs: number): Promise<void> {
-    return this.#tracker.known(toNs);
+  waitUntilKnown(toNs: number): Promise<void> {
+    return this.#tracker.waitUntilKnown(toNs);
   }
 
   /** Records that all clients have stopped. */
-  close(): void {
+  recordClientsStopped(): void {
     const { id, linkNamespace } = this.#context;
     const nowNs = linkNamespace.now();
     this.#closedNs = nowNs;
@@ -192,7 +203,7 @@ class LedgerRecorder {
   }
 
   /** Publishes the signals that are only known at the end. They apply to the whole run. */
-  end(contents: readonly DatabaseContentEvent[]): void {
+  publishFinalSignals(contents: readonly DatabaseContentEvent[]): void {
     const { id, linkNamespace, set } = this.#context;
     const nowNs = linkNamespace.now();
     for (const content of contents) this.#context.emit(nowNs, content);

@@ -13,7 +13,7 @@ import { isAddress } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import { responseSignals, requestShape, type RequestParams } from '../requests/requests.ts';
 import { ledgerChain } from './ledger-chain.ts';
-import { PACKET_DIRECTIONS } from '../packets/packets.ts';
+import { PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
 import { findLedgerOrigin } from './ledger-origin.ts';
 
 export interface LedgerParams extends RequestParams {
@@ -118,7 +118,7 @@ export const ledger: ProbeKind<LedgerParams> = {
   }),
   example: 'orders: { ledger: { store: etcd, from: client-a, to: server, rate: 10/s } }',
   better: {
-    ...PACKET_DIRECTIONS,
+    ...PACKET_SIGNAL_PREFERENCES,
     writes: 'higher',
     acked: 'higher',
     linearizable: 'higher',
@@ -161,8 +161,8 @@ export function getLedgerMembers(params: LedgerParams): readonly string[] {
 
 function validateLedger(params: LedgerParams, topology: Topology): ParamRejection | undefined {
   const { from, to, members } = params;
-  const unknown = validateNodeNames(from, topology, ['from']);
-  if (unknown !== undefined) return unknown;
+  const unknownNodeError = validateNodeNames(from, topology, ['from']);
+  if (unknownNodeError !== undefined) return unknownNodeError;
   const duplicateIndex = from.findIndex((client, i) => from.indexOf(client) !== i);
   if (duplicateIndex >= 0) {
     const message = `'from' lists '${String(from[duplicateIndex])}' twice; each node can have only one client`;
@@ -220,8 +220,8 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
   const { from, rate, registers } = params;
   const resolutionNs = Math.ceil(NS_PER_S / rate);
   const perSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
-  const span = { valueType: 'duration', unit: 'ms' } as const;
-  const records = { resolutionNs, valueType: 'count', unit: 'records' } as const;
+  const durationSpec = { valueType: 'duration', unit: 'ms' } as const;
+  const recordCountSpec = { resolutionNs, valueType: 'count', unit: 'records' } as const;
   const atEnd = 'available at the end of the run';
   return [
     ...responseSignals(id, params, {
@@ -247,35 +247,35 @@ function ledgerSignals(id: string, params: LedgerParams): readonly SignalSpec[] 
       },
       {
         ...perSecond,
-        ...span,
+        ...durationSpec,
         path: instancePath(`${id}.outage`, client),
         about: `total length of the current period in which ${client} had no ${isReadOnlyClient(params, client) ? 'read answered' : 'write acknowledged'}; 0 for periods under 1 s`,
       },
     ]),
-    { ...records, path: `${id}.acked`, about: `number of acknowledged records; ${atEnd}` },
+    { ...recordCountSpec, path: `${id}.acked`, about: `number of acknowledged records; ${atEnd}` },
     {
-      ...records,
+      ...recordCountSpec,
       path: `${id}.lost`,
       about: `number of acknowledged records that are missing from a member at the end, dated from the first lost record; ${atEnd}`,
     },
     {
-      ...span,
+      ...durationSpec,
       resolutionNs,
       path: `${id}.lost-span`,
       about: `time from the first to the last acknowledged record that was lost; ${atEnd}`,
     },
     {
-      ...records,
+      ...recordCountSpec,
       path: `${id}.recovered`,
       about: `number of records that were stored although they were not acknowledged; ${atEnd}`,
     },
     {
-      ...records,
+      ...recordCountSpec,
       path: `${id}.duplicated`,
       about: `number of records that were stored more than once; ${atEnd}`,
     },
     {
-      ...records,
+      ...recordCountSpec,
       path: `${id}.reordered`,
       about: `number of records that were stored after a later record of the same client; ${atEnd}`,
     },

@@ -13,10 +13,10 @@ export interface ReadMembersOptions {
   readonly members: readonly string[];
   readonly port: number;
   /** How long to wait for all members to have the same data, in nanoseconds. */
-  readonly settle: number;
+  readonly settleTimeoutNs: number;
   readonly adapter: DatabaseAdapter;
   /** The key under which the records are stored. */
-  readonly ledger: string;
+  readonly ledgerKey: string;
   readonly context: WatchContext;
 }
 
@@ -29,12 +29,12 @@ const LOOPBACKS = [toSocketAddress('::1'), toSocketAddress('127.0.0.1')];
 export async function readMembers(
   options: ReadMembersOptions,
 ): Promise<readonly DatabaseContentEvent[]> {
-  const { members, settle, context } = options;
-  const untilNs = context.linkNamespace.now() + settle;
+  const { members, settleTimeoutNs, context } = options;
+  const deadlineNs = context.linkNamespace.now() + settleTimeoutNs;
   for (;;) {
     const contents = await Promise.all(members.map((member) => readMember(member, options)));
-    const isTimeUp = context.linkNamespace.now() >= untilNs || context.signal.aborted;
-    if (isTimeUp || isSettled(contents)) return contents;
+    const isTimeUp = context.linkNamespace.now() >= deadlineNs || context.signal.aborted;
+    if (isTimeUp || haveSameRecords(contents)) return contents;
     await sleep(POLL_INTERVAL_MS);
   }
 }
@@ -44,7 +44,7 @@ export function getMemberAddresses(lab: StartedLab, member: string): readonly So
   return [resolveTargetAddress(lab, { from: member, to: member }), ...LOOPBACKS];
 }
 
-function isSettled(contents: readonly DatabaseContentEvent[]): boolean {
+function haveSameRecords(contents: readonly DatabaseContentEvent[]): boolean {
   const serialized = new Set(contents.map(({ records }) => JSON.stringify(records)));
   return serialized.size <= 1 && !serialized.has('null');
 }
@@ -53,14 +53,14 @@ async function readMember(
   member: string,
   options: ReadMembersOptions,
 ): Promise<DatabaseContentEvent> {
-  const { port, adapter, ledger, context } = options;
+  const { port, adapter, ledgerKey, context } = options;
   const { id, lab, linkNamespace } = context;
   const node = lab.node(member);
   const base = { type: 'store-content', ledger: id, member, since: linkNamespace.now() } as const;
   if (isPoweredOff(node)) return { ...base, records: null, problem: 'the node is powered off' };
   let problem = '';
   for (const target of getMemberAddresses(lab, member)) {
-    const connection = new DatabaseConnection(node, adapter, ledger);
+    const connection = new DatabaseConnection(node, adapter, ledgerKey);
     const timer = setTimeout(() => {
       connection.close();
     }, READ_TIMEOUT_MS);

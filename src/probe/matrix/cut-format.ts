@@ -6,7 +6,7 @@ import type { ReachSignal } from '../probe.ts';
 type NodePair = Pick<ReachSignal, 'from' | 'to'>;
 
 const NONE = 'none';
-const ABOUT = `groups of 'senders > receivers' joined by '; ', or '${NONE}'`;
+const FORMAT_DESCRIPTION = `groups of 'senders > receivers' joined by '; ', or '${NONE}'`;
 
 /**
  * Formats the value of the `cut` signal. Senders that cannot reach the same receivers form a group: 'a, b > c; c > a,
@@ -17,7 +17,10 @@ export function formatCut(cut: readonly NodePair[]): string {
   const rows = groupBy(cut, ({ from }) => from);
   const groups = groupBy(rows, ([, pairs]) => pairs.map(({ to }) => to).join(', '));
   return [...groups]
-    .map(([missed, senders]) => `${senders.map(([from]) => from).join(', ')} > ${missed}`)
+    .map(
+      ([unreachableReceivers, senders]) =>
+        `${senders.map(([from]) => from).join(', ')} > ${unreachableReceivers}`,
+    )
     .join('; ');
 }
 
@@ -30,7 +33,7 @@ export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
   const closestNode = (name: string): string =>
     nodes.includes(name) ? name : (suggestName(name, nodes) ?? name);
   return {
-    about: ABOUT,
+    about: FORMAT_DESCRIPTION,
     problemOf(text) {
       if (text === NONE) return undefined;
       const parsedPairs = parsePairs(text);
@@ -41,7 +44,7 @@ export function createCutFormat(pairs: readonly NodePair[]): TextFormat {
       if (formatCut(cut) === text) return undefined;
       return {
         message: `'${text}' is not a possible value of 'cut': ${explainInvalidCut(parsedPairs, pairs, nodes)}`,
-        expected: `${ABOUT}, such as '${formatCut(pairs.slice(0, 1))}'`,
+        expected: `${FORMAT_DESCRIPTION}, such as '${formatCut(pairs.slice(0, 1))}'`,
         near: cut.length > 0 ? formatCut(cut) : suggestName(text, [NONE]),
       };
     },
@@ -76,10 +79,10 @@ function explainInvalidCut(
     .flatMap(({ from, to }) => [from, to])
     .find((name) => !nodes.includes(name));
   if (unknown !== undefined) return `there is no node '${unknown}' in this matrix`;
-  const absent = parsedPairs.find(
+  const unprobedPair = parsedPairs.find(
     ({ from, to }) => !pairs.some((pair) => pair.from === from && pair.to === to),
   );
-  return absent === undefined
+  return unprobedPair === undefined
     ? 'the signal uses a different order, grouping or spacing for these pairs'
-    : `this matrix does not send from ${absent.from} to ${absent.to}`;
+    : `this matrix does not send from ${unprobedPair.from} to ${unprobedPair.to}`;
 }

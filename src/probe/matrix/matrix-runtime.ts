@@ -1,20 +1,20 @@
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import { startPackets, type PacketStream } from '../packets/packets-runtime.ts';
+import { startPacketProbe, type PacketStream } from '../packets/packets-runtime.ts';
 import type { ReachSignal, StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
 import { MatrixTracker } from './matrix-tracker.ts';
 import { toFlowParams, listMatrixPairs, type MatrixParams } from './matrix.ts';
 
 const EVALUATE_INTERVAL_NS = 500_000_000;
-const MAX_EXPLAINED = 5;
+const MAX_ROUTE_WARNINGS = 5;
 
 export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   const { id, linkNamespace, set } = context;
   const intervalNs = Math.round(NS_PER_S / params.rate);
   const pairs = listMatrixPairs(id, params);
   const tracker = new MatrixTracker(id, pairs, intervalNs, set);
-  const withoutRoute = new Set<PacketStream>();
+  const streamsWithoutRoute = new Set<PacketStream>();
   /** Keyed by stream ID. */
   const flows = new Map<string, { readonly watch: Watch; completeToNs: number }>();
 
@@ -24,11 +24,11 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
     const stream = openUdpStream(flow, [pair.to], flowContext);
     // A missing route is a valid result here. The flow starts anyway, and its packets are lost until a route exists.
     const connect = (): boolean => {
-      if (!stream.connect()) withoutRoute.add(stream);
+      if (!stream.connect()) streamsWithoutRoute.add(stream);
       return true;
     };
     flows.set(flowContext.id, {
-      watch: startPackets(flow, ok, flowContext, { ...stream, connect }),
+      watch: startPacketProbe(flow, ok, flowContext, { ...stream, connect }),
       completeToNs: -Infinity,
     });
   }
@@ -36,7 +36,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
   let isStopped = false;
   context.every(intervalNs, () => {
     if (isStopped) return;
-    for (const stream of withoutRoute) if (stream.connect()) withoutRoute.delete(stream);
+    for (const stream of streamsWithoutRoute)
+      if (stream.connect()) streamsWithoutRoute.delete(stream);
   });
   context.every(EVALUATE_INTERVAL_NS, () => {
     const completeToNs = Math.min(...allFlows.map((flow) => flow.completeToNs));
@@ -57,8 +58,8 @@ export const startMatrix: StartProbe<MatrixParams> = (params, ok, context) => {
       tracker.advance(decidedToNs, linkNamespace.now());
     },
     explain: () =>
-      [...withoutRoute]
-        .slice(0, MAX_EXPLAINED)
+      [...streamsWithoutRoute]
+        .slice(0, MAX_ROUTE_WARNINGS)
         .map(({ from, to }) => `${from.name} has no route to ${to}`),
     async stop() {
       isStopped = true;
@@ -85,7 +86,7 @@ function createPairContext(
     set(path, value, knownNs, sentNs = knownNs) {
       if (path !== `${id}.ok`) return;
       context.set(pair.signal, value, knownNs, sentNs);
-      tracker.add({ pair, reaches: value === true, sentNs });
+      tracker.add({ pair, isReachable: value === true, sentNs });
     },
   };
 }

@@ -4,7 +4,7 @@ import { formatCut } from './cut-format.ts';
 
 export interface PairChange {
   readonly pair: ReachSignal;
-  readonly reaches: boolean;
+  readonly isReachable: boolean;
   readonly sentNs: number;
 }
 
@@ -17,38 +17,39 @@ export class MatrixTracker {
   readonly #pairs: readonly ReachSignal[];
   /** Packets that are due at the same time are sent one after another, within this period. */
   readonly #roundNs: number;
-  readonly #set: SetSignal;
-  readonly #reaches = new Map<ReachSignal, boolean>();
-  #waiting: PairChange[] = [];
+  readonly #setSignal: SetSignal;
+  readonly #isReachableByPair = new Map<ReachSignal, boolean>();
+  #bufferedChanges: PairChange[] = [];
 
   constructor(id: string, pairs: readonly ReachSignal[], intervalNs: number, set: SetSignal) {
     this.#id = id;
     this.#pairs = pairs;
     this.#roundNs = intervalNs / 2;
-    this.#set = set;
+    this.#setSignal = set;
   }
 
   add(change: PairChange): void {
-    this.#waiting.push(change);
+    this.#bufferedChanges.push(change);
   }
 
   /** Publishes the buffered changes. The caller guarantees that all changes before `decidedToNs` have been added. */
   advance(decidedToNs: number, nowNs: number): void {
     const rounds = this.#groupIntoRounds();
-    this.#waiting = [];
+    this.#bufferedChanges = [];
     for (const { sentNs, changes } of rounds) {
       if (sentNs + this.#roundNs > decidedToNs) {
-        this.#waiting.push(...changes.values());
+        this.#bufferedChanges.push(...changes.values());
         continue;
       }
-      for (const { pair, reaches } of changes.values()) this.#reaches.set(pair, reaches);
-      if (this.#reaches.size === this.#pairs.length) this.#publish(nowNs, sentNs);
+      for (const { pair, isReachable } of changes.values())
+        this.#isReachableByPair.set(pair, isReachable);
+      if (this.#isReachableByPair.size === this.#pairs.length) this.#publish(nowNs, sentNs);
     }
   }
 
   #groupIntoRounds(): readonly SendRound[] {
     const rounds: SendRound[] = [];
-    for (const change of this.#waiting.sort((a, b) => a.sentNs - b.sentNs)) {
+    for (const change of this.#bufferedChanges.sort((a, b) => a.sentNs - b.sentNs)) {
       const { pair, sentNs } = change;
       const last = rounds.at(-1);
       const isSameRound =
@@ -60,10 +61,12 @@ export class MatrixTracker {
   }
 
   #publish(nowNs: number, sinceNs: number): void {
-    const cut = this.#pairs.filter((pair) => this.#reaches.get(pair) === false);
-    this.#set(`${this.#id}.ok`, cut.length === 0, nowNs, sinceNs);
-    this.#set(`${this.#id}.unreachable`, cut.length, nowNs, sinceNs);
-    this.#set(`${this.#id}.cut`, formatCut(cut), nowNs, sinceNs);
+    const unreachablePairs = this.#pairs.filter(
+      (pair) => this.#isReachableByPair.get(pair) === false,
+    );
+    this.#setSignal(`${this.#id}.ok`, unreachablePairs.length === 0, nowNs, sinceNs);
+    this.#setSignal(`${this.#id}.unreachable`, unreachablePairs.length, nowNs, sinceNs);
+    this.#setSignal(`${this.#id}.cut`, formatCut(unreachablePairs), nowNs, sinceNs);
   }
 }
 

@@ -66,9 +66,9 @@ export const matrix: ProbeKind<MatrixParams> = {
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const pairs = listMatrixPairs(id, params);
-    const boolean = { valueType: 'boolean', unit: '', resolutionNs } as const;
+    const booleanSpec = { valueType: 'boolean', unit: '', resolutionNs } as const;
     return [
-      { ...boolean, path: `${id}.ok`, about: 'every sender reaches every receiver' },
+      { ...booleanSpec, path: `${id}.ok`, about: 'every sender reaches every receiver' },
       {
         path: `${id}.cut`,
         about: "the unreachable pairs, such as 'a, b > c; c > a, b', or 'none'",
@@ -86,7 +86,7 @@ export const matrix: ProbeKind<MatrixParams> = {
         resolutionNs,
       },
       ...pairs.map(({ signal }) => ({
-        ...boolean,
+        ...booleanSpec,
         path: signal,
         about: "the loss from the first node to the second is within the limit set by 'ok'",
       })),
@@ -94,10 +94,10 @@ export const matrix: ProbeKind<MatrixParams> = {
   },
   reaches: listMatrixPairs,
   refuse(params, topology) {
-    const unknown =
+    const unknownNodeError =
       validateNodeNames(params.from, topology, ['from']) ??
       validateNodeNames(params.to, topology, ['to']);
-    if (unknown !== undefined) return unknown;
+    if (unknownNodeError !== undefined) return unknownNodeError;
     const pairs = listMatrixPairs('', params);
     if (pairs.length === 0 || pairs.length > MAX_PAIRS) {
       return {

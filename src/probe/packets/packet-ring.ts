@@ -19,38 +19,38 @@ export class PacketRing {
   #sentNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
   #delayNs: Float64Array = new Float64Array(INITIAL_CAPACITY);
   #states: Uint8Array = new Uint8Array(INITIAL_CAPACITY);
-  #first = 0;
-  #end = 0;
+  #firstSequence = 0;
+  #endSequence = 0;
 
   /** The oldest sequence number in the ring. */
-  get first(): number {
-    return this.#first;
+  get firstSequence(): number {
+    return this.#firstSequence;
   }
 
   /** The next sequence number. */
-  get end(): number {
-    return this.#end;
+  get endSequence(): number {
+    return this.#endSequence;
   }
 
   push(sentNs: number): void {
-    if (this.#end - this.#first === this.#states.length) this.#grow();
-    const index = this.#end % this.#states.length;
+    if (this.#endSequence - this.#firstSequence === this.#states.length) this.#grow();
+    const index = this.#endSequence % this.#states.length;
     this.#sentNs[index] = sentNs;
     this.#states[index] = PACKET_STATE.pending;
-    this.#end += 1;
+    this.#endSequence += 1;
   }
 
   dropFirst(): void {
-    this.#first += 1;
+    this.#firstSequence += 1;
   }
 
   getState(sequence: number): PacketState {
-    if (sequence < this.#first || sequence >= this.#end) return PACKET_STATE.none;
+    if (sequence < this.#firstSequence || sequence >= this.#endSequence) return PACKET_STATE.none;
     return this.#states[sequence % this.#states.length] as PacketState;
   }
 
   setState(sequence: number, state: PacketState): void {
-    if (sequence < this.#first || sequence >= this.#end) return;
+    if (sequence < this.#firstSequence || sequence >= this.#endSequence) return;
     this.#states[sequence % this.#states.length] = state;
   }
 
@@ -73,7 +73,7 @@ export class PacketRing {
     const sentNs = new Float64Array(capacity);
     const delayNs = new Float64Array(capacity);
     const states = new Uint8Array(capacity);
-    for (let sequence = this.#first; sequence < this.#end; sequence += 1) {
+    for (let sequence = this.#firstSequence; sequence < this.#endSequence; sequence += 1) {
       sentNs[sequence % capacity] = this.getSentNs(sequence);
       delayNs[sequence % capacity] = this.getDelayNs(sequence);
       states[sequence % capacity] = this.getState(sequence);

@@ -27,11 +27,11 @@ export interface PacketTrackerOptions {
   /** The length of the trailing window, by send time. With 0, each packet is evaluated individually. */
   readonly windowNs: number;
   /** How early a packet may be sent and still count in the second in which it was due. Defaults to 0. */
-  readonly earlyNs?: number;
+  readonly earlyToleranceNs?: number;
 }
 
 /** Statistics of the packets sent in [startNs, endNs). A packet that was sent but not received in time is lost. */
-export interface PacketSecond {
+export interface PacketBucket {
   readonly startNs: number;
   readonly endNs: number;
   readonly sent: number;
@@ -50,15 +50,15 @@ export interface PacketSecond {
  * unknown.
  */
 export interface PacketTrackerSink {
-  ok(value: boolean | null, sentNs: number, knownNs: number): void;
-  answered(value: boolean | null, sentNs: number, knownNs: number): void;
+  onOkChange(value: boolean | null, sentNs: number, knownNs: number): void;
+  onAnsweredChange(value: boolean | null, sentNs: number, knownNs: number): void;
   /** Called when the outcome of every packet in this second is known. `late` may still grow. */
-  decided(second: PacketSecond, knownNs: number): void;
+  onBucketDecided(bucket: PacketBucket, knownNs: number): void;
   /** Called when the statistics of this second are final. */
-  closed(second: PacketSecond, knownNs: number, delays: EncodedDelays): void;
+  onBucketClosed(bucket: PacketBucket, knownNs: number, delays: EncodedDelays): void;
 }
 
-interface OpenSecond {
+interface OpenPacketBucket {
   readonly startNs: number;
   sent: number;
   received: number;
@@ -70,11 +70,11 @@ interface OpenSecond {
   delayMinNs: number;
   delayMaxNs: number;
   delaySumNs: number;
-  decided: boolean;
+  isDecided: boolean;
 }
 
 /** A second stays open for late packets for this many timeouts. */
-const LATE_TIMEOUTS = 2;
+const LATE_PACKET_TIMEOUT_FACTOR = 2;
 
 /**
  * Tracks a stream of numbered packets, and evaluates them in send order. A packet is lost if it could not be sent or
@@ -85,7 +85,7 @@ export class PacketTracker {
   readonly #options: PacketTrackerOptions;
   readonly #sink: PacketTrackerSink;
   readonly #packets: PacketRing = new PacketRing();
-  #seconds: OpenSecond[] = [];
+  #buckets: OpenPacketBucket[] = [];
   /** The first packet that has not been evaluated yet. */
   #cursor = 0;
   /** The first packet of the trailing window. The counters below cover the window up to the cursor. */
@@ -93,7 +93,7 @@ export class PacketTracker {
   #windowSent = 0;
   #windowLost = 0;
   #windowUnknown = 0;
-  #windowFull: boolean;
+  #isWindowFull: boolean;
   /** All packets sent before this time have been added. */
   #completeToNs = -Infinity;
   #lastOk: boolean | null = null;
@@ -102,7 +102,7 @@ export class PacketTracker {
   constructor(options: PacketTrackerOptions, sink: PacketTrackerSink) {
     this.#options = options;
     this.#sink = sink;
-    this.#windowFull = options.windowNs === 0;
+    this.#isWindowFull = options.windowNs === 0;
   }
 
   get timeoutNs(): number {
@@ -110,17 +110,17 @@ export class PacketTracker {
   }
 
   add(batch: PacketBatch): void {
-    if (batch.firstSequence !== this.#packets.end) {
+    if (batch.firstSequence !== this.#packets.endSequence) {
       throw new Error(
-        `expected packet ${this.#packets.end}, but got packet ${batch.firstSequence}`,
+        `expected packet ${this.#packets.endSequence}, but got packet ${batch.firstSequence}`,
       );
     }
     for (const sentNs of batch.sentNs) {
-      const second = this.#openSecond(sentNs);
-      if (second.endSequence === 0) second.firstSequence = this.#packets.end;
+      const bucket = this.#getOrCreateBucket(sentNs);
+      if (bucket.endSequence === 0) bucket.firstSequence = this.#packets.endSequence;
       this.#packets.push(sentNs);
-      second.endSequence = this.#packets.end;
-      second.sent += 1;
+      bucket.endSequence = this.#packets.endSequence;
+      bucket.sent += 1;
     }
     for (const sequence of batch.unknown ?? []) this.#setUnknown(sequence);
     for (const { sequence } of batch.sendErrors) {
@@ -131,53 +131,55 @@ export class PacketTracker {
       this.#receive(batch.receivedSequence[i] ?? 0, batch.receivedNs[i] ?? 0);
     }
     this.#completeToNs = batch.completeToNs;
-    this.#decide(batch.completeToNs);
-    this.#reportSeconds(batch.completeToNs);
+    this.#evaluateDecidedPackets(batch.completeToNs);
+    this.#reportBuckets(batch.completeToNs);
     this.#dropOldPackets();
   }
 
   /** Returns whether the outcome of every packet sent before `ns` is known. */
   isDecidedTo(ns: number): boolean {
     if (this.#completeToNs < ns) return false;
-    return this.#cursor === this.#packets.end || this.#packets.getSentNs(this.#cursor) >= ns;
+    return (
+      this.#cursor === this.#packets.endSequence || this.#packets.getSentNs(this.#cursor) >= ns
+    );
   }
 
   /** Ends the stream. Packets that could still arrive in time are excluded, and count as neither lost nor received. */
   finish(nowNs: number): void {
-    for (; this.#cursor < this.#packets.end; this.#cursor += 1) {
+    for (; this.#cursor < this.#packets.endSequence; this.#cursor += 1) {
       if (this.#packets.getState(this.#cursor) !== PACKET_STATE.pending) {
         this.#evaluate(this.#cursor, nowNs);
         continue;
       }
-      const second = this.#findSecond(this.#packets.getSentNs(this.#cursor));
-      if (second !== undefined) second.sent -= 1;
+      const bucket = this.#findBucket(this.#packets.getSentNs(this.#cursor));
+      if (bucket !== undefined) bucket.sent -= 1;
       this.#packets.setState(this.#cursor, PACKET_STATE.none);
     }
-    for (const second of this.#seconds) this.#close(second, nowNs);
-    this.#seconds = [];
+    for (const bucket of this.#buckets) this.#closeBucket(bucket, nowNs);
+    this.#buckets = [];
   }
 
   #setUnknown(sequence: number): void {
     if (this.#packets.getState(sequence) !== PACKET_STATE.pending) return;
     this.#packets.setState(sequence, PACKET_STATE.unknown);
-    const second = this.#findSecond(this.#packets.getSentNs(sequence));
-    if (second === undefined) return;
-    second.sent -= 1;
-    second.unknown += 1;
+    const bucket = this.#findBucket(this.#packets.getSentNs(sequence));
+    if (bucket === undefined) return;
+    bucket.sent -= 1;
+    bucket.unknown += 1;
   }
 
-  #close(second: OpenSecond, knownNs: number): void {
+  #closeBucket(bucket: OpenPacketBucket, knownNs: number): void {
     const packets = this.#packets;
     const delays: PacketDelay[] = [];
-    for (let sequence = second.firstSequence; sequence < second.endSequence; sequence += 1) {
+    for (let sequence = bucket.firstSequence; sequence < bucket.endSequence; sequence += 1) {
       const state = packets.getState(sequence);
       if (state === PACKET_STATE.none || state === PACKET_STATE.unknown) continue;
       delays.push({
-        offsetNs: packets.getSentNs(sequence) - second.startNs,
+        offsetNs: packets.getSentNs(sequence) - bucket.startNs,
         delayNs: state === PACKET_STATE.received ? packets.getDelayNs(sequence) : null,
       });
     }
-    this.#sink.closed(summarize(second), knownNs, encodeDelays(delays));
+    this.#sink.onBucketClosed(summarizeBucket(bucket), knownNs, encodeDelays(delays));
   }
 
   #receive(sequence: number, receivedNs: number): void {
@@ -187,23 +189,23 @@ export class PacketTracker {
     if (state !== PACKET_STATE.pending && state !== PACKET_STATE.lost) return;
     const sentNs = packets.getSentNs(sequence);
     const delayNs = receivedNs - sentNs;
-    const second = this.#findSecond(sentNs);
-    if (second === undefined) return;
+    const bucket = this.#findBucket(sentNs);
+    if (bucket === undefined) return;
     if (state === PACKET_STATE.lost || delayNs > this.#options.timeoutNs) {
       packets.setState(sequence, PACKET_STATE.late);
-      second.late += 1;
+      bucket.late += 1;
       return;
     }
     packets.setReceived(sequence, delayNs);
-    second.received += 1;
-    second.delaySumNs += delayNs;
-    if (delayNs < second.delayMinNs) second.delayMinNs = delayNs;
-    if (delayNs > second.delayMaxNs) second.delayMaxNs = delayNs;
+    bucket.received += 1;
+    bucket.delaySumNs += delayNs;
+    if (delayNs < bucket.delayMinNs) bucket.delayMinNs = delayNs;
+    if (delayNs > bucket.delayMaxNs) bucket.delayMaxNs = delayNs;
   }
 
-  #decide(completeToNs: number): void {
+  #evaluateDecidedPackets(completeToNs: number): void {
     const packets = this.#packets;
-    for (; this.#cursor < packets.end; this.#cursor += 1) {
+    for (; this.#cursor < packets.endSequence; this.#cursor += 1) {
       if (packets.getState(this.#cursor) === PACKET_STATE.pending) {
         const dueNs = packets.getSentNs(this.#cursor) + this.#options.timeoutNs;
         if (completeToNs <= dueNs) return;
@@ -219,12 +221,12 @@ export class PacketTracker {
     const sentNs = this.#packets.getSentNs(sequence);
     if (answered !== this.#lastAnswered) {
       this.#lastAnswered = answered;
-      this.#sink.answered(answered, sentNs, knownNs);
+      this.#sink.onAnsweredChange(answered, sentNs, knownNs);
     }
     const ok = this.#options.windowNs === 0 ? answered : this.#advanceWindow(sentNs, answered);
-    if (!this.#windowFull || ok === this.#lastOk) return;
+    if (!this.#isWindowFull || ok === this.#lastOk) return;
     this.#lastOk = ok;
-    this.#sink.ok(ok, sentNs, knownNs);
+    this.#sink.onOkChange(ok, sentNs, knownNs);
   }
 
   /**
@@ -238,7 +240,7 @@ export class PacketTracker {
     else if (!answered) this.#windowLost += 1;
     while (packets.getSentNs(this.#windowFirst) <= sentNs - this.#options.windowNs) {
       const state = packets.getState(this.#windowFirst);
-      this.#windowFull = true;
+      this.#isWindowFull = true;
       this.#windowFirst += 1;
       if (state === PACKET_STATE.none) continue; // Excluded by `finish`.
       this.#windowSent -= 1;
@@ -247,64 +249,66 @@ export class PacketTracker {
     }
     const isOk = (lost: number): boolean => lost / this.#windowSent < this.#options.lossBelow;
     // The result is known only if the packets without a result cannot change it.
-    const atBest = isOk(this.#windowLost);
-    return atBest === isOk(this.#windowLost + this.#windowUnknown) ? atBest : null;
+    const isOkAtBest = isOk(this.#windowLost);
+    return isOkAtBest === isOk(this.#windowLost + this.#windowUnknown) ? isOkAtBest : null;
   }
 
-  #reportSeconds(completeToNs: number): void {
-    const { end } = this.#packets;
-    const openFromNs =
-      this.#cursor < end ? this.#secondStartNs(this.#packets.getSentNs(this.#cursor)) : Infinity;
-    for (const second of this.#seconds) {
-      const endNs = second.startNs + NS_PER_S;
-      if (second.decided || completeToNs < endNs || openFromNs < endNs) continue;
-      second.decided = true;
-      this.#sink.decided(summarize(second), completeToNs);
+  #reportBuckets(completeToNs: number): void {
+    const { endSequence } = this.#packets;
+    const undecidedFromNs =
+      this.#cursor < endSequence
+        ? this.#getBucketStartNs(this.#packets.getSentNs(this.#cursor))
+        : Infinity;
+    for (const bucket of this.#buckets) {
+      const endNs = bucket.startNs + NS_PER_S;
+      if (bucket.isDecided || completeToNs < endNs || undecidedFromNs < endNs) continue;
+      bucket.isDecided = true;
+      this.#sink.onBucketDecided(summarizeBucket(bucket), completeToNs);
     }
-    const graceNs = NS_PER_S + LATE_TIMEOUTS * this.#options.timeoutNs;
+    const graceNs = NS_PER_S + LATE_PACKET_TIMEOUT_FACTOR * this.#options.timeoutNs;
     for (;;) {
-      const first = this.#seconds[0];
-      if (first === undefined || !first.decided || first.startNs + graceNs > completeToNs) return;
-      this.#seconds.shift();
-      this.#close(first, completeToNs);
+      const first = this.#buckets[0];
+      if (first === undefined || !first.isDecided || first.startNs + graceNs > completeToNs) return;
+      this.#buckets.shift();
+      this.#closeBucket(first, completeToNs);
     }
   }
 
   #dropOldPackets(): void {
-    const oldestNs = this.#seconds[0]?.startNs ?? Infinity;
+    const oldestNs = this.#buckets[0]?.startNs ?? Infinity;
     const packets = this.#packets;
     const firstNeeded = this.#options.windowNs === 0 ? this.#cursor : this.#windowFirst;
     while (
-      packets.first < firstNeeded &&
-      this.#secondStartNs(packets.getSentNs(packets.first)) < oldestNs
+      packets.firstSequence < firstNeeded &&
+      this.#getBucketStartNs(packets.getSentNs(packets.firstSequence)) < oldestNs
     ) {
       packets.dropFirst();
     }
   }
 
   /** Returns the second that contains `sentNs`, creating it and any empty seconds before it. */
-  #openSecond(sentNs: number): OpenSecond {
-    const startNs = this.#secondStartNs(sentNs);
-    const last = this.#seconds.at(-1);
+  #getOrCreateBucket(sentNs: number): OpenPacketBucket {
+    const startNs = this.#getBucketStartNs(sentNs);
+    const last = this.#buckets.at(-1);
     if (last?.startNs === startNs) return last;
     let nextNs = last === undefined ? startNs : last.startNs + NS_PER_S;
-    for (; nextNs <= startNs; nextNs += NS_PER_S) this.#seconds.push(createEmptySecond(nextNs));
-    return this.#seconds.at(-1)!;
+    for (; nextNs <= startNs; nextNs += NS_PER_S) this.#buckets.push(createEmptyBucket(nextNs));
+    return this.#buckets.at(-1)!;
   }
 
-  #findSecond(sentNs: number): OpenSecond | undefined {
-    const firstNs = this.#seconds[0]?.startNs ?? 0;
-    return this.#seconds[(this.#secondStartNs(sentNs) - firstNs) / NS_PER_S];
+  #findBucket(sentNs: number): OpenPacketBucket | undefined {
+    const firstNs = this.#buckets[0]?.startNs ?? 0;
+    return this.#buckets[(this.#getBucketStartNs(sentNs) - firstNs) / NS_PER_S];
   }
 
   /** Returns the start of the second in which a packet counts. */
-  #secondStartNs(sentNs: number): number {
-    const dueNs = sentNs + (this.#options.earlyNs ?? 0);
+  #getBucketStartNs(sentNs: number): number {
+    const dueNs = sentNs + (this.#options.earlyToleranceNs ?? 0);
     return Math.floor(dueNs / NS_PER_S) * NS_PER_S;
   }
 }
 
-function createEmptySecond(startNs: number): OpenSecond {
+function createEmptyBucket(startNs: number): OpenPacketBucket {
   const counts = { sent: 0, received: 0, late: 0, unknown: 0, delaySumNs: 0 };
   const range = { firstSequence: 0, endSequence: 0 };
   return {
@@ -313,12 +317,12 @@ function createEmptySecond(startNs: number): OpenSecond {
     ...range,
     delayMinNs: Infinity,
     delayMaxNs: -Infinity,
-    decided: false,
+    isDecided: false,
   };
 }
 
-function summarize(second: OpenSecond): PacketSecond {
-  const { startNs, sent, received, late, unknown, delayMinNs, delayMaxNs, delaySumNs } = second;
+function summarizeBucket(bucket: OpenPacketBucket): PacketBucket {
+  const { startNs, sent, received, late, unknown, delayMinNs, delayMaxNs, delaySumNs } = bucket;
   const isEmpty = received === 0;
   return {
     startNs,

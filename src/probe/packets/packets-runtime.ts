@@ -7,10 +7,10 @@ import type { StartedNode } from '../../lab/lab.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import type { StreamSpec, TraceSpec } from '../../wire/link-namespace.ts';
-import type { ProbeOk } from '../probe.ts';
+import type { ProbeOkThreshold } from '../probe.ts';
 import { createTrackerSink, waitUntilDecided } from './tracker-runtime.ts';
 import { PacketTracker } from './packet-tracker.ts';
-import { PacketOrder } from './packet-order.ts';
+import { PacketOrderTracker } from './packet-order.ts';
 import { MIN_PACKET_BYTES, type PacketProbeParams } from './packets.ts';
 
 /**
@@ -33,7 +33,7 @@ export interface PacketStream {
   readonly receiveOffset: number;
   readonly trace?: TraceSpec;
   /** Either 'rtt' or 'delay'. */
-  readonly delayName: string;
+  readonly delaySignalName: string;
 }
 
 /** The kernel timestamps the packets, so draining late only delays the signals. */
@@ -52,18 +52,18 @@ const LOCAL_ERRORS: ReadonlyMap<number, string> = new Map(
   (['EBADF', 'EFAULT', 'ENOMEM', 'ENOTSOCK'] as const).map((name) => [constants.errno[name], name]),
 );
 
-export function startPackets(
+export function startPacketProbe(
   params: PacketProbeParams,
-  ok: ProbeOk,
+  ok: ProbeOkThreshold,
   context: WatchContext,
   stream: PacketStream,
 ): Watch {
   const { id, linkNamespace } = context;
   const tracker = new PacketTracker(
     { timeoutNs: params.timeout, lossBelow: ok.lossBelow, windowNs: ok.windowNs },
-    createTrackerSink(context, stream.delayName),
+    createTrackerSink(context, stream.delaySignalName),
   );
-  const order = new PacketOrder();
+  const orderTracker = new PacketOrderTracker();
   const sending: { begun: boolean; stopped: boolean } = { begun: false, stopped: false };
   const begin = (): void => {
     if (sending.begun || sending.stopped || !stream.connect()) return;
@@ -75,26 +75,27 @@ export function startPackets(
   // The signals stay unknown until the probe has a route.
   if (!sending.begun) context.every(NS_PER_S, begin);
   const stopReconnecting = reconnectAfterRestart(stream, context);
-  const lastReport = new AbortController();
+  const finalReportReceived = new AbortController();
   return {
     onReport(report) {
       if (report.type !== 'stream' || report.id !== id) return;
-      const unsent = report.sendErrors.filter(({ errno }) => LOCAL_ERRORS.has(errno));
-      tracker.add({ ...report, unknown: unsent.map(({ sequence }) => sequence) });
-      if (unsent[0] !== undefined) {
+      const localErrors = report.sendErrors.filter(({ errno }) => LOCAL_ERRORS.has(errno));
+      tracker.add({ ...report, unknown: localErrors.map(({ sequence }) => sequence) });
+      if (localErrors[0] !== undefined) {
         context.emit(report.completeToNs, {
           type: 'request-failed',
           probe: id,
-          since: report.sentNs[unsent[0].sequence - report.firstSequence] ?? report.completeToNs,
+          since:
+            report.sentNs[localErrors[0].sequence - report.firstSequence] ?? report.completeToNs,
           problem: 'local-error',
-          detail: `local error: sending failed with ${LOCAL_ERRORS.get(unsent[0].errno) ?? ''}`,
+          detail: `local error: sending failed with ${LOCAL_ERRORS.get(localErrors[0].errno) ?? ''}`,
         });
       }
-      const disorder = order.add(report);
+      const disorder = orderTracker.add(report);
       if (disorder !== undefined) {
         context.emit(report.completeToNs, { type: 'flow-disordered', probe: id, ...disorder });
       }
-      if (report.isLast) lastReport.abort();
+      if (report.isLast) finalReportReceived.abort();
     },
     async waitUntilKnown(toNs) {
       if (sending.begun) await waitUntilDecided(tracker, toNs, context);
@@ -105,7 +106,7 @@ export function startPackets(
       const nowNs = linkNamespace.now();
       linkNamespace.stopStream(id);
       // The worker sends one last report. After that, it no longer uses the sockets.
-      const { signal } = lastReport;
+      const { signal } = finalReportReceived;
       if (sending.begun)
         await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
       tracker.finish(nowNs);
@@ -124,11 +125,11 @@ function reconnectAfterRestart(
   context: WatchContext,
 ): (() => void) | undefined {
   let isConnected = true;
-  let isWatched = false;
+  let isPolling = false;
   const stop = from.onNetnsReplaced?.(() => {
     isConnected = false;
-    if (isWatched) return;
-    isWatched = true;
+    if (isPolling) return;
+    isPolling = true;
     context.every(RECONNECT_INTERVAL_NS, () => {
       isConnected ||= connect();
     });

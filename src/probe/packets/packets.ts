@@ -36,10 +36,10 @@ export interface TrackerSignalDescriptions {
 
 export function trackerSignals(
   id: string,
-  perSecond: number,
+  ratePerSecond: number,
   { ok, answered, loss, delay: [delay, mean, max] }: TrackerSignalDescriptions,
 ): readonly SignalSpec[] {
-  const resolutionNs = Math.ceil(NS_PER_S / perSecond);
+  const resolutionNs = Math.ceil(NS_PER_S / ratePerSecond);
   const perPacket = { valueType: 'boolean', unit: '', resolutionNs } as const;
   const eachSecond = { resolutionNs: Math.max(NS_PER_S, resolutionNs) } as const;
   const delaySpec = { ...eachSecond, valueType: 'duration', unit: 'ms' } as const;
@@ -55,11 +55,11 @@ export function trackerSignals(
 /** Returns the signals of a packet probe. `delay` is the name of the delay signal, and `about` describes it. */
 export function packetSignals(
   id: string,
-  { from, to, rate: perSecond }: PacketProbeParams,
+  { from, to, rate: ratePerSecond }: PacketProbeParams,
   delay: string,
   about: string,
 ): readonly SignalSpec[] {
-  return trackerSignals(id, perSecond, {
+  return trackerSignals(id, ratePerSecond, {
     ok: `the loss from ${from} to ${to} is within the limit set by 'ok'`,
     answered: 'the packet sent at this moment arrived within the timeout',
     loss: 'loss among the packets sent in the last second',
@@ -81,7 +81,7 @@ export function validatePacketParams(
 }
 
 /** Whether higher or lower is better, for the signals that packet probes and request probes share. */
-export const PACKET_DIRECTIONS: SignalPreferences = {
+export const PACKET_SIGNAL_PREFERENCES: SignalPreferences = {
   ok: 'higher',
   answered: 'higher',
   loss: 'lower',

@@ -27,21 +27,21 @@ export async function waitUntilDecided(
 export function createTrackerSink(context: WatchContext, delayName: string): PacketTrackerSink {
   const { id, set } = context;
   return {
-    ok(value, sentNs, knownNs) {
+    onOkChange(value, sentNs, knownNs) {
       set(`${id}.ok`, value, knownNs, sentNs);
     },
-    answered(value, sentNs, knownNs) {
+    onAnsweredChange(value, sentNs, knownNs) {
       set(`${id}.answered`, value, knownNs, sentNs);
     },
-    decided(second, knownNs) {
-      const { sent, received, unknown, delayMeanNs, delayMaxNs, endNs } = second;
+    onBucketDecided(bucket, knownNs) {
+      const { sent, received, unknown, delayMeanNs, delayMaxNs, endNs } = bucket;
       const isKnown = sent > 0 && unknown === undefined;
       set(`${id}.loss`, isKnown ? (sent - received) / sent : null, knownNs, endNs);
       set(`${id}.${delayName}`, isKnown ? delayMeanNs : null, knownNs, endNs);
       set(`${id}.${delayName}-max`, isKnown ? delayMaxNs : null, knownNs, endNs);
     },
-    closed(second, knownNs, samples) {
-      const { startNs, sent, received, late, delayMinNs, delayMeanNs, delayMaxNs } = second;
+    onBucketClosed(bucket, knownNs, samples) {
+      const { startNs, sent, received, late, delayMinNs, delayMeanNs, delayMaxNs } = bucket;
       const counts = { since: startNs, sent, received, late };
       const delays = { delayMinNs, delayMeanNs, delayMaxNs };
       context.emit(knownNs, { type: 'probe', probe: id, ...counts, ...delays, ...samples });

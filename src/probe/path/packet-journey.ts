@@ -1,10 +1,10 @@
 import type { TopologyEndpoint } from '../../lab/topology.ts';
 import type { LinkEndsLookup } from '../../observe/topology-queries.ts';
-import type { PacketSighting } from '../../wire/link-namespace.ts';
+import type { PacketObservation } from '../../wire/link-namespace.ts';
 
 export interface JourneyContext {
   readonly sender: string;
-  readonly getEnds: LinkEndsLookup;
+  readonly getLinkEndpoints: LinkEndsLookup;
   /** Returns whether a switch was dropping frames that arrived at this port. */
   readonly wasBlocked: (port: TopologyEndpoint, atNs: number) => boolean;
 }
@@ -16,7 +16,7 @@ interface PacketHop {
   readonly ttl: number;
   readonly previous: HopOrigin;
   /** How many times this copy has crossed this link in this direction, starting at 1. */
-  readonly round: number;
+  readonly crossingCount: number;
 }
 
 type HopOrigin = PacketHop | 'sender' | 'unknown';
@@ -27,7 +27,7 @@ interface HopArrival {
 }
 
 /** Two rounds are not a loop: a trunk carries a packet twice if it is routed between VLANs twice. */
-const LOOP_ROUNDS = 3;
+const LOOP_CROSSING_COUNT = 3;
 /** More than a TTL of 64 allows. The limit is needed because a switching loop never ends. */
 const MAX_HOPS_PER_PORT = 64;
 
@@ -35,11 +35,11 @@ const MAX_HOPS_PER_PORT = 64;
 export class PacketJourney {
   readonly #context: JourneyContext;
   /** Keyed by the port at the end of the link. */
-  readonly #entered = new Map<TopologyEndpoint, PacketHop[]>();
+  readonly #hopsByPort = new Map<TopologyEndpoint, PacketHop[]>();
   /** Keyed by node name. */
-  readonly #arrivals = new Map<string, HopArrival[]>();
-  readonly #arrived = new Set<PacketHop>();
-  #givenUpNs = Infinity;
+  readonly #arrivalsByNode = new Map<string, HopArrival[]>();
+  readonly #arrivedHops = new Set<PacketHop>();
+  #trackingStoppedNs = Infinity;
   #hasLooped = false;
   #isUncertain = false;
   #copies = 0;
@@ -63,7 +63,7 @@ export class PacketJourney {
 
   /** True if a copy has entered a link and has not left it. It may have been dropped. */
   get isInFlight(): boolean {
-    return this.#arrived.size < this.#copies;
+    return this.#arrivedHops.size < this.#copies;
   }
 
   /** Returns whether a copy was seen to arrive at `node` by `atNs`. */
@@ -71,11 +71,11 @@ export class PacketJourney {
     return this.#arrivalsAt(node, atNs, 0).length > 0;
   }
 
-  add(sighting: PacketSighting): void {
-    const ends = this.#context.getEnds(sighting);
-    if (ends === undefined || this.#givenUpNs !== Infinity) return;
-    if (sighting.stage === 'in') this.#enter(sighting, ends.from.node, ends.to);
-    else this.#leave(sighting, ends.to);
+  add(sighting: PacketObservation): void {
+    const ends = this.#context.getLinkEndpoints(sighting);
+    if (ends === undefined || this.#trackingStoppedNs !== Infinity) return;
+    if (sighting.stage === 'in') this.#recordLinkEntry(sighting, ends.from.node, ends.to);
+    else this.#recordLinkExit(sighting, ends.to);
   }
 
   /**
@@ -83,46 +83,55 @@ export class PacketJourney {
    * exactly one path.
    */
   findPathTo(node: string, atNs: number): readonly string[] | null {
-    if (atNs >= this.#givenUpNs) return null;
+    if (atNs >= this.#trackingStoppedNs) return null;
     const hops = traceBack(this.#findOrigin(node, atNs, 0));
     return hops.at(-1)?.previous === 'sender' ? hops.map(({ link }) => link).reverse() : null;
   }
 
-  #enter({ link, ttl, tNs }: PacketSighting, node: string, to: TopologyEndpoint): void {
-    const entered = this.#entered.get(to) ?? [];
-    const before = this.#findOrigin(node, Infinity, ttl);
+  #recordLinkEntry(
+    { link, ttl, tNs }: PacketObservation,
+    node: string,
+    to: TopologyEndpoint,
+  ): void {
+    const portHops = this.#hopsByPort.get(to) ?? [];
+    const origin = this.#findOrigin(node, Infinity, ttl);
     // A duplicate that directly follows its original takes the same path.
-    if (before !== 'unknown' && entered.some((hop) => hop.previous === before && hop.ttl === ttl))
+    if (origin !== 'unknown' && portHops.some((hop) => hop.previous === origin && hop.ttl === ttl))
       return;
     const earlier =
-      entered.length === 0 ? undefined : traceBack(before).find((hop) => hop.to === to);
-    const round = (earlier?.round ?? 0) + 1;
-    entered.push({ link, to, ttl, previous: before, round });
-    this.#entered.set(to, entered);
+      portHops.length === 0 ? undefined : traceBack(origin).find((hop) => hop.to === to);
+    const crossingCount = (earlier?.crossingCount ?? 0) + 1;
+    portHops.push({ link, to, ttl, previous: origin, crossingCount });
+    this.#hopsByPort.set(to, portHops);
     this.#copies += 1;
-    if (entered.length >= MAX_HOPS_PER_PORT) this.#givenUpNs = tNs;
-    this.#hasLooped ||= round >= LOOP_ROUNDS || entered.length >= MAX_HOPS_PER_PORT;
-    const hasNoOrigin = before === 'unknown' && this.#arrivalsAt(node, Infinity, ttl).length === 0;
-    this.#isUncertain ||= hasNoOrigin || entered.length >= LOOP_ROUNDS;
+    if (portHops.length >= MAX_HOPS_PER_PORT) this.#trackingStoppedNs = tNs;
+    this.#hasLooped ||=
+      crossingCount >= LOOP_CROSSING_COUNT || portHops.length >= MAX_HOPS_PER_PORT;
+    const hasNoOrigin = origin === 'unknown' && this.#arrivalsAt(node, Infinity, ttl).length === 0;
+    this.#isUncertain ||= hasNoOrigin || portHops.length >= LOOP_CROSSING_COUNT;
   }
 
-  #leave({ link, ttl, tNs }: PacketSighting, to: TopologyEndpoint): void {
-    const entered = this.#entered.get(to) ?? [];
-    if (!entered.some((hop) => hop.ttl === ttl)) {
+  #recordLinkExit({ link, ttl, tNs }: PacketObservation, to: TopologyEndpoint): void {
+    const portHops = this.#hopsByPort.get(to) ?? [];
+    if (!portHops.some((hop) => hop.ttl === ttl)) {
       // The packet never entered this link, so a fault has cross-connected two links.
-      entered.push({ link, to, ttl, previous: 'unknown', round: 1 });
-      this.#entered.set(to, entered);
+      portHops.push({ link, to, ttl, previous: 'unknown', crossingCount: 1 });
+      this.#hopsByPort.set(to, portHops);
       this.#copies += 1;
       this.#isUncertain = true;
     }
-    const hop = entered.find((candidate) => candidate.ttl === ttl && !this.#arrived.has(candidate));
+    const hop = portHops.find(
+      (candidate) => candidate.ttl === ttl && !this.#arrivedHops.has(candidate),
+    );
     if (hop === undefined) return;
-    this.#arrived.add(hop);
-    this.#arrivals.set(to.node, [...(this.#arrivals.get(to.node) ?? []), { hop, tNs }]);
+    this.#arrivedHops.add(hop);
+    this.#arrivalsByNode.set(to.node, [...(this.#arrivalsByNode.get(to.node) ?? []), { hop, tNs }]);
   }
 
   #arrivalsAt(node: string, atNs: number, ttl: number): readonly HopArrival[] {
-    return (this.#arrivals.get(node) ?? []).filter(({ hop, tNs }) => tNs <= atNs && hop.ttl >= ttl);
+    return (this.#arrivalsByNode.get(node) ?? []).filter(
+      ({ hop, tNs }) => tNs <= atNs && hop.ttl >= ttl,
+    );
   }
 
   /** Finds which of the copies that reached `node` is being forwarded with this TTL. */
@@ -130,16 +139,16 @@ export class PacketJourney {
     const { sender, wasBlocked } = this.#context;
     const arrivals = this.#arrivalsAt(node, atNs, ttl);
     if (arrivals.length <= 1) return arrivals[0]?.hop ?? (node === sender ? 'sender' : 'unknown');
-    const admitted = arrivals
+    const unblockedHops = arrivals
       .filter(({ hop, tNs }) => !wasBlocked(hop.to, tNs))
       .map(({ hop }) => hop);
     // A copy with a higher TTL belongs to a segment that the packet has since been routed out of.
-    const minTtl = Math.min(...admitted.map((hop) => hop.ttl));
-    const candidates = admitted.filter((hop) => hop.ttl === minTtl);
+    const minTtl = Math.min(...unblockedHops.map((hop) => hop.ttl));
+    const candidates = unblockedHops.filter((hop) => hop.ttl === minTtl);
     const latest = candidates.pop() ?? 'unknown';
     if (candidates.length === 0) return latest;
-    const passed = new Set(traceBack(latest));
-    return candidates.every((hop) => passed.has(hop)) ? latest : 'unknown';
+    const ancestors = new Set(traceBack(latest));
+    return candidates.every((hop) => ancestors.has(hop)) ? latest : 'unknown';
   }
 }
 

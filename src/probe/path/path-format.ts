@@ -4,7 +4,7 @@ import type { TextFormat } from '../../scenario/expression/scope.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
 
 const SEPARATOR = ' > ';
-const ABOUT = `link names joined by '${SEPARATOR}'`;
+const FORMAT_DESCRIPTION = `link names joined by '${SEPARATOR}'`;
 
 /** Formats link IDs as a value of the `way` signal. */
 export function formatLinkPath(ids: readonly string[]): string {
@@ -21,13 +21,13 @@ export function createPathFormat(
   topology: Topology,
 ): TextFormat {
   return {
-    about: ABOUT,
+    about: FORMAT_DESCRIPTION,
     problemOf(text) {
       const reason = explainInvalidPath(text, sender, receivers, topology);
       if (reason === undefined) return undefined;
       return {
         message: `'${text}' is not a possible path: ${reason}`,
-        expected: `${ABOUT}, from ${sender} to ${receivers.join(' or ')}`,
+        expected: `${FORMAT_DESCRIPTION}, from ${sender} to ${receivers.join(' or ')}`,
         near: suggestPath(text, sender, receivers, topology),
       };
     },
@@ -50,7 +50,7 @@ function explainInvalidPath(
         ? `there is no link '${name}' in the lab`
         : `the signal uses the link name '${aliased.id}' instead of '${name}'`;
     }
-    if (!touches(link, node)) return `the link '${name}' is not connected to ${node}`;
+    if (!isLinkAttachedTo(link, node)) return `the link '${name}' is not connected to ${node}`;
     node = oppositeNode(link, node);
   }
   if (names.length === 0 || !receivers.includes(node)) return `it ends at ${node}`;
@@ -92,10 +92,10 @@ function findPathVia(
   const path: TopologyLink[] = [];
   let node = sender;
   for (const link of links) {
-    const approach = findShortestPath(node, [link.a.node, link.b.node], topology);
-    if (approach === undefined) return undefined;
-    path.push(...approach.links, link);
-    node = oppositeNode(link, approach.end);
+    const pathToLink = findShortestPath(node, [link.a.node, link.b.node], topology);
+    if (pathToLink === undefined) return undefined;
+    path.push(...pathToLink.links, link);
+    node = oppositeNode(link, pathToLink.end);
   }
   const rest = findShortestPath(node, receivers, topology);
   return rest && [...path, ...rest.links];
@@ -122,7 +122,7 @@ function findShortestPath(
   return undefined;
 }
 
-function touches({ a, b }: TopologyLink, node: string): boolean {
+function isLinkAttachedTo({ a, b }: TopologyLink, node: string): boolean {
   return a.node === node || b.node === node;
 }
 

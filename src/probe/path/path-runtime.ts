@@ -1,5 +1,5 @@
 import { TRAILER } from '../../wire/link-namespace.ts';
-import { startPackets } from '../packets/packets-runtime.ts';
+import { startPacketProbe } from '../packets/packets-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import { openUdpStream } from '../udp/udp-runtime.ts';
 import { PathTracker } from './path-tracker.ts';
@@ -14,7 +14,7 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   const flow = toUdpParams(receivers[0]!, params);
   const stream = openUdpStream(flow, receivers, context);
   const sequenceOffset = stream.packet.length - TRAILER.sequence;
-  const packets = startPackets(flow, ok, context, {
+  const packetWatch = startPacketProbe(flow, ok, context, {
     ...stream,
     sendOffset: sequenceOffset,
     receiveOffset: sequenceOffset,
@@ -22,11 +22,11 @@ export const startPath: StartProbe<PathParams> = (params, ok, context) => {
   });
   const tracker = new PathTracker(id, params, lab.topology, set);
   return {
-    ...packets,
+    ...packetWatch,
     onReport(report) {
       if (report.type === 'link') tracker.addLinkEvent(report);
       else if (report.type === 'stream' && report.id === id) tracker.add(report);
-      packets.onReport?.(report);
+      packetWatch.onReport?.(report);
     },
   };
 };

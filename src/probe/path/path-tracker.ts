@@ -10,7 +10,7 @@ import { getReceivers, type PathParams } from './path.ts';
 import { formatLinkPath } from './path-format.ts';
 
 /** The forwarding value of IFLA_BRPORT_STATE. */
-const FORWARDING = 3;
+const BR_STATE_FORWARDING = 3;
 
 interface TracedPacket {
   readonly sentNs: number;
@@ -28,57 +28,61 @@ interface TracedPacket {
 export class PathTracker {
   readonly #id: string;
   readonly #timeoutNs: number;
-  readonly #set: SetSignal;
+  readonly #setSignal: SetSignal;
   readonly #receivers: readonly string[];
-  readonly #minHops: ReadonlyMap<string, number>;
+  readonly #minHopsByNode: ReadonlyMap<string, number>;
   /** The IDs of the links in `over`, keyed by the names used there. */
   readonly #countedLinks: ReadonlyMap<string, string | undefined>;
   readonly #journeyContext: JourneyContext;
   /** For each port, the times at which it started and stopped blocking. */
-  readonly #blocking = new Map<string, { readonly tNs: number; readonly isBlocked: boolean }[]>();
+  readonly #blockingChangesByPort = new Map<
+    string,
+    { readonly tNs: number; readonly isBlocked: boolean }[]
+  >();
   /**
    * Both maps are keyed by sequence number, from `#firstOpen` on. A packet may be sighted before it is reported as
    * sent.
    */
   readonly #packets = new Map<number, TracedPacket>();
   readonly #journeys = new Map<number, PacketJourney>();
-  #firstOpen = 0;
-  #blindToNs = -Infinity;
+  #firstPendingSequence = 0;
+  #traceIncompleteUntilNs = -Infinity;
 
   constructor(id: string, params: PathParams, topology: Topology, set: SetSignal) {
     this.#id = id;
     this.#timeoutNs = params.timeout;
-    this.#set = set;
+    this.#setSignal = set;
     this.#receivers = getReceivers(params);
-    this.#minHops = computeMinHops(params.from, topology);
+    this.#minHopsByNode = computeMinHops(params.from, topology);
     this.#countedLinks = new Map(
       params.over?.map((name) => [name, findLinksByName(name, topology)[0]?.id]),
     );
     this.#journeyContext = {
       sender: params.from,
-      getEnds: createLinkEndsLookup(topology),
+      getLinkEndpoints: createLinkEndsLookup(topology),
       wasBlocked: (port, atNs) =>
-        this.#blocking.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)?.isBlocked ??
-        false,
+        this.#blockingChangesByPort.get(endpointName(port))?.findLast(({ tNs }) => tNs <= atNs)
+          ?.isBlocked ?? false,
     };
   }
 
   addLinkEvent(event: LinkObservation): void {
     const port = endpointName(event);
-    const changes = this.#blocking.get(port) ?? [];
-    const isBlocked = event.portState !== null && event.portState !== FORWARDING;
+    const changes = this.#blockingChangesByPort.get(port) ?? [];
+    const isBlocked = event.portState !== null && event.portState !== BR_STATE_FORWARDING;
     if (isBlocked === (changes.at(-1)?.isBlocked ?? false)) return;
     changes.push({ tNs: event.tNs, isBlocked });
-    this.#blocking.set(port, changes);
+    this.#blockingChangesByPort.set(port, changes);
   }
 
   add(report: StreamReport): void {
     const { firstSequence, trace } = report;
     for (const [k, sentNs] of report.sentNs.entries())
       this.#packets.set(firstSequence + k, { sentNs });
-    this.#blindToNs = trace?.blindToNs ?? Infinity;
+    this.#traceIncompleteUntilNs = trace?.blindToNs ?? Infinity;
     for (const sighting of trace?.sightings ?? []) {
-      if (sighting.sequence >= this.#firstOpen) this.#getJourney(sighting.sequence).add(sighting);
+      if (sighting.sequence >= this.#firstPendingSequence)
+        this.#getJourney(sighting.sequence).add(sighting);
     }
     for (const [k, sequence] of report.receivedSequence.entries()) {
       this.#receive(sequence, this.#receivers[report.receivedBy[k]!]!, report.receivedNs[k]!);
@@ -115,16 +119,16 @@ export class PathTracker {
           (hasLooped === true || journey.copies === received.path?.length));
       if (!isDecided && !isLast) return;
       if (isDecided || received !== undefined) {
-        const hasBlindSpot =
-          sentNs <= this.#blindToNs ||
+        const isTraceIncomplete =
+          sentNs <= this.#traceIncompleteUntilNs ||
           (received !== undefined && !journey.hasReached(received.node, received.atNs)) ||
           (!isDecided && journey.isInFlight);
-        const looping = hasLooped === false && hasBlindSpot ? null : hasLooped;
-        this.#set(`${this.#id}.looping`, looping, Math.max(completeToNs, sentNs), sentNs);
+        const looping = hasLooped === false && isTraceIncomplete ? null : hasLooped;
+        this.#setSignal(`${this.#id}.looping`, looping, Math.max(completeToNs, sentNs), sentNs);
       }
       this.#packets.delete(sequence);
       this.#journeys.delete(sequence);
-      this.#firstOpen = sequence + 1;
+      this.#firstPendingSequence = sequence + 1;
     }
   }
 
@@ -140,20 +144,22 @@ export class PathTracker {
     if (packet === undefined || atNs > packet.sentNs + this.#timeoutNs) return;
     if (packet.received !== undefined && packet.received.atNs <= atNs) return;
     const path =
-      packet.sentNs <= this.#blindToNs ? null : this.#getJourney(sequence).findPathTo(node, atNs);
+      packet.sentNs <= this.#traceIncompleteUntilNs
+        ? null
+        : this.#getJourney(sequence).findPathTo(node, atNs);
     packet.received = { node, atNs, path };
   }
 
   #publishPath({ sentNs, received }: TracedPacket, knownNs: number): void {
     const set = (name: string, value: SignalValue): void => {
-      this.#set(`${this.#id}.${name}`, value, Math.max(knownNs, sentNs), sentNs);
+      this.#setSignal(`${this.#id}.${name}`, value, Math.max(knownNs, sentNs), sentNs);
     };
     if (received === undefined) return;
     const { node, path } = received;
     if (this.#receivers.length > 1) set('receiver', node);
     set('way', path && formatLinkPath(path));
     set('hops', path && path.length);
-    set('detour', path && path.length - this.#minHops.get(node)!);
+    set('detour', path && path.length - this.#minHopsByNode.get(node)!);
     for (const [name, id] of this.#countedLinks) {
       set(instancePath('over', name), path && path.filter((link) => link === id).length);
     }

@@ -4,7 +4,7 @@ import { nameListParam } from '../../observe/parameters.ts';
 import { instancePath } from '../../observe/signal-path.ts';
 import { NS_PER_S, rate } from '../../scenario/units.ts';
 import { getFlowDisplay } from '../endpoints.ts';
-import { PACKET_DIRECTIONS, packetSignals } from '../packets/packets.ts';
+import { PACKET_SIGNAL_PREFERENCES, packetSignals } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
 import { pathChain } from './path-chain.ts';
@@ -54,7 +54,7 @@ export const path: ProbeKind<PathParams> = {
   }),
   example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
   better: {
-    ...PACKET_DIRECTIONS,
+    ...PACKET_SIGNAL_PREFERENCES,
     delay: 'lower',
     'delay-max': 'lower',
     hops: 'lower',
@@ -65,27 +65,27 @@ export const path: ProbeKind<PathParams> = {
   signals(id, params, topology) {
     const receivers = getReceivers(params);
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
-    const state = { valueType: 'state', unit: '', resolutionNs } as const;
-    const count = { valueType: 'count', unit: 'hops', resolutionNs } as const;
-    const last = 'the last received packet';
+    const stateSpec = { valueType: 'state', unit: '', resolutionNs } as const;
+    const countSpec = { valueType: 'count', unit: 'hops', resolutionNs } as const;
+    const lastPacket = 'the last received packet';
     return [
       ...packetSignals(id, toUdpParams(receivers.join(' or '), params), 'delay', 'one-way delay'),
       {
-        ...state,
+        ...stateSpec,
         path: `${id}.way`,
-        about: `the links that ${last} crossed, in order, joined by ' > '`,
+        about: `the links that ${lastPacket} crossed, in order, joined by ' > '`,
         format: createPathFormat(params.from, receivers, topology),
       },
-      { ...count, path: `${id}.hops`, about: `number of links that ${last} crossed` },
+      { ...countSpec, path: `${id}.hops`, about: `number of links that ${lastPacket} crossed` },
       {
-        ...count,
+        ...countSpec,
         path: `${id}.detour`,
         about: 'number of extra hops compared with the shortest physical path to the same receiver',
       },
       ...(receivers.length > 1
         ? [
             {
-              ...state,
+              ...stateSpec,
               path: `${id}.receiver`,
               about: 'the node that received the last packet',
               states: receivers,
@@ -101,9 +101,9 @@ export const path: ProbeKind<PathParams> = {
         resolutionNs,
       },
       ...[...new Set(params.over)].map((link) => ({
-        ...count,
+        ...countSpec,
         path: instancePath(`${id}.over`, link),
-        about: `number of times that ${last} crossed this link, in either direction`,
+        about: `number of times that ${lastPacket} crossed this link, in either direction`,
         unit: 'crossings',
       })),
     ];

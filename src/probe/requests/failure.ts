@@ -11,7 +11,7 @@ export const FAILURE_PROBLEMS = [
 ] as const;
 
 /** Reasons why a request has no result. It counts as neither a success nor a failure. */
-export const UNKNOWN_PROBLEMS = [
+export const INCONCLUSIVE_PROBLEMS = [
   'not-started',
   'crashed',
   'truncated',
@@ -19,7 +19,8 @@ export const UNKNOWN_PROBLEMS = [
   'local-error',
 ] as const;
 
-export type RequestProblem = (typeof FAILURE_PROBLEMS)[number] | (typeof UNKNOWN_PROBLEMS)[number];
+export type RequestProblem =
+  (typeof FAILURE_PROBLEMS)[number] | (typeof INCONCLUSIVE_PROBLEMS)[number];
 
 export interface RequestFailure {
   readonly problem: RequestProblem;
@@ -32,17 +33,17 @@ export interface RequestFailure {
 
 const MAX_OUTPUT_CHARACTERS = 300;
 
-export function isUnknownProblem(problem: unknown): boolean {
-  return UNKNOWN_PROBLEMS.some((unknown) => unknown === problem);
+export function isInconclusiveProblem(problem: unknown): boolean {
+  return INCONCLUSIVE_PROBLEMS.some((candidate) => candidate === problem);
 }
 
 /** Returns the end of the output, short enough for the event log, or undefined if the output is blank. */
-export function outputTail(output: string): string | undefined {
-  return exactTail(output.trim());
+export function getTrimmedTail(output: string): string | undefined {
+  return getExactTail(output.trim());
 }
 
 /** Like `outputTail`, but keeps leading and trailing whitespace, which can decide whether `expect` matches. */
-export function exactTail(text: string): string | undefined {
+export function getExactTail(text: string): string | undefined {
   if (text === '') return undefined;
   return text.length > MAX_OUTPUT_CHARACTERS ? `...${text.slice(-MAX_OUTPUT_CHARACTERS)}` : text;
 }
@@ -55,7 +56,7 @@ export function formatRequestFailure({
   detail,
   output,
 }: Omit<RequestFailure, 'problem'> & { readonly problem: string }): string {
-  const outcome = isUnknownProblem(problem) ? 'has no result' : 'failed';
+  const outcome = isInconclusiveProblem(problem) ? 'has no result' : 'failed';
   const lastOutput = output === undefined ? '' : `; last output: ${JSON.stringify(output)}`;
   return `${outcome}: ${detail ?? problem}${lastOutput}`;
 }

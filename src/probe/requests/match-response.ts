@@ -1,22 +1,22 @@
-import { exactTail, outputTail, type RequestFailure } from './failure.ts';
+import { getExactTail, getTrimmedTail, type RequestFailure } from './failure.ts';
 
 /** The `http` and `tcp` probes match at most this much of a response. */
 export const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 
-export function matchesExpected(response: string, expected: string | undefined): boolean {
-  return expected === undefined || new RegExp(expected, 'u').test(response);
+export function matchesExpected(response: string, pattern: string | undefined): boolean {
+  return pattern === undefined || new RegExp(pattern, 'u').test(response);
 }
 
 /** Compares a complete response with `expect`. Returns null if it matches. */
-export function matchResponse(
+export function checkResponse(
   response: string,
-  expected: string | undefined,
+  pattern: string | undefined,
 ): RequestFailure | null {
-  if (matchesExpected(response, expected)) return null;
+  if (matchesExpected(response, pattern)) return null;
   return {
     problem: 'answer',
-    detail: `no match for /${expected ?? ''}/`,
-    output: exactTail(response),
+    detail: `no match for /${pattern ?? ''}/`,
+    output: getExactTail(response),
   };
 }
 
@@ -24,18 +24,18 @@ export function matchResponse(
  * Compares the first `limitBytes` of a longer response with `expect`. Returns null only if the rest cannot undo the match.
  * The rest can undo a match that touches the cut (`$`, `\b`) or uses a lookahead.
  */
-export function matchTruncated(
-  start: string,
-  expected: string | undefined,
+export function checkTruncatedResponse(
+  prefix: string,
+  pattern: string | undefined,
   limitBytes: number,
 ): RequestFailure | null {
-  if (expected === undefined) return null;
-  const match = /\(\?[=!]/.test(expected) ? null : new RegExp(expected, 'u').exec(start);
-  if (match !== null && match.index + match[0].length < start.length) return null;
+  if (pattern === undefined) return null;
+  const match = /\(\?[=!]/.test(pattern) ? null : new RegExp(pattern, 'u').exec(prefix);
+  if (match !== null && match.index + match[0].length < prefix.length) return null;
   const limit = `${limitBytes / 2 ** 20} MiB`;
   return {
     problem: 'truncated',
-    detail: `the response was truncated at ${limit}, and that part does not show whether /${expected}/ matches`,
-    output: outputTail(start),
+    detail: `the response was truncated at ${limit}, and that part does not show whether /${pattern}/ matches`,
+    output: getTrimmedTail(prefix),
   };
 }

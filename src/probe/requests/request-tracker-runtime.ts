@@ -2,7 +2,7 @@ import type { WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
 import { createTrackerSink, waitUntilDecided } from '../packets/tracker-runtime.ts';
 import { PacketTracker, type PacketTrackerSink } from '../packets/packet-tracker.ts';
-import type { ProbeOk } from '../probe.ts';
+import type { ProbeOkThreshold } from '../probe.ts';
 import type { RequestParams } from './requests.ts';
 
 /** How often buffered results are passed to the `PacketTracker`, which needs them in send order. */
@@ -13,7 +13,7 @@ const TIMER_TOLERANCE_NS = 2_000_000;
 /** Tracks requests like round-trip packets, and publishes `<id>.ok`, `answered`, `loss` and `latency`. */
 export class RequestTracker {
   readonly #context: WatchContext;
-  readonly #packets: PacketTracker;
+  readonly #packetTracker: PacketTracker;
   #isFinished = false;
   /** The send times since the last flush. */
   #sentNs: number[] = [];
@@ -24,12 +24,12 @@ export class RequestTracker {
 
   constructor(
     { timeout: timeoutNs, rate }: RequestParams,
-    { lossBelow, windowNs }: ProbeOk,
+    { lossBelow, windowNs }: ProbeOkThreshold,
     context: WatchContext,
   ) {
     this.#context = context;
-    this.#packets = new PacketTracker(
-      { timeoutNs, lossBelow, windowNs, earlyNs: TIMER_TOLERANCE_NS },
+    this.#packetTracker = new PacketTracker(
+      { timeoutNs, lossBelow, windowNs, earlyToleranceNs: TIMER_TOLERANCE_NS },
       holdUntilNextRequest(createTrackerSink(context, 'latency'), NS_PER_S / rate),
     );
     context.every(FLUSH_INTERVAL_NS, () => {
@@ -38,7 +38,7 @@ export class RequestTracker {
   }
 
   /** Records the start of a request, and returns its sequence number. */
-  begin(): number {
+  recordStart(): number {
     this.#sentNs.push(this.#context.linkNamespace.now());
     return this.#firstSequence + this.#sentNs.length - 1;
   }
@@ -58,14 +58,14 @@ export class RequestTracker {
   }
 
   /** Waits until the outcome of every request that began before `toNs` is known. */
-  known(toNs: number): Promise<void> {
-    return waitUntilDecided(this.#packets, toNs, this.#context);
+  waitUntilKnown(toNs: number): Promise<void> {
+    return waitUntilDecided(this.#packetTracker, toNs, this.#context);
   }
 
   finish(): void {
     this.#flush();
     this.#isFinished = true;
-    this.#packets.finish(this.#context.linkNamespace.now());
+    this.#packetTracker.finish(this.#context.linkNamespace.now());
   }
 
   #flush(): void {
@@ -74,7 +74,7 @@ export class RequestTracker {
     const firstSequence = this.#firstSequence;
     this.#firstSequence += sentNs.length;
     [this.#sentNs, this.#failed, this.#answered] = [[], [], []];
-    this.#packets.add({
+    this.#packetTracker.add({
       firstSequence,
       sentNs: Float64Array.from(sentNs),
       sendErrors: failed,
@@ -94,10 +94,10 @@ export function holdUntilNextRequest(
   let lastRequestNs = -Infinity;
   return {
     ...sink,
-    decided(second, knownNs) {
-      if (second.sent > 0 || second.unknown !== undefined) lastRequestNs = second.startNs;
-      else if (second.startNs - lastRequestNs < intervalNs) return;
-      sink.decided(second, knownNs);
+    onBucketDecided(bucket, knownNs) {
+      if (bucket.sent > 0 || bucket.unknown !== undefined) lastRequestNs = bucket.startNs;
+      else if (bucket.startNs - lastRequestNs < intervalNs) return;
+      sink.onBucketDecided(bucket, knownNs);
     },
   };
 }

@@ -2,7 +2,7 @@ import type { ChainEvent, ChainLog } from '../../observe/chain.ts';
 import { formatRequestFailure } from './failure.ts';
 
 /** Explanations for the values of `problem` that are not self-explanatory. */
-const DETAILS: ReadonlyMap<unknown, string> = new Map([
+const PROBLEM_DESCRIPTIONS: ReadonlyMap<unknown, string> = new Map([
   ['exit', 'the command had an unexpected exit code'],
   ['answer', 'the response was not as expected'],
   ['stalled', 'an earlier request of the session was still unanswered'],
@@ -12,6 +12,6 @@ export function requestsChain(log: ChainLog): readonly ChainEvent[] {
   return log.changes('problem', ({ to }) =>
     to === 'none'
       ? 'a request succeeded again'
-      : `a request ${formatRequestFailure({ problem: String(to), detail: DETAILS.get(to) })}`,
+      : `a request ${formatRequestFailure({ problem: String(to), detail: PROBLEM_DESCRIPTIONS.get(to) })}`,
   );
 }

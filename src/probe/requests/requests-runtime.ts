@@ -1,11 +1,11 @@
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../scenario/units.ts';
-import type { ProbeOk } from '../probe.ts';
+import type { ProbeOkThreshold } from '../probe.ts';
 import { classifyRequestError } from './classify-error-runtime.ts';
-import { FailureLog } from './failure-log.ts';
+import { FailureLogFilter } from './failure-log.ts';
 import {
   formatRequestFailure,
-  isUnknownProblem,
+  isInconclusiveProblem,
   type RequestProblem,
   type RequestFailure,
 } from './failure.ts';
@@ -22,9 +22,9 @@ export type SendRequest = (signal: AbortSignal) => Promise<RequestFailure | Requ
  * Sends requests at a fixed rate in lab time, without waiting for earlier ones. `close` releases their resources when
  * the probe stops.
  */
-export function startRequests(
+export function startRequestProbe(
   params: RequestParams,
-  ok: ProbeOk,
+  ok: ProbeOkThreshold,
   context: WatchContext,
   { sendRequest, close }: { readonly sendRequest: SendRequest; readonly close?: () => void },
 ): Watch {
@@ -43,7 +43,7 @@ export function startRequests(
   };
   const send = async (): Promise<void> => {
     const sentNs = linkNamespace.now();
-    const sequence = tracker.begin();
+    const sequence = tracker.recordStart();
     const controller = new AbortController();
     const { signal } = controller;
     pending.add(controller);
@@ -61,7 +61,7 @@ export function startRequests(
       if (failure?.output !== undefined) results.addTimeoutOutput(failure.output, sentNs);
       return;
     }
-    if (isUnknownProblem(failure?.problem)) tracker.unknown(sequence);
+    if (isInconclusiveProblem(failure?.problem)) tracker.unknown(sequence);
     else if (failure !== null) tracker.failed(sequence);
     results.add(failure, sentNs);
   };
@@ -69,11 +69,11 @@ export function startRequests(
     if (!isStopped) void send();
   });
   return {
-    waitUntilKnown: (toNs) => tracker.known(toNs),
+    waitUntilKnown: (toNs) => tracker.waitUntilKnown(toNs),
     explain: () =>
-      results.last === null
+      results.lastFailure === null
         ? []
-        : [`the last request of ${id} ${formatRequestFailure(results.last)}`],
+        : [`the last request of ${id} ${formatRequestFailure(results.lastFailure)}`],
     stop() {
       isStopped = true;
       for (const controller of pending) controller.abort();
@@ -87,19 +87,19 @@ export function startRequests(
 /** Publishes the results of requests: `<id>.problem`, `<id>.failed` and `request-failed` events. */
 class RequestResults {
   readonly #context: WatchContext;
-  readonly #log = new FailureLog();
-  #last: RequestFailure | null = null;
+  readonly #logFilter = new FailureLogFilter();
+  #lastFailure: RequestFailure | null = null;
   #hasResult = false;
   /** Counts from the first request with a result. It is null once a later request had no result. */
-  #failed: number | null = 0;
+  #failedCount: number | null = 0;
 
   constructor(context: WatchContext) {
     this.#context = context;
   }
 
   /** The failure of the last request, or null if that request succeeded. */
-  get last(): RequestFailure | null {
-    return this.#last;
+  get lastFailure(): RequestFailure | null {
+    return this.#lastFailure;
   }
 
   /** Whether any request has succeeded or failed. */
@@ -109,27 +109,27 @@ class RequestResults {
 
   add(failure: RequestFailure | null, sentNs: number): void {
     const { id, linkNamespace, set } = this.#context;
-    if (!isUnknownProblem(failure?.problem)) {
+    if (!isInconclusiveProblem(failure?.problem)) {
       this.#hasResult = true;
-      if (failure !== null && this.#failed !== null) this.#failed += 1;
-    } else if (this.#hasResult) this.#failed = null;
-    if (this.#hasResult) set(`${id}.failed`, this.#failed, linkNamespace.now());
+      if (failure !== null && this.#failedCount !== null) this.#failedCount += 1;
+    } else if (this.#hasResult) this.#failedCount = null;
+    if (this.#hasResult) set(`${id}.failed`, this.#failedCount, linkNamespace.now());
     set(`${id}.problem`, failure?.problem ?? 'none', linkNamespace.now());
-    this.#last = failure;
-    if (failure === null) this.#log.succeeded();
+    this.#lastFailure = failure;
+    if (failure === null) this.#logFilter.recordSuccess();
     else this.#emit(failure, sentNs);
   }
 
   /** The output of a request that timed out is available only after the request was aborted. */
   addTimeoutOutput(output: string, sentNs: number): void {
-    if (this.#last?.problem !== 'timeout') return;
-    this.#last = { problem: 'timeout', output };
-    this.#emit(this.#last, sentNs);
+    if (this.#lastFailure?.problem !== 'timeout') return;
+    this.#lastFailure = { problem: 'timeout', output };
+    this.#emit(this.#lastFailure, sentNs);
   }
 
   #emit(failure: RequestFailure, sentNs: number): void {
     const { id, linkNamespace } = this.#context;
-    if (!this.#log.add(failure, linkNamespace.now())) return;
+    if (!this.#logFilter.recordFailure(failure, linkNamespace.now())) return;
     this.#context.emit(linkNamespace.now(), {
       type: 'request-failed',
       probe: id,

@@ -3,11 +3,11 @@ import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../scenario/units.ts';
 import {
-  PACKET_DIRECTIONS,
+  PACKET_SIGNAL_PREFERENCES,
   trackerSignals,
   type TrackerSignalDescriptions,
 } from '../packets/packets.ts';
-import { FAILURE_PROBLEMS, UNKNOWN_PROBLEMS } from './failure.ts';
+import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS } from './failure.ts';
 
 /** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
 export interface RequestParams {
@@ -52,13 +52,13 @@ function isValidRegex(text: string): boolean {
  */
 export function responseSignals(
   id: string,
-  { rate: perSecond }: RequestParams,
+  { rate: ratePerSecond }: RequestParams,
   {
     failed,
     ...about
   }: Pick<TrackerSignalDescriptions, 'ok' | 'answered'> & { readonly failed: string },
 ): readonly SignalSpec[] {
-  return trackerSignals(id, perSecond, {
+  return trackerSignals(id, ratePerSecond, {
     ...about,
     loss: `percentage of the requests sent in the last second ${failed} (below 1/s, the last second that had a request)`,
     delay: [
@@ -76,17 +76,17 @@ export function requestSignals(
   subject: string,
 ): readonly SignalSpec[] {
   const resolutionNs = Math.ceil(NS_PER_S / params.rate);
-  const state = { valueType: 'state', unit: '', resolutionNs } as const;
-  const count = { valueType: 'count', resolutionNs } as const;
+  const stateSpec = { valueType: 'state', unit: '', resolutionNs } as const;
+  const countSpec = { valueType: 'count', resolutionNs } as const;
   const sessionSignals: readonly SignalSpec[] = [
     {
-      ...state,
+      ...stateSpec,
       path: `${id}.session`,
       about: 'state of the connection: open, or how it was lost; the probe then reconnects',
       states: ['connecting', 'open', ...FAILURE_PROBLEMS],
     },
     {
-      ...count,
+      ...countSpec,
       path: `${id}.lost`,
       about: 'number of open connections that were lost, since the start',
       unit: 'sessions',
@@ -99,17 +99,17 @@ export function requestSignals(
       failed: 'that failed',
     }),
     {
-      ...count,
+      ...countSpec,
       path: `${id}.failed`,
       about:
         'number of failed requests since the first result; unknown after a request without a result',
       unit: 'requests',
     },
     {
-      ...state,
+      ...stateSpec,
       path: `${id}.problem`,
       about: "why the last request failed or has no result; 'none' if it succeeded",
-      states: ['none', ...FAILURE_PROBLEMS, ...UNKNOWN_PROBLEMS],
+      states: ['none', ...FAILURE_PROBLEMS, ...INCONCLUSIVE_PROBLEMS],
     },
     ...(params.session === true ? sessionSignals : []),
   ];
@@ -122,8 +122,8 @@ export const sessionSchema: z.ZodType<boolean> = z
     'send all requests over one long-lived connection (default: a new connection for each request)',
   );
 
-export const REQUEST_DIRECTIONS: SignalPreferences = {
-  ...PACKET_DIRECTIONS,
+export const REQUEST_SIGNAL_PREFERENCES: SignalPreferences = {
+  ...PACKET_SIGNAL_PREFERENCES,
   latency: 'lower',
   'latency-max': 'lower',
   failed: 'lower',

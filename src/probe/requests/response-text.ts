@@ -6,8 +6,8 @@ export class ResponseText {
   /** False if the declared charset is unknown. The text is then decoded as UTF-8. */
   readonly hasKnownCharset: boolean;
   readonly #decoder: InstanceType<typeof TextDecoder>;
-  #decoded: string | null = '';
-  #bytes = '';
+  #decodedText: string | null = '';
+  #latin1Text = '';
 
   /** @param contentType an HTTP Content-Type, such as 'text/html; charset=iso-8859-1' */
   constructor(contentType = '') {
@@ -17,16 +17,17 @@ export class ResponseText {
   }
 
   get text(): string {
-    return this.#decoded ?? this.#bytes;
+    return this.#decodedText ?? this.#latin1Text;
   }
 
   add(data: Uint8Array): void {
-    this.#bytes += Buffer.from(data).toString('latin1');
+    this.#latin1Text += Buffer.from(data).toString('latin1');
     try {
       // A character may be split across two chunks.
-      if (this.#decoded !== null) this.#decoded += this.#decoder.decode(data, { stream: true });
+      if (this.#decodedText !== null)
+        this.#decodedText += this.#decoder.decode(data, { stream: true });
     } catch {
-      this.#decoded = null;
+      this.#decodedText = null;
     }
   }
 }

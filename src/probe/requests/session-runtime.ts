@@ -11,18 +11,18 @@ import type { SendRequest } from './requests-runtime.ts';
  */
 export class ProbeSession {
   readonly #context: WatchContext;
-  readonly #from: StartedNode;
+  readonly #clientNode: StartedNode;
   readonly #connect: () => Socket;
   #socket: Socket | null = null;
   /** The connection that was open when the client's node last went down. */
   #socketAtPowerOff: Socket | null = null;
-  #isWaiting = false;
+  #isRequestPending = false;
   #isClosed = false;
-  #lost = 0;
+  #lostConnectionCount = 0;
 
   constructor(context: WatchContext, from: StartedNode, connect: () => Socket) {
     this.#context = context;
-    this.#from = from;
+    this.#clientNode = from;
     this.#connect = connect;
     context.onLabEvent((event) => {
       if (event.type === 'node-down' && event.node === from.name)
@@ -45,7 +45,7 @@ export class ProbeSession {
       isOpen = true;
       this.#publish('session', 'open');
       // `lost` stays unknown until the session has been open once.
-      this.#publish('lost', this.#lost);
+      this.#publish('lost', this.#lostConnectionCount);
     });
     socket.once('error', (error) => {
       problem = classifyConnectionError(error);
@@ -53,7 +53,7 @@ export class ProbeSession {
     socket.once('close', () => {
       if (this.#socket === socket) this.#socket = null;
       if (this.#isClosed) return;
-      if (isOpen) this.#publish('lost', (this.#lost += 1));
+      if (isOpen) this.#publish('lost', (this.#lostConnectionCount += 1));
       this.#publish('session', problem);
     });
     return socket;
@@ -67,14 +67,14 @@ export class ProbeSession {
     return async (signal) => {
       // The node may have been off only between two requests.
       if (
-        isPoweredOff(this.#from) ||
+        isPoweredOff(this.#clientNode) ||
         (this.#socket !== null && this.#socket === this.#socketAtPowerOff)
       ) {
         this.#socket?.destroy();
         return 'closed';
       }
-      if (this.#isWaiting) return 'stalled';
-      this.#isWaiting = true;
+      if (this.#isRequestPending) return 'stalled';
+      this.#isRequestPending = true;
       // Give up a connection attempt at the timeout.
       signal.addEventListener('abort', () => {
         if (this.#socket?.connecting === true) this.#socket.destroy();
@@ -82,7 +82,7 @@ export class ProbeSession {
       try {
         return await send(signal);
       } finally {
-        this.#isWaiting = false;
+        this.#isRequestPending = false;
       }
     };
   }

@@ -1,7 +1,11 @@
 import type { Socket } from 'node:net';
 import { ResponseText } from '../requests/response-text.ts';
-import { exactTail, type RequestFailure } from '../requests/failure.ts';
-import { matchesExpected, matchTruncated, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import { getExactTail, type RequestFailure } from '../requests/failure.ts';
+import {
+  matchesExpected,
+  checkTruncatedResponse,
+  MAX_RESPONSE_BYTES,
+} from '../requests/match-response.ts';
 import type { TcpParams } from './tcp.ts';
 
 /**
@@ -17,11 +21,11 @@ export function runTcpExchange(
     const response = new ResponseText();
     let bytes = 0;
     /** The response matches so far, but more data could undo the match. */
-    let isPending = false;
+    let isTentativeMatch = false;
     let isWaitOver = false;
     const timer = setTimeout(() => {
       isWaitOver = true;
-      if (isPending) finish(undecidedFailure(response.text, expect));
+      if (isTentativeMatch) finish(createInconclusiveFailure(response.text, expect));
     }, waitMs);
     const finish = (failure: RequestFailure | null): void => {
       clearTimeout(timer);
@@ -30,21 +34,22 @@ export function runTcpExchange(
     };
     const onError = (error: Error): void => {
       clearTimeout(timer);
-      if (isPending) finish(undecidedFailure(response.text, expect));
+      if (isTentativeMatch) finish(createInconclusiveFailure(response.text, expect));
       else reject(error);
     };
     const onClose = (): void => {
-      finish(isPending ? null : { problem: 'closed', output: exactTail(response.text) });
+      finish(isTentativeMatch ? null : { problem: 'closed', output: getExactTail(response.text) });
     };
     const onData = (data: Buffer): void => {
       response.add(data);
       bytes += data.length;
       const isMatch = matchesExpected(response.text, expect);
-      isPending = isMatch && dependsOnEnd(response.text, expect);
-      if (isMatch && !isPending) finish(null);
+      isTentativeMatch = isMatch && canMoreDataUndoMatch(response.text, expect);
+      if (isMatch && !isTentativeMatch) finish(null);
       else if (bytes > MAX_RESPONSE_BYTES)
-        finish(matchTruncated(response.text, expect, MAX_RESPONSE_BYTES));
-      else if (isPending && isWaitOver) finish(undecidedFailure(response.text, expect));
+        finish(checkTruncatedResponse(response.text, expect, MAX_RESPONSE_BYTES));
+      else if (isTentativeMatch && isWaitOver)
+        finish(createInconclusiveFailure(response.text, expect));
     };
     const begin = (): void => {
       if (send !== '') socket.write(send);
@@ -62,7 +67,7 @@ export function runTcpExchange(
  * Returns whether more data could undo this match. A final newline counts as the end for `$`, because line protocols
  * keep the connection open.
  */
-function dependsOnEnd(text: string, expect = ''): boolean {
+function canMoreDataUndoMatch(text: string, expect = ''): boolean {
   // Escapes and character classes are single tokens, so `\$` and `[$]` are not anchors.
   const tokens: readonly string[] = expect.match(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?[=!]|./gs) ?? [];
   if (tokens.includes('(?!')) return true;
@@ -72,10 +77,10 @@ function dependsOnEnd(text: string, expect = ''): boolean {
   return tokens.includes('(?=') || match === null || match.index + match[0].length === text.length;
 }
 
-function undecidedFailure(text: string, expect = ''): RequestFailure {
+function createInconclusiveFailure(text: string, expect = ''): RequestFailure {
   return {
     problem: 'truncated',
     detail: `/${expect}/ matches only if the response is complete, but the server did not close the connection. Match the last characters of the response instead of using $, \\b or (?!`,
-    output: exactTail(text),
+    output: getExactTail(text),
   };
 }

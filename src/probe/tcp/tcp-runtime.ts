@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
-import { connectTcpFrom, serveEcho } from '../../linux/socket/tcp-socket.ts';
+import { connectTcpFrom, startEchoServer } from '../../linux/socket/tcp-socket.ts';
 import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
 import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
 import type { StartProbe } from '../probe.ts';
-import { startRequests, type SendRequest } from '../requests/requests-runtime.ts';
+import { startRequestProbe, type SendRequest } from '../requests/requests-runtime.ts';
 import { ProbeSession } from '../requests/session-runtime.ts';
 import { runTcpExchange } from './tcp-exchange-runtime.ts';
 import type { TcpParams } from './tcp.ts';
 
-const PORTS = { first: 30_000, count: 2_000 };
+const ECHO_SERVER_PORTS = { first: 30_000, count: 2_000 };
 /** The request and response when the probe uses the built-in echo server. */
 const ECHO_EXCHANGE = { send: 'chaos\n', expect: 'chaos\n' } as const;
 /** The wait for the end of a response stops before the timeout, which would count as a failure. */
-const WAIT_RATIO = 0.9;
+const CLOSE_WAIT_RATIO = 0.9;
 
 export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   const { lab, id } = context;
@@ -20,9 +20,9 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   const from = lab.node(params.from);
   const { port, server } =
     params.port === undefined
-      ? bindFreePort(params.to, listCandidatePorts(fnv1a(id), PORTS), (port) => ({
+      ? bindFreePort(params.to, listCandidatePorts(fnv1a(id), ECHO_SERVER_PORTS), (port) => ({
           port,
-          server: serveEcho(lab.node(params.to), path.target.family, port),
+          server: startEchoServer(lab.node(params.to), path.target.family, port),
         }))
       : { port: params.port, server: undefined };
   // The server's sockets belong to chaos, so they would outlive a power-off that keeps the network namespace.
@@ -33,7 +33,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   }
   const exchange = server === undefined ? params : ECHO_EXCHANGE;
   // The server does not close a session after a response, so there is nothing to wait for.
-  const waitMs = params.session ? 0 : (WAIT_RATIO * params.timeout) / 1e6;
+  const waitMs = params.session ? 0 : (CLOSE_WAIT_RATIO * params.timeout) / 1e6;
   const connect = (): Socket => connectTcpFrom(from, { ...path, port });
   const sendOnNewConnection: SendRequest = async (signal) => {
     const socket = connect();
@@ -41,7 +41,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
     return runTcpExchange(socket, exchange, waitMs).finally(() => socket.destroy());
   };
   const session = params.session ? new ProbeSession(context, from, connect) : undefined;
-  return startRequests(params, ok, context, {
+  return startRequestProbe(params, ok, context, {
     sendRequest:
       session?.serialize(() => runTcpExchange(session.socket, exchange, waitMs)) ??
       sendOnNewConnection,

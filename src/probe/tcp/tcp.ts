@@ -3,7 +3,7 @@ import { count } from '../../scenario/units.ts';
 import { endpointsShape, isAddress, validateEndpoints, getFlowDisplay } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
 import {
-  REQUEST_DIRECTIONS,
+  REQUEST_SIGNAL_PREFERENCES,
   regexSchema,
   requestShape,
   requestSignals,
@@ -35,7 +35,7 @@ export const tcp: ProbeKind<TcpParams> = {
     'opens TCP connections, and measures failures, latency and whether a long-lived session survives',
   schema,
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
-  better: { ...REQUEST_DIRECTIONS, lost: 'lower', session: { good: ['open'] } },
+  better: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', session: { good: ['open'] } },
   signals(id, params) {
     const port = params.port === undefined ? '' : ` port ${String(params.port)}`;
     return requestSignals(id, params, `connections to ${params.to}${port}`);

@@ -8,18 +8,22 @@ import type { IpFamily } from '../../net/ip-address.ts';
 import type { StartedNode } from '../../lab/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
-import { getPayloadBytes, startPackets, type PacketStream } from '../packets/packets-runtime.ts';
+import {
+  getPayloadBytes,
+  startPacketProbe,
+  type PacketStream,
+} from '../packets/packets-runtime.ts';
 import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import type { UdpParams } from './udp.ts';
 
 const UDP_HEADER_BYTES = 8;
-const PORTS = { first: 20_000, count: 10_000 };
+const DESTINATION_PORTS = { first: 20_000, count: 10_000 };
 /** The default ip_local_port_range, from which real clients get their source ports. */
 const SOURCE_PORTS = { first: 32_768, count: 28_232 };
 
 export const startUdp: StartProbe<UdpParams> = (params, ok, context) =>
-  startPackets(params, ok, context, openUdpStream(params, [params.to], context));
+  startPacketProbe(params, ok, context, openUdpStream(params, [params.to], context));
 
 /** Opens the sockets of a flow, with a receiving socket in each node of `receivers`. */
 export function openUdpStream(
@@ -29,7 +33,8 @@ export function openUdpStream(
 ): PacketStream & { readonly family: IpFamily } {
   const path = resolveSocketPath(lab, params, 0);
   const { family, address } = path.target;
-  const ports = params.port === undefined ? listCandidatePorts(fnv1a(id), PORTS) : [params.port];
+  const ports =
+    params.port === undefined ? listCandidatePorts(fnv1a(id), DESTINATION_PORTS) : [params.port];
   const nodes = receivers.map((name) => lab.node(name));
   const { port, sockets } = bindFreePort(receivers.join(', '), ports, (port) => ({
     port,
@@ -52,7 +57,7 @@ export function openUdpStream(
     packet: new Uint8Array(getPayloadBytes(params, family) - UDP_HEADER_BYTES),
     sendOffset: 0,
     receiveOffset: 0,
-    delayName: 'delay',
+    delaySignalName: 'delay',
   };
 }
 
@@ -61,10 +66,10 @@ export function openUdpStream(
  * different ports.
  */
 export function listSourcePorts(id: string): readonly number[] {
-  let mixed = fnv1a(id);
-  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
-  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return listCandidatePorts((mixed ^ (mixed >>> 16)) >>> 0, SOURCE_PORTS);
+  let hash = fnv1a(id);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return listCandidatePorts((hash ^ (hash >>> 16)) >>> 0, SOURCE_PORTS);
 }
 
 /** Opens a socket in every node. If one fails, closes the others. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { count } from '../../scenario/units.ts';
 import { isAddress, getFlowDisplay } from '../endpoints.ts';
 import {
-  PACKET_DIRECTIONS,
+  PACKET_SIGNAL_PREFERENCES,
   packetProbeShape,
   packetSignals,
   validatePacketParams,
@@ -29,7 +29,7 @@ export const udp: ProbeKind<UdpParams> = {
   about: 'sends one-way UDP packets at a fixed rate, and measures loss and one-way delay',
   schema: z.strictObject(udpShape),
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
-  better: { ...PACKET_DIRECTIONS, delay: 'lower', 'delay-max': 'lower' },
+  better: { ...PACKET_SIGNAL_PREFERENCES, delay: 'lower', 'delay-max': 'lower' },
   signals: (id, params) => packetSignals(id, params, 'delay', 'one-way delay'),
   shows: getFlowDisplay,
   refuse(params, topology) {

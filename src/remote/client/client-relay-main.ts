@@ -16,18 +16,19 @@ async function relay(options: ConnectOptions): Promise<ChaosError> {
   const { name, timeoutMs } = options;
   const print = (text: string): void =>
     void process.send?.({ type: 'line', text } satisfies RelayEvent);
-  const { command, about } = await startRemoteServer(options, print);
-  command.errors.on('data', (text: string) =>
+  const { command, description } = await startRemoteServer(options, print);
+  command.stderr.on('data', (text: string) =>
     print(`${name}: ${text.replaceAll('\r', '').trimEnd()}`),
   );
-  process.send?.({ type: 'connected', about } satisfies RelayEvent);
+  process.send?.({ type: 'connected', about: description } satisfies RelayEvent);
   process.stdin.on('end', () => command.output.end());
-  const end = await relayWithHeartbeat(
+  const endReason = await relayWithHeartbeat(
     command,
     { input: process.stdin, output: process.stdout },
     timeoutMs,
   );
-  const reason = end === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';
+  const reason =
+    endReason === 'silent' ? `no heartbeat for ${timeoutMs / 1000} s` : 'it was closed';
   return new ChaosError('cannot-run-here', `lost the connection to ${name}: ${reason}`, {
     hint: 'the work on the lab host stops automatically. To keep runs going without a connection, use chaos run --detach',
   });

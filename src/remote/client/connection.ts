@@ -21,10 +21,10 @@ export class LabHostConnection implements AsyncDisposable {
   readonly argv: readonly string[];
   readonly name: string;
   /** Describes the transport and the remote installation. It is set by the time of the first response. */
-  about = '';
-  readonly #relay: ChildProcess;
+  description = '';
+  readonly #relayProcess: ChildProcess;
   readonly #channels: ChannelMultiplexer;
-  readonly #lost = new AbortController();
+  readonly #disconnectSignal = new AbortController();
   readonly #ended: Promise<void>;
 
   /** If the connection cannot be established, the first call throws the error. */
@@ -34,8 +34,8 @@ export class LabHostConnection implements AsyncDisposable {
     this.argv = ['--on', name, ...(configFile === undefined ? [] : ['--ssh-config', configFile])];
     const main = join(distDirectory(), 'remote/client/client-relay-main.js');
     const [program, ...argv] = dieWithParent([process.execPath, main, JSON.stringify(options)]);
-    this.#relay = spawn(program, argv, { stdio: ['pipe', 'pipe', 'inherit', 'ipc'] });
-    this.#channels = new ChannelMultiplexer(this.#relay.stdin!);
+    this.#relayProcess = spawn(program, argv, { stdio: ['pipe', 'pipe', 'inherit', 'ipc'] });
+    this.#channels = new ChannelMultiplexer(this.#relayProcess.stdin!);
     this.#ended = this.#listen(print).then((error) => this.disconnect(error));
   }
 
@@ -45,8 +45,8 @@ export class LabHostConnection implements AsyncDisposable {
   }
 
   /** Aborted with the reason when the connection is lost. */
-  get lost(): AbortSignal {
-    return this.#lost.signal;
+  get disconnectSignal(): AbortSignal {
+    return this.#disconnectSignal.signal;
   }
 
   open<N extends keyof RemoteCalls>(
@@ -72,8 +72,8 @@ export class LabHostConnection implements AsyncDisposable {
   ): Disposable {
     let killTimer: NodeJS.Timeout | undefined;
     const stopListening = interrupts.listen({
-      first: (signal) => channel.send(signal),
-      second: (signal) => {
+      onFirstInterrupt: (signal) => channel.send(signal),
+      onSecondInterrupt: (signal) => {
         channel.send(signal);
         killTimer ??= setTimeout(
           () => this.disconnect(new ChaosError('interrupted', 'interrupted')),
@@ -90,14 +90,14 @@ export class LabHostConnection implements AsyncDisposable {
   }
 
   disconnect(reason: Error): void {
-    this.#lost.abort(reason);
+    this.#disconnectSignal.abort(reason);
     this.#channels.fail(reason);
-    this.#relay.kill('SIGKILL');
+    this.#relayProcess.kill('SIGKILL');
   }
 
   /** Waits until the lab host has cleaned up. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#relay.stdin?.end();
+    this.#relayProcess.stdin?.end();
     await this.#ended;
   }
 
@@ -106,16 +106,16 @@ export class LabHostConnection implements AsyncDisposable {
     const lostError = (detail: string): ChaosError =>
       new ChaosError('cannot-run-here', `lost the connection to ${this.name}: ${detail}`);
     let reason = lostError('the connection process was killed');
-    this.#relay.on('message', (event: RelayEvent) => {
+    this.#relayProcess.on('message', (event: RelayEvent) => {
       if (event.type === 'line') print(event.text);
-      else if (event.type === 'connected') this.about = event.about;
+      else if (event.type === 'connected') this.description = event.about;
       else reason = deserializeError(event.error);
     });
     try {
       const toError = (error: SerializedError): ChaosError => this.#toRemoteError(error);
       await Promise.all([
-        this.#channels.listen(this.#relay.stdout!, { toError }),
-        once(this.#relay, 'close'),
+        this.#channels.listen(this.#relayProcess.stdout!, { toError }),
+        once(this.#relayProcess, 'close'),
       ]);
       return reason;
     } catch (error) {

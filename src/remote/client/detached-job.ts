@@ -2,7 +2,7 @@ import type { Caller, ProgressFactory } from '../../runner/caller.ts';
 import type { RunRequest, FinishedRun, Runner } from '../../runner/run.ts';
 import type { MachineCapacity } from '../../runner/scheduler.ts';
 import type { JobSpec, JobRunSpec } from '../calls.ts';
-import { followRemoteRun, requirePlainName } from './follow-run.ts';
+import { followRemoteRun, requirePlainFileName } from './follow-run.ts';
 import type { LabHost } from './lab-host.ts';
 
 /**
@@ -11,12 +11,12 @@ import type { LabHost } from './lab-host.ts';
  */
 export class DetachedJob implements Runner {
   readonly isDetached = true;
-  readonly lost: AbortSignal;
+  readonly connectionLost: AbortSignal;
   readonly job: JobSpec;
   readonly runs: readonly JobRunSpec[];
   readonly #host: LabHost;
   /** The next attempt to follow, keyed by run name. */
-  readonly #next: ReadonlyMap<string, { readonly run: number; attempt: number }>;
+  readonly #nextAttemptByName: ReadonlyMap<string, { readonly run: number; attempt: number }>;
 
   /** Finds a job by ID. An undefined ID selects the only job. */
   static async find(host: LabHost, id: string | undefined): Promise<DetachedJob> {
@@ -28,37 +28,37 @@ export class DetachedJob implements Runner {
       job.id,
       ...runs.flatMap(({ asked: request }) => [request.name, request.plan.name]),
     ])
-      requirePlainName(name);
+      requirePlainFileName(name);
     return new DetachedJob(host, job, runs);
   }
 
   private constructor(host: LabHost, job: JobSpec, runs: readonly JobRunSpec[]) {
     this.#host = host;
-    this.lost = host.lost;
+    this.connectionLost = host.connectionLost;
     this.job = job;
     this.runs = runs;
-    this.#next = new Map(
+    this.#nextAttemptByName = new Map(
       runs.map(({ asked: request }, run) => [request.name, { run, attempt: 0 }]),
     );
   }
 
-  machine(): MachineCapacity {
-    return this.#host.machine();
+  getMachineCapacity(): MachineCapacity {
+    return this.#host.getMachineCapacity();
   }
 
   async run(
     { name }: RunRequest,
     caller: Caller,
     out: string | undefined,
-    follow: ProgressFactory,
+    createProgress: ProgressFactory,
   ): Promise<FinishedRun> {
     const { connection } = this.#host;
-    const next = this.#next.get(name)!;
+    const next = this.#nextAttemptByName.get(name)!;
     using updates = connection.open('follow', {
       id: this.job.id,
       run: next.run,
       attempt: next.attempt++,
     });
-    return await followRemoteRun(connection, updates, { caller, out, follow });
+    return await followRemoteRun(connection, updates, { caller, out, follow: createProgress });
   }
 }

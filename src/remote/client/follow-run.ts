@@ -39,9 +39,13 @@ export async function followRemoteRun(
     if (first.type === 'line') caller.log(first.text);
   }
   // Table files are named after the plan.
-  requirePlainName(first.run.plan.name);
-  using reserved = acquireRunDirectory(out, requirePlainName(first.name), caller.environment);
-  const directory = prepareRunDirectory(reserved.path);
+  requirePlainFileName(first.run.plan.name);
+  using reservedDirectory = acquireRunDirectory(
+    out,
+    requirePlainFileName(first.name),
+    caller.environment,
+  );
+  const directory = prepareRunDirectory(reservedDirectory.path);
   let end: RemoteRunEnd | undefined;
   try {
     writeRunFile(directory, first.run);
@@ -56,7 +60,7 @@ export async function followRemoteRun(
 }
 
 /** Rejects a name from the lab host that is not a plain file name, because it is used to create local files. */
-export function requirePlainName(name: string): string {
+export function requirePlainFileName(name: string): string {
   if (/^[^.//][^/]*$/u.test(name)) return name;
   throw new ChaosError(
     'cannot-run-here',
@@ -67,20 +71,20 @@ export function requirePlainName(name: string): string {
 async function showProgress(
   updates: RunChannel,
   prepared: PreparedUpdate,
-  follow: ProgressFactory,
+  createProgress: ProgressFactory,
   commandSuffix: string,
 ): Promise<RemoteRunEnd> {
-  let behindMs = prepared.ageMs ?? 0;
-  using progress = await follow(prepared.run, () => performance.now() - behindMs);
-  using _offer = { [Symbol.dispose]: progress.offerResume(() => updates.send('resume')) };
+  let lagMs = prepared.ageMs ?? 0;
+  using progress = await createProgress(prepared.run, () => performance.now() - lagMs);
+  using _resumeHandler = { [Symbol.dispose]: progress.offerResume(() => updates.send('resume')) };
   updates.send('start');
   for (;;) {
     const next = await updates.next();
-    behindMs = next.ageMs ?? 0;
+    lagMs = next.ageMs ?? 0;
     if (next.type === 'end') return next;
     if (next.type === 'line') progress.print(next.text);
     if (next.type === 'engine') {
-      progress.message(
+      progress.handleMessage(
         next.message.type === 'lab-open' ? { ...next.message, on: commandSuffix } : next.message,
       );
     }

@@ -8,8 +8,8 @@ import type { Topology } from '../../lab/topology.ts';
 import type { KernelName } from '../../events/run-file.ts';
 import type { Caller } from '../../runner/caller.ts';
 import { isImageUsedBy } from '../../runner/images/lab-images.ts';
-import { listMembers } from '../tar-stream.ts';
-import type { LabHostFacts } from '../calls.ts';
+import { listArchiveMembers } from '../tar-stream.ts';
+import type { LabHostInfo } from '../calls.ts';
 import { ScratchDirectory } from '../scratch.ts';
 import type { LabHostConnection } from './connection.ts';
 import { uploadFiles } from './upload-files.ts';
@@ -20,24 +20,24 @@ import { uploadFiles } from './upload-files.ts';
  */
 export class LabHostInstaller {
   readonly #connection: LabHostConnection;
-  readonly #kernels: readonly string[];
-  readonly #images: LabHostFacts['trees'];
-  readonly #installed: ImageManifest[] = [];
+  readonly #hostKernelDigests: readonly string[];
+  readonly #hostImages: LabHostInfo['trees'];
+  readonly #uploadedImages: ImageManifest[] = [];
   #queue: Promise<void> = Promise.resolve();
 
-  constructor(connection: LabHostConnection, { kernels, trees }: LabHostFacts) {
+  constructor(connection: LabHostConnection, { kernelDigests, trees }: LabHostInfo) {
     this.#connection = connection;
-    this.#kernels = kernels;
-    this.#images = trees;
+    this.#hostKernelDigests = kernelDigests;
+    this.#hostImages = trees;
   }
 
   async installKernels(print: (line: string) => void): Promise<void> {
     const connection = this.#connection;
     for (const { path, digest, version } of listDefaultKernels()) {
-      if (this.#kernels.includes(digest)) continue;
+      if (this.#hostKernelDigests.includes(digest)) continue;
       print(`${connection.name}: installing the embedded kernel ${version} (${digest})`);
       const members = ['linux', 'info.json'].flatMap((name) => [
-        ...listMembers(join(dirname(path), name), name),
+        ...listArchiveMembers(join(dirname(path), name), name),
       ]);
       const problem = await connection.call('kernel', await uploadFiles(connection, members));
       if (problem !== null)
@@ -60,12 +60,13 @@ export class LabHostInstaller {
     kernel: KernelName,
     { environment, interrupts, log: print }: Caller,
   ): Promise<void> {
-    const present = [...this.#images[kernel], ...this.#installed];
+    const hostImages = [...this.#hostImages[kernel], ...this.#uploadedImages];
     const missing = listStoredImages(environment)
-      .map(({ manifest: tree }) => tree)
+      .map(({ manifest: image }) => image)
       .filter(
-        (tree) =>
-          isImageUsedBy(topology, tree) && !present.some((other) => isDeepStrictEqual(other, tree)),
+        (image) =>
+          isImageUsedBy(topology, image) &&
+          !hostImages.some((other) => isDeepStrictEqual(other, image)),
       );
     if (missing.length === 0) return;
     const connection = this.#connection;
@@ -75,10 +76,14 @@ export class LabHostInstaller {
     using scratch = new ScratchDirectory();
     const archive = join(scratch.path(), 'images.tar');
     await exportImages(archive, names, { environment, signal, progress: () => undefined });
-    const directory = await uploadFiles(connection, listMembers(archive, 'images.tar'), signal);
+    const directory = await uploadFiles(
+      connection,
+      listArchiveMembers(archive, 'images.tar'),
+      signal,
+    );
     using channel = connection.open('images', join(directory, 'images.tar'));
     using _forwarded = connection.forwardInterrupts(interrupts, channel);
     await channel.next();
-    this.#installed.push(...missing);
+    this.#uploadedImages.push(...missing);
   }
 }

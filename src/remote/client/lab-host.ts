@@ -10,7 +10,7 @@ import type { TargetMachine, LoadedLab } from '../../runner/read/read-lab.ts';
 import { readRunFile } from '../../runner/run-directory.ts';
 import type { RunRequest, FinishedRun, Runner, RunSetup } from '../../runner/run.ts';
 import type { MachineCapacity } from '../../runner/scheduler.ts';
-import type { LabHostFacts, RemoteReportsDirectory } from '../calls.ts';
+import type { LabHostInfo, RemoteReportsDirectory } from '../calls.ts';
 import { LabHostConnection } from './connection.ts';
 import { followRemoteRun } from './follow-run.ts';
 import { LabHostInstaller } from './installer.ts';
@@ -24,11 +24,11 @@ export interface LabHostOptions extends ConnectOptions {
 /** A remote machine that runs the labs of a command. Reading files, evaluating runs and printing output stay local. */
 export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   readonly connection: LabHostConnection;
-  readonly lost: AbortSignal;
+  readonly connectionLost: AbortSignal;
   readonly reports: RemoteReportsDirectory;
   readonly installedImages: readonly ImageManifest[];
-  readonly #facts: LabHostFacts;
-  readonly #labs: LabUploader;
+  readonly #hostInfo: LabHostInfo;
+  readonly #uploader: LabUploader;
   readonly #installer: LabHostInstaller | undefined;
 
   /**
@@ -47,7 +47,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
       const trees = { host: [], embedded: listUsableImages(process.env) };
       return new LabHost(
         connection,
-        { machine: { cores: 1, freeMb: 0 }, trees, kernels: [] },
+        { machine: { cores: 1, freeMb: 0 }, trees, kernelDigests: [] },
         options,
       );
     }
@@ -55,23 +55,23 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
 
   private constructor(
     connection: LabHostConnection,
-    facts: LabHostFacts,
+    hostInfo: LabHostInfo,
     { install, reports }: LabHostOptions,
   ) {
     this.connection = connection;
-    this.lost = connection.lost;
+    this.connectionLost = connection.disconnectSignal;
     this.reports = reports;
     this.installedImages = [
-      ...facts.trees.embedded,
+      ...hostInfo.trees.embedded,
       ...(install ? listUsableImages(process.env) : []),
     ];
-    this.#facts = facts;
-    this.#labs = new LabUploader(connection);
-    this.#installer = install ? new LabHostInstaller(connection, facts) : undefined;
+    this.#hostInfo = hostInfo;
+    this.#uploader = new LabUploader(connection);
+    this.#installer = install ? new LabHostInstaller(connection, hostInfo) : undefined;
   }
 
-  machine(): MachineCapacity {
-    return this.#facts.machine;
+  getMachineCapacity(): MachineCapacity {
+    return this.#hostInfo.machine;
   }
 
   async readRunningLab(
@@ -95,8 +95,8 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   }
 
   /** Uploads the local files that a run needs, and returns the request to send to the lab host. */
-  async sendRun(request: RunRequest, caller: Caller): Promise<RunRequest> {
-    const { topology, home } = await this.#labs.upload(
+  async uploadRunFiles(request: RunRequest, caller: Caller): Promise<RunRequest> {
+    const { topology, home } = await this.#uploader.upload(
       request.plan.topology,
       caller.interrupts.signal,
     );
@@ -118,7 +118,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
   }
 
   async resolveSetup(request: RunRequest, caller: Caller): Promise<RunSetup> {
-    using channel = this.connection.open('setup', await this.sendRun(request, caller));
+    using channel = this.connection.open('setup', await this.uploadRunFiles(request, caller));
     using _forwarded = this.connection.forwardInterrupts(caller.interrupts, channel);
     for (;;) {
       const response = await channel.next();
@@ -131,17 +131,21 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
     request: RunRequest,
     caller: Caller,
     out: string | undefined,
-    follow: ProgressFactory,
+    createProgress: ProgressFactory,
   ): Promise<FinishedRun> {
     const { connection } = this;
     const reports = request.isTrial === true ? null : this.reports;
     using updates = connection.open('run', {
-      request: await this.sendRun(request, caller),
+      request: await this.uploadRunFiles(request, caller),
       reports,
     });
     using _forwarded = connection.forwardInterrupts(caller.interrupts, updates);
-    const finished = await followRemoteRun(connection, updates, { caller, out, follow });
-    if (request.repeats === undefined) lockPackages(request.plan.topology, finished, caller);
+    const finished = await followRemoteRun(connection, updates, {
+      caller,
+      out,
+      follow: createProgress,
+    });
+    if (request.repeats === undefined) updatePackageLock(request.plan.topology, finished, caller);
     return finished;
   }
 
@@ -161,7 +165,7 @@ export class LabHost implements TargetMachine, Runner, AsyncDisposable {
 }
 
 /** Updates the lab's lock file, which is next to the lab file on this machine. */
-function lockPackages(
+function updatePackageLock(
   { file, nodes, attached }: Topology,
   { directory }: FinishedRun,
   { log: print }: Caller,
@@ -169,7 +173,7 @@ function lockPackages(
   if (attached !== undefined || nodes.every(({ packages }) => packages === undefined)) return;
   const previous = readLabLock(file);
   const lock = Object.values(readRunFile(directory).images?.trees ?? {}).reduce(
-    (current, tree) => addToLabLock(current, tree, Date.now()),
+    (current, image) => addToLabLock(current, image, Date.now()),
     previous,
   );
   if (lock !== previous) writeLabLock(lock, (line) => print(`images: ${line}`));

@@ -48,9 +48,9 @@ export class LabUploader {
     const topology = withoutSpecialFiles(lab);
     const { copies } = planCopies(topology);
     const uploaded = new Map<string, UploadedSource>();
-    const waiting = copies.values();
+    const remainingCopies = copies.values();
     const worker = async (): Promise<void> => {
-      for (const { from } of waiting) {
+      for (const { from } of remainingCopies) {
         const source = this.#sources.get(from) ?? this.#uploadSource(from, signal);
         this.#sources.set(from, source);
         uploaded.set(from, await source);

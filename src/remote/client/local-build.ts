@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../kernel/package-paths.ts';
 import { buildId } from '../../runner/provenance.ts';
-import { listMembers, type ArchiveMember } from '../tar-stream.ts';
+import { listArchiveMembers, type ArchiveMember } from '../tar-stream.ts';
 
 interface PackageManifest {
   readonly version: string;
@@ -22,17 +22,17 @@ export function getLocalBuild(): { readonly version: string; readonly id: string
 /**
  * Lists the program and its dependencies under the directory `name`, so that the lab host needs no package registry.
  */
-export function* listBuildMembers(
+export function* listBuildArchiveMembers(
   name: string,
   root: string = packageRoot,
 ): Generator<ArchiveMember, void> {
   const isWanted = (file: string): boolean => !/^node_modules$|\.(?:map|[cm]?ts)$/u.test(file);
   // Skip labs and scenarios, because a checkout may contain the user's own.
   for (const part of ['package.json', 'LICENSE', 'dist', 'labs/containerlab']) {
-    yield* listMembers(join(root, part), join(name, part), isWanted);
+    yield* listArchiveMembers(join(root, part), join(name, part), isWanted);
   }
   for (const [target, directory] of resolveDependencies(root)) {
-    yield* listMembers(directory, join(name, target), isWanted);
+    yield* listArchiveMembers(directory, join(name, target), isWanted);
   }
 }
 
@@ -48,10 +48,11 @@ function resolveDependencies(root: string): ReadonlyMap<string, string> {
     for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
       const found = listModulePaths(name, directory).find((path) => existsSync(path));
       if (found === undefined) continue;
-      const real = realpathSync(found);
-      const visible = listModulePaths(name, target).find((path) => layout.has(path));
-      if (visible === undefined) layout.set(join('node_modules', name), real);
-      else if (layout.get(visible) !== real) layout.set(join(target, 'node_modules', name), real);
+      const realPath = realpathSync(found);
+      const alreadyPlaced = listModulePaths(name, target).find((path) => layout.has(path));
+      if (alreadyPlaced === undefined) layout.set(join('node_modules', name), realPath);
+      else if (layout.get(alreadyPlaced) !== realPath)
+        layout.set(join(target, 'node_modules', name), realPath);
     }
   }
   layout.delete('.');

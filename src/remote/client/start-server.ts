@@ -3,7 +3,7 @@ import { machine, type } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { ChaosError } from '../../errors/chaos-error.ts';
-import { listMembers, packMembers, type ArchiveMember } from '../tar-stream.ts';
+import { listArchiveMembers, packArchiveMembers, type ArchiveMember } from '../tar-stream.ts';
 import { splitStreamLines } from '../lines.ts';
 import { startWithOpenSsh } from '../ssh/openssh-transport.ts';
 import { startWithSsh2 } from '../ssh/ssh2-transport.ts';
@@ -11,7 +11,7 @@ import { resolveHops, type SshDestination } from '../ssh/hops.ts';
 import { LoginOutput } from '../ssh/login-output.ts';
 import { diagnoseSshFailure } from '../ssh/ssh-errors.ts';
 import type { SshCommand } from '../ssh/ssh-command.ts';
-import { listBuildMembers, getLocalBuild } from './local-build.ts';
+import { listBuildArchiveMembers, getLocalBuild } from './local-build.ts';
 
 export interface ConnectOptions extends SshDestination {
   /** Whether to install missing components on the lab host. */
@@ -23,7 +23,7 @@ export interface ConnectOptions extends SshDestination {
 export interface StartedServer {
   readonly command: SshCommand;
   /** Describes the transport and the remote installation, for display. */
-  readonly about: string;
+  readonly description: string;
 }
 
 /** The status lines of start.sh, keyed by their first word. */
@@ -49,10 +49,10 @@ export async function startRemoteServer(
   const loginOutput = new LoginOutput(print);
   const ssh2Result = await startWithSsh2(hops, line, loginOutput.append);
   const command = typeof ssh2Result === 'string' ? startWithOpenSsh(hops, line) : ssh2Result;
-  command.errors.setEncoding('utf8').on('data', loginOutput.append);
+  command.stderr.setEncoding('utf8').on('data', loginOutput.append);
   // An early exit is reported below.
   command.output.on('error', () => undefined).write(script);
-  const startup = await followStartup(command, options, loginOutput, print);
+  const startup = await readStartupReport(command, options, loginOutput, print);
   const directory = startup.get('starting');
   if (directory === undefined) {
     await command.ended;
@@ -60,10 +60,13 @@ export async function startRemoteServer(
       ? diagnoseSshFailure(hops, loginOutput.text)
       : toStartupError(startup, loginOutput.text, options);
   }
-  command.errors.off('data', loginOutput.append);
+  command.stderr.off('data', loginOutput.append);
   const transport = typeof ssh2Result === 'string' ? `the system's ssh (${ssh2Result})` : 'ssh2';
   const route = hops.map(({ user, host, port }) => `${user}@${host}:${port}`).join(' > ');
-  return { command, about: `${route}, using ${transport}; chaos is installed in ${directory}` };
+  return {
+    command,
+    description: `${route}, using ${transport}; chaos is installed in ${directory}`,
+  };
 }
 
 function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
@@ -78,7 +81,7 @@ function buildStartScript({ install, timeoutMs }: ConnectOptions): Buffer {
  * Reads the script's output until it starts the server relay or exits. The relay sends only heartbeats until the first
  * call.
  */
-async function followStartup(
+async function readStartupReport(
   command: SshCommand,
   { name, timeoutMs }: ConnectOptions,
   loginOutput: LoginOutput,
@@ -99,12 +102,12 @@ async function followStartup(
   try {
     for await (const line of splitStreamLines(input)) {
       timer.refresh();
-      const [, word, rest = ''] = /^chaos-host: (\S+) ?(.*)$/u.exec(line) ?? [];
-      if (word !== undefined) startup.set(word, rest);
+      const [, keyword, rest = ''] = /^chaos-host: (\S+) ?(.*)$/u.exec(line) ?? [];
+      if (keyword !== undefined) startup.set(keyword, rest);
       else if (line !== '') loginOutput.append(`${line}\n`);
-      if (word === 'base') loginOutput.loggedIn();
-      if (word === 'starting') break;
-      if (word !== 'send') continue;
+      if (keyword === 'base') loginOutput.stopPrinting();
+      if (keyword === 'starting') break;
+      if (keyword !== 'send') continue;
       print(
         `${name}: installing ${listMissing(startup).join(' and ')} in ${startup.get('base') ?? ''}`,
       );
@@ -128,8 +131,8 @@ function listMissing(startup: StartupReport): readonly string[] {
 async function uploadMissing({ output }: SshCommand, startup: StartupReport): Promise<void> {
   const node = startup.has('missing-node') ? await findPortableNode() : undefined;
   function* members(): Generator<ArchiveMember, void> {
-    if (startup.has('missing-chaos')) yield* listBuildMembers(getLocalBuild().id);
-    if (node !== undefined) yield* listMembers(node, 'node');
+    if (startup.has('missing-chaos')) yield* listBuildArchiveMembers(getLocalBuild().id);
+    if (node !== undefined) yield* listArchiveMembers(node, 'node');
   }
   const send = (chunk: Buffer): Promise<unknown> =>
     new Promise((resolve) =>
@@ -138,7 +141,7 @@ async function uploadMissing({ output }: SshCommand, startup: StartupReport): Pr
         resolve,
       ),
     );
-  for await (const chunk of packMembers(members())) await send(chunk);
+  for await (const chunk of packArchiveMembers(members())) await send(chunk);
   await send(Buffer.alloc(0));
 }
 

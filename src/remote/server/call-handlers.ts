@@ -5,25 +5,25 @@ import { exists } from '../../linux/fs/read-or-default.ts';
 import { removeTree } from '../../linux/fs/remove-tree.ts';
 import { listUsableImages } from '../../image/store.ts';
 import { listBuiltKernels, toEmbeddedKernel, type KernelInfo } from '../../kernel/find-kernel.ts';
-import { checkFaultNeeds } from '../../runner/check-faults.ts';
+import { checkFaultRequirements } from '../../runner/check-faults.ts';
 import { compressEvents } from '../../runner/compress-log.ts';
 import { connectToLab } from '../../runner/held-lab/lab-client.ts';
-import { findHeldLab } from '../../runner/held-lab/lab-directory.ts';
+import { findBackgroundLab } from '../../runner/held-lab/lab-directory.ts';
 import { choosePlacement } from '../../runner/placement.ts';
 import { RECORD_FILES } from '../../runner/run-directory.ts';
 import { resolveRunSetup } from '../../runner/run.ts';
 import { readMachineCapacity } from '../../runner/scheduler.ts';
-import { listMembers, receiveArchive, sendArchive } from '../tar-stream.ts';
+import { listArchiveMembers, receiveArchive, sendArchive } from '../tar-stream.ts';
 import type { RemoteCalls, RunUpdate } from '../calls.ts';
 import type { Channel } from '../channel.ts';
 import { hasUndoJournal, type ScratchDirectory } from '../scratch.ts';
 import { spawnRemoteCommand } from './spawn-remote-command.ts';
 import { toRunEnd, type HostedRuns } from './hosted-runs.ts';
 import { findJob, startJob } from './job.ts';
-import { ControlCommands } from './control-commands.ts';
+import { ControlCommandReceiver } from './control-commands.ts';
 import { makeCacheDirectory } from '../../linux/paths/cache-directory.ts';
-import { bootCheck } from '../../kernel/boot-check.ts';
-import { kernelCache } from '../../kernel/package-paths.ts';
+import { checkKernelBoots } from '../../kernel/boot-check.ts';
+import { kernelCacheDirectory } from '../../kernel/package-paths.ts';
 
 type CallHandlers = {
   readonly [N in keyof RemoteCalls]: (
@@ -35,7 +35,7 @@ type CallHandlers = {
 /** Returns the handlers for the remote calls of one connection. */
 export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns): CallHandlers {
   const environment = process.env;
-  const fetched = new Set<string>();
+  const downloadedDirectories = new Set<string>();
   return {
     facts(_, channel) {
       const kernels = [...listBuiltKernels('lab'), ...listBuiltKernels('full')].map(
@@ -45,7 +45,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
         host: listUsableImages(environment, 'host'),
         embedded: listUsableImages(environment, 'embedded'),
       };
-      channel.send({ machine: readMachineCapacity(), trees, kernels });
+      channel.send({ machine: readMachineCapacity(), trees, kernelDigests: kernels });
     },
 
     async runningLab(lab, channel) {
@@ -63,7 +63,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send((await installUploadedKernel(directory)) ?? null),
 
     async images(archive, channel) {
-      const { signal } = new ControlCommands(channel).interrupts;
+      const { signal } = new ControlCommandReceiver(channel).interrupts;
       const { importImages } = await import('../../image/manage-images.ts');
       await importImages(archive, undefined, { environment, signal, progress: () => undefined });
       rmSync(archive);
@@ -71,13 +71,13 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     },
 
     async placement({ plan, place: request, noFaults }, channel) {
-      const place = await choosePlacement(plan, request, noFaults, environment);
-      checkFaultNeeds(plan, place);
-      channel.send(place);
+      const placement = await choosePlacement(plan, request, noFaults, environment);
+      checkFaultRequirements(plan, placement);
+      channel.send(placement);
     },
 
     async setup(request, channel) {
-      const { interrupts } = new ControlCommands(channel);
+      const { interrupts } = new ControlCommandReceiver(channel);
       const print = (text: string): void => channel.send({ type: 'line', text });
       channel.send({
         type: 'setup',
@@ -86,7 +86,7 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     },
 
     async run({ request, reports }, channel) {
-      const commands = new ControlCommands(channel);
+      const commands = new ControlCommandReceiver(channel);
       const emit = (update: RunUpdate): void => channel.send(update);
       const finished = await runs.run(request, reports, {
         emit,
@@ -99,10 +99,12 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
     async fetch(directory, channel) {
       if (!exists(directory))
         throw new ChaosError('cannot-run-here', `${directory} has been removed`);
-      const members = RECORD_FILES.flatMap((name) => [...listMembers(join(directory, name), name)]);
+      const members = RECORD_FILES.flatMap((name) => [
+        ...listArchiveMembers(join(directory, name), name),
+      ]);
       await sendArchive(channel, members);
       await channel.next();
-      fetched.add(directory);
+      downloadedDirectories.add(directory);
       if (!scratch.contains(directory)) await compressEvents(directory);
       else if (!hasUndoJournal(directory)) removeTree(directory);
     },
@@ -131,10 +133,11 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
       channel.send(null);
     },
 
-    removeJob: async (id, channel) => channel.send(await findJob(id).removeIfDone(fetched)),
+    removeJob: async (id, channel) =>
+      channel.send(await findJob(id).removeIfDone(downloadedDirectories)),
 
     async connectLab(lab, channel) {
-      const labConnection = await connectToLab(findHeldLab(environment, lab ?? undefined));
+      const labConnection = await connectToLab(findBackgroundLab(environment, lab ?? undefined));
       const forwardRequests = async (): Promise<void> => {
         for await (const labRequest of channel) labConnection.send(labRequest);
       };
@@ -161,9 +164,9 @@ export function createCallHandlers(scratch: ScratchDirectory, runs: HostedRuns):
 async function installUploadedKernel(directory: string): Promise<string | undefined> {
   const info = JSON.parse(readFileSync(join(directory, 'info.json'), 'utf8')) as KernelInfo;
   const { path, digest } = toEmbeddedKernel(info, directory);
-  const { problem } = await bootCheck(path);
+  const { problem } = await checkKernelBoots(path);
   if (problem !== undefined) return problem;
-  const target = join(kernelCache(), digest);
+  const target = join(kernelCacheDirectory(), digest);
   makeCacheDirectory(target);
   // Copy info.json last, because it makes the kernel discoverable.
   for (const name of ['linux', 'info.json']) {

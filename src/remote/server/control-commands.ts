@@ -6,15 +6,15 @@ import type { ControlCommand } from '../calls.ts';
  * Receives the client's commands during a call. The end of the channel counts as SIGTERM, because the client no longer
  * waits for the result.
  */
-export class ControlCommands extends EventEmitter<{ start: []; resume: [] }> {
+export class ControlCommandReceiver extends EventEmitter<{ start: []; resume: [] }> {
   readonly interrupts: Interrupts = new Interrupts();
 
   constructor(channel: AsyncIterable<ControlCommand>) {
     super();
-    const end = (): void => {
-      if (this.interrupts.received === undefined) this.interrupts.interrupt('SIGTERM');
+    const onChannelEnd = (): void => {
+      if (this.interrupts.receivedSignal === undefined) this.interrupts.interrupt('SIGTERM');
     };
-    this.#listen(channel).then(end, end);
+    this.#listen(channel).then(onChannelEnd, onChannelEnd);
   }
 
   async #listen(channel: AsyncIterable<ControlCommand>): Promise<void> {

@@ -12,13 +12,13 @@ import { executeRun, type RunRequest, type FinishedRun } from '../../runner/run.
 import { writeDashboard } from '../../runner/write-dashboard.ts';
 import type { RemoteReportsDirectory, RemoteRunEnd, RunUpdate } from '../calls.ts';
 import { serializeError } from '../serialized-error.ts';
-import type { ControlCommands } from './control-commands.ts';
+import type { ControlCommandReceiver } from './control-commands.ts';
 
 export interface RunSubscriber {
   readonly emit: (update: RunUpdate) => void;
   readonly interrupts: Interrupts;
   /** Undefined if no client is connected. */
-  readonly commands?: ControlCommands;
+  readonly commands?: ControlCommandReceiver;
 }
 
 /**
@@ -26,12 +26,12 @@ export interface RunSubscriber {
  * machine.
  */
 export class HostedRuns implements Disposable {
-  readonly #scratch: () => string;
-  readonly #kept = new Set<string>();
+  readonly #getScratchDirectory: () => string;
+  readonly #reportDirectories = new Set<string>();
 
   /** @param scratch returns the directory for runs that are not kept */
   constructor(scratch: () => string) {
-    this.#scratch = scratch;
+    this.#getScratchDirectory = scratch;
   }
 
   /** Executes a run, and emits all updates except the final one. */
@@ -41,10 +41,12 @@ export class HostedRuns implements Disposable {
     { emit, interrupts, commands }: RunSubscriber,
   ): Promise<FinishedRun> {
     const parent =
-      reports === null ? this.#scratch() : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
+      reports === null
+        ? this.#getScratchDirectory()
+        : resolve(homedir(), reports.replace(/^~(?=\/|$)/u, '.'));
     const directory = createRunDirectory(parent, request.name);
     const print = (text: string): void => emit({ type: 'line', text });
-    const follow = async (prepared: RunFile): Promise<RunProgress> => {
+    const createProgress = async (prepared: RunFile): Promise<RunProgress> => {
       emit({ type: 'prepared', run: prepared, name: basename(directory) });
       // The run itself throws on an interrupt.
       if (commands)
@@ -52,7 +54,7 @@ export class HostedRuns implements Disposable {
       return {
         ...silentProgress,
         print,
-        message: (message) => emit({ type: 'engine', message }),
+        handleMessage: (message) => emit({ type: 'engine', message }),
         offerResume(resume) {
           commands?.on('resume', resume);
           return () => commands?.off('resume', resume);
@@ -64,13 +66,13 @@ export class HostedRuns implements Disposable {
         request,
         { environment: process.env, interrupts, log: print },
         directory,
-        follow,
+        createProgress,
       );
       if (finished.writeError !== undefined)
         print(
           `the reports could not be written on the lab host: ${serializeError(finished.writeError).message}`,
         );
-      if (reports !== null) this.#kept.add(parent);
+      if (reports !== null) this.#reportDirectories.add(parent);
       return finished;
     } catch (error) {
       if (!exists(join(directory, 'host.ndjson'))) removeTree(directory);
@@ -79,7 +81,7 @@ export class HostedRuns implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const parent of this.#kept) {
+    for (const parent of this.#reportDirectories) {
       try {
         writeDashboard(parent);
       } catch (error) {

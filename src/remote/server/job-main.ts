@@ -30,12 +30,12 @@ async function runJob(directory: JobDirectory, interrupts: Interrupts): Promise<
     }
   };
 
-  const waiting = order.values();
+  const remainingIndexes = order.values();
   const worker = async (): Promise<void> => {
-    for (const index of waiting) {
+    for (const index of remainingIndexes) {
       for (
         let attemptIndex = 0;
-        attemptIndex <= retries && interrupts.received === undefined;
+        attemptIndex <= retries && interrupts.receivedSignal === undefined;
         attemptIndex++
       ) {
         if (!(await runAttempt(index, attemptIndex))) break;

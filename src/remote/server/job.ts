@@ -100,12 +100,14 @@ export class JobDirectory {
   async *followUpdates(
     index: number,
     attempt: number,
-    isWanted: () => boolean,
+    hasReader: () => boolean,
   ): AsyncGenerator<RunUpdate, void> {
     const name = `${index}-${attempt}`;
     const hasOutcome = (): boolean => exists(join(this.path, `${name}.outcome`));
-    const isGrowing = (): boolean => isWanted() && !hasOutcome() && this.isRunning;
-    for await (const line of splitStreamLines(tail(join(this.path, `${name}.news`), isGrowing))) {
+    const isGrowing = (): boolean => hasReader() && !hasOutcome() && this.isRunning;
+    for await (const line of splitStreamLines(
+      tailFile(join(this.path, `${name}.news`), isGrowing),
+    )) {
       const [atMs, update] = JSON.parse(line) as [number, RunUpdate];
       yield { ...update, ageMs: Date.now() - atMs };
     }
@@ -128,9 +130,9 @@ export class JobDirectory {
   }
 
   /** Removes the job, unless it is still running or has a run that was not fetched. Returns whether it did. */
-  async removeIfDone(fetched: ReadonlySet<string>): Promise<boolean> {
+  async removeIfDone(downloadedDirectories: ReadonlySet<string>): Promise<boolean> {
     const deadlineMs = performance.now() + EXIT_TIMEOUT_MS;
-    while (fetched.size > 0 && this.isRunning && performance.now() < deadlineMs)
+    while (downloadedDirectories.size > 0 && this.isRunning && performance.now() < deadlineMs)
       await sleep(POLL_INTERVAL_MS);
     if (this.isRunning) return false;
     const hasUnfetchedRun = listDirectory(this.path)
@@ -138,7 +140,9 @@ export class JobDirectory {
       .map((name) => this.#read<AttemptOutcome>(name))
       .some(
         (outcome) =>
-          outcome.type === 'end' && !fetched.has(outcome.directory) && exists(outcome.directory),
+          outcome.type === 'end' &&
+          !downloadedDirectories.has(outcome.directory) &&
+          exists(outcome.directory),
       );
     // Without the job file, the directory is cleaned up like any scratch directory.
     if (!hasUnfetchedRun) rmSync(join(this.path, JOB_FILE), { force: true });
@@ -150,7 +154,7 @@ export class JobDirectory {
   }
 }
 
-async function* tail(path: string, isGrowing: () => boolean): AsyncGenerator<Buffer, void> {
+async function* tailFile(path: string, isGrowing: () => boolean): AsyncGenerator<Buffer, void> {
   for (let start = 0; ; await sleep(POLL_INTERVAL_MS)) {
     const isLast = !isGrowing();
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
@@ -206,7 +210,7 @@ export async function startJob(
   const program = fileURLToPath(new URL('./job-main.js', import.meta.url));
   const child = spawn(process.execPath, [program, path], {
     detached: true,
-    stdio: ['pipe', 'pipe', 'ignore', scratch.lock()],
+    stdio: ['pipe', 'pipe', 'ignore', scratch.getLockFd()],
   });
   try {
     // The first output means that the process has installed its signal handlers.

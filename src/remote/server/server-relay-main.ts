@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { relayWithHeartbeat } from '../heartbeat.ts';
 
 /** Longer than the time that runs and labs allow for a clean shutdown. */
-const GRACE_MS = 90_000;
-const FLUSH_MS = 1000;
+const SHUTDOWN_GRACE_MS = 90_000;
+const FLUSH_TIMEOUT_MS = 1000;
 
 const program = fileURLToPath(new URL('./agent-main.js', import.meta.url));
 const agent = spawn(process.execPath, [program], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -18,11 +18,11 @@ void relayWithHeartbeat(
   Number(process.argv[2]) * 1000,
 ).then(() => {
   agent.stdin.end();
-  setTimeout(() => agent.kill('SIGKILL'), GRACE_MS);
+  setTimeout(() => agent.kill('SIGKILL'), SHUTDOWN_GRACE_MS);
 });
 
 await once(agent, 'close');
-if (agent.exitCode !== 0) (await import('../scratch.ts')).sweepScratch();
+if (agent.exitCode !== 0) (await import('../scratch.ts')).removeUnusedScratchDirectories();
 process.stdout.write('', () => process.exit());
 // The write never completes on a broken connection.
-setTimeout(() => process.exit(), FLUSH_MS);
+setTimeout(() => process.exit(), FLUSH_TIMEOUT_MS);

@@ -9,7 +9,7 @@ import type { RemoteCommandUpdate, ControlCommand } from '../calls.ts';
 import type { Channel } from '../channel.ts';
 import { splitStreamLines } from '../lines.ts';
 import { deserializeError } from '../serialized-error.ts';
-import { ControlCommands } from './control-commands.ts';
+import { ControlCommandReceiver } from './control-commands.ts';
 
 /** Runs the server part of a CLI command in a new process group, which receives signals as it would from a terminal. */
 export async function spawnRemoteCommand(
@@ -25,22 +25,22 @@ export async function spawnRemoteCommand(
   child.stderr
     .setEncoding('utf8')
     .on('data', (text: string) => channel.send({ type: 'err', text: text.replaceAll('\r', '') }));
-  const { interrupts } = new ControlCommands(channel);
+  const { interrupts } = new ControlCommandReceiver(channel);
   const kill = (signal: NodeJS.Signals): void => {
     if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, signal);
   };
-  interrupts.listen({ first: kill, second: kill });
-  let end: RemoteCommandUpdate | undefined;
+  interrupts.listen({ onFirstInterrupt: kill, onSecondInterrupt: kill });
+  let finalUpdate: RemoteCommandUpdate | undefined;
   for await (const line of splitStreamLines(child.stdout)) {
     const update = JSON.parse(line) as RemoteCommandUpdate;
-    if (update.type === 'exit' || update.type === 'error') end = update;
+    if (update.type === 'exit' || update.type === 'error') finalUpdate = update;
     else channel.send(update);
   }
   await closed;
-  if (end?.type === 'error') throw deserializeError(end.error);
-  if (end !== undefined) channel.send(end);
-  else if (interrupts.received !== undefined)
-    channel.send({ type: 'exit', code: 128 + constants.signals[interrupts.received] });
+  if (finalUpdate?.type === 'error') throw deserializeError(finalUpdate.error);
+  if (finalUpdate !== undefined) channel.send(finalUpdate);
+  else if (interrupts.receivedSignal !== undefined)
+    channel.send({ type: 'exit', code: 128 + constants.signals[interrupts.receivedSignal] });
   else
     throw new ChaosError(
       'cannot-run-here',

@@ -21,7 +21,7 @@ export interface SshHop {
   readonly port: number;
   readonly user: string;
   /** Returns the values of an ssh_config(5) keyword, given in lower case. */
-  values(keyword: string): readonly string[];
+  getConfigValues(keyword: string): readonly string[];
 }
 
 const MAX_HOPS = 8;
@@ -41,7 +41,9 @@ export function resolveHops({ name, configFile }: SshDestination): readonly SshH
     }
     // In a list of jump hosts, only the first one uses its own ProxyJump setting.
     const first = hops[0]!;
-    names = first.values('proxyjump').flatMap((list) => expandSshTokens(list, first).split(','));
+    names = first
+      .getConfigValues('proxyjump')
+      .flatMap((list) => expandSshTokens(list, first).split(','));
   }
   return hops;
 }
@@ -80,12 +82,12 @@ function resolveHop(name: string, configFile: string | undefined): SshHop {
   const [host = name, port, user = ''] = ['hostname', 'port', 'user'].map(
     (keyword) => values(keyword)[0],
   );
-  return { name, argv, host, port: Number(port), user, values };
+  return { name, argv, host, port: Number(port), user, getConfigValues: values };
 }
 
 /** Returns the configured timeout or a short default. OpenSSH's own default is several minutes. */
 export function connectTimeoutSeconds(hop: SshHop): number {
-  return Number(hop.values('connecttimeout')[0]) || 20;
+  return Number(hop.getConfigValues('connecttimeout')[0]) || 20;
 }
 
 /** Expands the common TOKENS of ssh_config(5). A key file with any other token is not found, and is left to OpenSSH. */
@@ -97,7 +99,7 @@ export function expandSshTokens(text: string, hop: SshHop): string {
     '%d': homedir,
     '%u': username,
     '%h': host,
-    '%n': hop.values('host')[0] ?? host,
+    '%n': hop.getConfigValues('host')[0] ?? host,
     '%p': String(port),
     '%r': user,
     '%%': '%',

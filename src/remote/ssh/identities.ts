@@ -5,13 +5,16 @@ import { expandSshTokens, type SshHop } from './hops.ts';
 
 /** Returns the keys that OpenSSH would offer to a host without prompting: first the agent's keys, then key files. */
 export async function listIdentities(hop: SshHop): Promise<AnyAuthMethod[]> {
-  const [preferred = 'publickey'] = hop.values('preferredauthentications');
-  if (hop.values('pubkeyauthentication')[0] === 'false' || !preferred.startsWith('publickey'))
+  const [preferred = 'publickey'] = hop.getConfigValues('preferredauthentications');
+  if (
+    hop.getConfigValues('pubkeyauthentication')[0] === 'false' ||
+    !preferred.startsWith('publickey')
+  )
     return [];
-  const files = hop.values('identityfile').map((file) => expandSshTokens(file, hop));
+  const files = hop.getConfigValues('identityfile').map((file) => expandSshTokens(file, hop));
   const configuredKeys = files.flatMap((file) => readKey(file) ?? readKey(`${file}.pub`) ?? []);
   const socket = findAgentSocket(hop);
-  const isIdentitiesOnly = hop.values('identitiesonly')[0] === 'yes';
+  const isIdentitiesOnly = hop.getConfigValues('identitiesonly')[0] === 'yes';
   const agentKeys = (await listAgentKeys(socket)).filter(
     (key) => !isIdentitiesOnly || containsKey(key, configuredKeys),
   );
@@ -41,7 +44,7 @@ function readKey(file: string): ParsedKey | undefined {
 }
 
 function findAgentSocket(hop: SshHop): string {
-  const [setting = 'SSH_AUTH_SOCK'] = hop.values('identityagent');
+  const [setting = 'SSH_AUTH_SOCK'] = hop.getConfigValues('identityagent');
   const isVariable = setting === 'SSH_AUTH_SOCK' || setting.startsWith('$');
   return isVariable ? (process.env[setting.replace('$', '')] ?? '') : setting;
 }

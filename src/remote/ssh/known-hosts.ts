@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { SshHop } from './hops.ts';
 
-export interface KnownKey {
+export interface KnownHostKey {
   /** A key type such as 'ssh-ed25519', or a marker: '@revoked' or '@cert-authority'. */
   readonly type: string;
   readonly base64: string;
@@ -10,14 +10,15 @@ export interface KnownKey {
 /** Returns the name of the host in known_hosts. */
 export function getKnownHostsName(hop: SshHop): string {
   return (
-    hop.values('hostkeyalias')[0] ?? (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
+    hop.getConfigValues('hostkeyalias')[0] ??
+    (hop.port === 22 ? hop.host : `[${hop.host}]:${hop.port}`)
   );
 }
 
 /** Uses ssh-keygen, which also matches hashed names and patterns. */
-export function findKnownKeys(hop: SshHop): readonly KnownKey[] {
+export function findKnownKeys(hop: SshHop): readonly KnownHostKey[] {
   const files = ['userknownhostsfile', 'globalknownhostsfile']
-    .flatMap((keyword) => hop.values(keyword))
+    .flatMap((keyword) => hop.getConfigValues(keyword))
     // `ssh -G` does not quote spaces in paths.
     .flatMap((list) => list.split(/ (?=\/)/u));
   return files

@@ -9,7 +9,7 @@ export class LoginOutput {
   /** The end of the output. */
   text = '';
   #print: ((line: string) => void) | undefined;
-  #unshown = '';
+  #unprintedText = '';
   #timer: NodeJS.Timeout | undefined;
 
   constructor(print: (line: string) => void) {
@@ -19,20 +19,20 @@ export class LoginOutput {
   readonly append = (output: string): void => {
     const text = output.replaceAll('\r', '');
     this.text = `${this.text}${text}`.slice(-MAX_CHARACTERS);
-    this.#unshown = `${this.#unshown}${text}`.slice(-MAX_CHARACTERS);
+    this.#unprintedText = `${this.#unprintedText}${text}`.slice(-MAX_CHARACTERS);
     this.#timer ??= setTimeout(() => this.#show(), SHOW_AFTER_MS);
     // The next prompt follows immediately.
     if (text.includes('please try again')) this.#show();
   };
 
-  loggedIn(): void {
+  stopPrinting(): void {
     this.#print = undefined;
   }
 
   #show(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#print?.(this.#unshown.trimEnd());
-    this.#unshown = '';
+    this.#print?.(this.#unprintedText.trimEnd());
+    this.#unprintedText = '';
   }
 }

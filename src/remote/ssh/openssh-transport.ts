@@ -39,7 +39,7 @@ export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshC
   return {
     input: child.stdout,
     output: child.stdin,
-    errors: child.stderr,
+    stderr: child.stderr,
     ended,
     mayPrompt: !detached && canPromptUser(),
   };
@@ -49,7 +49,7 @@ export function startWithOpenSsh(hops: readonly SshHop[], command: string): SshC
 function buildSshCommand(hops: readonly SshHop[], flags: readonly string[]): readonly string[] {
   const hop = hops.at(-1)!;
   // Behind a jump host, the timeout would run while the user types that host's password.
-  const isDirect = hops.length === 1 && hop.values('proxycommand').length === 0;
+  const isDirect = hops.length === 1 && hop.getConfigValues('proxycommand').length === 0;
   const options = [
     ...FORCED_OPTIONS,
     ...(isDirect ? [`ConnectTimeout=${connectTimeoutSeconds(hop)}`] : []),

@@ -15,41 +15,41 @@ export function unreachableError(hop: SshHop, reason: string): ChaosError {
  * it.
  */
 export function diagnoseSshFailure(hops: readonly SshHop[], output: string): ChaosError {
-  const last = hops.at(-1)!;
+  const lastHop = hops.at(-1)!;
   const findHop = (name: string): SshHop =>
-    hops.find((hop) => getKnownHostsName(hop) === name) ?? last;
-  const [, unknown] = /host key is known for (\S+) and you/u.exec(output) ?? [];
-  if (unknown !== undefined) {
-    const hop = findHop(unknown);
+    hops.find((hop) => getKnownHostsName(hop) === name) ?? lastHop;
+  const [, unknownHost] = /host key is known for (\S+) and you/u.exec(output) ?? [];
+  if (unknownHost !== undefined) {
+    const hop = findHop(unknownHost);
     const discardsHostKeys = ['/dev/null', 'none'].includes(
-      hop.values('userknownhostsfile')[0] ?? 'none',
+      hop.getConfigValues('userknownhostsfile')[0] ?? 'none',
     );
     return sshError(
-      `the host key of ${hop.name} is unknown: known_hosts has no entry for ${unknown}`,
+      `the host key of ${hop.name} is unknown: known_hosts has no entry for ${unknownHost}`,
       `${discardsHostKeys ? 'set UserKnownHostsFile to a real file; ' : ''}log in once, and verify the fingerprint with the host's administrator: ${formatSshCommand(hop)}`,
     );
   }
-  const [, revoked] = /host key for (\S+) (?:was|is marked as) revoked/iu.exec(output) ?? [];
-  if (revoked !== undefined) {
+  const [, revokedHost] = /host key for (\S+) (?:was|is marked as) revoked/iu.exec(output) ?? [];
+  if (revokedHost !== undefined) {
     return sshError(
-      `the host key of ${findHop(revoked).name} is revoked`,
+      `the host key of ${findHop(revokedHost).name} is revoked`,
       "ask the host's administrator for a new key",
     );
   }
-  const [, changed] = /host key for (\S+) has changed/iu.exec(output) ?? [];
-  if (changed !== undefined) {
-    const hop = findHop(changed);
+  const [, changedHost] = /host key for (\S+) has changed/iu.exec(output) ?? [];
+  if (changedHost !== undefined) {
+    const hop = findHop(changedHost);
     const [fingerprint = 'another key'] = /SHA256:[\w+/]+/u.exec(output) ?? [];
     const [, file = 'known_hosts', line = '1'] =
       /Offending \S+ key in (.+):(\d+)/u.exec(output) ?? [];
     return sshError(
       `the host key of ${hop.name} has changed: the host sent ${fingerprint}, which does not match ${file}:${line}. This may be a man-in-the-middle attack`,
-      `only if the host's administrator confirms the new key: ${formatShellCommand(['ssh-keygen', '-R', changed, '-f', file])} && ${formatSshCommand(hop)}`,
+      `only if the host's administrator confirms the new key: ${formatShellCommand(['ssh-keygen', '-R', changedHost, '-f', file])} && ${formatSshCommand(hop)}`,
     );
   }
   const [, login, methods = ''] = /^(\S+): Permission denied \((.*)\)/mu.exec(output) ?? [];
   if (login !== undefined) {
-    const hop = hops.findLast(({ user, host }) => login === `${user}@${host}`) ?? last;
+    const hop = hops.findLast(({ user, host }) => login === `${user}@${host}`) ?? lastHop;
     const problem = /password|keyboard/u.test(methods)
       ? 'no key was accepted, and the password was wrong or missing'
       : 'no key was accepted';
@@ -60,9 +60,9 @@ export function diagnoseSshFailure(hops: readonly SshHop[], output: string): Cha
   }
   // This machine only connects directly to the first hop.
   const [, reason] = /^ssh: ((?:connect to host|Could not resolve).*)/mu.exec(output) ?? [];
-  if (reason !== undefined) return unreachableError(hops[0] ?? last, reason);
+  if (reason !== undefined) return unreachableError(hops[0] ?? lastHop, reason);
   const lines = output.split('\n').filter((line) => line.trim() !== '');
-  return unreachableError(last, lines.slice(-4).join('; ') || 'the connection was closed');
+  return unreachableError(lastHop, lines.slice(-4).join('; ') || 'the connection was closed');
 }
 
 function sshError(message: string, hint: string): ChaosError {

@@ -2,7 +2,7 @@ import ssh2, { type Algorithms, type Client, type ClientChannel, type ConnectCon
 import { ChaosError, errorMessage } from '../../errors/chaos-error.ts';
 import { connectTimeoutSeconds, type SshHop } from './hops.ts';
 import { listIdentities } from './identities.ts';
-import { findKnownKeys, type KnownKey } from './known-hosts.ts';
+import { findKnownKeys, type KnownHostKey } from './known-hosts.ts';
 import { unreachableError } from './ssh-errors.ts';
 import type { SshCommand } from './ssh-command.ts';
 
@@ -51,7 +51,7 @@ export async function startWithSsh2(
     }
     const channel = await openChannel(hops.at(-1)!, (done) => clients.at(-1)?.exec(command, done));
     const ended = new Promise((resolve) => channel.once('close', resolve));
-    return { input: channel, output: channel, errors: channel.stderr, ended, mayPrompt: false };
+    return { input: channel, output: channel, stderr: channel.stderr, ended, mayPrompt: false };
   } catch (error) {
     for (const client of clients.toReversed()) client.end();
     if (error instanceof ChaosError) throw error;
@@ -66,16 +66,16 @@ export async function startWithSsh2(
 
 async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
   const keyword = OPENSSH_ONLY_KEYWORDS.find((name) =>
-    hop.values(name.toLowerCase()).some((value) => value !== 'none'),
+    hop.getConfigValues(name.toLowerCase()).some((value) => value !== 'none'),
   );
   if (keyword !== undefined) throw new Error(`${hop.name} uses ${keyword}`);
-  const known = findKnownKeys(hop);
-  if (known.length === 0 || known.some(({ type }) => type.startsWith('@'))) {
+  const knownKeys = findKnownKeys(hop);
+  if (knownKeys.length === 0 || knownKeys.some(({ type }) => type.startsWith('@'))) {
     throw new Error(`known_hosts has no key for ${hop.name}, or its entry has an @ marker`);
   }
   const identities = await listIdentities(hop);
   if (identities.length === 0) throw new Error(`no usable private key for ${hop.name}`);
-  const [family] = hop.values('addressfamily');
+  const [family] = hop.getConfigValues('addressfamily');
   return {
     host: hop.host,
     port: hop.port,
@@ -83,9 +83,10 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
     forceIPv4: family === 'inet',
     forceIPv6: family === 'inet6',
     readyTimeout: LOGIN_TIMEOUT_MS,
-    algorithms: selectAlgorithms(hop, known),
+    algorithms: selectAlgorithms(hop, knownKeys),
     // Without a verifier, ssh2 accepts any host key.
-    hostVerifier: (key: Buffer) => known.some(({ base64 }) => base64 === key.toString('base64')),
+    hostVerifier: (key: Buffer) =>
+      knownKeys.some(({ base64 }) => base64 === key.toString('base64')),
     authHandler: identities,
   };
 }
@@ -93,19 +94,19 @@ async function toConnectConfig(hop: SshHop): Promise<ConnectConfig> {
 /**
  * Limits ssh2 to the algorithms that the user's configuration allows, and to host key types that are in known_hosts.
  */
-function selectAlgorithms(hop: SshHop, known: readonly KnownKey[]): Algorithms {
-  const allowed = (keyword: string): string[] =>
-    hop.values(keyword).flatMap((list) => list.split(','));
+function selectAlgorithms(hop: SshHop, knownKeys: readonly KnownHostKey[]): Algorithms {
+  const getAllowed = (keyword: string): string[] =>
+    hop.getConfigValues(keyword).flatMap((list) => list.split(','));
   // The ssh2 library throws on an unsupported name. It accepts patterns, although its type declarations omit them.
-  const only = (names: readonly string[]): never =>
+  const restrictTo = (names: readonly string[]): never =>
     ({ remove: new RegExp(`^(?!(?:${names.join('|')})$)`) }) as never;
   const isKnown = (algorithm: string): boolean =>
-    known.some(({ type }) => type === algorithm.replace(/^rsa-sha2-\d+$/u, 'ssh-rsa'));
+    knownKeys.some(({ type }) => type === algorithm.replace(/^rsa-sha2-\d+$/u, 'ssh-rsa'));
   return {
-    kex: only(allowed('kexalgorithms')),
-    cipher: only(allowed('ciphers')),
-    hmac: only(allowed('macs')),
-    serverHostKey: only(allowed('hostkeyalgorithms').filter(isKnown)),
+    kex: restrictTo(getAllowed('kexalgorithms')),
+    cipher: restrictTo(getAllowed('ciphers')),
+    hmac: restrictTo(getAllowed('macs')),
+    serverHostKey: restrictTo(getAllowed('hostkeyalgorithms').filter(isKnown)),
   };
 }
 

@@ -1,29 +1,29 @@
 import { findBlamedSignals } from '../../check/blame.ts';
 import type { CheckResult } from '../../check/result.ts';
 import {
-  lastStepAt,
+  findLastChangeIndex,
   getSignalOwner,
-  valueAt,
+  getSignalValueAt,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import { spansWhere, getExpressionIntervals, type Span } from '../../check/value-intervals.ts';
+import { spansWhere, getExpressionIntervals, type TimeSpan } from '../../check/value-intervals.ts';
 import { resolveBoundary } from '../../check/windows.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../observe/chain.ts';
 import type { WatchKind } from '../../observe/observer.ts';
-import { observerKind } from '../../observe/registry.ts';
+import { findObserverKind } from '../../observe/registry.ts';
 import { findProbeKind } from '../../probe/registry.ts';
 import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 import { formatHistoryValue } from '../signal-summary.ts';
 import { createChainLog } from './chain-log.ts';
 import type { ChainSource } from './chain-source.ts';
-import { activeStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';
+import { getActiveStepSpans, collectLabEvents, collectStepEvents } from './run-events.ts';
 
 /** Limits that keep the chain under a check readable. The HTML report and events.ndjson have the other events. */
 const MAX_STEP_EVENTS = 3;
 const MAX_OBSERVED_EVENTS = 7;
-const MAX_VALUES = 3;
+const MAX_SIGNAL_VALUES_PER_EVENT = 3;
 
 type TypedChainEvent = ChainEvent & Pick<ReportChainEvent, 'type' | 'by'>;
 
@@ -35,15 +35,15 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   if (check.outcome !== 'fail' && check.outcome !== 'known') return undefined;
   const violation = findDecisiveViolation(check);
   if (violation === undefined) return undefined;
-  const blamed = findBlamedHistories(violation, check, source);
-  const origin = findFirstOrigin(blamed, source);
-  const outage = origin ?? { fromNs: onsetNs(violation, blamed), toNs: violation.toNs };
-  const tooShort = findShortHold(violation, check, source);
+  const blamedSignals = findBlamedHistories(violation, check, source);
+  const origin = findFirstOrigin(blamedSignals, source);
+  const outage = origin ?? { fromNs: findOnsetNs(violation, blamedSignals), toNs: violation.toNs };
+  const shortHold = findShortHold(violation, check, source);
   const span = {
     fromNs: findLeadInStartNs(outage.fromNs, source),
     toNs:
       origin === undefined
-        ? Math.max(violation.toNs, tooShort?.toNs ?? 0)
+        ? Math.max(violation.toNs, shortHold?.toNs ?? 0)
         : Math.min(origin.causesUntilNs, source.context.times.endNs),
   };
   const steps = collectStepEvents(span, source).map((event): TypedChainEvent => ({
@@ -52,18 +52,18 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   }));
   // Events before the end of the previous violation belong to that violation.
   const previous = check.violations.findLast(({ toNs }) => toNs < outage.fromNs);
-  const since = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
+  const observedSpan = { ...span, fromNs: Math.max(span.fromNs, (previous?.toNs ?? 0) + 1) };
   // An observer that polls reports a cause up to one interval late, which may be after its effect.
-  const lateNs = (id: string): number =>
-    origin === undefined || id === origin.by ? 0 : coarsestResolutionNs(id, source);
+  const getReportingDelayNs = (id: string): number =>
+    origin === undefined || id === origin.by ? 0 : getCoarsestResolutionNs(id, source);
   const observed = collectObservedEvents(
-    since,
-    lateNs,
+    observedSpan,
+    getReportingDelayNs,
     outage,
-    new Set(blamed.map(({ name }) => getSignalOwner(name))),
+    new Set(blamedSignals.map(({ name }) => getSignalOwner(name))),
     source,
   );
-  const kept = [
+  const keptEvents = [
     ...sortByDistance(steps, outage).slice(0, MAX_STEP_EVENTS),
     ...observed.slice(0, MAX_OBSERVED_EVENTS),
   ];
@@ -74,9 +74,9 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
   }));
   return {
     events: [
-      ...kept,
+      ...keptEvents,
       ...(originEvents ?? []),
-      ...collectCheckEvents(check, violation, blamed, tooShort),
+      ...collectCheckEvents(check, violation, blamedSignals, shortHold),
     ]
       .sort((a, b) => a.atNs - b.atNs)
       .map(({ atNs, type, by, text }) => ({
@@ -85,7 +85,7 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
         ...(by !== undefined && { by }),
         text,
       })),
-    omitted: steps.length + observed.length - kept.length,
+    omitted: steps.length + observed.length - keptEvents.length,
   };
 }
 
@@ -94,10 +94,10 @@ export function buildChain(check: CheckResult, source: ChainSource): ReportChain
  * time.
  */
 function findShortHold(
-  { fromNs }: Span,
+  { fromNs }: TimeSpan,
   { name }: CheckResult,
   { run, context: { histories, times } }: ChainSource,
-): Span | undefined {
+): TimeSpan | undefined {
   const planned = run.plan.checks.find((check) => check.name === name);
   if (planned?.form !== 'eventually') return undefined;
   const { endNs } = times;
@@ -120,14 +120,18 @@ function findShortHold(
  * Returns the span that explains a violation: the violation itself, or the origin of a signal that is only known at the
  * end of the run.
  */
-export function findRelevantSpan(violation: Span, check: CheckResult, source: ChainSource): Span {
+export function findRelevantSpan(
+  violation: TimeSpan,
+  check: CheckResult,
+  source: ChainSource,
+): TimeSpan {
   const { fromNs, toNs } =
     findFirstOrigin(findBlamedHistories(violation, check, source), source) ?? violation;
   return { fromNs, toNs };
 }
 
 function findBlamedHistories(
-  violation: Span,
+  violation: TimeSpan,
   check: CheckResult,
   { run, context: { histories } }: ChainSource,
 ): readonly SignalHistory[] {
@@ -137,14 +141,14 @@ function findBlamedHistories(
 }
 
 function findFirstOrigin(
-  blamed: readonly SignalHistory[],
+  blamedSignals: readonly SignalHistory[],
   { run: { plan }, events }: ChainSource,
 ): (SignalOrigin & { readonly by: string }) | undefined {
   const kinds = new Map<string, WatchKind<unknown> | undefined>([
-    ...plan.observers.map(({ id, kind }) => [id, observerKind(kind)] as const),
+    ...plan.observers.map(({ id, kind }) => [id, findObserverKind(kind)] as const),
     ...plan.probes.map(({ id, kind }) => [id, findProbeKind(kind)] as const),
   ]);
-  const origins = blamed.flatMap(({ name }) => {
+  const origins = blamedSignals.flatMap(({ name }) => {
     const by = getSignalOwner(name);
     const origin = tolerateOldParams(() =>
       kinds.get(by)?.origin?.(by, name.slice(by.length + 1), events),
@@ -155,7 +159,7 @@ function findFirstOrigin(
 }
 
 /** Returns the coarsest resolution among the signals of an observer or probe. */
-function coarsestResolutionNs(id: string, { context: { histories } }: ChainSource): number {
+function getCoarsestResolutionNs(id: string, { context: { histories } }: ChainSource): number {
   return [...histories.values()]
     .filter(({ name }) => getSignalOwner(name) === id)
     .reduce((max, { declared }) => Math.max(max, declared?.resolutionNs ?? 0), 0);
@@ -166,7 +170,7 @@ function findDecisiveViolation({
   violations,
   budget,
   window,
-}: CheckResult): Span | undefined {
+}: CheckResult): TimeSpan | undefined {
   if (form === 'settled') return window ?? undefined;
   if (form === 'back') return violations.at(-1);
   if (budget.every(({ allowed }) => allowed === 0)) return violations[0];
@@ -177,10 +181,12 @@ function findDecisiveViolation({
  * Returns when the blamed signals last changed. This can be long before the violation, which is clipped to the check's
  * window.
  */
-function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
+function findOnsetNs(violation: TimeSpan, blamedSignals: readonly SignalHistory[]): number {
   const changedNs = Math.max(
     0,
-    ...blamed.map(({ fromNs }) => fromNs[lastStepAt(fromNs, violation.fromNs)] ?? 0),
+    ...blamedSignals.map(
+      ({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0,
+    ),
   );
   return changedNs > 0 ? changedNs : violation.fromNs;
 }
@@ -190,10 +196,10 @@ function onsetNs(violation: Span, blamed: readonly SignalHistory[]): number {
  * time.
  */
 function findLeadInStartNs(atNs: number, source: ChainSource): number {
-  const before = activeStepSpans(source)
+  const earlierSpans = getActiveStepSpans(source)
     .filter(({ fromNs }) => fromNs <= atNs)
     .sort((a, b) => a.fromNs - b.fromNs);
-  return (before.find(({ toNs }) => toNs > atNs) ?? before.at(-1))?.fromNs ?? 0;
+  return (earlierSpans.find(({ toNs }) => toNs > atNs) ?? earlierSpans.at(-1))?.fromNs ?? 0;
 }
 
 /**
@@ -202,34 +208,35 @@ function findLeadInStartNs(atNs: number, source: ChainSource): number {
  * because they only show more symptoms.
  */
 function collectObservedEvents(
-  span: Span,
-  lateNs: (id: string) => number,
-  outage: Span,
-  blamed: ReadonlySet<string>,
+  span: TimeSpan,
+  getReportingDelayNs: (id: string) => number,
+  outage: TimeSpan,
+  blamedOwners: ReadonlySet<string>,
   source: ChainSource,
 ): readonly TypedChainEvent[] {
   const { observers, probes } = source.run.plan;
-  const byRule = [
-    ...observers.map((each) => ({ ...each, found: observerKind(each.kind) })),
+  const eventsByWatch = [
+    ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
     ...probes
-      .filter(({ id }) => blamed.has(id))
+      .filter(({ id }) => blamedOwners.has(id))
       .map((each) => ({ ...each, found: findProbeKind(each.kind) })),
-  ].map(({ id, params, found }) => {
-    const extendedSpan = { ...span, toNs: span.toNs + lateNs(id) };
+  ].map(({ id, params, found: watchKind }) => {
+    const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
     const events =
-      tolerateOldParams(() => found?.chain?.(createChainLog(id, extendedSpan, source), params)) ??
-      [];
+      tolerateOldParams(() =>
+        watchKind?.chain?.(createChainLog(id, extendedSpan, source), params),
+      ) ?? [];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
   const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({
     ...event,
     type: 'seen',
   }));
-  const interleaved = [labWideEvents, ...byRule]
+  const interleaved = [labWideEvents, ...eventsByWatch]
     .flatMap((events) =>
       sortByDistance(events, outage).map((event, i) => ({
         event,
-        turn: (i + 1) * (blamed.has(event.by ?? '') ? 1 : 2),
+        turn: (i + 1) * (blamedOwners.has(event.by ?? '') ? 1 : 2),
       })),
     )
     .sort((a, b) => a.turn - b.turn);
@@ -242,7 +249,7 @@ function collectObservedEvents(
 /** Sorts events by their distance to the start or the end of an outage. */
 function sortByDistance(
   events: readonly TypedChainEvent[],
-  { fromNs, toNs }: Span,
+  { fromNs, toNs }: TimeSpan,
 ): readonly TypedChainEvent[] {
   const distance = ({ atNs, untilNs = atNs }: TypedChainEvent): number =>
     Math.min(...[fromNs, toNs].map((ns) => Math.max(0, atNs - ns, ns - untilNs)));
@@ -251,14 +258,17 @@ function sortByDistance(
 
 function collectCheckEvents(
   { form, budget, window, violations }: CheckResult,
-  { fromNs, toNs }: Span,
-  blamed: readonly SignalHistory[],
-  tooShort: Span | undefined,
+  { fromNs, toNs }: TimeSpan,
+  blamedSignals: readonly SignalHistory[],
+  shortHold: TimeSpan | undefined,
 ): readonly TypedChainEvent[] {
   const createEvent = (atNs: number, label: string): TypedChainEvent => {
-    const values = blamed
-      .slice(0, MAX_VALUES)
-      .map((history) => `${history.name} = ${formatHistoryValue(valueAt(history, atNs), history)}`);
+    const values = blamedSignals
+      .slice(0, MAX_SIGNAL_VALUES_PER_EVENT)
+      .map(
+        (history) =>
+          `${history.name} = ${formatHistoryValue(getSignalValueAt(history, atNs), history)}`,
+      );
     return {
       atNs,
       type: 'check',
@@ -271,31 +281,31 @@ function collectCheckEvents(
     ? `the last of ${String(violations.length)} violations`
     : 'the violation';
   // Nothing has gone wrong yet when an `eventually` check starts.
-  const [begins, ends] =
+  const [startLabel, endLabel] =
     form === 'eventually'
       ? ['the check starts waiting', 'the condition is met']
       : [`${subject} begins`, 'the violation ends'];
-  const events = [createEvent(fromNs, begins)];
-  if (tooShort !== undefined) {
-    const lasted = formatNs(tooShort.toNs - tooShort.fromNs);
+  const events = [createEvent(fromNs, startLabel)];
+  if (shortHold !== undefined) {
+    const duration = formatNs(shortHold.toNs - shortHold.fromNs);
     events.push(
-      createEvent(tooShort.fromNs, ends),
-      createEvent(tooShort.toNs, `the condition ends too early, after ${lasted}`),
+      createEvent(shortHold.fromNs, endLabel),
+      createEvent(shortHold.toNs, `the condition ends too early, after ${duration}`),
     );
   }
   const allowedNs = budget.find(({ of }) => of === 'within')?.allowed ?? Infinity;
-  const dueNs = (window?.fromNs ?? 0) + allowedNs;
-  if (dueNs > fromNs && dueNs <= toNs) {
+  const deadlineNs = (window?.fromNs ?? 0) + allowedNs;
+  if (deadlineNs > fromNs && deadlineNs <= toNs) {
     events.push({
-      atNs: dueNs,
+      atNs: deadlineNs,
       type: 'check',
       text: `the time limit (${formatNs(allowedNs)}) expires`,
     });
   }
   // Without a signal change, the violation ended only because the window or the known data ended.
-  const hasEnded = blamed.some(
-    (history) => history.fromNs.includes(toNs) && valueAt(history, toNs) !== null,
+  const hasEnded = blamedSignals.some(
+    (history) => history.fromNs.includes(toNs) && getSignalValueAt(history, toNs) !== null,
   );
-  const isAlreadyReported = tooShort !== undefined && tooShort.toNs >= toNs;
-  return hasEnded && !isAlreadyReported ? [...events, createEvent(toNs, ends)] : events;
+  const isAlreadyReported = shortHold !== undefined && shortHold.toNs >= toNs;
+  return hasEnded && !isAlreadyReported ? [...events, createEvent(toNs, endLabel)] : events;
 }

@@ -1,19 +1,19 @@
-import { lastStepAt, type SignalHistory } from '../../check/signal-history.ts';
-import type { Span } from '../../check/value-intervals.ts';
+import { findLastChangeIndex, type SignalHistory } from '../../check/signal-history.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import { formatNs } from '../../check/format.ts';
 import type { ChainLog, SignalChange } from '../../observe/chain.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';
 
 /** Returns the view of a time span that the chain rule of an observer or probe receives. */
-export function createChainLog(id: string, span: Span, source: ChainSource): ChainLog {
+export function createChainLog(id: string, span: TimeSpan, source: ChainSource): ChainLog {
   const { histories } = source.context;
   return {
     changes: (name, describeChange) =>
       [...histories.values()].flatMap((history) => {
         const keys = parseSignalKeys(history.name, `${id}.${name}`);
         if (keys === undefined) return [];
-        return [...knownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
+        return [...iterateKnownChanges(history, span)].flatMap(({ from, to, atNs, earliestNs }) => {
           const text = describeChange({ keys, from, to });
           if (text === undefined) return [];
           const caveat =
@@ -39,12 +39,15 @@ interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
 }
 
 /** Yields the changes between known values. Returning from unknown to the same value is not a change. */
-function* knownChanges({ fromNs, values }: SignalHistory, span: Span): Generator<KnownChange> {
-  const last = lastStepAt(fromNs, span.toNs);
-  for (let i = lastStepAt(fromNs, span.fromNs - 1) + 1; i <= last; i++) {
-    const before = values[i - 1] === null ? i - 2 : i - 1;
-    const [from = null, to = null] = [values[before], values[i]];
+function* iterateKnownChanges(
+  { fromNs, values }: SignalHistory,
+  span: TimeSpan,
+): Generator<KnownChange> {
+  const lastIndex = findLastChangeIndex(fromNs, span.toNs);
+  for (let i = findLastChangeIndex(fromNs, span.fromNs - 1) + 1; i <= lastIndex; i++) {
+    const previousIndex = values[i - 1] === null ? i - 2 : i - 1;
+    const [from = null, to = null] = [values[previousIndex], values[i]];
     if (from === null || to === null || from === to) continue;
-    yield { from, to, atNs: fromNs[i]!, earliestNs: fromNs[before + 1]! };
+    yield { from, to, atNs: fromNs[i]!, earliestNs: fromNs[previousIndex + 1]! };
   }
 }

@@ -1,4 +1,4 @@
-import type { Span } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import { formatNs } from '../../check/format.ts';
 import { groupBy } from '../../collections/group-by.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
@@ -20,26 +20,29 @@ interface LossStreak extends WireDirection {
 /** Implements `ChainLog.losses`. */
 export function findLostFrames(
   protocol: string,
-  name: (summary: string) => string | undefined,
-  span: Span,
+  getPluralName: (summary: string) => string | undefined,
+  span: TimeSpan,
   source: ChainSource,
 ): readonly ChainEvent[] {
-  const named = source.frames.flatMap((frame) => {
+  const labeledFrames = source.frames.flatMap((frame) => {
     if (frame.protocol !== protocol || frame.t < span.fromNs || frame.t > span.toNs) return [];
-    const plural = name(frame.summary);
+    const plural = getPluralName(frame.summary);
     if (plural === undefined) return [];
     const [vlan] = /^VLAN [\d.]+/u.exec(frame.summary) ?? [];
     return [{ ...frame, plural: vlan === undefined ? plural : `${plural} in ${vlan}` }];
   });
-  const series = groupBy(named, ({ link, direction, plural }) => `${link} ${direction} ${plural}`);
-  const endsOf = createLinkEndsLookup(source.run.plan.topology);
+  const framesByStream = groupBy(
+    labeledFrames,
+    ({ link, direction, plural }) => `${link} ${direction} ${plural}`,
+  );
+  const getLinkEnds = createLinkEndsLookup(source.run.plan.topology);
   const gaps = source.events.filter(isCaptureGap);
-  return [...series.values()].flatMap((frames) =>
+  return [...framesByStream.values()].flatMap((frames) =>
     findLossStreaks(frames, gaps).map((streak) => {
       const { count, link, fromNs, toNs } = streak;
       const outcome = mayBeDelayed(streak, source) ? 'lost or delayed' : 'lost';
-      const where = `${link} toward ${endsOf(streak)?.to.node ?? 'its other end'}`;
-      const text = `${count} consecutive ${frames[0]!.plural} ${outcome} on ${where}, until ${formatNs(toNs)}`;
+      const location = `${link} toward ${getLinkEnds(streak)?.to.node ?? 'its other end'}`;
+      const text = `${count} consecutive ${frames[0]!.plural} ${outcome} on ${location}, until ${formatNs(toNs)}`;
       return { atNs: fromNs, untilNs: toNs, text };
     }),
   );
@@ -67,15 +70,15 @@ function findLossStreaks(
   const hasNoGap = (fromNs: number, toNs: number): boolean =>
     relevantGaps.every(({ since, t }) => t < fromNs || since > toNs);
   const streaks: LossStreak[] = [];
-  let open: LossStreak | undefined;
-  for (const { t, leftNs } of frames) {
-    if (leftNs !== 'never') open = undefined;
-    else if (open !== undefined && hasNoGap(open.toNs, t)) {
-      open.toNs = t;
-      open.count += 1;
+  let currentStreak: LossStreak | undefined;
+  for (const { t, deliveredNs } of frames) {
+    if (deliveredNs !== 'never') currentStreak = undefined;
+    else if (currentStreak !== undefined && hasNoGap(currentStreak.toNs, t)) {
+      currentStreak.toNs = t;
+      currentStreak.count += 1;
     } else {
-      open = { link, direction, fromNs: t, toNs: t, count: 1 };
-      streaks.push(open);
+      currentStreak = { link, direction, fromNs: t, toNs: t, count: 1 };
+      streaks.push(currentStreak);
     }
   }
   return streaks.filter(({ count }) => count >= MIN_CONSECUTIVE_LOSSES);

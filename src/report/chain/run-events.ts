@@ -1,12 +1,12 @@
-import type { Span } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { ChainEvent } from '../../observe/chain.ts';
 import { formatStepSummary } from '../excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
 
 /** Returns the periods in which each step's faults were active or its command ran. */
-export function activeStepSpans({
+export function getActiveStepSpans({
   context: { times },
-}: ChainSource): readonly (Span & { readonly id: string })[] {
+}: ChainSource): readonly (TimeSpan & { readonly id: string })[] {
   return [...times.steps.values()].flatMap(({ id, active, startNs, endNs }) =>
     (active.length > 0 ? active : [{ fromNs: startNs, toNs: endNs ?? times.endNs }]).map(
       (span) => ({ ...span, id }),
@@ -18,11 +18,11 @@ export function activeStepSpans({
  * Returns the start and end events of the steps that were active in a span. A start is included even if it is before
  * the span.
  */
-export function collectStepEvents(span: Span, source: ChainSource): readonly ChainEvent[] {
+export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly ChainEvent[] {
   const { run, context } = source;
   if (run.noFaults) return [];
   const steps = new Map(run.plan.steps.map((step) => [step.id, step]));
-  return activeStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
+  return getActiveStepSpans(source).flatMap(({ id, fromNs, toNs }) => {
     const step = steps.get(id);
     if (step === undefined || toNs < span.fromNs || fromNs > span.toNs) return [];
     if (step.act !== undefined)
@@ -36,7 +36,7 @@ export function collectStepEvents(span: Span, source: ChainSource): readonly Cha
 }
 
 /** Returns the events that need no observer: daemons that started or exited, nodes that went down, and lost records. */
-export function collectLabEvents(span: Span, { events }: ChainSource): readonly ChainEvent[] {
+export function collectLabEvents(span: TimeSpan, { events }: ChainSource): readonly ChainEvent[] {
   return events.flatMap((event) => {
     const atNs = event.t;
     if (atNs < span.fromNs || atNs > span.toNs) return [];

@@ -11,43 +11,43 @@ type LaneValues = Pick<PageLane, 'name' | 'type' | 'steps'>;
  * `arp.conflict`. The list is empty if no value is known to be bad.
  */
 export function findBadValues(lane: LaneValues, plan: Plan): readonly SignalValue[] {
-  const direction = getSignalDirection(lane.name, plan);
+  const preference = getSignalDirection(lane.name, plan);
   if (lane.type === 'boolean') {
-    const good = requiredValue(lane.name, plan) ?? declaredValue(direction);
-    return good === undefined ? [] : [!good];
+    const goodValue = findRequiredValue(lane.name, plan) ?? getPreferredBoolean(preference);
+    return goodValue === undefined ? [] : [!goodValue];
   }
   const distinctValues = [
     ...new Set(lane.steps.filter((value, i) => i % 2 === 1 && value !== null)),
   ];
-  if (direction === 'one') {
+  if (preference === 'one') {
     // A lab that is ready with two masters was designed that way.
     return distinctValues.filter(
       (value) => value !== 1 && (value === 0 || value !== lane.steps[1]),
     );
   }
   // Many counts are totals that only grow, so a higher or lower value is not an outage.
-  if (typeof direction === 'string') return [];
+  if (typeof preference === 'string') return [];
   return distinctValues.filter((value) =>
-    'good' in direction
-      ? !direction.good.includes(String(value))
-      : direction.bad.includes(String(value)),
+    'good' in preference
+      ? !preference.good.includes(String(value))
+      : preference.bad.includes(String(value)),
   );
 }
 
-function declaredValue(direction: SignalPreference): boolean | undefined {
-  return direction === 'higher' || direction === 'lower' ? direction === 'higher' : undefined;
+function getPreferredBoolean(preference: SignalPreference): boolean | undefined {
+  return preference === 'higher' || preference === 'lower' ? preference === 'higher' : undefined;
 }
 
 /**
  * Returns the value that `ready`, `always` and `never` require, if they agree. It overrides the declared direction: in
  * an isolation test with `never: ping.ok`, a working ping is the fault.
  */
-function requiredValue(path: string, { ready, checks }: Plan): boolean | undefined {
+function findRequiredValue(path: string, { ready, checks }: Plan): boolean | undefined {
   const required = new Set([
-    ...ready.that.flatMap(({ expression }) => impliedValues(path, expression, true)),
+    ...ready.that.flatMap(({ expression }) => findImpliedValues(path, expression, true)),
     ...checks.flatMap(({ form, expression }) =>
       form === 'always' || form === 'never'
-        ? impliedValues(path, expression, form === 'always')
+        ? findImpliedValues(path, expression, form === 'always')
         : [],
     ),
   ]);
@@ -55,9 +55,15 @@ function requiredValue(path: string, { ready, checks }: Plan): boolean | undefin
 }
 
 /** Returns the values that the signal must have for the expression to have the given value. */
-function impliedValues(path: string, expression: Expression, value: boolean): readonly boolean[] {
+function findImpliedValues(
+  path: string,
+  expression: Expression,
+  value: boolean,
+): readonly boolean[] {
   if (expression.type === 'signal') return expression.path === path ? [value] : [];
-  if (expression.type === 'not') return impliedValues(path, expression.of, !value);
+  if (expression.type === 'not') return findImpliedValues(path, expression.of, !value);
   if (expression.type !== 'binary' || expression.operator !== (value ? 'and' : 'or')) return [];
-  return [expression.left, expression.right].flatMap((side) => impliedValues(path, side, value));
+  return [expression.left, expression.right].flatMap((side) =>
+    findImpliedValues(path, side, value),
+  );
 }

@@ -14,12 +14,12 @@ import { findLastingChanges } from './probe-noise.ts';
 
 const MAX_LINES = 20_000;
 /** Lines within this time of a fault's start or end, or of a violation, have priority. */
-const NEAR_MS = 3000;
+const PRIORITY_DISTANCE_MS = 3000;
 /** The limit per check, for checks that are violated again and again. */
-const MAX_VIOLATIONS = 300;
+const MAX_VIOLATIONS_PER_CHECK = 300;
 
 /** Matches the counters that precede the action in every fault's nftables rules. */
-const COUNTERS = /counter name "[^"]*"; /gu;
+const NFT_COUNTER_PATTERN = /counter name "[^"]*"; /gu;
 
 const PHASE_MESSAGES: Readonly<Record<RunPhase, string>> = {
   'set-up': 'lab is starting',
@@ -53,17 +53,17 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
   readonly lines: readonly PageLine[];
   readonly leftOut: number;
 } {
-  const shown = new Set(lanes.map(({ name }) => name));
+  const visibleSignals = new Set(lanes.map(({ name }) => name));
   const { plan } = source.run;
   const { topology } = plan;
   const context: EventLineContext = {
-    ...{ shown, histories, topology },
-    lasting: findLastingChanges(histories, plan),
-    descriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
-    stepBounds: new Set(
+    ...{ visibleSignals, histories, topology },
+    lastingChangeTimes: findLastingChanges(histories, plan),
+    stepDescriptions: new Map(plan.steps.map(({ id, describe }) => [id, describe])),
+    stepBoundaryKeys: new Set(
       source.events.flatMap((event) =>
         event.type === 'edge' && (event.edge === 'start' || event.edge === 'end')
-          ? boundaryKey(event)
+          ? getBoundaryKey(event)
           : [],
       ),
     ),
@@ -84,24 +84,24 @@ export function buildEventList({ source, histories, report, lanes }: EventListSo
 }
 
 interface EventLineContext {
-  readonly shown: ReadonlySet<string>;
+  readonly visibleSignals: ReadonlySet<string>;
   readonly histories: SignalHistories;
   readonly topology: Topology;
   /** See `findLastingChanges`. */
-  readonly lasting: ReadonlyMap<string, ReadonlySet<number>>;
+  readonly lastingChangeTimes: ReadonlyMap<string, ReadonlySet<number>>;
   /** The description of each step, by ID. */
-  readonly descriptions: ReadonlyMap<string, string>;
+  readonly stepDescriptions: ReadonlyMap<string, string>;
   /** The `boundaryKey` of the start and the end of each step. */
-  readonly stepBounds: ReadonlySet<string>;
+  readonly stepBoundaryKeys: ReadonlySet<string>;
 }
 
-function boundaryKey({ step, scheduled }: StepBoundaryEvent): string {
+function getBoundaryKey({ step, scheduled }: StepBoundaryEvent): string {
   return `${step} ${String(scheduled)}`;
 }
 
 function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<PageLine, 't'> {
   const { step, edge, row } = event;
-  const description = context.descriptions.get(step) ?? '';
+  const description = context.stepDescriptions.get(step) ?? '';
   const text = {
     start: `step "${step}" started${description === '' ? '' : `: ${description}`}`,
     end: `step "${step}" ended`,
@@ -110,19 +110,21 @@ function toStepLine(event: StepBoundaryEvent, context: EventLineContext): Omit<P
     row: `step "${step}": trace row ${String(row)} applied`,
   }[edge];
   // A fault that starts or ends together with its step needs no second line.
-  const isImplied = (edge === 'on' || edge === 'off') && context.stepBounds.has(boundaryKey(event));
+  const isImplied =
+    (edge === 'on' || edge === 'off') && context.stepBoundaryKeys.has(getBoundaryKey(event));
   return { kind: isImplied || edge === 'row' ? 'detail' : 'fault', text };
 }
 
 function toEventLine(event: RunEvent, context: EventLineContext): PageLine | undefined {
-  const { shown, histories, topology } = context;
+  const { visibleSignals, histories, topology } = context;
   const t = Math.round(event.t / 1e3) / 1e3;
   switch (event.type) {
     case 'signal': {
-      if (!shown.has(event.signal)) return undefined;
+      if (!visibleSignals.has(event.signal)) return undefined;
       const at = Math.round((event.since ?? event.t) / 1e3) / 1e3;
       const value = formatHistoryValue(event.value, histories.get(event.signal));
-      const isNoise = context.lasting.get(event.signal)?.has(event.since ?? event.t) === false;
+      const isNoise =
+        context.lastingChangeTimes.get(event.signal)?.has(event.since ?? event.t) === false;
       return { t: at, kind: isNoise ? 'probe' : 'signal', text: `${event.signal} = ${value}` };
     }
     case 'edge':
@@ -157,11 +159,11 @@ function toEventLine(event: RunEvent, context: EventLineContext): PageLine | und
       return { t, kind: 'fault', text: `step "${event.step}" was skipped: ${event.reason}` };
     case 'in-force': {
       const direction = formatLinkDirection(event.link, event.direction, topology);
-      const readBack = event.readBack.replaceAll(COUNTERS, '');
+      const kernelConfig = event.readBack.replaceAll(NFT_COUNTER_PATTERN, '');
       return {
         t,
         kind: 'detail',
-        text: `step "${event.step}": kernel configuration on ${direction}: ${readBack}`,
+        text: `step "${event.step}": kernel configuration on ${direction}: ${kernelConfig}`,
       };
     }
     case 'phase':
@@ -195,12 +197,14 @@ function limitLines(
   report: Report,
 ): { readonly lines: readonly PageLine[]; readonly leftOut: number } {
   if (lines.length <= MAX_LINES) return { lines, leftOut: 0 };
-  const toNearest = createDistanceLookup(keyTimesMs(report));
+  const getDistanceToKeyTime = createDistanceLookup(getKeyTimesMs(report));
   const ranks = Float64Array.from(lines, (line) => {
-    const distanceMs = toNearest(line.t);
+    const distanceMs = getDistanceToKeyTime(line.t);
     if (line.kind === 'fault' || line.kind === 'run') return distanceMs;
-    const isBulk = line.kind === 'frame' || line.kind === 'probe';
-    return distanceMs + (distanceMs <= NEAR_MS ? 1 : isBulk ? 3 : 2) * RANK_OFFSET_MS;
+    const isLowPriority = line.kind === 'frame' || line.kind === 'probe';
+    return (
+      distanceMs + (distanceMs <= PRIORITY_DISTANCE_MS ? 1 : isLowPriority ? 3 : 2) * RANK_OFFSET_MS
+    );
   });
   const limit = Float64Array.from(ranks).sort()[MAX_LINES] ?? Infinity;
   const chosen = lines.filter((_, i) => (ranks[i] ?? Infinity) < limit);
@@ -211,11 +215,11 @@ function limitLines(
 const RANK_OFFSET_MS = 1e12;
 
 /** Returns the sorted start and end times of faults and violations. */
-function keyTimesMs({ faults, checks }: Report): Float64Array {
+function getKeyTimesMs({ faults, checks }: Report): Float64Array {
   const boundaries = faults.flatMap(({ startMs, endMs }) => [startMs, endMs]);
   const violations = checks
     .filter(({ outcome }) => outcome !== 'pass')
-    .flatMap((check) => check.violations.slice(0, MAX_VIOLATIONS))
+    .flatMap((check) => check.violations.slice(0, MAX_VIOLATIONS_PER_CHECK))
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
   return Float64Array.from([...boundaries, ...violations].filter((ms) => ms !== null)).sort();
 }

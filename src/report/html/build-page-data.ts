@@ -23,12 +23,12 @@ export function buildPageData(source: ReportSource, report: Report): PageData {
   const { lines, leftOut } = buildEventList({ source, histories, report, lanes });
   const fromMs = span.fromNs / 1e6;
   const spanMs = { fromMs, toMs: Math.max(fromMs + 1, span.toNs / 1e6) };
-  const limited = report.checks.map((check) => limitViolations(check, spanMs));
+  const limitedChecks = report.checks.map((check) => limitViolations(check, spanMs));
   const matrices = buildMatrices(run.plan, histories, span);
   return {
-    report: { ...report, checks: limited.map(({ check }) => check) },
+    report: { ...report, checks: limitedChecks.map(({ check }) => check) },
     span: spanMs,
-    omittedViolations: limited.map(({ omitted }) => omitted),
+    omittedViolations: limitedChecks.map(({ omitted }) => omitted),
     ...(source.isInProgress === true && { isInProgress: true }),
     blamed: result.checks.map((check) => findBlamedSignals(check, run.plan, histories)),
     recoveryFromMs: times.recoveryFromNs === null ? null : times.recoveryFromNs / 1e6,
@@ -49,18 +49,18 @@ function toPageStep(
   times: RunTimes,
   report: Report,
 ): PageStep[] {
-  const executed = times.steps.get(id);
-  const planned = run.plan.steps.find((step) => step.id === id);
-  if (executed === undefined || planned === undefined) return [];
+  const stepTimes = times.steps.get(id);
+  const plannedStep = run.plan.steps.find((step) => step.id === id);
+  if (stepTimes === undefined || plannedStep === undefined) return [];
   const faults = report.faults.filter((fault) => fault.step === id);
   return [
     {
       id,
-      describe: planned.describe,
+      describe: plannedStep.describe,
       kinds: [...new Set(faults.map((fault) => fault.kind))],
       target: [...new Set(faults.map((fault) => fault.target))].join(', '),
-      span: toSpanMs(executed.startNs, executed.endNs ?? result.endNs),
-      active: executed.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
+      span: toSpanMs(stepTimes.startNs, stepTimes.endNs ?? result.endNs),
+      active: stepTimes.active.map(({ fromNs, toNs }) => toSpanMs(fromNs, toNs)),
     },
   ];
 }

@@ -4,36 +4,39 @@
  * ['reports', 'nightly', 'flaky-wan-1']. It shows the link only while its URL still matches that path.
  */
 
-export const DASHBOARD_META = 'chaos-dashboard';
+export const DASHBOARD_META_NAME = 'chaos-dashboard';
 
 /** Marks a page as created by chaos. */
 export const GENERATOR_META = '<meta name="generator" content="chaos">\n';
-const EXISTING_META = new RegExp(`^<meta name="${DASHBOARD_META}" content="[^"]*">\\n`, 'u');
+const DASHBOARD_META_PATTERN = new RegExp(
+  `^<meta name="${DASHBOARD_META_NAME}" content="[^"]*">\\n`,
+  'u',
+);
 
 /** Returns report.html with the path recorded in its head. Replaces a path that was recorded before. */
 export function withDashboardPath(html: string, path: readonly string[]): string {
   const start = html.indexOf(GENERATOR_META);
   if (start < 0) return html;
   const end = start + GENERATOR_META.length;
-  const meta = `<meta name="${DASHBOARD_META}" content="${path.map(encodeURIComponent).join('/')}">\n`;
-  return `${html.slice(0, end)}${meta}${html.slice(end).replace(EXISTING_META, '')}`;
+  const meta = `<meta name="${DASHBOARD_META_NAME}" content="${path.map(encodeURIComponent).join('/')}">\n`;
+  return `${html.slice(0, end)}${meta}${html.slice(end).replace(DASHBOARD_META_PATTERN, '')}`;
 }
 
 /**
  * Returns the relative URL of the dashboard, or undefined if the report was moved away from it.
  * @param recorded the content of the meta element
  */
-export function dashboardHref(
+export function getDashboardHref(
   recorded: string,
   { protocol, pathname }: { readonly protocol: string; readonly pathname: string },
 ): string | undefined {
   const path = decodePathSegments(recorded);
-  const current = decodePathSegments(pathname).slice(1, -1);
+  const urlSegments = decodePathSegments(pathname).slice(1, -1);
   if (path.length < 2) return undefined;
-  const isInPlace = current.slice(-path.length).join('/') === path.join('/');
+  const isAtRecordedPath = urlSegments.slice(-path.length).join('/') === path.join('/');
   // `chaos serve` serves the dashboard's directory as the root.
-  const isServed = protocol !== 'file:' && current.join('/') === path.slice(1).join('/');
-  return isInPlace || isServed ? `${'../'.repeat(path.length - 1)}index.html` : undefined;
+  const isServed = protocol !== 'file:' && urlSegments.join('/') === path.slice(1).join('/');
+  return isAtRecordedPath || isServed ? `${'../'.repeat(path.length - 1)}index.html` : undefined;
 }
 
 function decodePathSegments(path: string): readonly string[] {

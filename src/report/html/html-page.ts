@@ -13,7 +13,7 @@ export interface PageAssets {
 interface HtmlDocument {
   readonly title: string;
   /** The content security policy. Omit it if an HTTP header carries the policy. */
-  readonly policy?: string;
+  readonly contentSecurityPolicy?: string;
   /** Additional meta elements, each followed by a line break. */
   readonly meta?: string;
   readonly style: string;
@@ -23,13 +23,15 @@ interface HtmlDocument {
 /** Wraps markup in the document that all pages share. Only the title is escaped. */
 export function renderHtmlDocument({
   title,
-  policy,
+  contentSecurityPolicy,
   meta = '',
   style,
   body,
 }: HtmlDocument): string {
   const policyMeta =
-    policy === undefined ? '' : `<meta http-equiv="Content-Security-Policy" content="${policy}">\n`;
+    contentSecurityPolicy === undefined
+      ? ''
+      : `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy}">\n`;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -51,33 +53,42 @@ export interface HtmlPage {
   /** The JSON that the script reads from the element with the ID `data`. */
   readonly data: unknown;
   /** The markup for browsers that have JavaScript disabled. */
-  readonly plain: string;
+  readonly noscriptHtml: string;
 }
 
 /**
  * Renders a page as a single file that needs no network or server. The content security policy allows only the page's
  * script and style, by hash. The data is escaped so that an HTML parser cannot mistake it for markup.
  */
-export function renderHtmlPage({ title, data, plain }: HtmlPage, assets: PageAssets): string {
+export function renderHtmlPage(
+  { title, data, noscriptHtml }: HtmlPage,
+  assets: PageAssets,
+): string {
   const script = assets.script.replaceAll('</script', '<\\/script');
   const policy = [
     "default-src 'none'",
-    `script-src '${cspHash(script)}'`,
-    `style-src '${cspHash(assets.style)}'`,
+    `script-src '${computeCspHash(script)}'`,
+    `style-src '${computeCspHash(assets.style)}'`,
     'img-src data:',
     ...(assets.asksServer === true ? ["connect-src 'self'"] : []),
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
   const body = `<div id="page"><noscript><main class="plain">
-${plain}
+${noscriptHtml}
 </main></noscript></div>
 <script id="data" type="application/json">${toEmbeddedJson(data)}</script>
 <script>${script}</script>`;
-  return renderHtmlDocument({ title, policy, meta: GENERATOR_META, style: assets.style, body });
+  return renderHtmlDocument({
+    title,
+    contentSecurityPolicy: policy,
+    meta: GENERATOR_META,
+    style: assets.style,
+    body,
+  });
 }
 
-export function cspHash(content: string): string {
+export function computeCspHash(content: string): string {
   return `sha256-${createHash('sha256').update(content).digest('base64')}`;
 }
 

@@ -3,7 +3,7 @@ import {
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import type { Span } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getSignalPaths } from '../../scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
@@ -14,7 +14,7 @@ import { MIXED_VALUE, type PageLane } from './page-data.ts';
 /**
  * A lane with more changes is reduced to buckets. The limit is well above the width of a screen, to allow zooming in.
  */
-const MAX_STEPS = 20_000;
+const MAX_STEPS_PER_LANE = 20_000;
 /** The limit for all lanes together, and the minimum that each lane gets when there are very many. */
 const MAX_TOTAL_STEPS = 800_000;
 const MIN_STEPS_PER_LANE = 3000;
@@ -25,32 +25,32 @@ interface LaneSource {
   readonly histories: SignalHistories;
   readonly plan: Plan;
   readonly report: Report;
-  readonly span: Span;
+  readonly span: TimeSpan;
 }
 
 /** Builds a lane for each state, count and boolean signal that changed or that a check or measure reads. */
 export function buildLanes({ histories, plan, report, span }: LaneSource): PageLane[] {
-  const referenced = referencedSignals(plan);
+  const referenced = getReferencedSignals(plan);
   const probes = new Set(plan.probes.map(({ id }) => id));
   const lanes: PageLane[] = [];
   for (const history of histories.values()) {
     const type = history.declared?.valueType;
     if (type !== 'boolean' && type !== 'count' && type !== 'state') continue;
-    const steps = laneSteps(history, span);
+    const steps = getLaneSteps(history, span);
     const isReferenced = referenced.has(history.name);
-    const changes = steps.length / 2 - 1;
+    const changeCount = steps.length / 2 - 1;
     // A probe's loss and delay are shown as plots. Its per-packet signals get a lane only if the scenario references
     // them.
     if (!isReferenced && type !== 'state' && probes.has(getSignalOwner(history.name))) continue;
-    if (!isReferenced && (changes < 1 || changes > MAX_UNREFERENCED_CHANGES)) continue;
-    const described = report.signals.find((signal) => signal.name === history.name);
+    if (!isReferenced && (changeCount < 1 || changeCount > MAX_UNREFERENCED_CHANGES)) continue;
+    const reportSignal = report.signals.find((signal) => signal.name === history.name);
     lanes.push({
       name: history.name,
       owner: getSignalOwner(history.name),
-      about: described?.about ?? '',
+      about: reportSignal?.about ?? '',
       type,
-      unit: described?.unit ?? '',
-      summary: described?.summary.text ?? '',
+      unit: reportSignal?.unit ?? '',
+      summary: reportSignal?.summary.text ?? '',
       isReferenced,
       badValues: findBadValues({ name: history.name, type, steps }, plan),
       steps,
@@ -58,19 +58,19 @@ export function buildLanes({ histories, plan, report, span }: LaneSource): PageL
   }
   const maxSteps = Math.max(
     MIN_STEPS_PER_LANE,
-    Math.min(MAX_STEPS, Math.floor(MAX_TOTAL_STEPS / lanes.length)),
+    Math.min(MAX_STEPS_PER_LANE, Math.floor(MAX_TOTAL_STEPS / lanes.length)),
   );
   return lanes.map((lane) => ({ ...lane, steps: limitSteps([...lane.steps], span, maxSteps) }));
 }
 
 /** Returns the signals that checks, measures, `ready` and `settled` read. */
-export function referencedSignals(plan: Plan): ReadonlySet<string> {
-  const read = [...plan.ready.that, ...plan.settled, ...plan.measures, ...plan.checks];
-  return new Set(read.flatMap(({ expression }) => getSignalPaths(expression)));
+export function getReferencedSignals(plan: Plan): ReadonlySet<string> {
+  const signalReaders = [...plan.ready.that, ...plan.settled, ...plan.measures, ...plan.checks];
+  return new Set(signalReaders.flatMap(({ expression }) => getSignalPaths(expression)));
 }
 
 /** Returns the part of a history that lies in the span. The first step is moved to the start of the span. */
-export function laneSteps({ fromNs, values }: SignalHistory, span: Span): SignalValue[] {
+export function getLaneSteps({ fromNs, values }: SignalHistory, span: TimeSpan): SignalValue[] {
   const startMs = span.fromNs / 1e6;
   const steps: SignalValue[] = [];
   fromNs.forEach((at, i) => {
@@ -85,27 +85,32 @@ export function laneSteps({ fromNs, values }: SignalHistory, span: Span): Signal
 /** Returns the steps unchanged, or reduced to buckets if there are too many. */
 export function limitSteps(
   steps: SignalValue[],
-  span: Span,
-  maxSteps: number = MAX_STEPS,
+  span: TimeSpan,
+  maxSteps: number = MAX_STEPS_PER_LANE,
 ): SignalValue[] {
   return steps.length / 2 - 1 > maxSteps ? bucketSteps(steps, span, maxSteps / 2) : steps;
 }
 
 /** Reduces each bucket to one value: the value that lasted for the whole bucket, or `MIXED_VALUE`. */
-function bucketSteps(steps: readonly SignalValue[], span: Span, buckets: number): SignalValue[] {
-  const widthMs = (span.toNs - span.fromNs) / 1e6 / buckets;
-  const out: SignalValue[] = [];
+function bucketSteps(
+  steps: readonly SignalValue[],
+  span: TimeSpan,
+  bucketCount: number,
+): SignalValue[] {
+  const widthMs = (span.toNs - span.fromNs) / 1e6 / bucketCount;
+  const bucketedSteps: SignalValue[] = [];
   let next = 0;
   let current: SignalValue = null;
-  for (let bucket = 0; bucket < buckets; bucket += 1) {
+  for (let bucket = 0; bucket < bucketCount; bucket += 1) {
     const fromMs = span.fromNs / 1e6 + bucket * widthMs;
-    let shown: SignalValue | undefined = next > 0 ? current : undefined;
+    let bucketValue: SignalValue | undefined = next > 0 ? current : undefined;
     for (; next < steps.length && Number(steps[next]) < fromMs + widthMs; next += 2) {
       current = steps[next + 1] ?? null;
-      const startsHere = shown === undefined || Number(steps[next]) === fromMs;
-      shown = startsHere || shown === current ? current : MIXED_VALUE;
+      const startsHere = bucketValue === undefined || Number(steps[next]) === fromMs;
+      bucketValue = startsHere || bucketValue === current ? current : MIXED_VALUE;
     }
-    if (out.length === 0 || out.at(-1) !== shown) out.push(fromMs, shown ?? null);
+    if (bucketedSteps.length === 0 || bucketedSteps.at(-1) !== bucketValue)
+      bucketedSteps.push(fromMs, bucketValue ?? null);
   }
-  return out;
+  return bucketedSteps;
 }

@@ -1,4 +1,4 @@
-import type { Span } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import type { LedgerStats } from '../../ledger/ledger-stats.ts';
 import type { RecordOutcome } from '../../ledger/record-outcomes.ts';
 import type { SignalValue } from '../../scenario/expression/ast.ts';
@@ -9,13 +9,13 @@ import type { PageLane } from './page-data.ts';
 const RESPONSE_LABELS = { acked: 'acknowledged', failed: 'rejected', unknown: 'unknown' } as const;
 
 /** Builds a lane for each client. It shows the response to each write, and which acknowledged writes were lost. */
-export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): PageLane[] {
-  return tallies.flatMap((tally) =>
-    tally.clients.map(({ client, told: responses, lost }): PageLane => {
-      const outcomes = tally.outcomes.filter((outcome) => outcome.client === client);
+export function buildLedgerLanes(ledgers: readonly LedgerStats[], span: TimeSpan): PageLane[] {
+  return ledgers.flatMap((stats) =>
+    stats.clients.map(({ client, told: responses, lost }): PageLane => {
+      const outcomes = stats.outcomes.filter((outcome) => outcome.client === client);
       return {
-        name: `${tally.ledger}: ${client}`,
-        owner: tally.ledger,
+        name: `${stats.ledger}: ${client}`,
+        owner: stats.ledger,
         about: `the result of each write by ${client}, shown from the start of the write; "lost" means acknowledged, but missing at the end of the run`,
         type: 'state',
         unit: '',
@@ -23,7 +23,7 @@ export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): P
         isReferenced: true,
         badValues: ['lost'],
         isLedger: true,
-        steps: limitSteps(toLaneSteps(outcomes, tally.untilNs, span), span),
+        steps: limitSteps(toLaneSteps(outcomes, stats.untilNs, span), span),
       };
     }),
   );
@@ -32,7 +32,7 @@ export function buildLedgerLanes(tallies: readonly LedgerStats[], span: Span): P
 function toLaneSteps(
   outcomes: readonly RecordOutcome[],
   untilNs: number,
-  span: Span,
+  span: TimeSpan,
 ): SignalValue[] {
   const steps: SignalValue[] = [span.fromNs / 1e6, null];
   for (const outcome of outcomes) {

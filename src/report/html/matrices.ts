@@ -1,22 +1,31 @@
 import type { SignalHistories } from '../../check/signal-history.ts';
-import { spansWhere, getSignalIntervals, totalNs, type Span } from '../../check/value-intervals.ts';
+import {
+  spansWhere,
+  getSignalIntervals,
+  totalNs,
+  type TimeSpan,
+} from '../../check/value-intervals.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findProbeKind } from '../../probe/registry.ts';
-import { limitSteps, laneSteps } from './lanes.ts';
+import { limitSteps, getLaneSteps } from './lanes.ts';
 import type { PageMatrix } from './page-data.ts';
 
 /** The limit for all pairs of a matrix together. */
 const MAX_STEPS = 200_000;
 
 /** Builds a reachability matrix for each probe that tests pairs of nodes. */
-export function buildMatrices(plan: Plan, histories: SignalHistories, span: Span): PageMatrix[] {
+export function buildMatrices(
+  plan: Plan,
+  histories: SignalHistories,
+  span: TimeSpan,
+): PageMatrix[] {
   return plan.probes.flatMap(({ id, kind, params }) => {
     const signals = findProbeKind(kind)?.reaches?.(id, params);
     if (signals === undefined) return [];
     const pairs = signals.map(({ from, to, signal }) => {
       const history = histories.get(signal);
-      const steps = history === undefined ? [] : laneSteps(history, span);
-      const cuts = spansWhere(
+      const steps = history === undefined ? [] : getLaneSteps(history, span);
+      const outages = spansWhere(
         getSignalIntervals(signal, histories, span),
         (value) => value === false,
       );
@@ -24,7 +33,7 @@ export function buildMatrices(plan: Plan, histories: SignalHistories, span: Span
         from,
         to,
         steps: limitSteps(steps, span, MAX_STEPS / signals.length),
-        cutMs: Math.round(totalNs(cuts) / 1e6),
+        cutMs: Math.round(totalNs(outages) / 1e6),
       };
     });
     return [{ probe: id, pairs }];

@@ -134,11 +134,11 @@ function deduplicate<T>(
 }
 
 function encodeDeltas(ms: readonly number[]): number[] {
-  let before = 0;
+  let previousUs = 0;
   return ms.map((timeMs) => {
     const us = Math.round(timeMs * 1e3);
-    const delta = us - before;
-    before = us;
+    const delta = us - previousUs;
+    previousUs = us;
     return delta;
   });
 }

@@ -1,17 +1,17 @@
 import {
-  lastStepAt,
+  findLastChangeIndex,
   getSignalOwner,
   type SignalHistories,
   type SignalHistory,
 } from '../../check/signal-history.ts';
-import type { Span } from '../../check/value-intervals.ts';
+import type { TimeSpan } from '../../check/value-intervals.ts';
 import { formatDecimal } from '../../check/format.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ProbeSecond, RunEvent } from '../../events/events.ts';
 import { getSignalDisplayUnit } from '../signal-summary.ts';
-import { referencedSignals } from './lanes.ts';
+import { getReferencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
-import { delayIntervals, lossIntervals } from './probe-intervals.ts';
+import { getDelayIntervals, getLossIntervals } from './probe-intervals.ts';
 
 /** A longer series is downsampled to the mean, minimum and maximum of adjacent points. */
 const MAX_POINTS = 2400;
@@ -21,28 +21,32 @@ interface PlotSource {
   readonly events: readonly RunEvent[];
   readonly histories: SignalHistories;
   readonly plan: Plan;
-  readonly span: Span;
+  readonly span: TimeSpan;
   /** The periods with active faults. They ensure that no effect is drawn before its cause. */
-  readonly activeSpans: readonly Span[];
+  readonly activeSpans: readonly TimeSpan[];
 }
 
 /** Builds the plots: per-second loss and delay of the probes, then other quantities that a check or measure reads. */
 export function buildPlots(source: PlotSource): PagePlot[] {
   const probes = source.plan.probes.map(({ id }) => id);
-  const seconds = source.events.filter((event) => event.type === 'probe');
-  const bySecond = probes.map((id) => filterByProbe(seconds, id, source.span));
+  const buckets = source.events.filter((event) => event.type === 'probe');
+  const bucketsByProbe = probes.map((id) => filterByProbe(buckets, id, source.span));
   const isRoundTrip = probes.every((id) => source.histories.has(`${id}.rtt`));
   return [
     createPlot(
       'loss',
       '%',
-      bySecond.map((probeSeconds, i) => lossSeries(probes[i] ?? '', probeSeconds, source)),
+      bucketsByProbe.map((probeBuckets, i) =>
+        buildLossSeries(probes[i] ?? '', probeBuckets, source),
+      ),
       source,
     ),
     createPlot(
       isRoundTrip ? 'round-trip time' : 'delay',
       'ms',
-      bySecond.map((probeSeconds, i) => delaySeries(probes[i] ?? '', probeSeconds, source)),
+      bucketsByProbe.map((probeBuckets, i) =>
+        buildDelaySeries(probes[i] ?? '', probeBuckets, source),
+      ),
       source,
     ),
     ...buildOtherPlots(source, new Set(probes)),
@@ -68,66 +72,68 @@ function createPlot(
 }
 
 function filterByProbe(
-  seconds: readonly ProbeSecond[],
+  buckets: readonly ProbeSecond[],
   id: string,
-  { fromNs }: Span,
+  { fromNs }: TimeSpan,
 ): ProbeSecond[] {
-  return seconds.filter(({ probe, since }) => probe === id && since >= fromNs);
+  return buckets.filter(({ probe, since }) => probe === id && since >= fromNs);
 }
 
-function lossSeries(
+function buildLossSeries(
   name: string,
-  seconds: readonly ProbeSecond[],
+  buckets: readonly ProbeSecond[],
   { activeSpans, histories }: PlotSource,
 ): PageSeries {
-  const answered = histories.get(`${name}.answered`);
-  const parts = seconds.flatMap((second) => lossIntervals(second, activeSpans, answered));
+  const answeredHistory = histories.get(`${name}.answered`);
+  const intervals = buckets.flatMap((bucket) =>
+    getLossIntervals(bucket, activeSpans, answeredHistory),
+  );
   return {
     name,
-    fromMs: parts.map(({ fromNs }) => fromNs / 1e6),
-    toMs: (parts.at(-1)?.toNs ?? 0) / 1e6,
-    value: parts.map(({ value }) => (value === null ? null : roundTo3(100 * value))),
+    fromMs: intervals.map(({ fromNs }) => fromNs / 1e6),
+    toMs: (intervals.at(-1)?.toNs ?? 0) / 1e6,
+    value: intervals.map(({ value }) => (value === null ? null : roundToThousandths(100 * value))),
   };
 }
 
-function delaySeries(
+function buildDelaySeries(
   name: string,
-  seconds: readonly ProbeSecond[],
+  buckets: readonly ProbeSecond[],
   { activeSpans }: PlotSource,
 ): PageSeries {
-  const parts = delayIntervals(seconds, activeSpans);
+  const intervals = getDelayIntervals(buckets, activeSpans);
   const ms = (ns: number | null | undefined): number | null =>
-    typeof ns === 'number' ? roundTo3(ns / 1e6) : null;
+    typeof ns === 'number' ? roundToThousandths(ns / 1e6) : null;
   return {
     name,
-    fromMs: parts.map(({ fromNs }) => fromNs / 1e6),
-    toMs: (parts.at(-1)?.toNs ?? 0) / 1e6,
-    value: parts.map(({ value }) => ms(value?.delayMeanNs)),
-    low: parts.map(({ value }) => ms(value?.delayMinNs)),
-    high: parts.map(({ value }) => ms(value?.delayMaxNs)),
+    fromMs: intervals.map(({ fromNs }) => fromNs / 1e6),
+    toMs: (intervals.at(-1)?.toNs ?? 0) / 1e6,
+    value: intervals.map(({ value }) => ms(value?.delayMeanNs)),
+    low: intervals.map(({ value }) => ms(value?.delayMinNs)),
+    high: intervals.map(({ value }) => ms(value?.delayMaxNs)),
   };
 }
 
 /** Plots the numeric signals that the scenario references and that no probe plot already shows. */
 function buildOtherPlots(source: PlotSource, probes: ReadonlySet<string>): PagePlot[] {
   const { histories, plan, span } = source;
-  const referenced = referencedSignals(plan);
+  const referenced = getReferencedSignals(plan);
   const plots: PagePlot[] = [];
   for (const history of histories.values()) {
     const type = history.declared?.valueType ?? 'state';
-    const quantity = type !== 'boolean' && type !== 'count' && type !== 'state';
+    const isContinuous = type !== 'boolean' && type !== 'count' && type !== 'state';
     const isLossOrDelay = type === 'duration' || history.name.endsWith('.loss');
     if (isLossOrDelay && probes.has(getSignalOwner(history.name))) continue;
-    if (!quantity || !referenced.has(history.name)) continue;
+    if (!isContinuous || !referenced.has(history.name)) continue;
     const { unit } = getSignalDisplayUnit(history);
-    plots.push(createPlot(history.name, unit, [historySeries(history, span)], source));
+    plots.push(createPlot(history.name, unit, [buildHistorySeries(history, span)], source));
   }
   return plots.slice(0, MAX_OTHER_PLOTS);
 }
 
-function historySeries(history: SignalHistory, { fromNs, toNs }: Span): PageSeries {
+function buildHistorySeries(history: SignalHistory, { fromNs, toNs }: TimeSpan): PageSeries {
   const { factor } = getSignalDisplayUnit(history);
-  const first = Math.max(0, lastStepAt(history.fromNs, fromNs));
+  const first = Math.max(0, findLastChangeIndex(history.fromNs, fromNs));
   const shown = history.fromNs.slice(first).filter((at) => at <= toNs);
   return {
     name: history.name,
@@ -135,7 +141,7 @@ function historySeries(history: SignalHistory, { fromNs, toNs }: Span): PageSeri
     toMs: toNs / 1e6,
     value: shown.map((_, i) => {
       const value = history.values[first + i];
-      return typeof value === 'number' ? roundTo3(value * factor) : null;
+      return typeof value === 'number' ? roundToThousandths(value * factor) : null;
     }),
   };
 }
@@ -148,27 +154,30 @@ function downsample(series: PageSeries, boundaries: ReadonlySet<number>): PageSe
   const { name, fromMs, toMs, value, low = value, high = value } = series;
   const groupSize = Math.ceil(fromMs.length / MAX_POINTS);
   if (groupSize <= 1) return series;
-  const groups: number[] = [];
+  const groupStarts: number[] = [];
   fromMs.forEach((ms, i) => {
-    if (i - (groups.at(-1) ?? -groupSize) >= groupSize || boundaries.has(ms)) groups.push(i);
+    if (i - (groupStarts.at(-1) ?? -groupSize) >= groupSize || boundaries.has(ms))
+      groupStarts.push(i);
   });
   const aggregate = (
     values: readonly (number | null)[],
     group: number,
-    join: (known: readonly number[]) => number,
+    reduceValues: (knownValues: readonly number[]) => number,
   ): number | null => {
-    const known = values.slice(groups[group], groups[group + 1]).filter((v) => v !== null);
-    return known.length === 0 ? null : roundTo3(join(known));
+    const knownValues = values
+      .slice(groupStarts[group], groupStarts[group + 1])
+      .filter((v) => v !== null);
+    return knownValues.length === 0 ? null : roundToThousandths(reduceValues(knownValues));
   };
-  const mean = (known: readonly number[]): number =>
-    known.reduce((sum, v) => sum + v, 0) / known.length;
+  const mean = (knownValues: readonly number[]): number =>
+    knownValues.reduce((sum, v) => sum + v, 0) / knownValues.length;
   return {
     name,
     toMs,
-    fromMs: groups.map((at) => fromMs[at] ?? 0),
-    value: groups.map((_, i) => aggregate(value, i, mean)),
-    low: groups.map((_, i) => aggregate(low, i, (known) => Math.min(...known))),
-    high: groups.map((_, i) => aggregate(high, i, (known) => Math.max(...known))),
+    fromMs: groupStarts.map((at) => fromMs[at] ?? 0),
+    value: groupStarts.map((_, i) => aggregate(value, i, mean)),
+    low: groupStarts.map((_, i) => aggregate(low, i, (knownValues) => Math.min(...knownValues))),
+    high: groupStarts.map((_, i) => aggregate(high, i, (knownValues) => Math.max(...knownValues))),
   };
 }
 
@@ -179,14 +188,14 @@ function describeSeries(
   let [sum, ms, high] = [0, 0, -Infinity];
   value.forEach((sample, i) => {
     if (sample === null) return;
-    const lasted = (fromMs[i + 1] ?? toMs) - (fromMs[i] ?? 0);
-    sum += sample * lasted;
-    ms += lasted;
+    const durationMs = (fromMs[i + 1] ?? toMs) - (fromMs[i] ?? 0);
+    sum += sample * durationMs;
+    ms += durationMs;
     high = Math.max(high, highs[i] ?? sample);
   });
   return `${name}: mean ${formatDecimal(sum / Math.max(1, ms), 1)} ${unit}, maximum ${formatDecimal(high, 1)} ${unit}`;
 }
 
-function roundTo3(value: number): number {
+function roundToThousandths(value: number): number {
   return Math.round(value * 1e3) / 1e3;
 }

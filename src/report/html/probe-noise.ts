@@ -7,12 +7,12 @@ import { getSignalName } from '../../observe/signal-preference.ts';
 import type { Plan } from '../../plan/plan.ts';
 
 /** A probe signal with more changes than this would fill the event list. */
-const MAX_CHANGES = 20;
+const NOISY_CHANGE_COUNT = 20;
 /** A value is lasting if it stays for this long, and for more than two packets. */
-const LASTING_NS = 500e6;
-const LASTING_PACKETS = 2.5;
+const MIN_LASTING_NS = 500e6;
+const MIN_LASTING_PACKETS = 2.5;
 /** If a signal has more lasting changes than this, only its longer episodes count as lasting. */
-const MAX_SHOWN = 12;
+const MAX_LASTING_CHANGES = 12;
 
 /**
  * Finds the probe signals that change with single packets. For each one, returns the times (ns) at which it changed to a
@@ -26,28 +26,28 @@ export function findLastingChanges(
   const changes = new Map<string, ReadonlySet<number>>();
   for (const history of histories.values()) {
     const { name, values, declared } = history;
-    const isNoisy = getSignalName(name) === 'answered' || values.length > MAX_CHANGES;
+    const isNoisy = getSignalName(name) === 'answered' || values.length > NOISY_CHANGE_COUNT;
     if (!probeIds.has(getSignalOwner(name)) || !isNoisy) continue;
-    let lastingNs = Math.max(LASTING_NS, LASTING_PACKETS * (declared?.resolutionNs ?? 0));
-    let times = changesLastingAtLeast(history, lastingNs);
-    while (times.size > MAX_SHOWN) {
+    let lastingNs = Math.max(MIN_LASTING_NS, MIN_LASTING_PACKETS * (declared?.resolutionNs ?? 0));
+    let times = findChangesLastingAtLeast(history, lastingNs);
+    while (times.size > MAX_LASTING_CHANGES) {
       lastingNs *= 2;
-      times = changesLastingAtLeast(history, lastingNs);
+      times = findChangesLastingAtLeast(history, lastingNs);
     }
     changes.set(name, times);
   }
   return changes;
 }
 
-function changesLastingAtLeast(
+function findChangesLastingAtLeast(
   { fromNs, values }: SignalHistory,
   lastingNs: number,
 ): ReadonlySet<number> {
   const times = new Set<number>();
-  let last: unknown;
+  let previousValue: unknown;
   for (const [i, atNs] of fromNs.entries()) {
-    if ((fromNs[i + 1] ?? Infinity) - atNs < lastingNs || values[i] === last) continue;
-    last = values[i];
+    if ((fromNs[i + 1] ?? Infinity) - atNs < lastingNs || values[i] === previousValue) continue;
+    previousValue = values[i];
     times.add(atNs);
   }
   return times;

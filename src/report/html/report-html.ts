@@ -17,5 +17,5 @@ export function renderReportHtml(data: PageData, assets: PageAssets): string {
 <p>${escapeMarkupAndQuotes(`${formatRunSpeed(run)}, ${formatKernelAndClock(run)}, seed ${String(run.seed)}`)}</p>
 <ul>${items.join('')}</ul>
 <p>Enable JavaScript to see the timeline and the full report. No network access is needed.</p>`;
-  return renderHtmlPage({ title, data: packPageData(data), plain }, assets);
+  return renderHtmlPage({ title, data: packPageData(data), noscriptHtml: plain }, assets);
 }

@@ -14,20 +14,20 @@ export function buildFrameTracks(
   plan: Plan,
   fromNs: number,
 ): PageTrack[] {
-  const faulted = findFaultedLinks(plan);
+  const faultedLinks = findFaultedLinks(plan);
   const tracks = groupBy(
-    frames.filter(({ t, link }) => t >= fromNs && faulted.has(link)),
+    frames.filter(({ t, link }) => t >= fromNs && faultedLinks.has(link)),
     ({ protocol, link, direction }) => `${protocol} ${link} ${direction}`,
   );
   return [...tracks.values()]
     .flatMap((frames) => buildTrack(frames, plan.topology))
     .sort(
-      (a, b) => Number(isChatter(a)) - Number(isChatter(b)) || b.lostMs.length - a.lostMs.length,
+      (a, b) => Number(isArpTrack(a)) - Number(isArpTrack(b)) || b.lostMs.length - a.lostMs.length,
     );
 }
 
 /** ARP repeats its requests constantly, so the protocols that make decisions are listed first. */
-function isChatter({ name }: PageTrack): boolean {
+function isArpTrack({ name }: PageTrack): boolean {
   return name.startsWith('arp');
 }
 
@@ -35,20 +35,21 @@ function buildTrack(frames: readonly FrameTransit[], topology: Topology): PageTr
   const [first] = frames;
   if (first === undefined) return [];
   const { protocol, link, direction } = first;
-  const ends = topology.links.find(({ id }) => id === link);
-  const [from, to] = direction === 'a>b' ? [ends?.a, ends?.b] : [ends?.b, ends?.a];
+  const topologyLink = topology.links.find(({ id }) => id === link);
+  const [from, to] =
+    direction === 'a>b' ? [topologyLink?.a, topologyLink?.b] : [topologyLink?.b, topologyLink?.a];
   const timesMs = (predicate: (frame: FrameTransit) => boolean): number[] =>
     frames.filter(predicate).map(({ t }) => Math.round(t / 1e3) / 1e3);
-  const lostMs = timesMs(({ leftNs }) => leftNs === 'never');
-  const unknownMs = timesMs(({ leftNs }) => leftNs === 'not-known');
-  const passed = timesMs(({ leftNs }) => typeof leftNs === 'number');
+  const lostMs = timesMs(({ deliveredNs }) => deliveredNs === 'never');
+  const unknownMs = timesMs(({ deliveredNs }) => deliveredNs === 'not-known');
+  const deliveredMs = timesMs(({ deliveredNs }) => typeof deliveredNs === 'number');
   const unknownSuffix = unknownMs.length === 0 ? '' : `, ${String(unknownMs.length)} unknown`;
-  const stride = Math.max(1, Math.ceil(passed.length / MAX_TICKS));
+  const stride = Math.max(1, Math.ceil(deliveredMs.length / MAX_TICKS));
   return [
     {
       name: `${protocol}, ${from?.node ?? link} to ${to?.node ?? link}`,
       about: [from, to].map((end) => (end === undefined ? link : endpointName(end))).join(' -> '),
-      passedMs: passed.filter((_, i) => i % stride === 0),
+      passedMs: deliveredMs.filter((_, i) => i % stride === 0),
       lostMs,
       unknownMs,
       summary: `${formatCount(frames.length, 'packet')}, ${String(lostMs.length)} dropped${unknownSuffix}`,

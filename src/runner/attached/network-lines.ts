@@ -70,24 +70,24 @@ export function formatLinkSettings(links: readonly IprouteObject[]): readonly st
       readonly linkinfo?: IprouteObject;
       readonly flags?: string[];
     };
-    const set = (flags ?? []).filter((flag) => !CARRIER_FLAGS.includes(flag));
+    const configuredFlags = (flags ?? []).filter((flag) => !CARRIER_FLAGS.includes(flag));
     const { info_kind: kind = 'plain', info_slave_kind: masterKind = '' } =
       linkinfo as LinkInfoKinds;
     const settings = [
       `${kind} link`,
-      ...set.map((flag) => flag.toLowerCase()),
+      ...configuredFlags.map((flag) => flag.toLowerCase()),
       ...LINK_SETTINGS.flatMap((key) => (key in link ? [formatFields({ [key]: link[key] })] : [])),
-      ...kindSettings(kind, linkinfo['info_data']),
-      ...kindSettings(`port of ${masterKind}`, linkinfo['info_slave_data']),
+      ...formatKindSettings(kind, linkinfo['info_data']),
+      ...formatKindSettings(`port of ${masterKind}`, linkinfo['info_slave_data']),
     ];
     return settings.map((setting) => `${String(link['ifname'])}: ${setting}`);
   });
 }
 
-function kindSettings(kind: string, data: unknown = {}): readonly string[] {
-  const state = STATE_KEYS_BY_KIND[kind] ?? [];
+function formatKindSettings(kind: string, data: unknown = {}): readonly string[] {
+  const stateKeys = STATE_KEYS_BY_KIND[kind] ?? [];
   return Object.entries(data as IprouteObject)
-    .filter(([key]) => !state.includes(key))
+    .filter(([key]) => !stateKeys.includes(key))
     .map(([key, value]) => `${kind} ${formatFields({ [key]: value })}`);
 }
 
@@ -139,10 +139,10 @@ function withoutRouteState(route: IprouteObject): IprouteObject {
     readonly flags?: readonly string[];
     readonly nexthops?: readonly IprouteObject[];
   };
-  const set = flags?.filter((flag) => !NEXTHOP_STATE_FLAGS.includes(flag)) ?? [];
+  const configuredFlags = flags?.filter((flag) => !NEXTHOP_STATE_FLAGS.includes(flag)) ?? [];
   return {
     ...rest,
-    ...(set.length > 0 && { flags: set }),
+    ...(configuredFlags.length > 0 && { flags: configuredFlags }),
     ...(nexthops !== undefined && { nexthops: nexthops.map(withoutRouteState) }),
   };
 }

@@ -30,11 +30,11 @@ export type LabSnapshot = ReadonlyMap<string, NodeSnapshot>;
 interface NetworkQuery {
   /** A sh(1) script that runs in the node's network namespace. It sees the host's files, programs and /sys. */
   readonly script: string;
-  readonly lines: (stdout: string) => readonly string[];
+  readonly parseOutput: (stdout: string) => readonly string[];
 }
 
 const sorted = (lines: readonly string[]): readonly string[] => [...lines].sort();
-const plainLines = (stdout: string): readonly string[] => stdout.trimEnd().split('\n');
+const splitLines = (stdout: string): readonly string[] => stdout.trimEnd().split('\n');
 
 /** Lists only persistent routes, not those from routing protocols, DHCP or router advertisements. */
 const ROUTES_SCRIPT = ['-4', '-6']
@@ -53,34 +53,34 @@ for name in $(tc qdisc show | sed -n '/^qdisc noqueue/!s/.* dev \\([^ ]*\\).*/\\
   for hook in '' ingress egress; do tc filter show dev $name $hook | sed "s/^/$name $hook: /"; done
 done`;
 
-const ADDRESSES = 'addresses';
+const ADDRESS_CATEGORY = 'addresses';
 
 /** Each category becomes at most one line in the report. */
 const NETWORK_QUERIES: Readonly<Record<string, NetworkQuery>> = {
-  'nftables rules': { script: 'nft --stateless list ruleset', lines: formatNftRules },
+  'nftables rules': { script: 'nft --stateless list ruleset', parseOutput: formatNftRules },
   'queueing disciplines': {
     script: 'tc -j qdisc show',
-    lines: (stdout) => sorted(formatQdiscSettings(parseJsonLists(stdout))),
+    parseOutput: (stdout) => sorted(formatQdiscSettings(parseJsonLists(stdout))),
   },
-  'tc filters': { script: FILTERS_SCRIPT, lines: plainLines },
+  'tc filters': { script: FILTERS_SCRIPT, parseOutput: splitLines },
   links: {
     script: 'ip -j -details link show',
-    lines: (stdout) => sorted(formatLinkSettings(parseJsonLists(stdout))),
+    parseOutput: (stdout) => sorted(formatLinkSettings(parseJsonLists(stdout))),
   },
-  [ADDRESSES]: {
+  [ADDRESS_CATEGORY]: {
     script: 'ip -j address show',
-    lines: (stdout) => sorted(formatAddressSettings(parseJsonLists(stdout))),
+    parseOutput: (stdout) => sorted(formatAddressSettings(parseJsonLists(stdout))),
   },
   routes: {
     script: ROUTES_SCRIPT,
-    lines: (stdout) => sorted(formatRouteSettings(parseJsonLists(stdout))),
+    parseOutput: (stdout) => sorted(formatRouteSettings(parseJsonLists(stdout))),
   },
-  'routing rules': { script: 'ip -4 rule show && ip -6 rule show', lines: plainLines },
+  'routing rules': { script: 'ip -4 rule show && ip -6 rule show', parseOutput: splitLines },
   'kernel settings': {
     // The available congestion control algorithms belong to the host, which loads them on demand.
     script: `grep -r '' /proc/sys/net/ipv4 /proc/sys/net/ipv6 2>/dev/null |
       grep -v -e stable_secret -e /route/ -e /tcp_available_ | sort`,
-    lines: plainLines,
+    parseOutput: splitLines,
   },
 };
 
@@ -88,7 +88,7 @@ const MAX_OUTPUT_BYTES = 64 << 20;
 /**
  * Files that programs write during normal operation: variable data as defined by hier(7), and shell and vtysh history.
  */
-const VARIABLE_DATA =
+const VARIABLE_DATA_PATH =
   /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
 const MAX_HASHED_FILE_BYTES = 1 << 20;
 
@@ -99,31 +99,31 @@ interface DockerFileChange {
 }
 
 /** The other kinds are added (1) and deleted (2). */
-const MODIFIED = 0;
+const CHANGE_KIND_MODIFIED = 0;
 
 export async function readLabSnapshot(lab: AttachedLab): Promise<LabSnapshot> {
   const docker = await createDockerClient(`unix://${lab.socket}`);
-  const states = new Map<string, NodeSnapshot>();
+  const snapshots = new Map<string, NodeSnapshot>();
   for (const { name, container } of lab.nodes) {
     const handle = docker.getContainer(container);
     const { State } = await handle.inspect();
     if (!State.Running) {
-      states.set(name, { container: [State.Status] });
+      snapshots.set(name, { container: [State.Status] });
       continue;
     }
     // If no file differs from the image, Docker responds with 'null', and dockerode returns that as raw bytes.
     const response: unknown = await handle.changes();
     const changes = Array.isArray(response) ? (response as readonly DockerFileChange[]) : [];
     try {
-      states.set(name, await readNodeSnapshot(name, State.Pid, changes));
+      snapshots.set(name, await readNodeSnapshot(name, State.Pid, changes));
     } catch (error) {
       const { State: now } = await handle.inspect();
       if (now.Running && now.Pid === State.Pid) throw error;
       // The container stopped while it was being read.
-      states.set(name, { container: [now.Status] });
+      snapshots.set(name, { container: [now.Status] });
     }
   }
-  return states;
+  return snapshots;
 }
 
 async function readNodeSnapshot(
@@ -133,7 +133,7 @@ async function readNodeSnapshot(
 ): Promise<NodeSnapshot> {
   const results = await Promise.all(
     Object.entries(NETWORK_QUERIES).map(async ([category, query]) => {
-      const lines = query.lines(await runInNetworkNamespace(node, pid, query.script));
+      const lines = query.parseOutput(await runInNetworkNamespace(node, pid, query.script));
       return [category, lines] as const;
     }),
   );
@@ -168,14 +168,14 @@ function runInNetworkNamespace(node: string, pid: number, script: string): Promi
  * Matches the stable part of a process title. The rest changes with the activity: 'postgres: user db 10.0.0.2(44321)
  * idle'.
  */
-const TITLE = /^[^ /]+(?=: )/u;
+const PROCESS_TITLE_PREFIX = /^[^ /]+(?=: )/u;
 
 /** Returns the distinct command lines in a node. PIDs are omitted, so a restarted process counts as unchanged. */
 function listCommandLines(pid: number): readonly string[] {
   const all = processesSharingNetns(pid).flatMap((entry) => {
     const argv = readArgv(entry.pid);
     const line = argv.join(' ').trim();
-    const title = (argv.length === 1 && TITLE.exec(line)?.[0]) || line;
+    const title = (argv.length === 1 && PROCESS_TITLE_PREFIX.exec(line)?.[0]) || line;
     return title === '' ? [] : [`${title}${entry.state === 'T' ? ' (stopped)' : ''}`];
   });
   return [...new Set(all)].sort();
@@ -188,7 +188,8 @@ function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): re
   return changes
     .filter(
       ({ Path, Kind }) =>
-        !VARIABLE_DATA.test(Path) && (Kind !== MODIFIED || !parentDirectories.has(Path)),
+        !VARIABLE_DATA_PATH.test(Path) &&
+        (Kind !== CHANGE_KIND_MODIFIED || !parentDirectories.has(Path)),
     )
     .map(({ Path }) => `${Path} ${describeFile(resolveInRoot(`/proc/${String(pid)}/root`, Path))}`)
     .sort();
@@ -212,33 +213,35 @@ export function diffLabSnapshots(
   before: readonly LabSnapshot[],
   after: readonly LabSnapshot[],
 ): readonly string[] {
-  const floating = findFloatingAddresses(before, after);
+  const floatingAddresses = findFloatingAddresses(before, after);
   return [...(before[0]?.keys() ?? [])].flatMap((node) => {
     const categories = Object.keys(after.at(-1)?.get(node) ?? {});
     return categories.flatMap((category) => {
       const lines = changedLines(
         linesPerSnapshot(before, node, category),
         linesPerSnapshot(after, node, category),
-      ).filter((line) => category !== ADDRESSES || !floating.has(addressIn(line)));
+      ).filter(
+        (line) => category !== ADDRESS_CATEGORY || !floatingAddresses.has(extractAddress(line)),
+      );
       if (lines.length === 0) return [];
-      const rest = lines.length - MAX_LINES;
+      const rest = lines.length - MAX_REPORTED_LINES;
       const shownLines =
-        rest > 0 ? [...lines.slice(0, MAX_LINES), `and ${String(rest)} more`] : lines;
+        rest > 0 ? [...lines.slice(0, MAX_REPORTED_LINES), `and ${String(rest)} more`] : lines;
       return [`${node}: ${category}: ${shownLines.join('; ')}`];
     });
   });
 }
 
-const MAX_LINES = 4;
+const MAX_REPORTED_LINES = 4;
 
 type SnapshotLines = readonly string[];
 
 function linesPerSnapshot(
-  states: readonly LabSnapshot[],
+  snapshots: readonly LabSnapshot[],
   node: string,
   category: string,
 ): readonly SnapshotLines[] {
-  return states.map((state) => state.get(node)?.[category] ?? []);
+  return snapshots.map((state) => state.get(node)?.[category] ?? []);
 }
 
 /** Returns the differences as '- old' and '+ new'. */
@@ -270,7 +273,7 @@ function onlyIn(
 }
 
 /** Extracts the address from a line such as '- 10.0.0.100/24 on eth1 scope global'. */
-const addressIn = (line: string): string => line.split(' ')[1] ?? '';
+const extractAddress = (line: string): string => line.split(' ')[1] ?? '';
 
 /**
  * Finds the addresses that moved from one node to another. Daemons (VRRP, Pacemaker) move them, and need not move them
@@ -282,29 +285,31 @@ function findFloatingAddresses(
 ): ReadonlySet<string> {
   const lines = [...(before[0]?.keys() ?? [])].flatMap((node) =>
     changedLines(
-      linesPerSnapshot(before, node, ADDRESSES),
-      linesPerSnapshot(after, node, ADDRESSES),
+      linesPerSnapshot(before, node, ADDRESS_CATEGORY),
+      linesPerSnapshot(after, node, ADDRESS_CATEGORY),
     ),
   );
   const [removed, added] = ['-', '+'].map((sign) =>
-    lines.filter((line) => line.startsWith(sign)).map(addressIn),
+    lines.filter((line) => line.startsWith(sign)).map(extractAddress),
   );
   return new Set(removed?.filter((address) => added?.includes(address)));
 }
 
-const GRACE_MS = 3000;
+const SETTLE_TIMEOUT_MS = 3000;
 const POLL_INTERVAL_MS = 200;
 
 /**
  * Takes snapshots of a lab's nodes. The returned function lists the changes since then, after giving the daemons time
  * to settle.
  */
-export async function watchNodes(lab: AttachedLab): Promise<() => Promise<readonly string[]>> {
+export async function startLabChangeCheck(
+  lab: AttachedLab,
+): Promise<() => Promise<readonly string[]>> {
   const before = [await readLabSnapshot(lab)];
   await sleep(POLL_INTERVAL_MS);
   before.push(await readLabSnapshot(lab));
   return async () => {
-    const deadline = performance.now() + GRACE_MS;
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     const after: LabSnapshot[] = [];
     for (;;) {
       after.push(await readLabSnapshot(lab));

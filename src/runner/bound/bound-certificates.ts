@@ -10,9 +10,10 @@ export interface BoundCertificate {
   readonly validToMs: number;
 }
 
-const PEM = /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFICATE-----/g;
+const PEM_CERTIFICATE_PATTERN =
+  /-----BEGIN (TRUSTED |X509 |)CERTIFICATE-----[^-]+-----END \1CERTIFICATE-----/g;
 /** A DER certificate starts with an ASN.1 sequence. */
-const SEQUENCE = 0x30;
+const ASN1_SEQUENCE_TAG = 0x30;
 
 /**
  * Reads the X.509 certificates that a node binds: DER files, and PEM blocks in any file, such as a chain or an OpenVPN
@@ -20,7 +21,9 @@ const SEQUENCE = 0x30;
  */
 export function readBoundCertificates(node: TopologyNode): readonly BoundCertificate[] {
   return Array.from(readBoundContents(node), ({ target, bytes }) => {
-    const blocks = bytes.toString('latin1').match(PEM) ?? (bytes[0] === SEQUENCE ? [bytes] : []);
+    const blocks =
+      bytes.toString('latin1').match(PEM_CERTIFICATE_PATTERN) ??
+      (bytes[0] === ASN1_SEQUENCE_TAG ? [bytes] : []);
     return blocks.flatMap((block) => parseCertificate(block, target) ?? []);
   }).flat();
 }

@@ -25,7 +25,7 @@ export interface BoundEntry {
    * host.
    */
   readonly type: 'directory' | 'file' | 'link' | 'other';
-  readonly status: Stats;
+  readonly stats: Stats;
 }
 
 /**
@@ -38,21 +38,21 @@ export function* walkBoundEntries(
   ancestors: readonly string[] = [],
 ): Iterable<BoundEntry> {
   const path = join(source, relativePath);
-  const status = statFollowingLinks(path);
-  if (status === undefined || ancestors.includes(inodeKey(status))) {
-    const linkStatus = lstatSync(path, { throwIfNoEntry: false });
-    if (linkStatus?.isSymbolicLink() === true)
-      yield { path, relativePath, type: 'link', status: linkStatus };
+  const stats = statFollowingLinks(path);
+  if (stats === undefined || ancestors.includes(inodeKey(stats))) {
+    const linkStats = lstatSync(path, { throwIfNoEntry: false });
+    if (linkStats?.isSymbolicLink() === true)
+      yield { path, relativePath, type: 'link', stats: linkStats };
     return;
   }
-  if (!status.isDirectory()) {
-    yield { path, relativePath, type: status.isFile() ? 'file' : 'other', status };
+  if (!stats.isDirectory()) {
+    yield { path, relativePath, type: stats.isFile() ? 'file' : 'other', stats };
     return;
   }
   if (isRunDirectory(path)) return;
-  yield { path, relativePath, type: 'directory', status };
+  yield { path, relativePath, type: 'directory', stats };
   for (const name of readdirSync(path).sort()) {
-    yield* walkBoundEntries(source, join(relativePath, name), [...ancestors, inodeKey(status)]);
+    yield* walkBoundEntries(source, join(relativePath, name), [...ancestors, inodeKey(stats)]);
   }
 }
 
@@ -86,11 +86,11 @@ export function isRunDirectory(path: string): boolean {
 
 /** Returns the topology without binds whose source is a socket, pipe or device. */
 export function withoutSpecialFiles(topology: Topology): Topology {
-  const isKept = ({ source }: TopologyBind): boolean => {
-    const status = statFollowingLinks(source);
-    return status === undefined || status.isFile() || status.isDirectory();
+  const isCopyable = ({ source }: TopologyBind): boolean => {
+    const stats = statFollowingLinks(source);
+    return stats === undefined || stats.isFile() || stats.isDirectory();
   };
-  const nodes = topology.nodes.map((node) => ({ ...node, binds: node.binds.filter(isKept) }));
+  const nodes = topology.nodes.map((node) => ({ ...node, binds: node.binds.filter(isCopyable) }));
   return { ...topology, nodes };
 }
 
@@ -100,13 +100,13 @@ export function withoutSpecialFiles(topology: Topology): Topology {
  */
 export function copyBoundFiles(from: string, to: string, runDirectory: string): void {
   const modes: (readonly [path: string, mode: number])[] = [];
-  for (const { path, relativePath, type, status } of walkBoundEntries(from, '', [
+  for (const { path, relativePath, type, stats } of walkBoundEntries(from, '', [
     inodeKey(statSync(runDirectory)),
   ])) {
     const copy = join(to, relativePath);
     if (type === 'directory') {
       mkdirSync(copy, { recursive: true });
-      modes.push([copy, status.mode]);
+      modes.push([copy, stats.mode]);
     } else if (type === 'file') copyFileSync(path, copy);
     else if (type === 'link') symlinkSync(readlinkSync(path), copy);
   }

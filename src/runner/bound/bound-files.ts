@@ -4,32 +4,32 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { decodeText } from '../../linux/fs/decode-text.ts';
 import { toFileError } from '../../linux/fs/file-error.ts';
 import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
-import type { BoundFiles } from '../../service/service.ts';
+import type { BoundFileReader } from '../../service/service.ts';
 import { walkBoundEntries, findBoundFile } from './bound-entries.ts';
 
 /** Matches configuration files, by directory or by extension. */
-const CONFIGURATION =
+const CONFIG_PATH_PATTERN =
   /^\/etc\/(?:frr|keepalived|haproxy|nginx|bird|corosync|conntrackd|dnsmasq\.d)\/|^\/etc\/(?:hosts|resolv\.conf)$|\.(?:conf|cfg|cnf|ini|nft|rules)$/u;
 /** Key files, which are binary. */
-const BINARY = /\/authkey$/u;
+const BINARY_KEY_PATTERN = /\/authkey$/u;
 const SHEBANG = '#!';
 /** A script that is run as `sh setup.sh` needs no shebang. */
-const SCRIPT_NAME = /\.(?:sh|bash|py|pl)$/u;
+const SCRIPT_NAME_PATTERN = /\.(?:sh|bash|py|pl)$/u;
 /** A larger file is not a configuration file, and is copied unchanged. */
 const MAX_TEXT_BYTES = 2 ** 20;
 /** The limit of `fs.readFile`. A node's copy of a file is written from memory. */
 const MAX_BOUND_FILE_BYTES = 2 ** 31 - 1;
-const MAX_FILES = 5000;
+const MAX_FILES_PER_BIND = 5000;
 const OWNER_WRITE = 0o200;
 const ANY_EXECUTE = 0o111;
 
 interface BoundFile {
   readonly file: string;
   /** The path inside the node. */
-  readonly target: string;
+  readonly pathInNode: string;
   readonly node: TopologyNode;
   readonly type: 'file' | 'other';
-  readonly bytes: number;
+  readonly sizeBytes: number;
 }
 
 /**
@@ -37,9 +37,9 @@ interface BoundFile {
  * so a byte-order mark would become part of the first keyword, and a carriage return part of the last.
  */
 export function normalizeBoundFiles(topology: Topology, directory: string): void {
-  for (const { file, target, type, bytes } of walkBoundFiles(topology, directory)) {
+  for (const { file, pathInNode, type, sizeBytes } of walkBoundFiles(topology, directory)) {
     const normalized =
-      type === 'file' && mayBeText(bytes) ? normalizeText(target, file) : undefined;
+      type === 'file' && mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
     if (normalized?.text === undefined) continue;
     // The copy may be read-only.
     const { mode } = statSync(file);
@@ -53,15 +53,15 @@ export function normalizeBoundFiles(topology: Topology, directory: string): void
  * Returns the warnings about a lab's bound files, at most one per file.
  * @throws ChaosError 'invalid' if a file is not readable
  */
-export function boundFileNotices(topology: Topology): readonly IgnoredSetting[] {
+export function getBoundFileNotices(topology: Topology): readonly IgnoredSetting[] {
   const notices = new Map<string, IgnoredSetting>();
   const visited = new Set<string>();
-  for (const bound of walkBoundFiles(topology, '/')) {
-    const { file, target, node } = bound;
-    const id = `${file}\0${target}`;
+  for (const boundFile of walkBoundFiles(topology, '/')) {
+    const { file, pathInNode, node } = boundFile;
+    const id = `${file}\0${pathInNode}`;
     if (visited.has(id) || notices.has(file)) continue;
     visited.add(id);
-    const notice = withBindErrors(bound, () => describeProblem(bound));
+    const notice = withBindErrors(boundFile, () => describeProblem(boundFile));
     if (notice === undefined) continue;
     const name = relative(process.cwd(), file);
     const message = `${name.startsWith('..') ? file : name} ${notice}`;
@@ -70,16 +70,16 @@ export function boundFileNotices(topology: Topology): readonly IgnoredSetting[] 
   return [...notices.values()];
 }
 
-function describeProblem({ file, target, type, bytes }: BoundFile): string | undefined {
+function describeProblem({ file, pathInNode, type, sizeBytes }: BoundFile): string | undefined {
   if (type === 'other') {
     return 'is a socket, pipe or device, so it is not available in the node';
   }
   closeSync(openSync(file, 'r'));
-  if (bytes > MAX_BOUND_FILE_BYTES) {
+  if (sizeBytes > MAX_BOUND_FILE_BYTES) {
     const hint = 'bind only the files that the node needs, not their whole directory';
     throw new ChaosError('not-found', `${file} is larger than 2 GiB`, { hint });
   }
-  const normalized = mayBeText(bytes) ? normalizeText(target, file) : undefined;
+  const normalized = mayBeText(sizeBytes) ? normalizeText(pathInNode, file) : undefined;
   if (normalized === undefined) return undefined;
   const consequence =
     normalized.text === undefined
@@ -117,7 +117,8 @@ function normalizeText(
   file: string,
 ): { readonly format: string; readonly text?: string } | undefined {
   const isTextByName =
-    SCRIPT_NAME.test(target) || (CONFIGURATION.test(target) && !BINARY.test(target));
+    SCRIPT_NAME_PATTERN.test(target) ||
+    (CONFIG_PATH_PATTERN.test(target) && !BINARY_KEY_PATTERN.test(target));
   if (!isTextByName && (statSync(file).mode & ANY_EXECUTE) === 0) return undefined;
   const bytes = readFileSync(file);
   const text = tryDecodeText(bytes, file);
@@ -143,7 +144,7 @@ export function readNormalizedText(file: string): string {
 }
 
 /** Returns a function that reads a node's bound files as its daemons will see them. */
-export function createBoundFileReader(node: TopologyNode): BoundFiles {
+export function createBoundFileReader(node: TopologyNode): BoundFileReader {
   return (path) => {
     const file = findBoundFile(node, path);
     return file && readNormalizedText(file.path);
@@ -154,11 +155,13 @@ export function createBoundFileReader(node: TopologyNode): BoundFiles {
 export function* readBoundContents(
   node: TopologyNode,
 ): Iterable<{ readonly target: string; readonly bytes: Buffer }> {
-  for (const bound of walkBoundFiles({ nodes: [node] }, '/')) {
-    if (bound.type !== 'file') continue;
-    const read = (): Buffer => readFileSync(bound.file);
-    const bytes = mayBeText(bound.bytes) ? withBindErrors(bound, read) : Buffer.alloc(0);
-    yield { target: bound.target, bytes };
+  for (const boundFile of walkBoundFiles({ nodes: [node] }, '/')) {
+    if (boundFile.type !== 'file') continue;
+    const read = (): Buffer => readFileSync(boundFile.file);
+    const bytes = mayBeText(boundFile.sizeBytes)
+      ? withBindErrors(boundFile, read)
+      : Buffer.alloc(0);
+    yield { target: boundFile.pathInNode, bytes };
   }
 }
 
@@ -201,15 +204,15 @@ function* walkBoundFiles(
       for (;;) {
         const next = withBindErrors({ file: source, node }, () => entries.next());
         if (next.done === true) break;
-        const { path, relativePath, type, status } = next.value;
+        const { path, relativePath, type, stats } = next.value;
         if (type !== 'file' && type !== 'other') continue;
-        if (++count > MAX_FILES) break;
+        if (++count > MAX_FILES_PER_BIND) break;
         yield {
           file: path,
-          target: join(bind.target, relativePath),
+          pathInNode: join(bind.target, relativePath),
           node,
           type,
-          bytes: status.size,
+          sizeBytes: stats.size,
         };
       }
     }

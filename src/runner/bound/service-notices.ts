@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import type { IgnoredSetting, Topology, TopologyNode } from '../../lab/topology.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { images } from '../../service/registry.ts';
-import { findIgnoredByBuiltIn, type BoundTexts } from '../../service/replacement.ts';
+import { findImageReplacementNotices, type BoundFileContents } from '../../service/replacement.ts';
 import { findBoundFile } from './bound-entries.ts';
 import { createBoundFileReader, readBoundContents } from './bound-files.ts';
 
@@ -12,11 +12,11 @@ const ANY_EXECUTE = 0o111;
 const IMAGE_PROGRAM_PATH = /^\/(?:s?bin|lib|usr\/(?!local\/))/;
 
 /** Returns warnings about bound files that will have no effect, based only on the files themselves. */
-export function serviceNotices({ nodes }: Topology): readonly IgnoredSetting[] {
-  return nodes.flatMap((node) => [...configurationNotices(node), ...scriptNotices(node)]);
+export function getServiceNotices({ nodes }: Topology): readonly IgnoredSetting[] {
+  return nodes.flatMap((node) => [...getConfigurationNotices(node), ...getScriptNotices(node)]);
 }
 
-function configurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
+function getConfigurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
   const messages = images[node.mappedImage]?.notices?.(node, createBoundFileReader(node)) ?? [];
   return messages.map((message) => {
     return { node: node.name, key: 'configuration', message, position: node.position };
@@ -24,12 +24,12 @@ function configurationNotices(node: TopologyNode): readonly IgnoredSetting[] {
 }
 
 /** Warns about scripts that a node runs but that are not executable. Downloads often lose the file mode. */
-function scriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
+function getScriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
   const programs = new Set([node.settings?.command?.[0], ...node.exec.map(([first]) => first)]);
   return [...programs].flatMap((program = '') => {
     const file = findBoundFile(node, program);
     if (file === undefined) return checkHostProgram(node, program);
-    if ((file.status.mode & ANY_EXECUTE) !== 0) return [];
+    if ((file.stats.mode & ANY_EXECUTE) !== 0) return [];
     const name = relative(process.cwd(), file.path);
     const displayPath = name.startsWith('..') ? file.path : name;
     const message = `${displayPath} is not executable; run chmod +x ${displayPath}`;
@@ -38,7 +38,7 @@ function scriptNotices(node: TopologyNode): readonly IgnoredSetting[] {
 }
 
 /** Warns about action steps that run a program that exists on the host but not in the node. */
-export function hostProgramNotices({ topology, steps }: Plan): readonly IgnoredSetting[] {
+export function getHostProgramNotices({ topology, steps }: Plan): readonly IgnoredSetting[] {
   if (topology.attached !== undefined) return [];
   return steps.flatMap(({ act }) => {
     const node = topology.nodes.find(({ name }) => name === act?.node);
@@ -55,17 +55,17 @@ function checkHostProgram(node: TopologyNode, program: string): readonly Ignored
 }
 
 /** Reports the variables and bound files that built-in images ignore. */
-export function replacementNotices({ nodes }: Topology): readonly IgnoredSetting[] {
+export function getReplacementNotices({ nodes }: Topology): readonly IgnoredSetting[] {
   return nodes.flatMap((node) => {
-    let texts: BoundTexts | undefined;
-    const bound = (): BoundTexts =>
+    let texts: BoundFileContents | undefined;
+    const getBoundTexts = (): BoundFileContents =>
       (texts ??= new Map(
         Array.from(readBoundContents(node), ({ target, bytes }) => [
           target,
           bytes.toString('latin1'),
         ]),
       ));
-    return findIgnoredByBuiltIn(node, bound).map((ignored) => {
+    return findImageReplacementNotices(node, getBoundTexts).map((ignored) => {
       return { node: node.name, ...ignored, position: node.position };
     });
   });

@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { didYouMean } from '../../scenario/suggest-name.ts';
 
 /** Images without daemons or routes, which have little to inspect. */
-const PLAIN_IMAGES = ['', 'bridge', 'linux'];
+const IMAGES_WITHOUT_DAEMONS = ['', 'bridge', 'linux'];
 
 /** @throws ChaosError 'usage' */
 export function checkNodeExists({ topology }: Plan, name: string): void {
@@ -19,12 +19,15 @@ export function checkNodeExists({ topology }: Plan, name: string): void {
  * Chooses the node for a shell when the user names none. Prefers nodes that run daemons, and among those a node on a
  * faulty link. The target of a node fault comes last, because it may be stopped.
  */
-export function chooseDefaultNode({ topology, steps }: Plan, openSteps: readonly string[]): string {
+export function chooseDefaultNode(
+  { topology, steps }: Plan,
+  unfinishedStepIds: readonly string[],
+): string {
   const targets = steps
-    .filter(({ id }) => openSteps.includes(id))
+    .filter(({ id }) => unfinishedStepIds.includes(id))
     .flatMap(({ faults }) => faults.map(({ target }) => target));
   const links = targets.flatMap(({ directions }) => directions.map(({ link }) => link));
-  const onFaultyLink = topology.links
+  const nodesOnFaultyLinks = topology.links
     .filter(({ id }) => links.includes(id))
     .flatMap(({ a, b }) => [a.node, b.node]);
   const faultedNodes = targets.flatMap(({ nodes = [] }) => nodes);
@@ -32,8 +35,8 @@ export function chooseDefaultNode({ topology, steps }: Plan, openSteps: readonly
     name,
     score:
       (faultedNodes.includes(name) ? 0 : 4) +
-      (PLAIN_IMAGES.includes(mappedImage) ? 0 : 2) +
-      (onFaultyLink.includes(name) ? 1 : 0),
+      (IMAGES_WITHOUT_DAEMONS.includes(mappedImage) ? 0 : 2) +
+      (nodesOnFaultyLinks.includes(name) ? 1 : 0),
   }));
   return scores.sort((a, b) => b.score - a.score)[0]?.name ?? '';
 }

@@ -4,7 +4,7 @@ import type { RunEvent } from '../../events/events.ts';
 /** The result of comparing a replay with its stored run up to a moment. */
 export interface EventComparison {
   /** The number of equal events at the start. */
-  readonly equal: number;
+  readonly equalCount: number;
   /** The first pair that differs. A side is undefined if that run has no more events before the moment. */
   readonly difference?: {
     readonly atNs: number;
@@ -22,12 +22,12 @@ export function compareEvents(
     eventsUntil(stored, untilNs),
     eventsUntil(replayed, untilNs),
   ];
-  for (let equal = 0; ; equal++) {
-    const [a, b] = [storedEvents[equal], replayedEvents[equal]];
-    if (a === undefined && b === undefined) return { equal };
+  for (let equalCount = 0; ; equalCount++) {
+    const [a, b] = [storedEvents[equalCount], replayedEvents[equalCount]];
+    if (a === undefined && b === undefined) return { equalCount };
     if (isDeepStrictEqual(a, b)) continue;
     const atNs = Math.min(a?.t ?? Infinity, b?.t ?? Infinity);
-    return { equal, difference: { atNs, stored: a, replayed: b } };
+    return { equalCount, difference: { atNs, stored: a, replayed: b } };
   }
 }
 

@@ -28,12 +28,12 @@ export interface DebugTarget {
 }
 
 /** A replay whose timeline has stopped. */
-export interface HeldReplay {
+export interface PausedReplay {
   /** The lab's name in `chaos lab list`. */
   readonly lab: string;
   readonly run: RunFile;
   readonly isReady: boolean;
-  readonly steps: readonly UnfinishedStep[];
+  readonly unfinishedSteps: readonly UnfinishedStep[];
   readonly comparison: EventComparison;
 }
 
@@ -76,23 +76,23 @@ export async function readDebugTarget(
   const { checks } = evaluateRunDirectory(directory).report;
   const events = readRunEvents(directory);
   const steps = rerun.plan.steps.map(({ id }) => id);
-  return { rerun, events, moment: chooseMoment({ events, checks, steps }, at) };
+  return { rerun, events, moment: chooseMoment({ events, checks, stepIds: steps }, at) };
 }
 
 /**
  * Replays a run up to the moment, and holds its lab until `use` returns. The replay is written to a temporary
  * directory, so it does not appear in a history or a gate.
  */
-export async function withHeldReplay<T>(
+export async function withPausedReplay<T>(
   target: DebugTarget,
   caller: Caller,
-  use: (replay: HeldReplay) => Promise<T>,
+  action: (replay: PausedReplay) => Promise<T>,
 ): Promise<T> {
   using scratch = createScratchDirectory(caller.environment);
   let release = (): void => undefined;
   let onHeld: (held: LabOpenMessage) => void = () => undefined;
   const held = new Promise<LabOpenMessage>((resolve) => (onHeld = resolve));
-  const follow: ProgressFactory = () =>
+  const createProgress: ProgressFactory = () =>
     Promise.resolve({
       ...silentProgress,
       print: caller.log,
@@ -100,22 +100,22 @@ export async function withHeldReplay<T>(
         release = resume;
         return () => undefined;
       },
-      message: (message) => {
+      handleMessage: (message) => {
         if (message.type === 'lab-open') onHeld(message);
       },
     });
   const request = { ...target.rerun, holdAtNs: target.moment.atNs };
-  const finished = executeRun(request, caller, scratch.path, follow);
-  const ended = finished.then(({ result }): never => {
+  const runPromise = executeRun(request, caller, scratch.path, createProgress);
+  const rejectOnEarlyEnd = runPromise.then(({ result }): never => {
     caller.interrupts.signal.throwIfAborted();
     throw endedEarlyError(target, readRunFile(scratch.path), result.reason);
   });
   try {
-    const message = await Promise.race([held, ended]);
-    return await use({ lab: message.lab, ...describeReplay(target, message, scratch.path) });
+    const message = await Promise.race([held, rejectOnEarlyEnd]);
+    return await action({ lab: message.lab, ...describeReplay(target, message, scratch.path) });
   } finally {
     release();
-    await finished;
+    await runPromise;
   }
 }
 
@@ -123,13 +123,13 @@ function describeReplay(
   { events: stored, moment }: DebugTarget,
   { cause }: LabOpenMessage,
   directory: string,
-): Omit<HeldReplay, 'lab'> {
+): Omit<PausedReplay, 'lab'> {
   const events = readRunEvents(directory);
   const isReady = cause !== 'end';
   return {
     isReady,
     run: readRunFile(directory),
-    steps: findUnfinishedSteps(events),
+    unfinishedSteps: findUnfinishedSteps(events),
     comparison: compareEvents(stored, events, isReady ? moment.atNs : Infinity),
   };
 }

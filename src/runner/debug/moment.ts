@@ -18,21 +18,22 @@ export interface RunToDebug {
   readonly events: readonly RunEvent[];
   readonly checks: readonly Pick<ReportCheck, 'name' | 'outcome' | 'violations'>[];
   /** The IDs of all planned steps. */
-  readonly steps: readonly string[];
+  readonly stepIds: readonly string[];
 }
 
 /** The distance from the start or end of a step or violation. The engine needs some time to stop the timeline. */
 const MARGIN_NS = 100e6;
 /** With this much delay, a step that is scheduled for exactly the given time has started. */
-const JUST_AFTER_NS = 1e6;
+const START_OFFSET_NS = 1e6;
 
 /**
  * @param at a time or a step. Undefined selects the first violation.
  * @throws ChaosError 'usage', with the valid choices
  */
 export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMoment {
-  const has = (type: RunEvent['type']): boolean => run.events.some((event) => event.type === type);
-  if (!has('ready')) return momentWithoutReady(has('never-ready'), at);
+  const hasEvent = (type: RunEvent['type']): boolean =>
+    run.events.some((event) => event.type === type);
+  if (!hasEvent('ready')) return momentWithoutReady(hasEvent('never-ready'), at);
   const endNs = findEndNs(run.events);
   const step = at === undefined ? undefined : resolveStepName(run, at);
   const { atNs, description } =
@@ -47,14 +48,16 @@ export function chooseMoment(run: RunToDebug, at: string | undefined): DebugMome
 }
 
 /** For a repeated step, whose ids are `cut[1]`, `cut[2]` and so on, the plain name means the last one that started. */
-function resolveStepName({ steps, events }: RunToDebug, name: string): string | undefined {
-  if (steps.includes(name)) return name;
-  const repeats = steps.filter((id) => id.startsWith(`${name}[`));
-  return repeats.findLast((id) => lastActiveSpan(events, id) !== undefined) ?? repeats[0];
+function resolveStepName({ stepIds, events }: RunToDebug, name: string): string | undefined {
+  if (stepIds.includes(name)) return name;
+  const repetitionIds = stepIds.filter((id) => id.startsWith(`${name}[`));
+  return (
+    repetitionIds.findLast((id) => lastActiveSpan(events, id) !== undefined) ?? repetitionIds[0]
+  );
 }
 
-function momentWithoutReady(hasWaited: boolean, at: string | undefined): DebugMoment {
-  if (!hasWaited) {
+function momentWithoutReady(hasReadyTimeout: boolean, at: string | undefined): DebugMoment {
+  if (!hasReadyTimeout) {
     throw new ChaosError(
       'usage',
       'the run ended while its lab was starting, so there is no lab to enter',
@@ -99,7 +102,7 @@ function momentInStep(run: RunToDebug, step: string): DebugMoment {
   const span = lastActiveSpan(run.events, step);
   if (span === undefined) throw stepNeverHappenedError(run, step, 'started');
   const { fromNs, toNs } = span;
-  const atNs = Math.max(toNs - marginFor(toNs - fromNs), fromNs + JUST_AFTER_NS);
+  const atNs = Math.max(toNs - marginFor(toNs - fromNs), fromNs + START_OFFSET_NS);
   return { atNs, description: `near the end of step "${step}"` };
 }
 
@@ -124,7 +127,7 @@ function momentAtTime(run: RunToDebug, text: string): DebugMoment {
   const atNs = timeSinceReady(run, text);
   if (atNs === undefined) {
     throw new ChaosError('usage', `--at: "${text}" is neither a step nor a time after ready`, {
-      hint: getTimeReferenceHint(text, run.steps) ?? formatChoicesHint(run),
+      hint: getTimeReferenceHint(text, run.stepIds) ?? formatChoicesHint(run),
     });
   }
   // Reports round long times to 100 ms.
@@ -134,12 +137,12 @@ function momentAtTime(run: RunToDebug, text: string): DebugMoment {
       hint: formatChoicesHint(run),
     });
   }
-  return { atNs: atNs + JUST_AFTER_NS, description: '' };
+  return { atNs: atNs + START_OFFSET_NS, description: '' };
 }
 
 /** `STEP+1s` and `STEP.end` count from the moments when the step started and ended in the stored run. */
 function timeSinceReady(run: RunToDebug, text: string): number | undefined {
-  const time = parseTimeReference(text, run.steps);
+  const time = parseTimeReference(text, run.stepIds);
   if (time === undefined) return undefined;
   const { step, edge, offsetNs } = time;
   if (step === undefined) return offsetNs;
@@ -168,8 +171,8 @@ function stepNeverHappenedError(
   });
 }
 
-function formatChoicesHint({ events, steps }: RunToDebug): string {
-  const started = steps.filter((step) => lastActiveSpan(events, step) !== undefined);
+function formatChoicesHint({ events, stepIds }: RunToDebug): string {
+  const started = stepIds.filter((step) => lastActiveSpan(events, step) !== undefined);
   const times = `use --at with a time from 0 s to ${formatNs(findEndNs(events))}`;
   return started.length === 0 ? times : `${times}, or with a step: ${started.join(', ')}`;
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listHeldLabs, removeStaleLab } from '../held-lab/lab-directory.ts';
+import { listBackgroundLabs, removeStaleLab } from '../held-lab/lab-directory.ts';
 import { removeScratch } from './scratch-directory.ts';
 
 /* Cleans up after a `chaos debug` that was killed: `node remove-scratch-main.js DIRECTORY`. */
@@ -14,7 +14,7 @@ if (directory !== undefined) {
     await sleep(1000);
   }
   // A lab with a recorded failure stays, so that `chaos lab list` can show the reason.
-  for (const lab of listHeldLabs(process.env)) {
+  for (const lab of listBackgroundLabs(process.env)) {
     if (!lab.isHeld && lab.failure === null) removeStaleLab(lab.directory);
   }
 }

@@ -14,11 +14,11 @@ import { listPendingUndoDirectories } from '../run-directory.ts';
 export function createScratchDirectory(
   environment: Environment,
 ): Disposable & { readonly path: string } {
-  const remover = join(distDirectory(), 'runner', 'debug', 'remove-scratch-main.js');
+  const cleanupScript = join(distDirectory(), 'runner', 'debug', 'remove-scratch-main.js');
   const path = mkdtempSync(join(tmpdir(), 'chaos-debug-'));
-  const waiter = spawn(
+  const cleanupShell = spawn(
     '/bin/sh',
-    ['-c', 'read _ || exec "$@"', 'sh', process.execPath, remover, path],
+    ['-c', 'read _ || exec "$@"', 'sh', process.execPath, cleanupScript, path],
     {
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,
@@ -26,13 +26,13 @@ export function createScratchDirectory(
       env: environment,
     },
   );
-  waiter.unref();
+  cleanupShell.unref();
   return {
     path,
     [Symbol.dispose]() {
       removeScratch(path, environment);
-      waiter.kill();
-      waiter.stdin.destroy();
+      cleanupShell.kill();
+      cleanupShell.stdin.destroy();
     },
   };
 }

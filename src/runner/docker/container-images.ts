@@ -16,7 +16,7 @@ import { parseBuiltInName, RECIPES } from '../../image/recipes.ts';
 import { resolveContainerImage } from '../../image/resolve.ts';
 import { layerDirectory, formatImageName, listUsableImages } from '../../image/store.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { canonicalReference, parseImageReference } from '../../service/image-reference.ts';
+import { normalizeImageReference, parseImageReference } from '../../service/image-reference.ts';
 import { images } from '../../service/registry.ts';
 import {
   buildImagesInSandbox,
@@ -29,7 +29,7 @@ import type {
 import {
   imageSetBuildCommand,
   listContainerImages,
-  imageSetFor,
+  selectImageSet,
 } from '../../lab/containerlab/image-sets.ts';
 import { builtInDockerTag } from '../../lab/containerlab/deploy-document.ts';
 import type { Topology } from '../../lab/topology.ts';
@@ -42,11 +42,11 @@ const FORMAT_VERSION = '3';
  */
 export function findContainerImages(
   environment: Environment,
-  needed: readonly string[] = [],
+  imageNames: readonly string[] = [],
 ): ContainerImages | undefined {
   return [imageCacheDirectory(environment), join(SHARED_CACHE, 'images')]
     .map((directory) =>
-      imagePaths(join(directory, imageSetDigest(imageSetFor(needed), environment))),
+      imagePaths(join(directory, imageSetDigest(selectImageSet(imageNames), environment))),
     )
     .find(({ disk, archive }) => existsSync(disk) && existsSync(archive));
 }
@@ -72,12 +72,12 @@ export function containerPackageVersions({ nodes }: Topology): Readonly<Record<s
 /** @throws ChaosError 'cannot-run-here' if the images have not been built */
 export function requireContainerImages(
   environment: Environment,
-  needed: readonly string[] = [],
+  imageNames: readonly string[] = [],
 ): ContainerImages {
-  const found = findContainerImages(environment, needed);
+  const found = findContainerImages(environment, imageNames);
   if (found !== undefined) return found;
   throw new ChaosError('cannot-run-here', 'the container images have not been built', {
-    hint: `sudo ${imageSetBuildCommand(needed).join(' ')}`,
+    hint: `sudo ${imageSetBuildCommand(imageNames).join(' ')}`,
   });
 }
 
@@ -109,9 +109,11 @@ function imageSetDigest(names: readonly string[], environment: Environment): str
 /** Returns the third-party images that have not been pulled or imported. */
 export function findMissingImages(
   environment: Environment,
-  needed: readonly string[],
+  imageNames: readonly string[],
 ): readonly string[] {
-  return needed.filter((name) => !parseBuiltInName(name) && !findPulledImage(name, environment));
+  return imageNames.filter(
+    (name) => !parseBuiltInName(name) && !findPulledImage(name, environment),
+  );
 }
 
 function imageCacheDirectory(environment: Environment): string {
@@ -125,34 +127,37 @@ function imageCacheDirectory(environment: Environment): string {
  */
 export async function buildContainerImages(
   environment: Environment,
-  needed: readonly string[],
+  imageNames: readonly string[],
   progress: (line: string) => void,
 ): Promise<ContainerImages> {
-  const found = findContainerImages(environment, needed);
+  const found = findContainerImages(environment, imageNames);
   if (found !== undefined) return found;
   await requireImageBuildPrograms();
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', 'building the container images requires root', {
-      hint: `sudo ${imageSetBuildCommand(needed).join(' ')} (afterwards, any user can run them)`,
+      hint: `sudo ${imageSetBuildCommand(imageNames).join(' ')} (afterwards, any user can run them)`,
     });
   }
-  const names = imageSetFor(needed);
+  const names = selectImageSet(imageNames);
   const images = await prepareImageLayers(names, environment, progress);
   const directory = join(imageCacheDirectory(environment), imageSetDigest(names, environment));
   makeCacheDirectory(dirname(directory));
-  const temporary = mkdtempSync(`${directory}-`);
+  const temporaryDirectory = mkdtempSync(`${directory}-`);
   try {
-    chmodSync(temporary, 0o755);
-    const work = join(temporary, 'work');
-    mkdirSync(work);
-    await buildImagesInSandbox({ ...imagePaths(temporary), work, images }, progress);
-    rmSync(work, { recursive: true });
+    chmodSync(temporaryDirectory, 0o755);
+    const workDirectory = join(temporaryDirectory, 'work');
+    mkdirSync(workDirectory);
+    await buildImagesInSandbox(
+      { ...imagePaths(temporaryDirectory), work: workDirectory, images },
+      progress,
+    );
+    rmSync(workDirectory, { recursive: true });
     rmSync(directory, { recursive: true, force: true });
-    renameSync(temporary, directory);
+    renameSync(temporaryDirectory, directory);
   } finally {
-    rmSync(temporary, { recursive: true, force: true });
+    rmSync(temporaryDirectory, { recursive: true, force: true });
   }
-  return requireContainerImages(environment, needed);
+  return requireContainerImages(environment, imageNames);
 }
 
 /**
@@ -170,11 +175,13 @@ async function prepareImageLayers(
       hint: `run sudo chaos images pull ${missing}, or import it. Built-in images: ${Object.keys(images).join(', ')}`,
     });
   }
-  const byDigest = names.find((name) => parseImageReference(name).digest?.startsWith('sha256:'));
-  if (byDigest !== undefined) {
+  const nameWithDigest = names.find((name) =>
+    parseImageReference(name).digest?.startsWith('sha256:'),
+  );
+  if (nameWithDigest !== undefined) {
     throw new ChaosError(
       'cannot-run-here',
-      `Docker cannot load an image that is named by digest: ${byDigest}`,
+      `Docker cannot load an image that is named by digest: ${nameWithDigest}`,
       {
         hint: 'chaos images pull NAME:TAG, then use --image OLD=NEW',
       },
@@ -192,6 +199,6 @@ async function prepareImageLayers(
     );
     return builtIn
       ? { tag: builtInDockerTag(builtIn.name, builtIn.release), layers }
-      : { tag: canonicalReference(name), layers, config: manifest?.config ?? {} };
+      : { tag: normalizeImageReference(name), layers, config: manifest?.config ?? {} };
   });
 }

@@ -25,32 +25,32 @@ interface DockerProblem {
  * @param images the images that the lab uses
  */
 export async function checkDockerAvailability(
-  needs: KernelRequirements,
+  requirements: KernelRequirements,
   images: readonly string[],
   environment: Environment,
 ): Promise<DockerAvailabilities> {
-  const host = hostKernelProblems(needs);
+  const kernelProblems = findHostKernelProblems(requirements);
   const kernel = await findKernel('full');
   const hostDocker = await queryHostDocker(environment);
   const isolation = detectDockerIsolation();
-  const { containerlab, missingImages, dockerd } = installationProblems(images, environment);
+  const { containerlab, missingImages, dockerd } = findInstallationProblems(images, environment);
   return {
     host:
       'problem' in hostDocker
-        ? unavailable([{ message: hostDocker.problem }])
-        : availability(`Docker ${hostDocker.version} is running at ${hostDocker.socket}`, [
-            ...privilegeProblems(),
-            ...host,
+        ? toUnavailable([{ message: hostDocker.problem }])
+        : toAvailability(`Docker ${hostDocker.version} is running at ${hostDocker.socket}`, [
+            ...findPrivilegeProblems(),
+            ...kernelProblems,
             ...containerlab,
           ]),
-    own: availability(`as ${isolation?.method ?? ''}`, [
+    own: toAvailability(`as ${isolation?.method ?? ''}`, [
       ...dockerd,
       ...(isolation === undefined ? [{ message: explainNoIsolation() }] : []),
-      ...host,
+      ...kernelProblems,
       ...containerlab,
       ...missingImages,
     ]),
-    guest: availability('Docker runs inside the embedded kernel and stops with the run', [
+    guest: toAvailability('Docker runs inside the embedded kernel and stops with the run', [
       ...dockerd,
       ...(kernel?.wires === true
         ? []
@@ -66,18 +66,18 @@ export async function checkDockerAvailability(
   };
 }
 
-function availability(detail: string, problems: readonly DockerProblem[]): DockerAvailability {
-  return problems.length === 0 ? { works: true, detail } : unavailable(problems);
+function toAvailability(detail: string, problems: readonly DockerProblem[]): DockerAvailability {
+  return problems.length === 0 ? { works: true, detail } : toUnavailable(problems);
 }
 
-function unavailable(problems: readonly DockerProblem[]): DockerAvailability {
+function toUnavailable(problems: readonly DockerProblem[]): DockerAvailability {
   const fix = problems.find((problem) => problem.fix !== undefined)?.fix;
   const detail = problems.map(({ message }) => message).join(', ');
   return { works: false, detail, ...(fix !== undefined && { fix }) };
 }
 
 /** Checks the components that are built or installed once. */
-function installationProblems(
+function findInstallationProblems(
   images: readonly string[],
   environment: Environment,
 ): Readonly<Record<'containerlab' | 'missingImages' | 'dockerd', readonly DockerProblem[]>> {
@@ -106,8 +106,8 @@ function installationProblems(
 }
 
 /** Returns the host kernel features that containerlab or the links need but that are missing. */
-function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[] {
-  const problems = findMissingHostFeatures(needs, detectHostFeatures()).map(({ name }) => ({
+function findHostKernelProblems(requirements: KernelRequirements): readonly DockerProblem[] {
+  const problems = findMissingHostFeatures(requirements, detectHostFeatures()).map(({ name }) => ({
     message: `the host kernel has no ${name}`,
   }));
   if (existsSync('/proc/modules')) return problems;
@@ -115,7 +115,7 @@ function hostKernelProblems(needs: KernelRequirements): readonly DockerProblem[]
 }
 
 /** Root is needed to move link ends into the namespaces of the host's containers. */
-function privilegeProblems(): readonly DockerProblem[] {
+function findPrivilegeProblems(): readonly DockerProblem[] {
   return process.getuid?.() === 0
     ? []
     : [{ message: "entering the host's containers requires root" }];

@@ -9,7 +9,7 @@ import {
   type DockerLocationName,
 } from '../../lab/containerlab/docker-location.ts';
 import { listContainerImages } from '../../lab/containerlab/image-sets.ts';
-import { dockerSocket } from '../../lab/containerlab/query-host-docker.ts';
+import { getDockerSocketPath } from '../../lab/containerlab/query-host-docker.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Environment } from '../../linux/process/environment.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
@@ -30,25 +30,30 @@ export function prepareDocker({ directory, run }: PreparedRun, environment: Envi
 }
 
 function createDockerConfig(
-  place: DockerLocationName,
+  location: DockerLocationName,
   lab: Topology,
   environment: Environment,
 ): DockerLocation {
   const containerlab = requireContainerlab(environment);
-  switch (place) {
+  switch (location) {
     case 'guest':
-      return { place };
+      return { place: location };
     case 'own': {
       const { archive } = requireContainerImages(environment, listContainerImages(lab));
-      const controlGroup = `chaos-${randomBytes(3).toString('hex')}`;
-      return { place, containerlab, archive, controlGroup };
+      const cgroup = `chaos-${randomBytes(3).toString('hex')}`;
+      return { place: location, containerlab, archive, controlGroup: cgroup };
     }
     case 'host': {
-      const run = randomBytes(4).toString('hex');
-      return { place, containerlab, socket: dockerSocket(environment) ?? '', run };
+      const runId = randomBytes(4).toString('hex');
+      return {
+        place: location,
+        containerlab,
+        socket: getDockerSocketPath(environment) ?? '',
+        run: runId,
+      };
     }
     default:
-      return place satisfies never;
+      return location satisfies never;
   }
 }
 
@@ -59,9 +64,9 @@ export function resolveDockerSetup(
   // The engine runs next to the lab's processes, and must not end any of them.
   if (run.driver === 'attach') return { sandbox: { containers: 'host' }, needsWatchdog: true };
   if (run.driver !== 'containerlab') return { sandbox: {}, needsWatchdog: false };
-  const { place } = readDockerLocation(directory);
-  if (place !== 'guest') return { sandbox: { containers: place }, needsWatchdog: true };
-  const programs = dirname(requireContainerlab(environment));
+  const { place: location } = readDockerLocation(directory);
+  if (location !== 'guest') return { sandbox: { containers: location }, needsWatchdog: true };
+  const programsDirectory = dirname(requireContainerlab(environment));
   const { disk } = requireContainerImages(environment, listContainerImages(run.plan.topology));
-  return { sandbox: { docker: { programs, disk } }, needsWatchdog: false };
+  return { sandbox: { docker: { programsDirectory, diskImage: disk } }, needsWatchdog: false };
 }

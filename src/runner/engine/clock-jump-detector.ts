@@ -1,6 +1,6 @@
 /** A clock that is slewed drifts less than this between two polls. */
 const MIN_JUMP_MS = 20;
-const TRIES = 4;
+const SAMPLE_ATTEMPTS = 4;
 
 /** Functions that return the time in milliseconds. */
 export interface ClockSources {
@@ -36,11 +36,11 @@ export class ClockJumpDetector {
   #measureOffset(): number {
     const { wall, monotonic } = this.#clocks;
     let best = { tookMs: Infinity, offsetMs: 0 };
-    for (let tries = 0; tries < TRIES; tries += 1) {
+    for (let attempt = 0; attempt < SAMPLE_ATTEMPTS; attempt += 1) {
       const before = monotonic();
       const offsetMs = wall() - before;
-      const tookMs = monotonic() - before;
-      if (tookMs < best.tookMs) best = { tookMs, offsetMs };
+      const durationMs = monotonic() - before;
+      if (durationMs < best.tookMs) best = { tookMs: durationMs, offsetMs };
     }
     return best.offsetMs;
   }

@@ -19,9 +19,9 @@ export function detectOutOfMemory(
     hostOomKills,
   }: { readonly guestMemoryMb: number | null; readonly hostOomKills: number },
 ): OutOfMemory | undefined {
-  const names = [...kernelOutput.matchAll(/Out of memory: Killed process \d+ \((.*?)\)/g)];
-  if (guestMemoryMb !== null && names.length > 0) {
-    const victims = new Set(names.map(([, name = '']) => name));
+  const oomMatches = [...kernelOutput.matchAll(/Out of memory: Killed process \d+ \((.*?)\)/g)];
+  if (guestMemoryMb !== null && oomMatches.length > 0) {
+    const victims = new Set(oomMatches.map(([, name = '']) => name));
     return { type: 'out-of-memory', guestMemoryMb, killed: [...victims] };
   }
   // The counter covers the whole machine, so it is evidence only if the engine itself was killed.

@@ -7,42 +7,42 @@ import type { Caller, RunProgress } from '../caller.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
 import { estimateLabSize } from '../lab-size.ts';
-import { Footprint, namespacesInUse } from '../machine/host-state.ts';
+import { SandboxProcessTracker, listNamespacesInUse } from '../machine/host-state.ts';
 import { OWNER_ONLY_MODE } from '../run-directory.ts';
 import { superviseSandbox, type SandboxEnd } from './supervise-sandbox.ts';
 import { readOomKillCount, detectOutOfMemory } from './out-of-memory.ts';
 import { startEngine } from './start-engine.ts';
 
-const STALL_AFTER_MS = 30_000;
+const STALL_TIMEOUT_MS = 30_000;
 /** Each node adds work to a single instant of lab time. */
-const STALL_AFTER_PER_NODE_MS = 200;
+const STALL_TIMEOUT_PER_NODE_MS = 200;
 
-export interface EngineEnd {
-  readonly footprint: Footprint;
+export interface EngineRunResult {
+  readonly footprint: SandboxProcessTracker;
   /** The SHA-256 of events.ndjson, as the engine wrote it. */
-  readonly digest: string | null;
+  readonly eventsChecksum: string | null;
   /** The path of the details file if the engine had an internal error. */
   readonly bug: string | null;
 }
 
 /** Runs the engine, which starts the lab and executes the timeline. Waits until it ends for any reason. */
 export async function runEngineInSandbox(
-  prepared: PreparedRun,
+  preparedRun: PreparedRun,
   { environment, interrupts }: Caller,
   progress: RunProgress,
   hostLog: HostLog,
-): Promise<EngineEnd> {
-  const { directory, run } = prepared;
+): Promise<EngineRunResult> {
+  const { directory, run } = preparedRun;
   const { kernel, clock, plan } = run;
-  const existingNamespaces = namespacesInUse();
+  const existingNamespaces = listNamespacesInUse();
   const oomKillsBefore = readOomKillCount();
-  const stallAfterMs = STALL_AFTER_MS + STALL_AFTER_PER_NODE_MS * plan.topology.nodes.length;
+  const stallAfterMs = STALL_TIMEOUT_MS + STALL_TIMEOUT_PER_NODE_MS * plan.topology.nodes.length;
   const program = { module: 'engine/engine-main.js', stallAfterMs };
-  await using engine = await startEngine(prepared, program, environment);
+  await using engine = await startEngine(preparedRun, program, environment);
   const { sandbox, hasWatchdog } = engine;
-  const footprint = new Footprint(sandbox.pid, existingNamespaces);
+  const footprint = new SandboxProcessTracker(sandbox.pid, existingNamespaces);
   hostLog.add({ type: 'engine-started', kernel, clock });
-  const end = await superviseSandbox({
+  const sandboxEnd = await superviseSandbox({
     directory,
     run,
     environment,
@@ -54,15 +54,15 @@ export async function runEngineInSandbox(
     progress,
   });
   await engine.end();
-  const oomEvent = detectOutOfMemory(sandbox.output(), end, {
+  const oomEvent = detectOutOfMemory(sandbox.getRecentOutput(), sandboxEnd, {
     guestMemoryMb: kernel === 'embedded' ? estimateLabSize(plan).guestMemoryMb : null,
     hostOomKills: readOomKillCount() - oomKillsBefore,
   });
   if (oomEvent !== undefined) hostLog.add(oomEvent);
   return {
     footprint,
-    digest: end.done?.digest ?? null,
-    bug: saveEngineOutput(directory, sandbox, end),
+    eventsChecksum: sandboxEnd.done?.digest ?? null,
+    bug: saveEngineOutput(directory, sandbox, sandboxEnd),
   };
 }
 
@@ -70,16 +70,20 @@ export async function runEngineInSandbox(
  * Saves the sandbox's output, which can explain an end that the engine could not report. Returns the file's path for an
  * internal error: the engine gave up without being stopped by the runner, the watchdog or the user.
  */
-function saveEngineOutput(directory: string, sandbox: Sandbox, end: SandboxEnd): string | null {
-  const { exit, killReason, done } = end;
+function saveEngineOutput(
+  directory: string,
+  sandbox: Sandbox,
+  sandboxEnd: SandboxEnd,
+): string | null {
+  const { exit, killReason, done } = sandboxEnd;
   const isBug =
     done?.reason === 'bug' ||
     (done === null &&
       killReason === null &&
       exit.stall === null &&
-      !end.wasStopRequested &&
+      !sandboxEnd.wasStopRequested &&
       !isExternalSignal(exit.signal));
-  const output = sandbox.output();
+  const output = sandbox.getRecentOutput();
   if (!isBug && (output === '' || (done !== null && exit.code === 0))) return null;
   const path = join(directory, 'engine-output.log');
   const status = `engine ended: code ${String(exit.code)}, signal ${String(exit.signal)}`;

@@ -7,7 +7,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import type { JournalReplayResult } from '../../undo/replay-journal.ts';
 import { resolveDockerSetup } from '../docker/docker-setup.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
-import { holdImages } from '../images/lab-images.ts';
+import { lockImages } from '../images/lab-images.ts';
 import { estimateLabSize } from '../lab-size.ts';
 import { openUndoRegistry } from '../run-directory.ts';
 import { startWatchdog } from './start-watchdog.ts';
@@ -30,15 +30,15 @@ export interface EngineProgram {
  * Starts an engine in the sandbox that run.json specifies. A watchdog, if needed, starts first and outlives the engine.
  */
 export async function startEngine(
-  prepared: PreparedRun,
+  preparedRun: PreparedRun,
   program: EngineProgram,
   environment: Environment,
 ): Promise<RunningEngine> {
-  const { directory: runDirectory, run } = prepared;
+  const { directory: runDirectory, run } = preparedRun;
   const { kernel, clock, plan, images, build } = run;
-  const docker = resolveDockerSetup(prepared, environment);
+  const docker = resolveDockerSetup(preparedRun, environment);
   const watchdog = docker.needsWatchdog
-    ? await startWatchdog({ runDirectory, runs: openUndoRegistry(environment) })
+    ? await startWatchdog({ runDirectory, registry: openUndoRegistry(environment) })
     : undefined;
   let imageLock: Disposable | undefined;
   const cleanUp = async (): Promise<JournalReplayResult> => {
@@ -47,13 +47,13 @@ export async function startEngine(
   };
   let sandbox: Sandbox;
   try {
-    const heldImages = images && holdImages(images, environment, kernel);
+    const heldImages = images && lockImages(images, environment, kernel);
     imageLock = heldImages?.lock;
-    const frames = join(runDirectory, FRAMES_FILE);
+    const framesPath = join(runDirectory, FRAMES_FILE);
     sandbox = await startSandbox({
       ...{ kernel, clock, seed: plan.seed, runDirectory, ...program, args: [] },
-      ...(kernel === 'embedded' && { build: build.kernel }),
-      ...(clock === 'warp' && exists(frames) && { frames }),
+      ...(kernel === 'embedded' && { kernelDigest: build.kernel }),
+      ...(clock === 'warp' && exists(framesPath) && { captureFile: framesPath }),
       labDate: run.labDate,
       realTimeAfterNs: run.holdAtNs,
       memoryMb: estimateLabSize(plan).guestMemoryMb,
@@ -64,11 +64,11 @@ export async function startEngine(
     await cleanUp();
     throw error;
   }
-  watchdog?.engineStarted(sandbox.pid);
-  let ended: Promise<JournalReplayResult> | undefined;
+  watchdog?.registerEngine(sandbox.pid);
+  let cleanupPromise: Promise<JournalReplayResult> | undefined;
   const end = (): Promise<JournalReplayResult> => {
     sandbox.kill();
-    return (ended ??= sandbox.exited.then(cleanUp));
+    return (cleanupPromise ??= sandbox.exited.then(cleanUp));
   };
   return {
     ...{ sandbox, hasWatchdog: watchdog !== undefined, end },

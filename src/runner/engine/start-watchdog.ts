@@ -15,7 +15,7 @@ import { cleanUpAbandonedRun } from '../../undo/clean-up-abandoned.ts';
 export interface Watchdog {
   readonly pid: number;
   /** Call this as soon as the engine has started. The engine is a session leader. */
-  engineStarted(pid: number): void;
+  registerEngine(pid: number): void;
   /**
    * Call this after the engine has ended. Returns the leftovers that were undone. There are none after a normal end.
    */
@@ -25,16 +25,19 @@ export interface Watchdog {
 export interface WatchdogOptions {
   /** The absolute path of the directory that contains the engine's journal. */
   readonly runDirectory: string;
-  readonly runs: ActiveRunRegistry;
+  readonly registry: ActiveRunRegistry;
 }
 
 /**
  * Starts the watchdog, which must happen before the engine starts. It survives this process, a closed terminal and the
  * end of the session.
  */
-export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Promise<Watchdog> {
+export async function startWatchdog({
+  runDirectory,
+  registry,
+}: WatchdogOptions): Promise<Watchdog> {
   const run: ActiveRun = { runDirectory, runner: identifyProcess(process.pid), engine: null };
-  const file = runs.add(run);
+  const file = registry.add(run);
   const program = join(distDirectory(), 'undo', 'watchdog-main.js');
   const child = spawn(process.execPath, [program, file], {
     // Start a new session with setsid(2).
@@ -56,24 +59,24 @@ export async function startWatchdog({ runDirectory, runs }: WatchdogOptions): Pr
 class WatchdogProcess implements Watchdog {
   readonly pid: number;
   readonly #child: ChildProcess;
-  readonly #output: readonly string[];
-  readonly #file: string;
+  readonly #outputLines: readonly string[];
+  readonly #registryFile: string;
   #run: ActiveRun;
 
   constructor(child: ChildProcess, output: readonly string[], file: string, run: ActiveRun) {
     this.pid = child.pid ?? 0;
     this.#child = child;
-    this.#output = output;
-    this.#file = file;
+    this.#outputLines = output;
+    this.#registryFile = file;
     this.#run = run;
   }
 
-  engineStarted(pid: number): void {
+  registerEngine(pid: number): void {
     const engine = readProcess(pid);
     // An engine that has already exited has made no changes.
     if (engine === undefined) return;
     this.#run = { ...this.#run, engine: toProcessRef(engine) };
-    writeActiveRun(this.#file, this.#run);
+    writeActiveRun(this.#registryFile, this.#run);
   }
 
   async end(): Promise<JournalReplayResult> {
@@ -84,12 +87,13 @@ class WatchdogProcess implements Watchdog {
       child.stdin?.end();
       await closed;
     }
-    const last = JSON.parse(this.#output.at(-1) ?? '{}') as JournalReplayResult & {
+    const lastMessage = JSON.parse(this.#outputLines.at(-1) ?? '{}') as JournalReplayResult & {
       readonly type: string;
     };
-    if (last.type === 'undone') return { undone: last.undone, failures: last.failures };
+    if (lastMessage.type === 'undone')
+      return { undone: lastMessage.undone, failures: lastMessage.failures };
     // The watchdog was killed, so undo the changes here.
-    return cleanUpAbandonedRun(this.#file, this.#run, 'runner');
+    return cleanUpAbandonedRun(this.#registryFile, this.#run, 'runner');
   }
 }
 

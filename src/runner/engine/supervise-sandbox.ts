@@ -3,14 +3,14 @@ import type { EngineMessage } from '../../events/engine-message.ts';
 import type { Sandbox, SandboxExit } from '../../kernel/sandbox.ts';
 import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, RunProgress } from '../caller.ts';
-import { RunHolds } from '../held-lab/run-holds.ts';
+import { LabHoldController } from '../held-lab/run-holds.ts';
 import { ClockJumpDetector } from './clock-jump-detector.ts';
-import type { Footprint } from '../machine/host-state.ts';
+import type { SandboxProcessTracker } from '../machine/host-state.ts';
 import type { HostLog } from '../host-log.ts';
 import type { InterruptSignal, Interrupts } from '../interrupts.ts';
 
 /** The time that the engine gets to shut down cleanly after a stop request. */
-const GRACE_MS = 20_000;
+const SHUTDOWN_GRACE_MS = 20_000;
 const POLL_INTERVAL_MS = 500;
 const PROGRESS_INTERVAL_MS = 250;
 
@@ -18,9 +18,9 @@ const PROGRESS_INTERVAL_MS = 250;
 const SCAN_PAUSE_FACTOR = 50;
 
 /** The time allowed on top of the lab time for setup, teardown and a slow machine. */
-const MARGIN_MS = 10 * 60_000;
+const TIME_LIMIT_MARGIN_MS = 10 * 60_000;
 /** The initial convergence of hundreds of routers takes minutes, and longer next to other runs. */
-const MARGIN_PER_NODE_MS = 10_000;
+const TIME_LIMIT_MARGIN_PER_NODE_MS = 10_000;
 
 /** A longer Node.js timer fires immediately. One week of lab time gives a limit of four weeks, which exceeds this. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -31,7 +31,7 @@ export interface SupervisionContext {
   readonly run: RunFile;
   readonly environment: Caller['environment'];
   readonly sandbox: Sandbox;
-  readonly footprint: Footprint;
+  readonly footprint: SandboxProcessTracker;
   readonly hostLog: HostLog;
   readonly interrupts: Interrupts;
   readonly progress: RunProgress;
@@ -59,12 +59,12 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
   const stopper = new EngineStopper(context);
   const recordMessage = createMessageRecorder(hostLog, context.directory);
   using limits = new RunTimeLimits(run.plan, stopper);
-  using holds = new RunHolds({
+  using holds = new LabHoldController({
     ...context,
     onRelease(cause) {
       limits.resume();
       if (cause === 'pause') progress.print('resuming');
-      else if (run.holdAtNs !== undefined) stopper.expectEnd('released');
+      else if (run.holdAtNs !== undefined) stopper.startGracePeriod('released');
     },
   });
   sandbox.onLine((line) => {
@@ -73,7 +73,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     limits.handleMessage(message);
     if (holds.handleMessage(message)) return;
     recordMessage(message);
-    progress.message(message);
+    progress.handleMessage(message);
     if (message.type === 'done') done = message;
   });
   footprint.scan();
@@ -86,19 +86,25 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
       const endMs = performance.now();
       nextScanMs = endMs + SCAN_PAUSE_FACTOR * (endMs - startMs);
     }
-    const byMs = clock.poll();
-    if (byMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs });
+    const jumpMs = clock.poll();
+    if (jumpMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs: jumpMs });
   }, POLL_INTERVAL_MS);
   const stopListening = interrupts.listen({
     // After the last event there is nothing left to interrupt.
-    first: (signal) => (holds.cause === 'end' ? holds.release() : stopper.interrupt(signal)),
-    second: (signal) => stopper.killNow(signal),
+    onFirstInterrupt: (signal) =>
+      holds.cause === 'end' ? holds.release() : stopper.interrupt(signal),
+    onSecondInterrupt: (signal) => stopper.killNow(signal),
   });
   try {
     const exit = await sandbox.exited;
     if (exit.stall !== null) hostLog.add({ type: 'stall', ...exit.stall });
     hostLog.add({ type: 'engine-ended', code: exit.code, signal: exit.signal });
-    return { exit, killReason: stopper.reason, wasStopRequested: stopper.wasStopRequested, done };
+    return {
+      exit,
+      killReason: stopper.killReason,
+      wasStopRequested: stopper.wasStopRequested,
+      done,
+    };
   } finally {
     clearInterval(pollTimer);
     stopper.dispose();
@@ -110,11 +116,12 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
  * Returns the wall-clock limit of a run: the scenario's limit, or four times its longest possible duration plus a
  * margin.
  */
-export function wallLimitMs(
+export function computeWallLimitMs(
   plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>,
 ): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
-  const marginMs = MARGIN_MS + MARGIN_PER_NODE_MS * plan.topology.nodes.length;
+  const marginMs =
+    TIME_LIMIT_MARGIN_MS + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
   const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
   return Math.min(limitMs, MAX_TIMER_MS);
 }
@@ -122,17 +129,17 @@ export function wallLimitMs(
 /** Enforces the limits on wall time and lab time. Time in a hold does not count. */
 class RunTimeLimits implements Disposable {
   readonly #stopper: EngineStopper;
-  #wallLeftMs: number;
+  #remainingWallMs: number;
   /** With the warp clock, an engine that fails to stop would run for years of lab time. */
   #labLimitMs: number;
-  #sinceMs = 0;
+  #periodStartMs = 0;
   /** Undefined during a hold. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(plan: Plan, stopper: EngineStopper) {
     this.#stopper = stopper;
-    this.#wallLeftMs = wallLimitMs(plan);
-    this.#labLimitMs = plan.longestNs / 1e6 + MARGIN_MS;
+    this.#remainingWallMs = computeWallLimitMs(plan);
+    this.#labLimitMs = plan.longestNs / 1e6 + TIME_LIMIT_MARGIN_MS;
     this.#start();
   }
 
@@ -142,13 +149,13 @@ class RunTimeLimits implements Disposable {
       this.#stopper.kill('lab time ran far past the end of the timeline');
     } else if (message.type === 'held') {
       this[Symbol.dispose]();
-      this.#wallLeftMs -= performance.now() - this.#sinceMs;
-      this.#sinceMs = performance.now();
+      this.#remainingWallMs -= performance.now() - this.#periodStartMs;
+      this.#periodStartMs = performance.now();
     }
   }
 
   resume(): void {
-    this.#labLimitMs += performance.now() - this.#sinceMs;
+    this.#labLimitMs += performance.now() - this.#periodStartMs;
     this.#start();
   }
 
@@ -158,10 +165,10 @@ class RunTimeLimits implements Disposable {
   }
 
   #start(): void {
-    this.#sinceMs = performance.now();
+    this.#periodStartMs = performance.now();
     this.#timer = setTimeout(
       () => this.#stopper.requestStop('wall-clock limit reached'),
-      Math.max(0, this.#wallLeftMs),
+      Math.max(0, this.#remainingWallMs),
     );
   }
 }
@@ -182,7 +189,7 @@ function createMessageRecorder(
   hostLog: HostLog,
   directory: string,
 ): (message: EngineMessage) => void {
-  let nextMs = 0;
+  let nextRecordMs = 0;
   return (message) => {
     if (message.type === 'late') {
       hostLog.add({ type: 'late', count: message.count, maxMs: message.maxMs });
@@ -191,8 +198,8 @@ function createMessageRecorder(
     } else if (message.type === 'log-failed') {
       hostLog.add({ type: 'log-failed', message: describeLogFailure(message.code, directory) });
     }
-    if (message.type !== 'beat' || performance.now() < nextMs) return;
-    nextMs = performance.now() + PROGRESS_INTERVAL_MS;
+    if (message.type !== 'beat' || performance.now() < nextRecordMs) return;
+    nextRecordMs = performance.now() + PROGRESS_INTERVAL_MS;
     hostLog.add({ type: 'progress', t: Math.round(message.labMs * 1e6) });
   };
 }
@@ -207,19 +214,19 @@ function describeLogFailure(code: string, directory: string): string {
 /** Asks the engine to stop, and kills it after the grace period. A second interrupt kills it immediately. */
 class EngineStopper {
   readonly #context: SupervisionContext;
-  #grace: NodeJS.Timeout | undefined;
-  #reason: string | null = null;
+  #graceTimer: NodeJS.Timeout | undefined;
+  #killReason: string | null = null;
 
   constructor(context: SupervisionContext) {
     this.#context = context;
   }
 
   get wasStopRequested(): boolean {
-    return this.#grace !== undefined || this.#reason !== null;
+    return this.#graceTimer !== undefined || this.#killReason !== null;
   }
 
-  get reason(): string | null {
-    return this.#reason;
+  get killReason(): string | null {
+    return this.#killReason;
   }
 
   interrupt(signal: InterruptSignal): void {
@@ -232,13 +239,13 @@ class EngineStopper {
       `${cause}: clearing faults and stopping the lab (press Ctrl-C again to kill it)`,
     );
     this.#context.sandbox.send('interrupt');
-    this.expectEnd(cause);
+    this.startGracePeriod(cause);
   }
 
-  expectEnd(cause: string): void {
-    this.#grace ??= setTimeout(
+  startGracePeriod(cause: string): void {
+    this.#graceTimer ??= setTimeout(
       () => this.kill(`${cause}, and the engine did not stop within the grace period`),
-      GRACE_MS,
+      SHUTDOWN_GRACE_MS,
     );
   }
 
@@ -253,12 +260,12 @@ class EngineStopper {
   }
 
   dispose(): void {
-    clearTimeout(this.#grace);
+    clearTimeout(this.#graceTimer);
   }
 
   kill(reason: string): void {
-    if (this.#reason !== null) return;
-    this.#reason = reason;
+    if (this.#killReason !== null) return;
+    this.#killReason = reason;
     this.#context.hostLog.add({ type: 'killed', reason });
     this.#context.sandbox.kill();
   }

@@ -5,30 +5,30 @@ import type { EngineMessage } from '../../events/engine-message.ts';
 import type { Caller } from '../caller.ts';
 import { startEngine } from '../engine/start-engine.ts';
 import { readRunFile } from '../run-directory.ts';
-import { removeLab, writeHolder } from './lab-directory.ts';
+import { removeLab, writeOwnerRecord } from './lab-directory.ts';
 import { LabSocketRelay } from './relay.ts';
 
 /** Each container takes about a second to stop. */
-const GRACE_MS = 60_000;
+const SHUTDOWN_GRACE_MS = 60_000;
 
 /** Starts the lab in `directory` and keeps it running until it is asked to stop. Then removes the directory. */
-export async function holdLab(
+export async function runLabUntilStopped(
   directory: string,
   caller: Caller,
   onReady: () => void,
 ): Promise<void> {
   const startedAt = new Date().toISOString();
-  writeHolder(directory, startedAt);
+  writeOwnerRecord(directory, startedAt);
   try {
-    await hold(directory, caller, onReady);
+    await superviseLab(directory, caller, onReady);
   } catch (error) {
     // The directory stays, so that `chaos lab list` can show the failure.
-    writeHolder(directory, startedAt, errorMessage(error));
+    writeOwnerRecord(directory, startedAt, errorMessage(error));
     throw error;
   }
 }
 
-async function hold(directory: string, caller: Caller, onReady: () => void): Promise<void> {
+async function superviseLab(directory: string, caller: Caller, onReady: () => void): Promise<void> {
   const { environment, interrupts, log } = caller;
   const run = readRunFile(directory);
   const program = { module: 'engine/lab-main.js', stallAfterMs: Infinity };
@@ -53,13 +53,13 @@ async function hold(directory: string, caller: Caller, onReady: () => void): Pro
   const exit = await sandbox.exited;
   for (const failure of (await engine.end()).failures) log(`cleanup failed: ${failure}`);
   stopListening();
-  const output = sandbox.output().trim();
-  if (!state.ready && interrupts.received === undefined) {
+  const output = sandbox.getRecentOutput().trim();
+  if (!state.ready && interrupts.receivedSignal === undefined) {
     throw new ChaosError('lab-failed', `the lab failed to start: ${output}`, {
       hint: `see the logs in ${join(directory, 'logs')}`,
     });
   }
-  if (exit.code !== 0 && interrupts.received === undefined) {
+  if (exit.code !== 0 && interrupts.receivedSignal === undefined) {
     const status = exit.signal ?? `exit code ${String(exit.code)}`;
     throw new ChaosError(
       'lab-failed',
@@ -71,17 +71,17 @@ async function hold(directory: string, caller: Caller, onReady: () => void): Pro
 
 /** The first signal requests a stop with a grace period. The second one kills the lab. */
 function stopOnInterrupt(sandbox: Sandbox, { interrupts, log }: Caller): () => void {
-  let grace: NodeJS.Timeout | undefined;
+  let graceTimer: NodeJS.Timeout | undefined;
   const stopListening = interrupts.listen({
-    first: () => {
+    onFirstInterrupt: () => {
       log('stopping the lab (press Ctrl-C again to kill it)');
       sandbox.send('interrupt');
-      grace = setTimeout(() => sandbox.kill(), GRACE_MS);
+      graceTimer = setTimeout(() => sandbox.kill(), SHUTDOWN_GRACE_MS);
     },
-    second: () => sandbox.kill(),
+    onSecondInterrupt: () => sandbox.kill(),
   });
   return () => {
-    clearTimeout(grace);
+    clearTimeout(graceTimer);
     stopListening();
   };
 }

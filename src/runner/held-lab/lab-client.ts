@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { shortSocketPath } from '../../linux/socket/socket-path.ts';
 import type { LabReply, LabRequest } from '../../events/lab-control.ts';
-import type { HeldLab } from './lab-directory.ts';
+import type { BackgroundLab } from './lab-directory.ts';
 
 /** A connection to a running lab, used for one request. */
 export interface LabConnection {
@@ -13,7 +13,7 @@ export interface LabConnection {
   close(): void;
 }
 
-export async function connectToLab(lab: HeldLab): Promise<LabConnection> {
+export async function connectToLab(lab: BackgroundLab): Promise<LabConnection> {
   const socket = await openSocket(lab);
   return {
     send: (request) => void socket.write(`${JSON.stringify(request)}\n`),
@@ -26,7 +26,7 @@ async function* readReplies(socket: Socket): AsyncGenerator<LabReply> {
   for await (const line of createInterface({ input: socket })) yield JSON.parse(line) as LabReply;
 }
 
-function openSocket(lab: HeldLab): Promise<Socket> {
+function openSocket(lab: BackgroundLab): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = new Socket();
     socket.connect(shortSocketPath(lab.socket, socket));

@@ -11,7 +11,7 @@ import type { Environment } from '../../linux/process/environment.ts';
 import { didYouMean } from '../../scenario/suggest-name.ts';
 
 /** A lab that `chaos lab up` keeps running. Its directory contains run.json, control.sock, holder.json and logs/. */
-export interface HeldLab {
+export interface BackgroundLab {
   readonly name: string;
   readonly directory: string;
   readonly socket: string;
@@ -26,7 +26,7 @@ export interface HeldLab {
 }
 
 /** The content of holder.json. */
-interface LabHolder {
+interface LabOwnerRecord {
   readonly pid: number;
   readonly startedAt: string;
   readonly failure: string | null;
@@ -44,24 +44,24 @@ export function makeLabsDirectory(environment: Environment): string {
 }
 
 /** Lists every lab that has a directory, including those whose holder process has died. */
-export function listHeldLabs(environment: Environment): HeldLab[] {
+export function listBackgroundLabs(environment: Environment): BackgroundLab[] {
   const parent = labsDirectory(environment);
   return listOwnedEntries(parent)
     .filter((name) => !name.startsWith('.'))
-    .flatMap((name) => readHeldLab(join(parent, name), name));
+    .flatMap((name) => readBackgroundLab(join(parent, name), name));
 }
 
 /** Records this process as the holder of a lab. */
-export function writeHolder(
+export function writeOwnerRecord(
   directory: string,
   startedAt: string,
   failure: string | null = null,
 ): void {
-  const holder: LabHolder = { pid: process.pid, startedAt, failure };
-  writeFileSync(join(directory, 'holder.json'), JSON.stringify(holder));
+  const owner: LabOwnerRecord = { pid: process.pid, startedAt, failure };
+  writeFileSync(join(directory, 'holder.json'), JSON.stringify(owner));
 }
 
-function readHeldLab(directory: string, name: string): HeldLab[] {
+function readBackgroundLab(directory: string, name: string): BackgroundLab[] {
   const isHeld = isLocked(labLockPath(directory));
   const common = { name, directory, isHeld, socket: join(directory, 'control.sock') };
   try {
@@ -69,8 +69,9 @@ function readHeldLab(directory: string, name: string): HeldLab[] {
       pid,
       startedAt,
       failure = null,
-    } = JSON.parse(readFileSync(join(directory, 'holder.json'), 'utf8')) as Partial<LabHolder> &
-      Omit<LabHolder, 'failure'>;
+    } = JSON.parse(
+      readFileSync(join(directory, 'holder.json'), 'utf8'),
+    ) as Partial<LabOwnerRecord> & Omit<LabOwnerRecord, 'failure'>;
     const run = JSON.parse(readFileSync(join(directory, 'run.json'), 'utf8')) as RunFile;
     const { file } = run.plan.topology;
     return [{ ...common, pid: isHeld ? pid : null, file, startedAt, failure }];
@@ -109,12 +110,15 @@ export function removeStaleLab(directory: string): boolean {
 }
 
 /** Finds a running lab by name. Without a name, returns the only running lab. */
-export function findHeldLab(environment: Environment, name: string | undefined): HeldLab {
-  const labs = listHeldLabs(environment).filter((lab) => lab.isHeld);
+export function findBackgroundLab(
+  environment: Environment,
+  name: string | undefined,
+): BackgroundLab {
+  const labs = listBackgroundLabs(environment).filter((lab) => lab.isHeld);
   const names = labs.map((lab) => lab.name);
   if (name === undefined) {
-    const [only] = labs;
-    if (only !== undefined && labs.length === 1) return only;
+    const [onlyLab] = labs;
+    if (onlyLab !== undefined && labs.length === 1) return onlyLab;
     throw labs.length === 0
       ? new ChaosError('not-found', 'no lab is running', {
           hint: 'chaos lab up -d FILE. To enter a scenario, use chaos debug RUN or chaos run --pause-at STEP',

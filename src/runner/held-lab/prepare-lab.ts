@@ -13,7 +13,7 @@ import { makeLabsDirectory, tryLockLab } from './lab-directory.ts';
 
 export interface PreparedLab extends PreparedRun {
   /** The descriptor of the lock file. Any process that has it open holds the lab. */
-  readonly lock: number;
+  readonly lockFd: number;
 }
 
 export interface LabRunOptions extends Omit<PlacementRequest, 'clock'> {
@@ -62,7 +62,7 @@ export async function prepareLab(request: RunRequest, caller: Caller): Promise<P
   if (setup.kernel === 'embedded') caller.log(`embedded kernel: ${setup.why}`);
   if (setup.docker) caller.log(`docker: ${setup.docker.why}`);
   prepareDocker(prepared, caller.environment);
-  return { ...prepared, lock };
+  return { ...prepared, lockFd: lock };
 }
 
 /** Returns a plan without observers, probes, steps or checks. */

@@ -8,17 +8,17 @@ import {
   makeLabsDirectory,
   removeLab,
   tryLockLab,
-  writeHolder,
+  writeOwnerRecord,
 } from './lab-directory.ts';
 
 export interface RegisteredRun extends Disposable {
   readonly name: string;
   /** The socket that `chaos lab` commands connect to. */
-  readonly socket: string;
+  readonly socketPath: string;
 }
 
 /** Registers a held run for `chaos lab list|shell|exec`, under a free name that starts with `baseName`. */
-export function registerHeldRun(
+export function registerRunAsLab(
   runDirectory: string,
   baseName: string,
   environment: Caller['environment'],
@@ -29,7 +29,7 @@ export function registerHeldRun(
     const lock = tryLockLab(path);
     if (lock === undefined) continue;
     // If this process is killed, the pipe closes and the shell removes the entry. It shares the lock, so the name stays taken until then.
-    const remover = spawn(
+    const cleanupShell = spawn(
       '/bin/sh',
       ['-c', 'read _ || rm -rf "$@"', 'sh', path, labLockPath(path)],
       {
@@ -38,17 +38,17 @@ export function registerHeldRun(
         cwd: '/',
       },
     );
-    remover.unref();
+    cleanupShell.unref();
     removeTree(path);
     mkdirSync(path);
     symlinkSync(join(runDirectory, 'run.json'), join(path, 'run.json'));
-    writeHolder(path, new Date().toISOString());
+    writeOwnerRecord(path, new Date().toISOString());
     return {
       name,
-      socket: join(path, 'control.sock'),
+      socketPath: join(path, 'control.sock'),
       [Symbol.dispose]() {
-        remover.kill('SIGKILL');
-        remover.stdin?.destroy();
+        cleanupShell.kill('SIGKILL');
+        cleanupShell.stdin?.destroy();
         removeLab(path);
         closeSync(lock);
       },

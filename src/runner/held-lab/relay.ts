@@ -42,11 +42,11 @@ export class LabSocketRelay {
   handleMessage(message: EngineMessage): void {
     if (message.type === 'heard') {
       this.#queue = this.#queue.slice(1);
-      this.#sendFirst();
+      this.#sendNextLine();
     }
     if (message.type !== 'talk') return;
-    const { conversation, base64 } = message;
-    const socket = this.#connections.get(conversation);
+    const { conversation: connectionId, base64 } = message;
+    const socket = this.#connections.get(connectionId);
     if (base64 === null) socket?.end();
     else socket?.write(Buffer.from(base64, 'base64'));
   }
@@ -54,28 +54,28 @@ export class LabSocketRelay {
   #enqueue(lines: readonly RelayLine[]): void {
     const isIdle = this.#queue.length === 0;
     this.#queue = [...this.#queue, ...lines];
-    if (isIdle) this.#sendFirst();
+    if (isIdle) this.#sendNextLine();
   }
 
-  #sendFirst(): void {
+  #sendNextLine(): void {
     const [line] = this.#queue;
     if (line !== undefined) this.#sandbox.send(line);
   }
 
   #accept(socket: Socket): void {
-    const conversation = ++this.#lastConnectionId;
-    this.#connections.set(conversation, socket);
+    const connectionId = ++this.#lastConnectionId;
+    this.#connections.set(connectionId, socket);
     const requests = createInterface({ input: socket });
     requests.on('line', (line) => {
-      if (!this.#connections.has(conversation)) return;
+      if (!this.#connections.has(connectionId)) return;
       this.#onRequest?.(line);
-      this.#enqueue(encodeRelayLines(conversation, Buffer.from(`${line}\n`)));
+      this.#enqueue(encodeRelayLines(connectionId, Buffer.from(`${line}\n`)));
     });
     requests.on('error', () => undefined);
     // A `close` event follows the error.
     socket.on('error', () => undefined);
     socket.once('close', () => {
-      if (this.#connections.delete(conversation)) this.#enqueue([encodeRelayEnd(conversation)]);
+      if (this.#connections.delete(connectionId)) this.#enqueue([encodeRelayEnd(connectionId)]);
     });
   }
 }

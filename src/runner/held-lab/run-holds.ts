@@ -8,13 +8,18 @@ import type { RunFile } from '../../events/run-file.ts';
 import type { Caller, RunProgress } from '../caller.ts';
 import type { HostLog } from '../host-log.ts';
 import { evaluateRunDirectory } from '../evaluate-run-directory.ts';
-import { registerHeldRun } from './register-run.ts';
+import { registerRunAsLab } from './register-run.ts';
 import { LabSocketRelay } from './relay.ts';
 
 /** Input reaches a node only after an `exec` request, which is recorded. */
-const HARMLESS_REQUESTS: readonly LabRequest['type'][] = ['list', 'down', 'input', 'end-of-input'];
+const UNRECORDED_REQUESTS: readonly LabRequest['type'][] = [
+  'list',
+  'down',
+  'input',
+  'end-of-input',
+];
 
-export interface RunHoldsContext {
+export interface HoldControllerContext {
   readonly directory: string;
   readonly run: RunFile;
   readonly sandbox: Sandbox;
@@ -37,17 +42,17 @@ export function requestKeepLab(runDirectory: string): Disposable {
 /**
  * The runner's side of a lab hold. It registers the held lab, relays commands to it, and records them in host.ndjson.
  */
-export class RunHolds implements Disposable {
-  readonly #context: RunHoldsContext;
+export class LabHoldController implements Disposable {
+  readonly #context: HoldControllerContext;
   readonly #relay: LabSocketRelay;
   #cause: HoldCause | undefined;
   /** Cleanup functions of the current hold. */
   #cleanups: (() => void)[] = [];
-  #isTouched = false;
+  #hasManualCommand = false;
 
-  constructor(context: RunHoldsContext) {
+  constructor(context: HoldControllerContext) {
     this.#context = context;
-    this.#relay = new LabSocketRelay(context.sandbox, (line) => this.#record(line));
+    this.#relay = new LabSocketRelay(context.sandbox, (line) => this.#recordRequest(line));
   }
 
   /** Undefined if the lab is not held. */
@@ -60,7 +65,7 @@ export class RunHolds implements Disposable {
     this.#relay.handleMessage(message);
     if (message.type === 'held') {
       this.#cause = message.cause;
-      this.#begin(message.cause).catch((error: unknown) => {
+      this.#beginHold(message.cause).catch((error: unknown) => {
         this.#context.progress.print(`cannot keep the lab running: ${errorMessage(error)}`);
         this.release();
       });
@@ -82,26 +87,26 @@ export class RunHolds implements Disposable {
     for (const cleanup of this.#cleanups.splice(0).reverse()) cleanup();
   }
 
-  async #begin(cause: HoldCause): Promise<void> {
+  async #beginHold(cause: HoldCause): Promise<void> {
     const { directory, run, hostLog, progress, environment } = this.#context;
     if (cause === 'pause') hostLog.add({ type: 'paused' });
-    const why = this.#holdReason(cause);
-    if (why === undefined) {
+    const reason = this.#getHoldReason(cause);
+    if (reason === undefined) {
       this.release();
       return;
     }
-    const registration = registerHeldRun(directory, run.plan.topology.name, environment);
+    const registration = registerRunAsLab(directory, run.plan.topology.name, environment);
     this.#cleanups.push(() => registration[Symbol.dispose]());
-    const close = await this.#relay.listen(registration.socket);
+    const close = await this.#relay.listen(registration.socketPath);
     this.#cleanups.push(close);
     if (this.#cause === undefined) return;
-    progress.message({ type: 'lab-open', cause, lab: registration.name, why });
-    this.#cleanups.push(() => progress.message({ type: 'lab-closed' }));
+    progress.handleMessage({ type: 'lab-open', cause, lab: registration.name, why: reason });
+    this.#cleanups.push(() => progress.handleMessage({ type: 'lab-closed' }));
     this.#cleanups.push(progress.offerResume(() => this.release()));
   }
 
   /** Returns undefined if the run has not failed, so its lab is not kept. */
-  #holdReason(cause: HoldCause): string | undefined {
+  #getHoldReason(cause: HoldCause): string | undefined {
     const { directory, run, hostLog } = this.#context;
     if (run.holdAtNs !== undefined) return 'paused for chaos debug';
     if (cause === 'pause') {
@@ -109,27 +114,27 @@ export class RunHolds implements Disposable {
       return `paused ${isStep ? 'before' : 'at'} ${run.pauseAt ?? ''}`;
     }
     const { verdict, endReason } = evaluateRunDirectory(directory, {
-      host: hostLog.text(),
+      host: hostLog.readText(),
       isFinished: true,
     }).result;
     return verdict.outcome === 'fail' || endReason !== 'completed' ? verdict.reason : undefined;
   }
 
   /** Runs before the request is forwarded. A request that is not understood counts as a command. */
-  #record(line: string): void {
+  #recordRequest(line: string): void {
     if (this.#cause === 'end') return;
     const request = parseRequest(line);
-    if (request !== undefined && HARMLESS_REQUESTS.includes(request.type)) return;
+    if (request !== undefined && UNRECORDED_REQUESTS.includes(request.type)) return;
     const isExec = request?.type === 'exec';
-    if (!isExec && this.#isTouched) return;
+    if (!isExec && this.#hasManualCommand) return;
     const { run, hostLog, progress } = this.#context;
     // The engine rejects a command for an unknown node.
     if (isExec && !run.plan.topology.nodes.some(({ name }) => name === request.node)) return;
     hostLog.add({ type: 'touched', node: isExec ? request.node : '' });
-    if (this.#cause === 'pause' && !this.#isTouched) {
+    if (this.#cause === 'pause' && !this.#hasManualCommand) {
       progress.print('!  a manual command ran in the lab, so this run cannot pass');
     }
-    this.#isTouched = true;
+    this.#hasManualCommand = true;
   }
 }
 

@@ -1,10 +1,10 @@
 import { packagesNotInImage } from '../../image/added-packages.ts';
-import { ensureImageWithPackages, storedAtMs } from '../../image/ensure-packages.ts';
+import { ensureImageWithPackages, getStoredTimeMs } from '../../image/ensure-packages.ts';
 import type { StoreOptions } from '../../image/update-store.ts';
 import {
   getLockedPackages,
   addToLabLock,
-  withGuessedTimes,
+  withEstimatedLockTimes,
   writeLabLock,
   type LabLock,
 } from '../../image/lab-lock.ts';
@@ -36,12 +36,16 @@ export async function withAddedPackages(
       continue;
     }
     const key = JSON.stringify([manifest.layers, packages]);
-    const locked = getLockedPackages(withGuessedTimes(updatedLock), manifest.release);
+    const locked = getLockedPackages(withEstimatedLockTimes(updatedLock), manifest.release);
     const extended =
       builtImages.get(key) ??
       (await ensureImageWithPackages({ below: manifest, packages }, locked, options, shouldUpdate));
     builtImages.set(key, extended);
-    updatedLock = addToLabLock(updatedLock, extended, storedAtMs(extended, options.environment));
+    updatedLock = addToLabLock(
+      updatedLock,
+      extended,
+      getStoredTimeMs(extended, options.environment),
+    );
     result.push({ node, manifest: extended });
   }
   if (updatedLock !== lock && builtImages.size > 0)

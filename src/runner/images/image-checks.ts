@@ -40,15 +40,15 @@ export type ImageBuilder = 'user' | 'root' | 'nobody';
  * Returns the `chaos doctor` checks for the built-in images that these plans need, or for all of them without plans.
  * The first run builds a missing image, so a fix is suggested only if the user named scenarios.
  */
-export function imageChecks(
+export function checkBuiltInImages(
   plans: readonly Plan[] | undefined,
-  stored: readonly ImageManifest[],
+  installedImages: readonly ImageManifest[],
   builder: ImageBuilder = 'user',
 ): readonly DoctorCheck[] {
   const neededImages =
     plans === undefined ? [...ENGINE_IMAGES, ...allImages()] : requiredImages(plans);
   const findStored = (builtIn: BuiltInImageName): ImageManifest | undefined =>
-    stored.find((manifest) => formatImageName(manifest) === formatImageName(builtIn));
+    installedImages.find((manifest) => formatImageName(manifest) === formatImageName(builtIn));
   const missing = neededImages.filter((builtIn) => findStored(builtIn) === undefined);
   return neededImages.map((builtIn): DoctorCheck => {
     const manifest = findStored(builtIn);
@@ -59,7 +59,7 @@ export function imageChecks(
       return { name, ok: true, optional: true, detail };
     }
     const sameRelease = missing.filter(({ release }) => release === builtIn.release);
-    const fix = [...buildCommand(builder), ...sameRelease.map((image) => image.name)];
+    const fix = [...getImageBuildCommand(builder), ...sameRelease.map((image) => image.name)];
     if (builtIn.release !== DEFAULT_RELEASE) fix.push('--release', builtIn.release);
     const detail =
       builder === 'user' ? 'not built yet: it will be built on first use' : 'not built yet';
@@ -77,7 +77,7 @@ export function imageChecks(
  * `fixCommands` puts sudo before a command that is not `chaos`. sudo resets PATH, which may be the only way to find
  * Node.js and npm.
  */
-function buildCommand(builder: ImageBuilder): readonly string[] {
+function getImageBuildCommand(builder: ImageBuilder): readonly string[] {
   if (builder !== 'root') return ['chaos', 'images', 'build'];
   const main = join(packageRoot, 'dist', 'cli', 'main.js');
   const path = `PATH=${dirname(process.execPath)}:${SYSTEM_PATH}`;
@@ -108,7 +108,7 @@ function imagesUsedByPlans(plans: readonly Plan[]): readonly BuiltInImageName[] 
 }
 
 /** Checks that the Debian archive is reachable. Images and the embedded kernel are built from its packages. */
-export async function archiveCheck(): Promise<DoctorCheck> {
+export async function checkArchiveAccess(): Promise<DoctorCheck> {
   // Only `chaos doctor` needs this module.
   const { checkDebianArchive } = await import('../../image/check-debian-archive.ts');
   const check = { name: "Debian's archive", optional: true };
@@ -122,7 +122,7 @@ export async function archiveCheck(): Promise<DoctorCheck> {
 }
 
 /** Tests the sandbox and the programs of an image build. */
-export async function imageBuildCheck(
+export async function checkImageBuildTools(
   environment: Environment,
 ): Promise<{ readonly check: DoctorCheck; readonly builder: ImageBuilder }> {
   const isRoot = process.getuid?.() === 0;
@@ -132,12 +132,12 @@ export async function imageBuildCheck(
   );
   if (missing.length > 0) {
     const detail = `missing: ${missing.map(([program]) => program).join(', ')}`;
-    const fix = ['apt-get', 'install', '-y', ...missing.map(([, debian]) => debian)];
+    const fix = ['apt-get', 'install', '-y', ...missing.map(([, packageName]) => packageName)];
     return { check: { ...check, detail, fix }, builder: 'user' };
   }
-  const refusal = isRoot ? undefined : findStoreSandboxProblem();
-  if (refusal !== undefined) {
-    const detail = `you cannot build images in a user namespace (${refusal}). chaos doctor --fix SCENARIO builds them with sudo`;
+  const sandboxProblem = isRoot ? undefined : findStoreSandboxProblem();
+  if (sandboxProblem !== undefined) {
+    const detail = `you cannot build images in a user namespace (${sandboxProblem}). chaos doctor --fix SCENARIO builds them with sudo`;
     return { check: { ...check, detail }, builder: 'root' };
   }
   // Only `chaos doctor` needs this module.
@@ -152,7 +152,7 @@ export async function imageBuildCheck(
   return { check: { ...check, ok: true, detail }, builder: 'user' };
 }
 
-export function imagePullCheck(): DoctorCheck {
+export function checkImagePullTools(): DoctorCheck {
   const trials = ['skopeo', 'umoci'].map((name) => ({
     ...{ argv: [name, '--version'] as const, package: name },
     path: withSystemPath()['PATH'] ?? SYSTEM_PATH,

@@ -3,12 +3,12 @@ import { ChaosError } from '../../errors/chaos-error.ts';
 import { extendedImageName, packagesNotInImage } from '../../image/added-packages.ts';
 import { ensureBuiltInImages } from '../../image/ensure-images.ts';
 import type { StoreOptions } from '../../image/update-store.ts';
-import { holdLayers } from '../../image/layer-locks.ts';
+import { lockLayersForUse } from '../../image/layer-locks.ts';
 import { builtInImageVersion } from '../../image/known-images.ts';
 import { lockFromManifests, readLabLock, type LabLock } from '../../image/lab-lock.ts';
 import { BASE_IMAGE, ENGINE_IMAGE } from '../../image/recipes.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { canonicalReference } from '../../service/image-reference.ts';
+import { normalizeImageReference } from '../../service/image-reference.ts';
 import { resolveBuiltInImage } from '../../image/resolve.ts';
 import {
   layerDirectory,
@@ -70,14 +70,14 @@ export async function ensureLabImages(
   const nodesWithPackages = hasPackages
     ? await withAddedPackages(nodes, lock ?? readLabLock(topology.file), options)
     : nodes;
-  const trees: Record<string, ImageManifest> = {};
-  const ofNode: Record<string, string> = {};
+  const manifestsByLayer: Record<string, ImageManifest> = {};
+  const layerByNode: Record<string, string> = {};
   for (const { node, manifest } of nodesWithPackages) {
     const key = manifest.layers.at(-1) ?? '';
-    trees[key] = manifest;
-    ofNode[node.name] = key;
+    manifestsByLayer[key] = manifest;
+    layerByNode[node.name] = key;
   }
-  return { trees, ofNode };
+  return { trees: manifestsByLayer, ofNode: layerByNode };
 }
 
 /** Returns the image of each node, without the packages that the lab file adds. */
@@ -97,14 +97,14 @@ export async function ensureNodeImages(
   );
   const imageNames = [...new Set([...engineImages, ...names])];
   const builtImages = await ensureBuiltInImages(imageNames, options);
-  const stored = listUsableImages(options.environment, options.kernel).filter(
+  const thirdPartyImages = listUsableImages(options.environment, options.kernel).filter(
     ({ release }) => release === '',
   );
   return nodeImages.map(({ node, builtIn }) => {
-    const reference = canonicalReference(node.image);
+    const reference = normalizeImageReference(node.image);
     const manifest =
       builtIn === undefined
-        ? stored.find(({ name }) => canonicalReference(name) === reference)
+        ? thirdPartyImages.find(({ name }) => normalizeImageReference(name) === reference)
         : builtImages[imageNames.indexOf(formatImageName(builtIn))];
     if (manifest === undefined) {
       throw new ChaosError('cannot-run-here', `image ${node.image} is not installed`, {
@@ -126,7 +126,7 @@ export function isImageUsedBy({ nodes }: Topology, manifest: ImageManifest): boo
     if (builtIn === undefined) {
       return (
         manifest.release === '' &&
-        canonicalReference(manifest.name) === canonicalReference(node.image)
+        normalizeImageReference(manifest.name) === normalizeImageReference(node.image)
       );
     }
     const packages = packagesNotInImage(builtIn.name, node.packages ?? []);
@@ -151,14 +151,14 @@ export function findEngineNodeDirectory(environment: Environment): string | unde
 }
 
 /** Returns the sandbox options for the images, and protects their layers from removal until `lock` is disposed. */
-export function holdImages(
+export function lockImages(
   images: LabImages,
   environment: Environment,
   kernel: ImageKernel,
 ): { readonly sandboxOptions: Pick<SandboxOptions, 'layers' | 'node'>; readonly lock: Disposable } {
   const layers = layerDirectories(images, environment, kernel);
   const node = kernel === 'embedded' ? findEngineNodeDirectory(environment) : undefined;
-  const lock = holdLayers([...layers, ...(node === undefined ? [] : [dirname(node)])]);
+  const lock = lockLayersForUse([...layers, ...(node === undefined ? [] : [dirname(node)])]);
   return { sandboxOptions: { layers, ...(node !== undefined && { node }) }, lock };
 }
 
@@ -171,7 +171,7 @@ export function layerDirectories(
   const base = listUsableImages(environment, kernel).find(
     ({ name, release }) => name === BASE_IMAGE && release === ENGINE_RELEASE,
   );
-  return layerOrder(base?.layers ?? [], images).map((digest) => {
+  return orderLayers(base?.layers ?? [], images).map((digest) => {
     const path = layerDirectory(digest, environment, kernel);
     if (path !== undefined) return path;
     throw new ChaosError(
@@ -185,7 +185,7 @@ export function layerDirectories(
 }
 
 /** Returns a run's layers in the order in which the embedded kernel receives them. Each layer occurs once. */
-export function layerOrder(base: readonly string[], images: LabImages): readonly string[] {
+export function orderLayers(base: readonly string[], images: LabImages): readonly string[] {
   const nodeLayers = Object.values(images.trees).flatMap(({ layers }) => layers);
   return [...new Set([...base, ...nodeLayers.sort()])];
 }

@@ -18,18 +18,18 @@ type CommandJsonObject = Readonly<Record<string, unknown>>;
 
 export async function readHostSettings(): Promise<HostSettings> {
   const settings = await collectSettings();
-  latest = { facts: settings, atMs: performance.now() };
+  cachedSettings = { facts: settings, atMs: performance.now() };
   return settings;
 }
 
 /** For consecutive runs, the state after one run is reused as the state before the next. */
-const RECENT_MS = 200;
-let latest: { readonly facts: HostSettings; readonly atMs: number } | undefined;
+const CACHE_MAX_AGE_MS = 200;
+let cachedSettings: { readonly facts: HostSettings; readonly atMs: number } | undefined;
 
 /** Returns the settings that were read a moment ago, or reads them now. */
 export async function readRecentHostSettings(): Promise<HostSettings> {
-  return latest !== undefined && performance.now() < latest.atMs + RECENT_MS
-    ? latest.facts
+  return cachedSettings !== undefined && performance.now() < cachedSettings.atMs + CACHE_MAX_AGE_MS
+    ? cachedSettings.facts
     : readHostSettings();
 }
 
@@ -42,17 +42,17 @@ async function collectSettings(): Promise<HostSettings> {
     runForJson(['tc', '-j', 'qdisc', 'show']),
     runForJson(['nft', '-j', 'list', 'ruleset'], 'nftables'),
   ]);
-  const filters = await Promise.all((qdiscs ?? []).map(filterLines));
+  const filters = await Promise.all((qdiscs ?? []).map(readFilterLines));
   const values: Readonly<Record<string, readonly string[] | undefined>> = {
-    link: links?.map(linkLine),
-    address: links?.flatMap(addressLines),
-    route: v4 && v6 && [...v4.routes, ...v6.routes].map(routeLine),
+    link: links?.map(formatLinkLine),
+    address: links?.flatMap(formatAddressLines),
+    route: v4 && v6 && [...v4.routes, ...v6.routes].map(formatRouteLine),
     rule: v4 && v6 && [...v4.rules, ...v6.rules].map((rule) => JSON.stringify(rule)),
-    qdisc: qdiscs?.map((qdisc) => deviceLine(qdisc, 'dev')),
+    qdisc: qdiscs?.map((qdisc) => formatDeviceLine(qdisc, 'dev')),
     filter: qdiscs && filters.flat(),
-    nft: nft?.flatMap(nftLines),
-    sysctl: SYSCTLS.flatMap(sysctlLines),
-    mount: mountLines(),
+    nft: nft?.flatMap(formatNftLines),
+    sysctl: SYSCTL_DIRECTORIES.flatMap(readSysctlLines),
+    mount: readMountLines(),
   };
   return Object.fromEntries(
     Object.entries(values).flatMap(([name, lines]) =>
@@ -101,7 +101,7 @@ async function runForJson(
   member?: string,
 ): Promise<readonly CommandJsonObject[] | undefined> {
   const text = await runTool(argv);
-  const value = text === undefined ? undefined : parse(text);
+  const value = text === undefined ? undefined : tryParseJson(text);
   return (member === undefined ? value : (value as CommandJsonObject | undefined)?.[member]) as
     readonly CommandJsonObject[] | undefined;
 }
@@ -115,11 +115,11 @@ interface RoutesAndRules {
 async function readRouting(family: '-4' | '-6'): Promise<RoutesAndRules | undefined> {
   const commands = 'route show table all\nrule show\n';
   const text = await runTool(['ip', family, '-j', '-batch', '-'], commands);
-  const [routes, rules] = (text ?? '').trim().split('\n').map(parse);
+  const [routes, rules] = (text ?? '').trim().split('\n').map(tryParseJson);
   return Array.isArray(routes) && Array.isArray(rules) ? { routes, rules } : undefined;
 }
 
-function parse(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text === '' ? '[]' : text);
   } catch {
@@ -132,7 +132,7 @@ function runTool(argv: readonly string[], input?: string): Promise<string | unde
 }
 
 /** Omits the carrier, the operational state and the counters, which change by themselves. */
-function linkLine(link: CommandJsonObject): string {
+function formatLinkLine(link: CommandJsonObject): string {
   const flags = (link['flags'] as readonly string[]).filter(
     (flag) => flag === 'UP' || flag === 'PROMISC',
   );
@@ -149,7 +149,7 @@ function linkLine(link: CommandJsonObject): string {
 }
 
 /** Omits the lifetimes, which count down. */
-function addressLines(link: CommandJsonObject): readonly string[] {
+function formatAddressLines(link: CommandJsonObject): readonly string[] {
   return (link['addr_info'] as readonly CommandJsonObject[]).map((info) =>
     joinFields(
       link['ifname'],
@@ -161,9 +161,9 @@ function addressLines(link: CommandJsonObject): readonly string[] {
 }
 
 /** Omits the kernel's counters and timers (cache entries, expiry). */
-function routeLine(route: CommandJsonObject): string {
+function formatRouteLine(route: CommandJsonObject): string {
   const { dev = '-', ...rest } = route;
-  const kept = [
+  const stableKeys = [
     'type',
     'dst',
     'gateway',
@@ -176,16 +176,18 @@ function routeLine(route: CommandJsonObject): string {
   ];
   return joinFields(
     dev,
-    ...kept.map((key) => (typeof rest[key] === 'object' ? JSON.stringify(rest[key]) : rest[key])),
+    ...stableKeys.map((key) =>
+      typeof rest[key] === 'object' ? JSON.stringify(rest[key]) : rest[key],
+    ),
   );
 }
 
-function deviceLine(object: CommandJsonObject, key: string): string {
+function formatDeviceLine(object: CommandJsonObject, key: string): string {
   const { [key]: device, refcnt: _, ...rest } = object;
   return joinFields(device, JSON.stringify(rest));
 }
 
-const CLASSFUL: readonly unknown[] = [
+const QDISCS_WITH_FILTERS: readonly unknown[] = [
   'clsact',
   'ingress',
   'htb',
@@ -197,21 +199,21 @@ const CLASSFUL: readonly unknown[] = [
   'ets',
 ];
 
-async function filterLines(qdisc: CommandJsonObject): Promise<readonly string[]> {
+async function readFilterLines(qdisc: CommandJsonObject): Promise<readonly string[]> {
   const { kind } = qdisc;
-  if (!CLASSFUL.includes(kind)) return [];
+  if (!QDISCS_WITH_FILTERS.includes(kind)) return [];
   const device = String(qdisc['dev']);
-  const sides = kind === 'clsact' ? ['ingress', 'egress'] : kind === 'ingress' ? ['ingress'] : [''];
-  const lines = sides.map(async (side) => {
-    const sideArgs = side === '' ? [] : [side];
-    const found = await runForJson(['tc', '-j', 'filter', 'show', 'dev', device, ...sideArgs]);
-    return (found ?? []).map((filter) => joinFields(device, side, JSON.stringify(filter)));
+  const hooks = kind === 'clsact' ? ['ingress', 'egress'] : kind === 'ingress' ? ['ingress'] : [''];
+  const lines = hooks.map(async (hook) => {
+    const hookArgs = hook === '' ? [] : [hook];
+    const found = await runForJson(['tc', '-j', 'filter', 'show', 'dev', device, ...hookArgs]);
+    return (found ?? []).map((filter) => joinFields(device, hook, JSON.stringify(filter)));
   });
   return (await Promise.all(lines)).flat();
 }
 
 /** Omits handles, counters and set elements, which packets can add. */
-function nftLines(object: CommandJsonObject): readonly string[] {
+function formatNftLines(object: CommandJsonObject): readonly string[] {
   if ('metainfo' in object) return [];
   return [
     JSON.stringify(object, (key, value: unknown) =>
@@ -220,7 +222,7 @@ function nftLines(object: CommandJsonObject): readonly string[] {
   ];
 }
 
-const SYSCTLS: readonly string[] = [
+const SYSCTL_DIRECTORIES: readonly string[] = [
   'net/core',
   'net/ipv4',
   'net/ipv4/conf/all',
@@ -241,7 +243,7 @@ const IGNORED_SYSCTLS: readonly string[] = [
   'vm/stat_refresh',
 ];
 
-function sysctlLines(directory: string): readonly string[] {
+function readSysctlLines(directory: string): readonly string[] {
   const path = join('/proc/sys', directory);
   return listDirectory(path).flatMap((name) => {
     const key = `${directory}/${name}`;
@@ -255,13 +257,13 @@ function sysctlLines(directory: string): readonly string[] {
   });
 }
 
-function mountLines(): readonly string[] {
+function readMountLines(): readonly string[] {
   return readFileSync('/proc/self/mountinfo', 'utf8')
     .trimEnd()
     .split('\n')
     .map((line) => {
-      const [mounted = '', described = ''] = line.split(' - ');
-      return joinFields(mounted.split(' ')[4], described);
+      const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
+      return joinFields(mountFields.split(' ')[4], fileSystemFields);
     });
 }
 

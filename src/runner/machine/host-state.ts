@@ -18,7 +18,7 @@ import {
   type ProcessInfo,
 } from '../../linux/process/processes.ts';
 
-const GRACE_MS = 2000;
+const CLEANUP_GRACE_MS = 2000;
 /** A killed process only exits when it is scheduled. On a busy machine, hundreds of them take a while. */
 const KILLED_GRACE_MS = 60_000;
 const POLL_INTERVAL_MS = 50;
@@ -98,30 +98,30 @@ function findLeftovers(before: HostState, after: HostState): string[] {
 const NAMESPACE_KINDS = ['net', 'pid', 'mnt'] as const;
 
 /** Returns the namespaces that contain at least one process. */
-export function namespacesInUse(): ReadonlySet<string> {
+export function listNamespacesInUse(): ReadonlySet<string> {
   const pids = ['self' as const, ...listProcesses().map(({ pid }) => pid)];
   const all = pids.flatMap((pid) => NAMESPACE_KINDS.map((kind) => readNamespaceId(pid, kind)));
   return new Set(all.filter((namespace) => namespace !== undefined));
 }
 
 /** Tracks every process and namespace seen below a sandbox, to check that none remains after it has ended. */
-export class Footprint {
-  readonly #sandbox: number;
+export class SandboxProcessTracker {
+  readonly #sandboxPid: number;
   readonly #namespaces = new Set<string>();
-  readonly #processes = new Map<number, string>();
+  readonly #startTicksByPid = new Map<number, string>();
   readonly #existingNamespaces: ReadonlySet<string>;
 
   /** @param existingNamespaces the namespaces in use before the run. Their processes do not belong to this sandbox. */
   constructor(sandboxPid: number, existingNamespaces: ReadonlySet<string>) {
-    this.#sandbox = sandboxPid;
+    this.#sandboxPid = sandboxPid;
     this.#existingNamespaces = existingNamespaces;
   }
 
   /** Records the current processes and namespaces. Call it periodically while the sandbox runs. */
   scan(): void {
-    for (const { pid, startTicks } of descendants(this.#sandbox, listProcesses())) {
-      if (this.#processes.get(pid) === startTicks) continue;
-      this.#processes.set(pid, startTicks);
+    for (const { pid, startTicks } of descendants(this.#sandboxPid, listProcesses())) {
+      if (this.#startTicksByPid.get(pid) === startTicks) continue;
+      this.#startTicksByPid.set(pid, startTicks);
       for (const kind of NAMESPACE_KINDS) {
         const namespace = readNamespaceId(pid, kind);
         if (namespace !== undefined && !this.#existingNamespaces.has(namespace))
@@ -131,13 +131,13 @@ export class Footprint {
   }
 
   /** Returns the sandbox's processes that are still alive. */
-  remaining(): ProcessInfo[] {
+  listRemainingProcesses(): ProcessInfo[] {
     return listProcesses().filter((entry) => entry.state !== 'Z' && this.#belongsToSandbox(entry));
   }
 
   #belongsToSandbox(entry: ProcessInfo): boolean {
-    if (entry.session === this.#sandbox) return true;
-    if (this.#processes.get(entry.pid) === entry.startTicks) return true;
+    if (entry.sessionId === this.#sandboxPid) return true;
+    if (this.#startTicksByPid.get(entry.pid) === entry.startTicks) return true;
     if (this.#namespaces.size === 0) return false;
     return NAMESPACE_KINDS.some((kind) => {
       const namespace = readNamespaceId(entry.pid, kind);
@@ -156,18 +156,18 @@ export interface HostStateAfterRun {
 export async function readStateAfterRun(
   before: HostState,
   runDirectory: string,
-  footprint: Footprint | undefined,
+  processTracker: SandboxProcessTracker | undefined,
 ): Promise<HostStateAfterRun> {
   const start = performance.now();
   for (;;) {
-    const processes = footprint?.remaining() ?? [];
+    const processes = processTracker?.listRemainingProcesses() ?? [];
     const state = await readHostState(runDirectory);
     const leftovers = [
       ...processes.map((entry) => `process ${entry.pid.toString()} (${entry.command})`),
       ...findLeftovers(before, state),
     ];
-    const areEnding = leftovers.length === processes.length && processes.every(isExiting);
-    const graceMs = areEnding ? KILLED_GRACE_MS : GRACE_MS;
+    const areAllExiting = leftovers.length === processes.length && processes.every(isExiting);
+    const graceMs = areAllExiting ? KILLED_GRACE_MS : CLEANUP_GRACE_MS;
     if (leftovers.length === 0 || performance.now() > start + graceMs) return { state, leftovers };
     await sleep(POLL_INTERVAL_MS);
   }

@@ -1,4 +1,4 @@
-import { watchNodes } from '../attached/node-snapshot.ts';
+import { startLabChangeCheck } from '../attached/node-snapshot.ts';
 import type { PreparedRun } from '../fill-run-directory.ts';
 import type { HostLog } from '../host-log.ts';
 import {
@@ -6,7 +6,7 @@ import {
   hashHostState,
   readHostState,
   readStateAfterRun,
-  type Footprint,
+  type SandboxProcessTracker,
 } from './host-state.ts';
 import { readRecentHostSettings } from './host-settings.ts';
 
@@ -17,13 +17,13 @@ import { readRecentHostSettings } from './host-settings.ts';
 export async function startLeftoverCheck(
   { directory, run }: PreparedRun,
   hostLog: HostLog,
-): Promise<(footprint: Footprint) => Promise<void>> {
+): Promise<(processTracker: SandboxProcessTracker) => Promise<void>> {
   const before = await readHostState(directory, readRecentHostSettings);
   hostLog.add({ type: 'fingerprint', when: 'before', digest: hashHostState(before) });
   const { attached } = run.plan.topology;
-  const findLabChanges = attached && (await watchNodes(attached));
-  return async (footprint) => {
-    const after = await readStateAfterRun(before, directory, footprint);
+  const findLabChanges = attached && (await startLabChangeCheck(attached));
+  return async (processTracker) => {
+    const after = await readStateAfterRun(before, directory, processTracker);
     const leftovers = [...after.leftovers, ...((await findLabChanges?.()) ?? [])];
     const digest = hashHostState(withoutUnrelatedChanges(before, after.state));
     hostLog.add({ type: 'fingerprint', when: 'after', digest });

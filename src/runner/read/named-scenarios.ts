@@ -11,7 +11,8 @@ import { findScenariosUnder } from './scenarios-under.ts';
 const BUNDLED_DIRECTORY = join(packageRoot, 'scenarios');
 
 /** The forms that can name a bundled scenario: NAME, NAME.yml, NAME.yaml and scenarios/NAME.yml. */
-const SHORT_FORM = /^(?<folder>scenarios\/)?(?<name>[A-Za-z0-9][\w.-]*?)(?<extension>\.ya?ml)?$/u;
+const SCENARIO_NAME_PATTERN =
+  /^(?<folder>scenarios\/)?(?<name>[A-Za-z0-9][\w.-]*?)(?<extension>\.ya?ml)?$/u;
 
 interface NamedScenario {
   readonly name: string;
@@ -24,13 +25,13 @@ interface NamedScenario {
 export function listScenarios(cwd: string): NamedScenario[] {
   const directories = new Set([resolve(cwd, 'scenarios'), BUNDLED_DIRECTORY]);
   return [...directories]
-    .flatMap(filesUnder)
+    .flatMap(listScenarioFiles)
     .sort()
     .map((path) => describeScenario(path, cwd));
 }
 
 /** Returns the absolute path of each bundled scenario, by name. A bundled scenario has the name of its file. */
-export function bundledScenarios(): ReadonlyMap<string, string> {
+export function listBundledScenarios(): ReadonlyMap<string, string> {
   const files = readOrDefault([], () => readdirSync(BUNDLED_DIRECTORY)).filter(hasYamlExtension);
   return new Map(
     files.sort().map((file) => [stripYamlExtension(file), join(BUNDLED_DIRECTORY, file)]),
@@ -38,8 +39,8 @@ export function bundledScenarios(): ReadonlyMap<string, string> {
 }
 
 /** Returns the scenario name in a short form such as `scenarios/flaky-wan.yml`, or undefined for any other path. */
-export function shortName(argument: string): string | undefined {
-  const { folder, name, extension } = SHORT_FORM.exec(argument)?.groups ?? {};
+export function parseScenarioName(argument: string): string | undefined {
+  const { folder, name, extension } = SCENARIO_NAME_PATTERN.exec(argument)?.groups ?? {};
   return folder !== undefined && extension === undefined ? undefined : name;
 }
 
@@ -62,33 +63,41 @@ export function findScenarioFile(
   argument: string,
   { cwd = process.cwd(), log }: ScenarioLookup = {},
 ): string {
-  const name = shortName(argument);
+  const name = parseScenarioName(argument);
   if (name === undefined || mayExist(resolve(cwd, argument))) return argument;
   const isBareName = name === argument;
   const localDirectory = resolve(cwd, 'scenarios');
-  const localPaths = localDirectory === BUNDLED_DIRECTORY ? [] : filesUnder(localDirectory);
+  const localPaths = localDirectory === BUNDLED_DIRECTORY ? [] : listScenarioFiles(localDirectory);
   const localScenarios = localPaths.map((path) => describeScenario(path, cwd));
-  const listed = localScenarios
+  const matchesByNameKey = localScenarios
     .filter((scenario) => scenario.name === name)
     .map(({ file }) => file);
-  const nested = localPaths.filter((path) => stripYamlExtension(basename(path)) === name);
-  const named = [...localFiles(name, cwd), ...nested.map((path) => relative(cwd, path))];
-  const local = [...new Set([...listed, ...named])].filter(
+  const nestedPaths = localPaths.filter((path) => stripYamlExtension(basename(path)) === name);
+  const matchesByFileName = [
+    ...findLocalFiles(name, cwd),
+    ...nestedPaths.map((path) => relative(cwd, path)),
+  ];
+  const localMatches = [...new Set([...matchesByNameKey, ...matchesByFileName])].filter(
     (file) => dirname(resolve(cwd, file)) !== BUNDLED_DIRECTORY,
   );
-  const [first, ...others] = local;
+  const [first, ...others] = localMatches;
   if (first !== undefined) {
     // Only a bare name is searched for. A file name is never replaced by another local file.
-    if (!isBareName) throw notFoundError(argument, `did you mean ${local.join(' or ')}?`);
-    if (others.length > 0 && listed.length !== 1) {
-      throw new ChaosError('usage', `several scenarios are named ${name}: ${local.join(', ')}`, {
-        hint: 'give the path of one of them',
-      });
+    if (!isBareName) throw notFoundError(argument, `did you mean ${localMatches.join(' or ')}?`);
+    if (others.length > 0 && matchesByNameKey.length !== 1) {
+      throw new ChaosError(
+        'usage',
+        `several scenarios are named ${name}: ${localMatches.join(', ')}`,
+        {
+          hint: 'give the path of one of them',
+        },
+      );
     }
-    if (listed.length === 0 || others.length > 0) log?.(`Using the local scenario ${first}.`);
+    if (matchesByNameKey.length === 0 || others.length > 0)
+      log?.(`Using the local scenario ${first}.`);
     return first;
   }
-  const bundled = bundledScenarios().get(name);
+  const bundled = listBundledScenarios().get(name);
   if (bundled === undefined) {
     throw notFoundError(
       argument,
@@ -100,7 +109,7 @@ export function findScenarioFile(
       ),
     );
   }
-  const similar = similarFile(name, cwd);
+  const similar = findSimilarLocalFile(name, cwd);
   if (similar !== undefined) throw notFoundError(argument, `did you mean ${similar}?`);
   const missing = isBareName ? `${name}.yml` : argument;
   log?.(`Using the bundled scenario ${name} (there is no file ${missing}).`);
@@ -111,7 +120,7 @@ export function findScenarioFile(
  * Returns the user's files for this name, valid or not: in the working directory, in scenarios/ and in a directory of
  * that name.
  */
-function localFiles(name: string, cwd: string): string[] {
+function findLocalFiles(name: string, cwd: string): string[] {
   return ['.', 'scenarios', name]
     .flatMap((directory) => ['yml', 'yaml'].map((type) => join(directory, `${name}.${type}`)))
     .filter((file) => mayExist(resolve(cwd, file)));
@@ -120,7 +129,7 @@ function localFiles(name: string, cwd: string): string[] {
 /**
  * Finds a user's file that differs from NAME.yml only in case, in `_` for `-`, or in the `.txt` that some editors add.
  */
-function similarFile(name: string, cwd: string): string | undefined {
+function findSimilarLocalFile(name: string, cwd: string): string | undefined {
   const normalize = (file: string): string =>
     stripYamlExtension(file.replace(/\.txt$/iu, ''))
       .toLowerCase()
@@ -162,7 +171,7 @@ function suggestScenario(
   const toPath = (match: string): string =>
     join(folder, match + basename(argument).slice(name.length));
   return (
-    didYouMean(name, [...localNames, ...bundledScenarios().keys()], toPath) ??
+    didYouMean(name, [...localNames, ...listBundledScenarios().keys()], toPath) ??
     'chaos list scenarios'
   );
 }
@@ -175,7 +184,7 @@ function stripYamlExtension(file: string): string {
   return file.replace(/\.ya?ml$/iu, '');
 }
 
-function filesUnder(directory: string): readonly string[] {
+function listScenarioFiles(directory: string): readonly string[] {
   return existsSync(directory) ? findScenariosUnder(directory).scenarios : [];
 }
 

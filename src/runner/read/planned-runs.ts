@@ -37,17 +37,17 @@ export async function planRuns(
 
 /** Gives each run a unique directory name. Two scenario files can have the same name, for example after copying. */
 export function withUniqueNames(plannedRuns: readonly PlannedRun[]): readonly PlannedRun[] {
-  const taken = new Set(plannedRuns.map(({ name }) => name));
+  const reservedNames = new Set(plannedRuns.map(({ name }) => name));
   const usedNames = new Set<string>();
   return plannedRuns.map((plannedRun) => {
     if (!usedNames.has(plannedRun.name)) {
       usedNames.add(plannedRun.name);
       return plannedRun;
     }
-    let count = 2;
-    while (taken.has(`${plannedRun.name}-${String(count)}`)) count += 1;
-    const name = `${plannedRun.name}-${String(count)}`;
-    taken.add(name);
+    let suffix = 2;
+    while (reservedNames.has(`${plannedRun.name}-${String(suffix)}`)) suffix += 1;
+    const name = `${plannedRun.name}-${String(suffix)}`;
+    reservedNames.add(name);
     return {
       ...plannedRun,
       name,
@@ -62,11 +62,11 @@ export async function planRun(
   { params: set, values, seed }: SweepCell,
   { driver, images = {}, host }: LabInputs,
 ): Promise<PlannedRun> {
-  const assigned = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-  const variant = assigned.length === 0 ? '' : `[${assigned.join(',')}]`;
+  const assignments = Object.entries(set).map(([name, value]) => `${name}=${value}`);
+  const variant = assignments.length === 0 ? '' : `[${assignments.join(',')}]`;
   return {
     label: `${scenario.data.name}${variant} seed ${seed}`,
-    name: [scenario.data.name, ...assigned.map(toFileName), seed].join('-'),
+    name: [scenario.data.name, ...assignments.map(toFileName), seed].join('-'),
     inputs: await planScenario(scenario, { driver, images, host, set: values, seed }),
     ...{ set, images },
   };
@@ -82,14 +82,17 @@ export function createRunRequest(
   { noFaults, pauseAt }: Pick<RunRequest, 'noFaults' | 'pauseAt'>,
 ): RunRequest {
   const { plan, scenario, labText } = inputs;
-  const options = (option: string, values: Readonly<Record<string, string>>): readonly string[] =>
+  const toOptionArgs = (
+    option: string,
+    values: Readonly<Record<string, string>>,
+  ): readonly string[] =>
     Object.entries(values).flatMap(([key, value]) => [option, `${key}=${value}`]);
   return {
     ...{ name, plan, scenarioText: scenario.text, labText, place: placement, noFaults, pauseAt },
     command: [
       ...['chaos', 'run', plan.file, '--seed', plan.seed.toString()],
-      ...options('--set', set),
-      ...options('--image', images),
+      ...toOptionArgs('--set', set),
+      ...toOptionArgs('--image', images),
     ],
   };
 }

@@ -8,16 +8,16 @@ import { ImageMap } from '../../image/image-map.ts';
 import { builtInImageVersion, createPulledImageCheck } from '../../image/known-images.ts';
 import { readLabLock } from '../../image/lab-lock.ts';
 import { readPackageNames } from '../../image/package-names.ts';
-import { resolveBuiltInImage, versionNotices } from '../../image/resolve.ts';
+import { resolveBuiltInImage, getImageVersionNotices } from '../../image/resolve.ts';
 import { listUsableImages } from '../../image/store.ts';
 import type { ImageManifest } from '../../image/manifest.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import type { Topology } from '../../lab/topology.ts';
 import type { Environment } from '../../linux/process/environment.ts';
-import { boundFileNotices } from '../bound/bound-files.ts';
-import { replacementNotices, serviceNotices } from '../bound/service-notices.ts';
+import { getBoundFileNotices } from '../bound/bound-files.ts';
+import { getReplacementNotices, getServiceNotices } from '../bound/service-notices.ts';
 import { suggestName } from '../../scenario/suggest-name.ts';
-import { withDrawing } from './with-drawing.ts';
+import { withNodePositions } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 export interface LoadedLab {
@@ -58,7 +58,7 @@ function findSimilarFile(path: string): string | undefined {
  * Returns the values for `${NAME}` in a lab file. As in containerlab, they come from the environment. The scenario's
  * variables override them.
  */
-export function labVariables(scenarioVariables: Readonly<Record<string, string>>): Environment {
+export function getLabVariables(scenarioVariables: Readonly<Record<string, string>>): Environment {
   return { ...process.env, HOME: homedir(), ...scenarioVariables };
 }
 
@@ -70,13 +70,13 @@ export function readLab(
   host?: TargetMachine,
 ): LoadedLab {
   const text = readUserFile(path, 'the lab file');
-  const map = new ImageMap(images);
+  const imageMap = new ImageMap(images);
   const topology = readTopology(text, path, {
-    environment: labVariables(environment),
+    environment: getLabVariables(environment),
     variables: readTemplateVariables(path),
     exists,
     foreignImages: driver === 'containerlab',
-    mapImage: map.map,
+    mapImage: imageMap.map,
     ...(driver !== 'containerlab' && {
       isPulled: createPulledImageCheck(host?.installedImages ?? listUsableImages(process.env)),
     }),
@@ -86,15 +86,15 @@ export function readLab(
       return builtIn && readPackageNames(builtIn.release, process.env);
     },
   });
-  map.requireUsed(path);
+  imageMap.assertAllMappingsUsed(path);
   // Report errors in the lock file before a run needs it.
   if (topology.nodes.some((node) => node.packages !== undefined)) readLabLock(path);
   const notHonoured = [
     ...topology.notHonoured,
-    ...versionNotices(topology, builtInImageVersion, driver),
-    ...boundFileNotices(topology),
-    ...serviceNotices(topology),
-    ...replacementNotices(topology),
+    ...getImageVersionNotices(topology, builtInImageVersion, driver),
+    ...getBoundFileNotices(topology),
+    ...getServiceNotices(topology),
+    ...getReplacementNotices(topology),
   ];
-  return { text, topology: withDrawing({ ...topology, notHonoured }, path) };
+  return { text, topology: withNodePositions({ ...topology, notHonoured }, path) };
 }

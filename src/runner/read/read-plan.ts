@@ -7,8 +7,8 @@ import { resolveParams, type ParamOverrides } from '../../scenario/params.ts';
 import { readScenario, type Scenario } from '../../scenario/read-scenario.ts';
 import { readLab, readUserFile, type TargetMachine, type LoadedLab } from './read-lab.ts';
 import { checkFaultServices } from '../check-faults.ts';
-import { warpCertificateNotices } from '../lab-date.ts';
-import { hostProgramNotices } from '../bound/service-notices.ts';
+import { getWarpCertificateNotices } from '../lab-date.ts';
+import { getHostProgramNotices } from '../bound/service-notices.ts';
 
 export const DEFAULT_SEED = 1;
 
@@ -57,8 +57,8 @@ export async function planScenario(scenario: Scenario, inputs: PlanInputs): Prom
   checkFaultServices(plan);
   const notHonoured = [
     ...plan.topology.notHonoured,
-    ...hostProgramNotices(plan),
-    ...warpCertificateNotices(plan, Date.now()),
+    ...getHostProgramNotices(plan),
+    ...getWarpCertificateNotices(plan, Date.now()),
   ];
   return {
     scenario,

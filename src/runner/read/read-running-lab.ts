@@ -7,9 +7,9 @@ import {
 import { readRunningNodes } from '../../lab/attached/read-running-nodes.ts';
 import { readTopology } from '../../lab/clab/read-topology.ts';
 import { queryHostDocker } from '../../lab/containerlab/query-host-docker.ts';
-import { listHeldLabs } from '../held-lab/lab-directory.ts';
-import { labVariables, readUserFile, type LoadedLab } from './read-lab.ts';
-import { withDrawing } from './with-drawing.ts';
+import { listBackgroundLabs } from '../held-lab/lab-directory.ts';
+import { getLabVariables, readUserFile, type LoadedLab } from './read-lab.ts';
+import { withNodePositions } from './with-drawing.ts';
 import { readTemplateVariables } from './template-variables.ts';
 
 /**
@@ -20,16 +20,18 @@ export async function readRunningLab(
   name: string,
   environment: Readonly<Record<string, string>>,
 ): Promise<LoadedLab> {
-  const held = listHeldLabs(process.env).find((lab) => lab.isHeld && lab.name === name);
+  const backgroundLab = listBackgroundLabs(process.env).find(
+    (lab) => lab.isHeld && lab.name === name,
+  );
   const hostDocker = await queryHostDocker(process.env);
   if ('problem' in hostDocker) {
-    if (held !== undefined) throw labStartedByChaosError(name, held.file);
+    if (backgroundLab !== undefined) throw labStartedByChaosError(name, backgroundLab.file);
     throw new ChaosError('cannot-run-here', `cannot reach lab '${name}': ${hostDocker.problem}`, {
       hint: 'start the Docker daemon, or set DOCKER_HOST=unix:///path/to/docker.sock',
     });
   }
   const { docker, socket } = hostDocker;
-  const containers = await findLabContainers(docker, name, held?.file);
+  const containers = await findLabContainers(docker, name, backgroundLab?.file);
   if (process.getuid?.() !== 0) {
     throw new ChaosError('cannot-run-here', `accessing the nodes of lab '${name}' requires root`, {
       hint: 'sudo chaos ...',
@@ -38,14 +40,14 @@ export async function readRunningLab(
   const file = containers[0]?.file ?? '';
   const text = readUserFile(file, `the topology file of lab '${name}'`);
   const topology = readTopology(text, file, {
-    environment: labVariables(environment),
+    environment: getLabVariables(environment),
     variables: readTemplateVariables(file),
     readFile: readTextFileIfExists,
     isRunning: true,
   });
   return {
     text,
-    topology: withDrawing(
+    topology: withNodePositions(
       await readRunningNodes(topology, { lab: name, containers, docker, socket }),
       file,
     ),

@@ -7,7 +7,7 @@ import { readRunFile } from '../run-directory.ts';
 import type { RunRequest } from '../run.ts';
 import { mapBindSources } from '../../lab/clab/plan-copies.ts';
 
-const planOutline = z.object({
+const minimalPlanSchema = z.object({
   steps: z.array(z.object({})),
   topology: z.object({ nodes: z.array(z.object({})), links: z.array(z.object({})) }),
 });
@@ -15,7 +15,7 @@ const planOutline = z.object({
 export type RerunRequest = RunRequest & { readonly repeats: RunFile };
 
 /** @throws ChaosError 'usage' for a run that cannot be repeated identically */
-export function readReplay(directory: string): RerunRequest {
+export function readReplayRequest(directory: string): RerunRequest {
   const request = readRerunRequest(directory);
   checkRepeatable(request.repeats, directory);
   return request;
@@ -23,9 +23,9 @@ export function readReplay(directory: string): RerunRequest {
 
 /** Creates a request that repeats a stored run. It reads only the run directory, not the original scenario files. */
 export function readRerunRequest(directory: string): RerunRequest {
-  const repeats = readRunFile(directory);
-  const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = repeats;
-  if (!planOutline.safeParse(plan).success) {
+  const originalRun = readRunFile(directory);
+  const { plan, scenarioText, labText, noFaults, pauseAt, driver, kernel, clock } = originalRun;
+  if (!minimalPlanSchema.safeParse(plan).success) {
     throw new ChaosError(
       'invalid',
       `${join(directory, 'run.json')} is damaged: its plan has no valid lab or steps`,
@@ -34,11 +34,11 @@ export function readRerunRequest(directory: string): RerunRequest {
   const root = resolve(directory);
   const topology = mapBindSources(plan.topology, (source) => join(root, source));
   return {
-    ...{ repeats, scenarioText, labText, noFaults, pauseAt },
+    ...{ repeats: originalRun, scenarioText, labText, noFaults, pauseAt },
     name: `replay-${plan.name}-${String(plan.seed)}`,
     plan: { ...plan, topology },
-    place: { driver, kernel, clock, docker: toDockerOption(repeats) },
-    command: repeats.command,
+    place: { driver, kernel, clock, docker: toDockerOption(originalRun) },
+    command: originalRun.command,
   };
 }
 

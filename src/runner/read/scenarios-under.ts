@@ -9,7 +9,7 @@ import { readYaml } from '../../scenario/yaml.ts';
 export interface ScenarioSearchResult {
   readonly scenarios: readonly string[];
   /** YAML files that are not scenarios, such as daemon configurations and files of other tools. */
-  readonly others: readonly string[];
+  readonly otherFiles: readonly string[];
 }
 
 /** Lab files, their variables files, and containerlab's output directories. */
@@ -37,7 +37,7 @@ export function findScenariosUnder(directory: string): ScenarioSearchResult {
     const path = join(directory, name);
     (isScenario(path) ? scenarios : others).push(path);
   }
-  return { scenarios, others };
+  return { scenarios, otherFiles: others };
 }
 
 /** Keys that only scenarios have. One is enough, because a typing error is unlikely to affect all of them. */

@@ -12,8 +12,8 @@ export interface StoredFailure {
   readonly check: string;
   /** The checksum of the run's event log. */
   readonly digest: string;
-  readonly rerun: RerunRequest;
-  readonly pinned: Plan;
+  readonly rerunRequest: RerunRequest;
+  readonly pinnedPlan: Plan;
 }
 
 /**
@@ -21,8 +21,8 @@ export interface StoredFailure {
  * @throws ChaosError 'usage' | 'not-found'
  */
 export function readFailure(directory: string, name: string | undefined): StoredFailure {
-  const { source, result } = evaluateRunDirectory(directory);
-  const { run, events, context, digest } = source;
+  const { reportSource, result } = evaluateRunDirectory(directory);
+  const { run, events, context, digest } = reportSource;
   const rerunError = (reason: string, hint: string): ChaosError =>
     new ChaosError('usage', `cannot rerun ${directory}: ${reason}`, { hint });
   if (labOutlivesRun(run)) {
@@ -57,7 +57,7 @@ export function readFailure(directory: string, name: string | undefined): Stored
     directory,
     check: check.name,
     digest,
-    rerun,
-    pinned: toPinnedPlan(executedPlan, events, context.times, check),
+    rerunRequest: rerun,
+    pinnedPlan: toPinnedPlan(executedPlan, events, context.times, check),
   };
 }

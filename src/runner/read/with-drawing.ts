@@ -1,10 +1,14 @@
 import { ChaosError } from '../../errors/chaos-error.ts';
 import { readTextFileIfExists } from '../../linux/fs/text-file.ts';
-import { annotationsPath, unusableDrawing, readDrawing } from '../../lab/clab/read-drawing.ts';
+import {
+  annotationsPath,
+  createFailedDrawing,
+  readNodePositions,
+} from '../../lab/clab/read-drawing.ts';
 import type { LabDrawing, Topology } from '../../lab/topology.ts';
 
 /** Adds the node positions that a topology editor saved next to the lab file, if there are any. */
-export function withDrawing(topology: Topology, labFile: string): Topology {
+export function withNodePositions(topology: Topology, labFile: string): Topology {
   const drawing = tryReadDrawing(labFile, topology);
   return drawing === undefined ? topology : { ...topology, drawing };
 }
@@ -14,10 +18,10 @@ function tryReadDrawing(labFile: string, { nodes }: Topology): LabDrawing | unde
   try {
     const text = readTextFileIfExists(file);
     const names = nodes.map(({ name }) => name);
-    return text === undefined ? undefined : readDrawing(text, file, names);
+    return text === undefined ? undefined : readNodePositions(text, file, names);
   } catch (error) {
     // The file is too large, binary or unreadable. The lab works without it.
-    if (error instanceof ChaosError) return unusableDrawing(file, error.message);
+    if (error instanceof ChaosError) return createFailedDrawing(file, error.message);
     throw error;
   }
 }

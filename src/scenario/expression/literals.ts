@@ -11,11 +11,11 @@ export type ComparisonOperator = Extract<BinaryOperator, '==' | '!=' | '<' | '<=
 
 /** One side of a comparison, before and after its parameters were resolved. */
 export interface ComparisonOperand {
-  readonly written: Expression;
-  readonly checked: Expression;
+  readonly original: Expression;
+  readonly resolved: Expression;
 }
 
-const MIRRORED: Readonly<Record<ComparisonOperator, ComparisonOperator>> = {
+const SWAPPED_OPERATORS: Readonly<Record<ComparisonOperator, ComparisonOperator>> = {
   '==': '==',
   '!=': '!=',
   '<': '>',
@@ -30,54 +30,55 @@ const MIRRORED: Readonly<Record<ComparisonOperator, ComparisonOperator>> = {
  *
  * @throws ExpressionError
  */
-export function rejectImpossible(
+export function rejectImpossibleComparison(
   operator: ComparisonOperator,
   left: ComparisonOperand,
   right: ComparisonOperand,
   signals: ReadonlyMap<string, KnownSignal>,
 ): void {
-  const [first, second] = [left, right].map(({ checked }) =>
-    checked.type === 'signal' ? signals.get(checked.path) : undefined,
+  const [first, second] = [left, right].map(({ resolved }) =>
+    resolved.type === 'signal' ? signals.get(resolved.path) : undefined,
   );
-  if (first !== undefined && second !== undefined) rejectDisjoint(first, second, right);
-  else if (first !== undefined) rejectConstant(first, operator, right);
-  else if (second !== undefined) rejectConstant(second, MIRRORED[operator], left);
+  if (first !== undefined && second !== undefined) rejectDisjointStates(first, second, right);
+  else if (first !== undefined) rejectImpossibleConstant(first, operator, right);
+  else if (second !== undefined)
+    rejectImpossibleConstant(second, SWAPPED_OPERATORS[operator], left);
 }
 
-function rejectDisjoint(
+function rejectDisjointStates(
   first: KnownSignal,
   second: KnownSignal,
-  { written }: ComparisonOperand,
+  { original }: ComparisonOperand,
 ): void {
   const [firstStates, secondStates] = [first.states, second.states];
   if (firstStates === undefined || secondStates === undefined) return;
   if (firstStates.some((state) => secondStates.includes(state))) return;
   const message = `${first.path} and ${second.path} have no state in common`;
-  throw new ExpressionError(written.offset, message, {
+  throw new ExpressionError(original.offset, message, {
     expected: `a signal that can be one of ${firstStates.join(', ')}`,
   });
 }
 
-function rejectConstant(
+function rejectImpossibleConstant(
   signal: KnownSignal,
   operator: ComparisonOperator,
   operand: ComparisonOperand,
 ): void {
-  const { written, checked } = operand;
-  if (getSignalPaths(checked).length > 0) return;
-  const value = evaluate(checked, () => null);
-  const isComputed = printExpression(written).includes('$');
+  const { original, resolved } = operand;
+  if (getSignalPaths(resolved).length > 0) return;
+  const value = evaluate(resolved, () => null);
+  const usesParams = printExpression(original).includes('$');
   const problem =
     typeof value === 'string'
       ? findStateProblem(signal, value)
       : typeof value === 'number'
-        ? findNumberProblem(signal, operator, value, isComputed)
+        ? findNumberProblem(signal, operator, value, usesParams)
         : undefined;
   if (problem === undefined) return;
-  const isFromParams = written.type === 'param' || (isComputed && typeof value === 'number');
-  throw new ExpressionError(written.offset, problem.message, {
+  const isFromParams = original.type === 'param' || (usesParams && typeof value === 'number');
+  throw new ExpressionError(original.offset, problem.message, {
     ...problem,
-    hint: isFromParams ? `the value comes from ${printExpression(written)}` : undefined,
+    hint: isFromParams ? `the value comes from ${printExpression(original)}` : undefined,
   });
 }
 
@@ -102,7 +103,7 @@ function findNumberProblem(
   { path, valueType, range }: KnownSignal,
   operator: ComparisonOperator,
   value: number,
-  isComputed: boolean,
+  usesParams: boolean,
 ): LiteralProblem | undefined {
   if (range === undefined || valueType === 'boolean' || valueType === 'state') return undefined;
   const { min, max = Infinity, isInteger = false } = range;
@@ -115,7 +116,7 @@ function findNumberProblem(
     return { message: `${path} can never be ${format(value)}`, expected, near: format(nearest) };
   }
   const isNeverTrue = (operator === '<' && value === min) || (operator === '>' && value === max);
-  if (!isNeverTrue || isComputed) return undefined;
+  if (!isNeverTrue || usesParams) return undefined;
   return {
     message: `${path} can never be ${operator === '<' ? 'below' : 'above'} ${format(value)}`,
     expected,

@@ -16,7 +16,7 @@ export type ParsedWindow =
  */
 export function parseExpression(source: string): Expression {
   const parser = new ExpressionParser(source);
-  const expression = parser.expression();
+  const expression = parser.parseOr();
   parser.expectEnd();
   return expression;
 }
@@ -29,16 +29,16 @@ export function parseWindow(source: string): ParsedWindow {
   const parser = new ExpressionParser(source);
   if (parser.takeWord('each')) {
     parser.expectWord('step', "after 'each'");
-    const offset = parser.optionalOffset();
+    const offset = parser.parseOptionalOffset();
     parser.expectEnd();
     return { type: 'each-step', offset };
   }
-  const from = parser.expression();
+  const from = parser.parseOr();
   if (!parser.takeSymbol('..')) {
     parser.expectEnd();
     return { type: 'single', of: from };
   }
-  const to = parser.expression();
+  const to = parser.parseOr();
   parser.expectEnd();
   return { type: 'range', from, to };
 }
@@ -53,8 +53,8 @@ export function parseRange(source: string): { readonly from: Expression; readonl
   return window;
 }
 
-const comparisons: readonly BinaryOperator[] = ['==', '!=', '<', '<=', '>', '>='];
-const reserved = new Set(['and', 'or', 'not', 'in', 'true', 'false']);
+const COMPARISON_OPERATORS: readonly BinaryOperator[] = ['==', '!=', '<', '<=', '>', '>='];
+const RESERVED_WORDS = new Set(['and', 'or', 'not', 'in', 'true', 'false']);
 const MAX_DEPTH = 100;
 /** Longer operator chains are built as a balanced tree. */
 const MAX_LINEAR_CHAIN = 64;
@@ -62,7 +62,7 @@ const MAX_LINEAR_CHAIN = 64;
 class ExpressionParser {
   readonly #source: string;
   readonly #tokens: readonly ExpressionToken[];
-  #next = 0;
+  #tokenIndex = 0;
   #depth = 0;
 
   constructor(source: string) {
@@ -71,19 +71,19 @@ class ExpressionParser {
   }
 
   get #token(): ExpressionToken {
-    const token = this.#tokens[this.#next] ?? this.#tokens.at(-1);
+    const token = this.#tokens[this.#tokenIndex] ?? this.#tokens.at(-1);
     if (token === undefined) throw new Error('the token list has no end token');
     return token;
   }
 
-  expression(): Expression {
+  parseOr(): Expression {
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(this.#token.offset, 'the expression is nested too deeply');
-    const terms = [this.#and()];
-    while (this.takeWord('or')) terms.push(this.#and());
+    const terms = [this.#parseAnd()];
+    while (this.takeWord('or')) terms.push(this.#parseAnd());
     this.#depth -= 1;
-    return this.#chain('or', terms);
+    return this.#joinTerms('or', terms);
   }
 
   expectEnd(): void {
@@ -98,7 +98,7 @@ class ExpressionParser {
 
   /** Recognizes common typos from the previous and the current token. */
   #diagnoseTypo(): ExpressionError | undefined {
-    const [before, token, next] = [-1, 0, 1].map((by) => this.#tokens[this.#next + by]);
+    const [before, token, next] = [-1, 0, 1].map((by) => this.#tokens[this.#tokenIndex + by]);
     if (before === undefined || token === undefined) return undefined;
     const getText = ({ offset, length }: ExpressionToken): string =>
       this.#source.slice(offset, offset + length);
@@ -125,7 +125,7 @@ class ExpressionParser {
     }
     if (token.type !== 'name') return undefined;
     const word = second.toLowerCase();
-    if (reserved.has(word)) {
+    if (RESERVED_WORDS.has(word)) {
       return new ExpressionError(token.offset, `unexpected '${second}'`, {
         hint: `write '${word}'`,
       });
@@ -140,18 +140,18 @@ class ExpressionParser {
   }
 
   /** Parses the optional offset after `each step`, such as `+ 10s`. */
-  optionalOffset(): Expression | null {
+  parseOptionalOffset(): Expression | null {
     if (this.#token.type === 'end') return null;
     const sign = this.takeSymbol('+') ? '+' : this.takeSymbol('-') ? '-' : undefined;
     if (sign === undefined) return (this.expectEnd(), null);
-    const value = this.#product();
+    const value = this.#parseProduct();
     if (sign === '+') return value;
     return { type: 'negative', of: value, offset: value.offset, length: value.length };
   }
 
   takeWord(word: string): boolean {
     if (this.#token.type !== 'name' || this.#token.value !== word) return false;
-    this.#next += 1;
+    this.#tokenIndex += 1;
     return true;
   }
 
@@ -162,112 +162,122 @@ class ExpressionParser {
 
   takeSymbol(symbol: Punctuation): boolean {
     if (this.#token.type !== 'symbol' || this.#token.value !== symbol) return false;
-    this.#next += 1;
+    this.#tokenIndex += 1;
     return true;
   }
 
-  #and(): Expression {
-    const terms = [this.#not()];
-    while (this.takeWord('and')) terms.push(this.#not());
-    return this.#chain('and', terms);
+  #parseAnd(): Expression {
+    const terms = [this.#parseNot()];
+    while (this.takeWord('and')) terms.push(this.#parseNot());
+    return this.#joinTerms('and', terms);
   }
 
   /**
    * Joins terms with an associative operator. Short chains group from the left. Long chains become a balanced tree,
    * because expressions are traversed recursively.
    */
-  #chain(operator: BinaryOperator, terms: readonly Expression[]): Expression {
+  #joinTerms(operator: BinaryOperator, terms: readonly Expression[]): Expression {
     const [first, ...others] = terms;
     if (first === undefined) throw new Error('an operator chain needs at least one term');
     if (terms.length <= MAX_LINEAR_CHAIN) {
-      return others.reduce((left, right) => this.#binary(operator, left, right), first);
+      return others.reduce((left, right) => this.#createBinary(operator, left, right), first);
     }
     const middle = Math.ceil(terms.length / 2);
     const [left, right] = [terms.slice(0, middle), terms.slice(middle)];
-    return this.#binary(operator, this.#chain(operator, left), this.#chain(operator, right));
+    return this.#createBinary(
+      operator,
+      this.#joinTerms(operator, left),
+      this.#joinTerms(operator, right),
+    );
   }
 
-  #not(): Expression {
+  #parseNot(): Expression {
     const { offset } = this.#token;
-    if (!this.takeWord('not')) return this.#comparison();
+    if (!this.takeWord('not')) return this.#parseComparison();
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(offset, 'the expression is nested too deeply');
-    const of = this.#not();
+    const of = this.#parseNot();
     this.#depth -= 1;
     return { type: 'not', of, offset, length: of.offset + of.length - offset };
   }
 
-  #comparison(): Expression {
-    const left = this.#sum();
-    const operator = this.#takeOperator(comparisons);
+  #parseComparison(): Expression {
+    const left = this.#parseSum();
+    const operator = this.#takeOperator(COMPARISON_OPERATORS);
     let result: Expression;
-    if (operator !== undefined) result = this.#binary(operator, left, this.#sum());
-    else if (this.takeWord('in')) result = this.#binary('in', left, this.#list());
+    if (operator !== undefined) result = this.#createBinary(operator, left, this.#parseSum());
+    else if (this.takeWord('in')) result = this.#createBinary('in', left, this.#parseList());
     else if (this.takeWord('not')) {
       this.expectWord('in', "after 'not'");
-      const of = this.#binary('in', left, this.#list());
+      const of = this.#createBinary('in', left, this.#parseList());
       result = { type: 'not', of, offset: of.offset, length: of.length };
     } else return left;
     const nextToken = this.#token;
-    if (nextToken.type === 'symbol' && comparisons.includes(nextToken.value as BinaryOperator)) {
+    if (
+      nextToken.type === 'symbol' &&
+      COMPARISON_OPERATORS.includes(nextToken.value as BinaryOperator)
+    ) {
       const hint = "write 'a < b and b < c'";
       throw new ExpressionError(nextToken.offset, 'comparisons cannot be chained', { hint });
     }
     return result;
   }
 
-  #sum(): Expression {
-    const first = this.#product();
+  #parseSum(): Expression {
+    const first = this.#parseProduct();
     const others: { readonly operator: BinaryOperator; readonly term: Expression }[] = [];
     for (;;) {
       const operator = this.#takeOperator(['+', '-']);
       if (operator === undefined) break;
-      others.push({ operator, term: this.#product() });
+      others.push({ operator, term: this.#parseProduct() });
     }
     if (others.length < MAX_LINEAR_CHAIN) {
-      return others.reduce((left, { operator, term }) => this.#binary(operator, left, term), first);
+      return others.reduce(
+        (left, { operator, term }) => this.#createBinary(operator, left, term),
+        first,
+      );
     }
     const terms = others.map(({ operator, term }): Expression => {
       if (operator === '+') return term;
       return { type: 'negative', of: term, offset: term.offset, length: term.length };
     });
-    return this.#chain('+', [first, ...terms]);
+    return this.#joinTerms('+', [first, ...terms]);
   }
 
-  #product(): Expression {
-    let left = this.#unary();
+  #parseProduct(): Expression {
+    let left = this.#parseUnary();
     for (let factors = 1; ; factors++) {
       const { offset } = this.#token;
       const operator = this.#takeOperator(['*', '/']);
       if (operator === undefined) return left;
       if (factors >= MAX_DEPTH) throw new ExpressionError(offset, 'too many factors');
-      left = this.#binary(operator, left, this.#unary());
+      left = this.#createBinary(operator, left, this.#parseUnary());
     }
   }
 
-  #unary(): Expression {
+  #parseUnary(): Expression {
     const { offset } = this.#token;
-    if (!this.takeSymbol('-')) return this.#primary();
+    if (!this.takeSymbol('-')) return this.#parsePrimary();
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH)
       throw new ExpressionError(offset, 'the expression is nested too deeply');
-    const of = this.#unary();
+    const of = this.#parseUnary();
     this.#depth -= 1;
     return { type: 'negative', of, offset, length: of.offset + of.length - offset };
   }
 
-  #primary(): Expression {
+  #parsePrimary(): Expression {
     const token = this.#token;
     const { offset, length } = token;
-    if (token.type === 'symbol' && token.value === '(') return this.#parenthesized(token);
-    if (token.type === 'end' || token.type === 'symbol') throw this.#expectedValue(token);
-    if (token.type === 'name' && reserved.has(token.value)) {
-      if (token.value !== 'true' && token.value !== 'false') throw this.#expectedValue(token);
-      this.#next += 1;
+    if (token.type === 'symbol' && token.value === '(') return this.#parseParenthesized(token);
+    if (token.type === 'end' || token.type === 'symbol') throw this.#expectedValueError(token);
+    if (token.type === 'name' && RESERVED_WORDS.has(token.value)) {
+      if (token.value !== 'true' && token.value !== 'false') throw this.#expectedValueError(token);
+      this.#tokenIndex += 1;
       return { type: 'boolean', value: token.value === 'true', offset, length };
     }
-    this.#next += 1;
+    this.#tokenIndex += 1;
     switch (token.type) {
       case 'quantity':
         return { type: 'quantity', dimension: token.dimension, value: token.value, offset, length };
@@ -288,21 +298,21 @@ class ExpressionParser {
     }
   }
 
-  #parenthesized(open: ExpressionToken): Expression {
-    this.#next += 1;
-    const inner = this.expression();
+  #parseParenthesized(open: ExpressionToken): Expression {
+    this.#tokenIndex += 1;
+    const inner = this.parseOr();
     const { offset } = this.#token;
     if (!this.takeSymbol(')')) throw new ExpressionError(offset, "expected ')'");
     return { ...inner, offset: open.offset, length: offset + 1 - open.offset };
   }
 
-  #list(): Expression {
+  #parseList(): Expression {
     const { offset } = this.#token;
     if (!this.takeSymbol('[')) {
       throw new ExpressionError(offset, "expected a list after 'in'", { expected: '[a, b]' });
     }
     const items: Expression[] = [];
-    do items.push(this.#sum());
+    do items.push(this.#parseSum());
     while (this.takeSymbol(','));
     const end = this.#token.offset + 1;
     if (!this.takeSymbol(']')) throw new ExpressionError(this.#token.offset, "expected ',' or ']'");
@@ -313,16 +323,16 @@ class ExpressionParser {
     const token = this.#token;
     if (token.type !== 'symbol') return undefined;
     const operator = operators.find((o) => o === token.value);
-    if (operator !== undefined) this.#next += 1;
+    if (operator !== undefined) this.#tokenIndex += 1;
     return operator;
   }
 
-  #binary(operator: BinaryOperator, left: Expression, right: Expression): Expression {
+  #createBinary(operator: BinaryOperator, left: Expression, right: Expression): Expression {
     const length = right.offset + right.length - left.offset;
     return { type: 'binary', operator, left, right, offset: left.offset, length };
   }
 
-  #expectedValue(token: ExpressionToken): ExpressionError {
+  #expectedValueError(token: ExpressionToken): ExpressionError {
     return new ExpressionError(token.offset, `unexpected ${this.#describe(token)}`, {
       expected: 'a signal, a number with its unit, or a parenthesis',
     });

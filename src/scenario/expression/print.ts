@@ -16,9 +16,9 @@ const precedence: Readonly<Record<BinaryOperator, number>> = {
   '*': 6,
   '/': 6,
 };
-const NOT = 3;
-const UNARY = 7;
-const PRIMARY = 8;
+const NOT_PRECEDENCE = 3;
+const UNARY_PRECEDENCE = 7;
+const PRIMARY_PRECEDENCE = 8;
 
 /** Prints an expression as parsable text, with as few parentheses as possible. */
 export function printExpression(expression: Expression): string {
@@ -34,9 +34,9 @@ export function printExpression(expression: Expression): string {
     case 'param':
       return `$${expression.name}`;
     case 'not':
-      return `not ${printOperand(expression.of, NOT)}`;
+      return `not ${printOperand(expression.of, NOT_PRECEDENCE)}`;
     case 'negative':
-      return `-${printOperand(expression.of, UNARY)}`;
+      return `-${printOperand(expression.of, UNARY_PRECEDENCE)}`;
     case 'list':
       return `[${expression.items.map((item) => printOperand(item, precedence['+'])).join(', ')}]`;
     case 'binary': {
@@ -57,7 +57,7 @@ function printOperand(expression: Expression, minPrecedence: number): string {
 
 function getPrecedence(expression: Expression): number {
   if (expression.type === 'binary') return precedence[expression.operator];
-  if (expression.type === 'not') return NOT;
-  if (expression.type === 'negative') return UNARY;
-  return PRIMARY;
+  if (expression.type === 'not') return NOT_PRECEDENCE;
+  if (expression.type === 'negative') return UNARY_PRECEDENCE;
+  return PRIMARY_PRECEDENCE;
 }

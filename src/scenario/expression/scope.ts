@@ -76,11 +76,13 @@ export function unknownSignalError(
   }
   const near = suggestName(path, signals.keys());
   const source = path.split('.', 1)[0] ?? path;
-  const siblings = [...signals.keys()].filter((known) => known.startsWith(`${source}.`));
+  const signalsOfSameSource = [...signals.keys()].filter((known) => known.startsWith(`${source}.`));
   const expected =
-    siblings.length > 0 && siblings.length <= 12 ? `one of ${siblings.join(', ')}` : undefined;
+    signalsOfSameSource.length > 0 && signalsOfSameSource.length <= 12
+      ? `one of ${signalsOfSameSource.join(', ')}`
+      : undefined;
   const hint =
-    siblings.length > 0
+    signalsOfSameSource.length > 0
       ? undefined
       : 'to list the signals of this scenario, run: chaos list signals FILE';
   return new ExpressionError(offset, `unknown signal '${path}'`, { near, expected, hint });

@@ -67,8 +67,8 @@ const unsupportedOperators: readonly (readonly [string, string])[] = [
 const spacePattern = /\s+/y;
 const stringPattern = /"([^"]*)"|'([^']*)'/y;
 const segmentPattern = /[A-Za-z_0-9]+(?:-+[A-Za-z_0-9]+)*/y;
-const nameStart = /[A-Za-z_]/;
-const indexKey = /\s*(?:"([^"]*)"|'([^']*)'|(\d+))\s*/y;
+const nameStartPattern = /[A-Za-z_]/;
+const indexKeyPattern = /\s*(?:"([^"]*)"|'([^']*)'|(\d+))\s*/y;
 const paramPattern = /\$([A-Za-z_][A-Za-z_0-9]*(?:-[A-Za-z_0-9]+)*)/y;
 
 /**
@@ -91,7 +91,7 @@ export function tokenize(source: string): readonly ExpressionToken[] {
 function readToken(source: string, offset: number): ExpressionToken {
   const character = source[offset] ?? '';
   if (/\d/.test(character)) return readQuantity(source, offset);
-  if (nameStart.test(character)) return readName(source, offset);
+  if (nameStartPattern.test(character)) return readName(source, offset);
   if (character === '"' || character === "'") {
     const match = matchAt(stringPattern, source, offset);
     if (match === null) throw new ExpressionError(offset, 'this string has no closing quote');
@@ -137,8 +137,10 @@ function suggestAscii(rest: string): string | undefined {
   const decimal = /^\.\d+[\w%]*/u.exec(rest)?.[0];
   if (decimal !== undefined) return `write 0${decimal}`;
   if (character === ':') return CLOCK_FORMAT_HINT;
-  const plain = character.normalize('NFKC');
-  return plain !== character && /^[!-~]+$/u.test(plain) ? `write ${plain}` : undefined;
+  const normalized = character.normalize('NFKC');
+  return normalized !== character && /^[!-~]+$/u.test(normalized)
+    ? `write ${normalized}`
+    : undefined;
 }
 
 function readQuantity(source: string, offset: number): ExpressionToken {
@@ -176,12 +178,12 @@ function readName(source: string, offset: number): ExpressionToken {
 /** Reads `["spine1","leaf1"]` or `[1]` directly after a name, and returns it in canonical form without spaces. */
 function readInstanceKeys(
   source: string,
-  open: number,
+  openBracketOffset: number,
 ): { readonly text: string; readonly end: number } {
   const keys: string[] = [];
-  let end = open + 1;
+  let end = openBracketOffset + 1;
   for (;;) {
-    const match = matchAt(indexKey, source, end);
+    const match = matchAt(indexKeyPattern, source, end);
     if (match === null) {
       const hint =
         'write an index as x["a","b"] or cut[1]; put a space between \'in\' and its list: x in [a, b]';
@@ -191,10 +193,10 @@ function readInstanceKeys(
     }
     keys.push(match[3] ?? JSON.stringify(match[1] ?? match[2] ?? ''));
     end += match[0].length;
-    const sign = source[end];
+    const separator = source[end];
     end += 1;
-    if (sign === ']') return { text: `[${keys.join(',')}]`, end };
-    if (sign !== ',') throw new ExpressionError(end - 1, "expected ',' or ']'");
+    if (separator === ']') return { text: `[${keys.join(',')}]`, end };
+    if (separator !== ',') throw new ExpressionError(end - 1, "expected ',' or ']'");
   }
 }
 

@@ -11,7 +11,11 @@ import {
 import type { TypedExpression } from './dimensions.ts';
 import { evaluate } from './evaluate.ts';
 import { ExpressionError } from './expression-error.ts';
-import { rejectImpossible, type ComparisonOperator, type ComparisonOperand } from './literals.ts';
+import {
+  rejectImpossibleComparison,
+  type ComparisonOperator,
+  type ComparisonOperand,
+} from './literals.ts';
 import { printExpression } from './print.ts';
 import { unknownSignalError } from './scope.ts';
 import type { ExpressionScope, ExpressionType, ParamValue } from './scope.ts';
@@ -33,16 +37,16 @@ export function checkExpressionAs(
   scope: ExpressionScope,
   type: ExpressionType,
 ): Expression {
-  const found = checkExpression(expression, scope);
-  if (found.type !== type) throw wrongTypeError(expression, found.type, type);
-  return found.expression;
+  const typed = checkExpression(expression, scope);
+  if (typed.type !== type) throw wrongTypeError(expression, typed.type, type);
+  return typed.expression;
 }
 
 /**
  * Evaluates an expression that reads only parameters.
  * @throws ExpressionError
  */
-export function foldParams(
+export function evaluateParamExpression(
   expression: Expression,
   params: ReadonlyMap<string, ParamValue>,
 ): ParamValue {
@@ -61,15 +65,15 @@ export function foldParams(
 
 function wrongTypeError(
   expression: Expression,
-  found: ExpressionType,
+  actualType: ExpressionType,
   expectedType: ExpressionType,
 ): ExpressionError {
   const text = printExpression(expression);
   const expected =
     expectedType === 'boolean'
-      ? `a condition such as ${exampleCondition(expression, found)}`
+      ? `a condition such as ${formatExampleCondition(expression, actualType)}`
       : getTypeName(expectedType);
-  if (expression.type === 'quantity' && found === 'count' && expectedType === 'duration') {
+  if (expression.type === 'quantity' && actualType === 'count' && expectedType === 'duration') {
     return new ExpressionError(
       expression.offset,
       `${text} has no unit; write ${text}s or ${text}ms`,
@@ -78,7 +82,7 @@ function wrongTypeError(
   }
   return new ExpressionError(
     expression.offset,
-    `${describeType(expression, found)}, not ${getShortTypeName(expectedType)}`,
+    `${describeType(expression, actualType)}, not ${getShortTypeName(expectedType)}`,
     { expected },
   );
 }
@@ -95,7 +99,7 @@ const EXAMPLE_COMPARISONS: Readonly<Record<ExpressionType, string>> = {
 };
 
 /** Returns an example condition, using the user's signal if the expression is one. */
-function exampleCondition(expression: Expression, type: ExpressionType): string {
+function formatExampleCondition(expression: Expression, type: ExpressionType): string {
   return expression.type === 'signal'
     ? `${expression.path} ${EXAMPLE_COMPARISONS[type]}`
     : 'ping.loss < 5%';
@@ -107,7 +111,7 @@ function describeType(expression: Expression, type: ExpressionType): string {
 }
 
 function toOperand(written: Expression, { expression }: TypedExpression): ComparisonOperand {
-  return { written, checked: expression };
+  return { original: written, resolved: expression };
 }
 
 class TypeChecker {
@@ -227,7 +231,7 @@ class TypeChecker {
     right: TypedExpression,
   ): TypedExpression {
     assertSameType(expression, left, right);
-    rejectImpossible(
+    rejectImpossibleComparison(
       operator,
       toOperand(expression.left, left),
       toOperand(expression.right, right),
@@ -243,7 +247,7 @@ class TypeChecker {
     const items = list.items.map((item) => {
       const [, checked] = this.#checkEqualityOperands(expression.left, item);
       assertSameType(expression, left, checked, item.offset);
-      rejectImpossible(
+      rejectImpossibleComparison(
         '==',
         toOperand(expression.left, left),
         toOperand(item, checked),

@@ -7,7 +7,7 @@ const POLL_INTERVAL_MS = 1000;
 const RETRY_INTERVAL_MS = 5000;
 
 const pagePath = window.location.pathname;
-const data = document.getElementById('data');
+const dataElement = document.getElementById('data');
 const statusBar = document.createElement('aside');
 statusBar.className = 'live';
 statusBar.setAttribute('aria-label', 'Live status');
@@ -35,11 +35,11 @@ async function pollOnce(): Promise<boolean> {
     return false;
   }
   showStatus(state);
-  if (state.version !== shownVersion && data !== null) {
+  if (state.version !== shownVersion && dataElement !== null) {
     const text = await (await fetchFromServer('data'))?.text();
     if (text === undefined) return true;
-    data.textContent = text;
-    data.dispatchEvent(new Event('change'));
+    dataElement.textContent = text;
+    dataElement.dispatchEvent(new Event('change'));
     shownVersion = state.version;
   }
   return true;
@@ -47,9 +47,9 @@ async function pollOnce(): Promise<boolean> {
 
 /** Updates the status bar only if its content changed, so that text selections and screen readers are not disturbed. */
 function showStatus({ status, running }: LiveState): void {
-  const next = JSON.stringify([status, running]);
-  if (next === lastStatus) return;
-  lastStatus = next;
+  const serializedStatus = JSON.stringify([status, running]);
+  if (serializedStatus === lastStatus) return;
+  lastStatus = serializedStatus;
   statusBar.classList.remove('lost');
   statusBar.replaceChildren(
     ...(status === '' ? [] : [createText(status)]),

@@ -16,7 +16,7 @@ const HEADER_BYTES = 8;
 const IFA = { ADDRESS: 1, LOCAL: 2, CACHEINFO: 6, FLAGS: 8, RT_PRIORITY: 9, PROTO: 11 } as const;
 const IFA_F_TEMPORARY = 0x01;
 /** IFA_PROTO of addresses that come back by themselves: loopback, SLAAC, link-local, keepalived. */
-const SELF_RESTORING: readonly number[] = [1, 2, 3, 18];
+const SELF_RESTORING_PROTOCOLS: readonly number[] = [1, 2, 3, 18];
 
 /**
  * Returns the configured IPv6 addresses of these interfaces, oldest first. IPv4 addresses survive a link that goes
@@ -33,7 +33,7 @@ export function saveAddresses(
     .filter((body) => (body.readUInt8(2) & IFA_F_TEMPORARY) === 0)
     .filter((body) => {
       const protocol = decodeAttributes(body, HEADER_BYTES).get(IFA.PROTO)?.readUInt8(0) ?? 0;
-      return !SELF_RESTORING.includes(protocol);
+      return !SELF_RESTORING_PROTOCOLS.includes(protocol);
     })
     .reverse()
     .sort((a, b) => createdAt(a) - createdAt(b));
@@ -46,15 +46,15 @@ export function buildAddressRequests(
 ): readonly NetlinkRequest[] {
   return saved.flatMap((body) => {
     const attributes = decodeAttributes(body, HEADER_BYTES);
-    const remaining = (offset: number): number => {
+    const remainingLifetimeS = (offset: number): number => {
       const lifetimeS = attributes.get(IFA.CACHEINFO)?.readUInt32LE(offset) ?? U32_MAX;
       return lifetimeS === U32_MAX ? lifetimeS : Math.max(0, lifetimeS - elapsedS);
     };
-    const [preferredS, validS] = [remaining(0), remaining(4)];
+    const [preferredS, validS] = [remainingLifetimeS(0), remainingLifetimeS(4)];
     if (validS === 0) return [];
     const address = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(16);
     return {
-      about: `address ${formatIpBytes(address)}`,
+      description: `address ${formatIpBytes(address)}`,
       type: RTM_ADDRESS.NEW,
       flags: NLM_F.CREATE | NLM_F.EXCL,
       body: Buffer.concat([

@@ -1,6 +1,6 @@
 import type { NetlinkSocket } from '../../linux/netlink/socket.ts';
 import type { NetlinkRequest } from '../../linux/netlink/message.ts';
-import { decodeAddress, dumpAddresses } from '../../linux/rtnetlink/address.ts';
+import { decodeAddress, dumpAddressesRequest } from '../../linux/rtnetlink/address.ts';
 import { RTM_ROUTE } from '../../linux/rtnetlink/route.ts';
 import { toNetworkPrefix } from '../../net/ip-prefix.ts';
 import type { SavedNetwork } from '../undo-action.ts';
@@ -24,7 +24,7 @@ export function findSubnetsWithoutRoute(
 ): InterfaceSubnets {
   const routes = listRoutes(socket);
   return socket
-    .dump(dumpAddresses(), decodeAddress)
+    .dump(dumpAddressesRequest(), decodeAddress)
     .filter(({ index }) => indexes.has(index))
     .map(({ index, address }) => ({ index, prefix: toNetworkPrefix(address) }))
     .filter((subnet) => !routes.some((route) => isConnectedRoute(route, subnet)));
@@ -39,7 +39,7 @@ export function buildConnectedRouteDeletions(
   return listRoutes(socket)
     .filter((route) => subnets.some((subnet) => isConnectedRoute(route, subnet)))
     .map((route) => ({
-      ...{ about: `the deletion of route ${route.prefix}`, type: RTM_ROUTE.DEL, flags: 0 },
+      ...{ description: `the deletion of route ${route.prefix}`, type: RTM_ROUTE.DEL, flags: 0 },
       body: encodeRoute({ ...route, expiresS: null }),
     }));
 }
@@ -52,6 +52,6 @@ function isConnectedRoute(
     route.protocol === RTPROT_KERNEL &&
     route.prefix === prefix &&
     !route.isForOwnAddress &&
-    route.hops.some((hop) => hop.index === index && hop.gateway === null)
+    route.hops.some((hop) => hop.interfaceIndex === index && hop.gateway === null)
   );
 }

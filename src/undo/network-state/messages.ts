@@ -9,12 +9,14 @@ export const NESTED = 0x8000;
  * Route protocols (linux/rtnetlink.h, FRR's rt_protos) whose owner adds its routes and next hops again when an interface
  * comes back: the kernel, router advertisements and routing daemons. Restoring those would leave stale copies.
  */
-const SELF_RESTORING: readonly number[] = [1, 2, 8, 9, 10, 11, 12, 13, 14, 15, 17, 18, 42];
+const SELF_RESTORING_PROTOCOLS: readonly number[] = [
+  1, 2, 8, 9, 10, 11, 12, 13, 14, 15, 17, 18, 42,
+];
 const FRR_PROTOCOLS = { first: 186, last: 198 } as const;
 
 export function isStaticProtocol(protocol: number): boolean {
   const isFrr = protocol >= FRR_PROTOCOLS.first && protocol <= FRR_PROTOCOLS.last;
-  return !isFrr && !SELF_RESTORING.includes(protocol);
+  return !isFrr && !SELF_RESTORING_PROTOCOLS.includes(protocol);
 }
 
 export function isIpMessage(body: Buffer): boolean {
@@ -24,11 +26,13 @@ export function isIpMessage(body: Buffer): boolean {
 /** Returns copies of all messages that a dump request produces. */
 export function dumpBodies(
   socket: NetlinkSocket,
-  about: string,
+  description: string,
   type: number,
   header: Buffer,
 ): readonly Buffer[] {
-  return socket.dump({ about, type, flags: 0, body: header }, ({ body }) => Buffer.from(body));
+  return socket.dump({ description, type, flags: 0, body: header }, ({ body }) =>
+    Buffer.from(body),
+  );
 }
 
 /** Encodes the attributes of the listed types. A type may carry the NESTED flag. */

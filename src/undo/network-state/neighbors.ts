@@ -23,14 +23,17 @@ export function saveNeighbors(
 export function buildNeighborRequests(
   socket: NetlinkSocket,
   saved: readonly Buffer[],
-  up: ReadonlySet<number>,
+  upInterfaces: ReadonlySet<number>,
 ): readonly NetlinkRequest[] {
   if (saved.length === 0) return [];
-  const present = new Set(listStatic(socket).map(getKey));
+  const existingKeys = new Set(listStatic(socket).map(getKey));
   return saved
-    .filter((body) => up.has(getNeighborInterfaceIndex(body)) && !present.has(getKey(body)))
+    .filter(
+      (body) =>
+        upInterfaces.has(getNeighborInterfaceIndex(body)) && !existingKeys.has(getKey(body)),
+    )
     .map((body) => ({
-      about: `neighbor ${getAddress(body)}`,
+      description: `neighbor ${getAddress(body)}`,
       type: RTM_NEIGHBOR.NEW,
       flags: NLM_F.CREATE | NLM_F.REPLACE,
       body: Buffer.concat([

@@ -21,10 +21,10 @@ const RTNH_F_ONLINK = 4;
 
 /** A next-hop object (`ip nexthop`), or a group of them. */
 export interface NextHopObject {
-  readonly body: Buffer;
+  readonly netlinkBody: Buffer;
   readonly id: number;
   /** The interface; 0 for a group or a black hole. */
-  readonly index: number;
+  readonly interfaceIndex: number;
   /** The entries of a group (struct nexthop_grp) by next-hop id, in order. */
   readonly members: ReadonlyMap<number, Buffer>;
 }
@@ -37,7 +37,7 @@ export function parseNextHop(body: Buffer): NextHopObject {
     members.set(group.readUInt32LE(offset), group.subarray(offset, offset + MEMBER_BYTES));
   }
   const readU32 = (type: number): number => attributes.get(type)?.readUInt32LE(0) ?? 0;
-  return { body, id: readU32(NHA.ID), index: readU32(NHA.OIF), members };
+  return { netlinkBody: body, id: readU32(NHA.ID), interfaceIndex: readU32(NHA.OIF), members };
 }
 
 export function listNextHops(socket: NetlinkSocket): readonly NextHopObject[] {
@@ -45,8 +45,8 @@ export function listNextHops(socket: NetlinkSocket): readonly NextHopObject[] {
   return dumpBodies(socket, 'list next hops', RTM_NEXTHOP.GET, header).map(parseNextHop);
 }
 
-export function isStaticNextHop({ body }: NextHopObject): boolean {
-  return isStaticProtocol(body.readUInt8(2));
+export function isStaticNextHop({ netlinkBody }: NextHopObject): boolean {
+  return isStaticProtocol(netlinkBody.readUInt8(2));
 }
 
 /** Returns the next hops on these interfaces, followed by the groups that contain them. */
@@ -54,7 +54,7 @@ export function findNextHopsOn(
   all: readonly NextHopObject[],
   indexes: ReadonlySet<number>,
 ): readonly NextHopObject[] {
-  const direct = all.filter(({ index }) => indexes.has(index));
+  const direct = all.filter(({ interfaceIndex }) => indexes.has(interfaceIndex));
   return [...direct, ...all.filter(({ members }) => direct.some(({ id }) => members.has(id)))];
 }
 
@@ -62,10 +62,13 @@ export function findNextHopsOn(
 export function buildNextHopRequests(
   saved: readonly NextHopObject[],
   current: readonly NextHopObject[],
-  up: ReadonlySet<number>,
+  upInterfaces: ReadonlySet<number>,
 ): readonly NetlinkRequest[] {
   return saved
-    .filter(({ id, index }) => up.has(index) && !current.some((each) => each.id === id))
+    .filter(
+      ({ id, interfaceIndex }) =>
+        upInterfaces.has(interfaceIndex) && !current.some((each) => each.id === id),
+    )
     .map((nextHop) => buildRequest(nextHop, []));
 }
 
@@ -79,15 +82,15 @@ export function buildNextHopGroupRequests(
 ): readonly NetlinkRequest[] {
   const byId = new Map(current.map((each) => [each.id, each]));
   return saved.flatMap((group) => {
-    const present = byId.get(group.id)?.members ?? new Map<number, Buffer>();
+    const currentMembers = byId.get(group.id)?.members ?? new Map<number, Buffer>();
     const restorable = [...group.members].filter(([id]) => byId.has(id));
-    const others = [...present].filter(([id]) => !group.members.has(id));
+    const others = [...currentMembers].filter(([id]) => !group.members.has(id));
     const members = [...restorable, ...others];
     // The order decides which flows use which member, and only a message with all members preserves it.
     const isComplete =
       others.length > 0
-        ? restorable.every(([id]) => present.has(id))
-        : members.map(([id]) => id).join() === [...present.keys()].join();
+        ? restorable.every(([id]) => currentMembers.has(id))
+        : members.map(([id]) => id).join() === [...currentMembers.keys()].join();
     if (isComplete) return [];
     return buildRequest(
       group,
@@ -96,17 +99,20 @@ export function buildNextHopGroupRequests(
   });
 }
 
-function buildRequest({ body, id }: NextHopObject, members: readonly Buffer[]): NetlinkRequest {
+function buildRequest(
+  { netlinkBody, id }: NextHopObject,
+  members: readonly Buffer[],
+): NetlinkRequest {
   // The kernel rejects the scope and the state flags that it reports.
-  const header = Buffer.of(body.readUInt8(0), 0, body.readUInt8(2), 0, 0, 0, 0, 0);
-  header.writeUInt32LE(body.readUInt32LE(4) & RTNH_F_ONLINK, 4);
-  const attributes = decodeAttributes(body, HEADER_BYTES);
+  const header = Buffer.of(netlinkBody.readUInt8(0), 0, netlinkBody.readUInt8(2), 0, 0, 0, 0, 0);
+  header.writeUInt32LE(netlinkBody.readUInt32LE(4) & RTNH_F_ONLINK, 4);
+  const attributes = decodeAttributes(netlinkBody, HEADER_BYTES);
   const resilient = attributes.get(NHA.RES_GROUP);
   if (resilient !== undefined) {
     attributes.set(NHA.RES_GROUP, pickAttributes(decodeAttributes(resilient), RES_GROUP_SETTINGS));
   }
   return {
-    about: `next hop ${id}`,
+    description: `next hop ${id}`,
     type: RTM_NEXTHOP.NEW,
     flags: NLM_F.CREATE | NLM_F.REPLACE,
     body: Buffer.concat([

@@ -18,7 +18,7 @@ import { buildRouteRequests } from './routes.ts';
 import { monotonicMs } from './save.ts';
 
 /** A next-hop object needs carrier, and a route with an IPv6 `src` needs duplicate address detection to finish. */
-const WAIT_MS = 5000;
+const RETRY_TIMEOUT_MS = 5000;
 const POLL_MS = 50;
 const MAX_SHOWN_ERRORS = 3;
 
@@ -30,17 +30,17 @@ export async function restoreNetwork(
   node: Pick<UndoNode, 'inNet'>,
   saved: SavedNetwork,
 ): Promise<void> {
-  const deadlineMs = monotonicMs() + WAIT_MS;
-  for (let previous = Infinity; ;) {
+  const deadlineMs = monotonicMs() + RETRY_TIMEOUT_MS;
+  for (let previousErrorCount = Infinity; ;) {
     const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved)));
     if (errors.length === 0) return;
     // A gateway may be reachable only through a route that this pass has just added.
-    if (errors.length >= previous) {
+    if (errors.length >= previousErrorCount) {
       if (monotonicMs() > deadlineMs)
         throw new Error(`could not restore ${summarizeErrors(errors)}`);
       await wait(POLL_MS);
     }
-    previous = errors.length;
+    previousErrorCount = errors.length;
   }
 }
 
@@ -49,20 +49,25 @@ function restoreOnce(socket: NetlinkSocket, saved: SavedNetwork): readonly strin
     bodies.map((body) => Buffer.from(body, 'base64'));
   const elapsedS = Math.floor((monotonicMs() - (saved.savedAtMs ?? monotonicMs())) / 1000);
   const links = socket.dump(dumpLinks(), decodeLink);
-  const up = new Set(links.filter(({ adminUp }) => adminUp).map(({ index }) => index));
+  const upInterfaces = new Set(links.filter(({ adminUp }) => adminUp).map(({ index }) => index));
   // Querying a link makes the kernel apply a pending carrier change immediately.
   for (const { index, name } of links) socket.get([getLink(index, undefined, name)], () => null);
-  const addresses = decode(saved.addresses).filter((body) => up.has(body.readUInt32LE(4)));
+  const addresses = decode(saved.addresses).filter((body) =>
+    upInterfaces.has(body.readUInt32LE(4)),
+  );
   const nextHops = decode(saved.nextHops).map(parseNextHop);
   const errors = [
     ...sendEachRequest(socket, buildAddressRequests(addresses, elapsedS)),
-    ...sendEachRequest(socket, buildNeighborRequests(socket, decode(saved.neighbors), up)),
-    ...sendEachRequest(socket, buildNextHopRequests(nextHops, listNextHops(socket), up)),
+    ...sendEachRequest(
+      socket,
+      buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces),
+    ),
+    ...sendEachRequest(socket, buildNextHopRequests(nextHops, listNextHops(socket), upInterfaces)),
     ...sendEachRequest(socket, buildNextHopGroupRequests(nextHops, listNextHops(socket))),
   ];
   const missingNextHops = new Set(nextHops.map(({ id }) => id));
   for (const { id } of listNextHops(socket)) missingNextHops.delete(id);
-  const conditions = { current: listRoutes(socket), up, missingNextHops, elapsedS };
+  const conditions = { currentRoutes: listRoutes(socket), upInterfaces, missingNextHops, elapsedS };
   const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
   errors.push(...sendEachRequest(socket, routes));
   if (errors.length > 0) return errors;

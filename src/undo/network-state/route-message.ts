@@ -25,12 +25,12 @@ const TICKS_PER_S = 100;
 const OWN_ADDRESS_TYPES: readonly number[] = [2, 3, 4, 5];
 
 export interface RouteHop {
-  readonly index: number;
+  readonly interfaceIndex: number;
   readonly gateway: string | null;
   readonly flags: number;
   /** The weight minus one. */
-  readonly weight: number;
-  readonly settings: Buffer;
+  readonly weightMinusOne: number;
+  readonly encodedAttributes: Buffer;
 }
 
 /** A route of any table, with all the data needed to add it again. */
@@ -105,9 +105,9 @@ function parseHop(
 ): RouteHop {
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
   return {
-    ...{ index, weight, flags: flags & RTNH_F_ONLINK },
+    ...{ interfaceIndex: index, weightMinusOne: weight, flags: flags & RTNH_F_ONLINK },
     gateway: gateway === undefined ? null : formatIpBytes(gateway),
-    settings: pickAttributes(attributes, HOP_SETTINGS),
+    encodedAttributes: pickAttributes(attributes, HOP_SETTINGS),
   };
 }
 
@@ -117,7 +117,7 @@ function parseHop(
 export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): Buffer {
   const listed = nextHopId === 0 ? hops : [];
   const [first] = listed;
-  const isSingle = listed.length === 1 && first?.weight === 0;
+  const isSingle = listed.length === 1 && first?.weightMinusOne === 0;
   const header = Buffer.from(body.subarray(0, HEADER_BYTES));
   header.writeUInt32LE(isSingle ? first.flags : 0, 8);
   return Buffer.concat([
@@ -125,18 +125,18 @@ export function encodeRoute({ body, nextHopId, hops, expiresS }: RouteMessage): 
     pickAttributes(decodeAttributes(body, HEADER_BYTES), ROUTE_SETTINGS),
     ...(expiresS === null ? [] : [attribute(RTA.EXPIRES, encodeU32(expiresS))]),
     ...(isSingle
-      ? [attribute(RTA.OIF, encodeU32(first.index)), first.settings]
+      ? [attribute(RTA.OIF, encodeU32(first.interfaceIndex)), first.encodedAttributes]
       : encodeHops(listed)),
   ]);
 }
 
 function encodeHops(hops: readonly RouteHop[]): readonly Buffer[] {
   if (hops.length === 0) return [];
-  const encoded = hops.flatMap(({ index, flags, weight, settings }) => {
-    const header = Buffer.of(0, 0, flags, weight, 0, 0, 0, 0);
-    header.writeUInt16LE(HOP_HEADER_BYTES + settings.length, 0);
-    header.writeUInt32LE(index, 4);
-    return [header, settings];
+  const encoded = hops.flatMap(({ interfaceIndex, flags, weightMinusOne, encodedAttributes }) => {
+    const header = Buffer.of(0, 0, flags, weightMinusOne, 0, 0, 0, 0);
+    header.writeUInt16LE(HOP_HEADER_BYTES + encodedAttributes.length, 0);
+    header.writeUInt32LE(interfaceIndex, 4);
+    return [header, encodedAttributes];
   });
   return [attribute(RTA.MULTIPATH, Buffer.concat(encoded))];
 }

@@ -5,10 +5,10 @@ import { encodeRoute, type RouteHop, type RouteMessage } from './route-message.t
 /** Adds an IPv4 route after the routes with the same key instead of before them. */
 const NLM_F_APPEND = 0x800;
 
-interface RouteConditions {
-  readonly current: readonly RouteMessage[];
+interface CurrentRoutingState {
+  readonly currentRoutes: readonly RouteMessage[];
   /** The interfaces that are up. */
-  readonly up: ReadonlySet<number>;
+  readonly upInterfaces: ReadonlySet<number>;
   /** Next-hop objects that are missing because their interfaces are still down. */
   readonly missingNextHops: ReadonlySet<number>;
   readonly elapsedS: number;
@@ -20,13 +20,13 @@ interface RouteConditions {
  */
 export function buildRouteRequests(
   saved: readonly RouteMessage[],
-  { current, up, missingNextHops, elapsedS }: RouteConditions,
+  { currentRoutes, upInterfaces, missingNextHops, elapsedS }: CurrentRoutingState,
 ): readonly NetlinkRequest[] {
-  const byKey = groupByKey(current);
+  const byKey = groupByKey(currentRoutes);
   const seenKeys = new Set<string>();
-  const isUp = ({ index }: RouteHop): boolean => up.has(index);
+  const isUp = ({ interfaceIndex }: RouteHop): boolean => upInterfaces.has(interfaceIndex);
   return saved.flatMap((route) => {
-    const position = seenKeys.has(route.key) ? NLM_F_APPEND : 0;
+    const appendFlag = seenKeys.has(route.key) ? NLM_F_APPEND : 0;
     seenKeys.add(route.key);
     const expiresS = route.expiresS === null ? null : route.expiresS - elapsedS;
     if ((expiresS ?? 1) <= 0 || missingNextHops.has(route.nextHopId)) return [];
@@ -37,12 +37,12 @@ export function buildRouteRequests(
       each.preferredSource === route.preferredSource &&
       hops.filter(isUp).every((hop) => hasHop(each, hop));
     if (existing.some(isComplete)) return [];
-    const added = existing[0]?.hops.filter((hop) => !hasHop(route, hop)) ?? [];
+    const extraHops = existing[0]?.hops.filter((hop) => !hasHop(route, hop)) ?? [];
     return {
-      about: `route ${route.prefix}`,
+      description: `route ${route.prefix}`,
       type: RTM_ROUTE.NEW,
-      flags: NLM_F.CREATE | (existing.length > 0 ? NLM_F.REPLACE : position),
-      body: encodeRoute({ ...route, expiresS, hops: [...hops, ...added].filter(isUp) }),
+      flags: NLM_F.CREATE | (existing.length > 0 ? NLM_F.REPLACE : appendFlag),
+      body: encodeRoute({ ...route, expiresS, hops: [...hops, ...extraHops].filter(isUp) }),
     };
   });
 }
@@ -56,8 +56,8 @@ export function isSameRoute(a: RouteMessage, b: RouteMessage): boolean {
   return a.hops.some((hop) => hasHop(b, hop));
 }
 
-function hasHop({ hops }: RouteMessage, { index, gateway }: RouteHop): boolean {
-  return hops.some((hop) => hop.index === index && hop.gateway === gateway);
+function hasHop({ hops }: RouteMessage, { interfaceIndex, gateway }: RouteHop): boolean {
+  return hops.some((hop) => hop.interfaceIndex === interfaceIndex && hop.gateway === gateway);
 }
 
 function groupByKey(routes: readonly RouteMessage[]): ReadonlyMap<string, readonly RouteMessage[]> {

@@ -18,8 +18,8 @@ interface StackedInterface {
   readonly index: number;
   readonly adminUp: boolean;
   /** The interface of the same namespace that carries its frames, or 0. */
-  readonly lower: number;
-  readonly master: number;
+  readonly parentIndex: number;
+  readonly masterIndex: number;
 }
 
 /** The monotonic clock is the same for every process, so the watchdog can compute remaining lifetimes too. */
@@ -34,19 +34,19 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   const stacked = findAffectedInterfaces(
     index,
     links,
-    ({ index: lowerIndex }, other) => other.lower === lowerIndex,
+    ({ index: lowerIndex }, other) => other.parentIndex === lowerIndex,
   );
   const withoutCarrier = findAffectedInterfaces(
     index,
     links,
-    (link, other) => other.lower === link.index || other.index === link.master,
+    (link, other) => other.parentIndex === link.index || other.index === link.masterIndex,
   );
   const addresses = saveAddresses(socket, stacked);
   const sources = addresses.map(getAddress);
   const nextHops = findNextHopsOn(listNextHops(socket), withoutCarrier).filter(isStaticNextHop);
   const isAffected = (route: RouteMessage): boolean =>
     nextHops.some(({ id }) => id === route.nextHopId) ||
-    route.hops.some((hop) => stacked.has(hop.index)) ||
+    route.hops.some((hop) => stacked.has(hop.interfaceIndex)) ||
     // An IPv6 route over any interface loses its `src` together with the address.
     sources.includes(route.preferredSource ?? '');
   const routes = listRoutes(socket).filter(
@@ -75,8 +75,8 @@ export function saveRoutes(
 ): SavedNetwork {
   return {
     addresses: [],
-    routes: routes.map(({ body }) => toBase64(body)),
-    nextHops: nextHops.map(({ body }) => toBase64(body)),
+    routes: routes.map(({ body: netlinkBody }) => toBase64(netlinkBody)),
+    nextHops: nextHops.map(({ netlinkBody }) => toBase64(netlinkBody)),
     savedAtMs: monotonicMs(),
   };
 }
@@ -86,7 +86,7 @@ function listLinks(socket: NetlinkSocket): readonly StackedInterface[] {
     const { index, adminUp, master } = decodeLink(message);
     const attributes = decodeAttributes(message.body, LINK_HEADER_BYTES);
     const lower = attributes.has(IFLA.LINK_NETNSID) ? undefined : attributes.get(IFLA.LINK);
-    return { index, adminUp, master, lower: lower?.readUInt32LE(0) ?? 0 };
+    return { index, adminUp, masterIndex: master, parentIndex: lower?.readUInt32LE(0) ?? 0 };
   });
 }
 
@@ -108,7 +108,7 @@ function getAddress(body: Buffer): string {
     type: RTM_ADDRESS.NEW,
     flags: 0,
     sequence: 0,
-    port: 0,
+    portId: 0,
     body,
   });
   return address.slice(0, address.indexOf('/'));

@@ -10,7 +10,7 @@ import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { NodeCapture } from './node-capture.ts';
 import { FloodGate } from './flood-gate.ts';
 import type { LinkNamespaceReport, WireEndSpec } from '../link-namespace.ts';
-import { bothEnds, isDirect, type Wire } from '../links/wire.ts';
+import { bothEnds, isDirectWire, type Wire } from '../links/wire.ts';
 import {
   oppositeDirection,
   type Direction,
@@ -23,7 +23,7 @@ const BUFFER_BYTES = 16 << 20;
  * How long frames may wait in the socket. They have kernel timestamps, so no accuracy is lost. Batching turns a flood
  * of BPDUs on all links, or a frame that enters and leaves a wire, into a single wake-up.
  */
-const GATHER_NS = 5e6;
+const BATCH_DELAY_NS = 5e6;
 
 interface CapturePoint {
   readonly link: string;
@@ -32,7 +32,7 @@ interface CapturePoint {
 }
 
 /** The point at which a frame enters or leaves a wire. */
-export interface WirePassage extends WireDirection {
+export interface WireCapturePoint extends WireDirection {
   readonly stage: 'in' | 'out';
 }
 
@@ -43,12 +43,12 @@ export class ControlCapture {
   readonly #clock: TimestampConverter;
   readonly #epoll: Epoll;
   readonly #capture: PacketCapture;
-  readonly #points = new Map<number, CapturePoint>();
+  readonly #pointsByIfindex = new Map<number, CapturePoint>();
   /** The captures for direct wires, by node. */
-  readonly #nodes = new Map<string, NodeCapture>();
+  readonly #nodeCaptures = new Map<string, NodeCapture>();
   readonly #fds = new Set<number>();
-  readonly #gate = new FloodGate();
-  #sinceNs = 0;
+  readonly #floodGate = new FloodGate();
+  #lastDrainNs = 0;
   /** When to drain the sockets next, or Infinity if no frame is pending. */
   dueNs: number = Infinity;
 
@@ -70,68 +70,78 @@ export class ControlCapture {
   }
 
   /** Returns true if the descriptor is one of the capture's sockets. */
-  has(fd: number): boolean {
+  ownsFd(fd: number): boolean {
     return this.#fds.has(fd);
   }
 
   /** Registers a wire's devices. Call it again when they change. */
   registerWire(wire: Wire): void {
     const { link } = wire;
-    if (isDirect(wire)) {
-      for (const { side, spec, deviceIndex } of bothEnds(wire))
-        this.#nodeCapture(spec).registerInterface(deviceIndex, link, side === 'a' ? 'a>b' : 'b>a');
+    if (isDirectWire(wire)) {
+      for (const { side, spec, deviceIfindex } of bothEnds(wire))
+        this.#nodeCapture(spec).registerInterface(
+          deviceIfindex,
+          link,
+          side === 'a' ? 'a>b' : 'b>a',
+        );
       return;
     }
-    this.#points.set(wire.ends.a.deviceIndex, { link, direction: 'a>b' });
-    this.#points.set(wire.ends.b.deviceIndex, { link, direction: 'b>a' });
+    this.#pointsByIfindex.set(wire.ends.a.deviceIfindex, { link, direction: 'a>b' });
+    this.#pointsByIfindex.set(wire.ends.b.deviceIfindex, { link, direction: 'b>a' });
   }
 
   /** Locates a frame that was captured in the link namespace. Returns undefined if it is not on a wire. */
-  locateFrame({ ifindex, outgoing }: InterfaceFrame): WirePassage | undefined {
-    const point = this.#points.get(ifindex);
+  locateFrame({ ifindex, isOutgoing }: InterfaceFrame): WireCapturePoint | undefined {
+    const point = this.#pointsByIfindex.get(ifindex);
     if (point === undefined) return undefined;
     const { link, direction } = point;
-    return outgoing
+    return isOutgoing
       ? { link, direction: oppositeDirection(direction), stage: 'out' }
       : { link, direction, stage: 'in' };
   }
 
   #nodeCapture({ node, netnsFd }: WireEndSpec): NodeCapture {
-    const existing = this.#nodes.get(node);
+    const existing = this.#nodeCaptures.get(node);
     if (existing !== undefined) return existing;
     const capture = inNetns(netnsFd, () => new NodeCapture(this.#clock));
-    this.#nodes.set(node, capture);
+    this.#nodeCaptures.set(node, capture);
     for (const fd of capture.fds) this.#watch(fd);
     return capture;
   }
 
   /** Schedules a drain after a socket has become readable. */
   onReadable(nowNs: number): void {
-    if (this.dueNs === Infinity) this.dueNs = nowNs + GATHER_NS;
+    if (this.dueNs === Infinity) this.dueNs = nowNs + BATCH_DELAY_NS;
   }
 
   drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     this.dueNs = Infinity;
-    const gated = (each: LinkNamespaceReport): void => {
-      if (each.type === 'frame') this.#gate.pass(each, report);
+    const reportRateLimited = (each: LinkNamespaceReport): void => {
+      if (each.type === 'frame') this.#floodGate.reportUnlessDuplicate(each, report);
       else report(each);
     };
     this.#capture.drain((frame) => {
-      const passage = this.locateFrame(frame);
-      if (passage !== undefined)
-        gated({ type: 'frame', tNs: frame.tNs, ...passage, bytes: frame.bytes });
+      const capturePoint = this.locateFrame(frame);
+      if (capturePoint !== undefined)
+        reportRateLimited({ type: 'frame', tNs: frame.tNs, ...capturePoint, bytes: frame.bytes });
     });
-    const lost = this.#capture.takeDrops();
-    if (lost > 0)
-      report({ type: 'gap', source: 'capture', lost, sinceNs: this.#sinceNs, tNs: nowNs });
-    this.#sinceNs = nowNs;
-    for (const node of this.#nodes.values()) node.drain(nowNs, gated);
-    this.#gate.reportOmitted(nowNs, report);
-    for (const fd of this.#fds) this.#epoll.change(fd, EPOLL.IN + EPOLL.ONESHOT);
+    const droppedCount = this.#capture.takeDropCount();
+    if (droppedCount > 0)
+      report({
+        type: 'gap',
+        source: 'capture',
+        lost: droppedCount,
+        sinceNs: this.#lastDrainNs,
+        tNs: nowNs,
+      });
+    this.#lastDrainNs = nowNs;
+    for (const node of this.#nodeCaptures.values()) node.drain(nowNs, reportRateLimited);
+    this.#floodGate.reportOmitted(nowNs, report);
+    for (const fd of this.#fds) this.#epoll.modify(fd, EPOLL.IN + EPOLL.ONESHOT);
   }
 
   close(): void {
     this.#capture.close();
-    for (const node of this.#nodes.values()) node.close();
+    for (const node of this.#nodeCaptures.values()) node.close();
   }
 }

@@ -2,7 +2,7 @@ import type { LinkNamespaceReport } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** Twice the rate of the fastest protocols at one end of a wire, and far below the rate in a forwarding loop. */
-const MAX_PER_WINDOW = 20;
+const MAX_FRAMES_PER_WINDOW = 20;
 const WINDOW_NS = 100e6;
 /** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements and BFD hellos. */
 const DUPLICATE_WINDOW_NS = 9e6;
@@ -11,13 +11,13 @@ type FloodGateSink = (report: LinkNamespaceReport) => void;
 type FrameReport = Extract<LinkNamespaceReport, { type: 'frame' }>;
 
 interface FloodState {
-  readonly at: WireDirection & Pick<FrameReport, 'stage'>;
-  windowNs: number;
-  frames: number;
+  readonly capturePoint: WireDirection & Pick<FrameReport, 'stage'>;
+  windowStartNs: number;
+  frameCount: number;
   /** When each frame last passed, keyed by its content. */
-  passed: Map<string, number>;
-  omitted: number;
-  sinceNs: number;
+  lastReportedNsByContent: Map<string, number>;
+  omittedCount: number;
+  firstOmittedNs: number;
 }
 
 /**
@@ -30,28 +30,28 @@ export class FloodGate {
   readonly #floods = new Map<string, (FloodState | undefined)[]>();
 
   /** Reports a copy of the frame, unless it is a duplicate in a flood. */
-  pass(frame: FrameReport, report: FloodGateSink): void {
+  reportUnlessDuplicate(frame: FrameReport, report: FloodGateSink): void {
     const { tNs, bytes } = frame;
     const flood = this.#stateFor(frame);
-    if (tNs >= flood.windowNs + WINDOW_NS) {
-      flood.windowNs = tNs;
-      flood.frames = 0;
-      flood.passed = new Map(
-        [...flood.passed].filter(([, atNs]) => tNs < atNs + DUPLICATE_WINDOW_NS),
+    if (tNs >= flood.windowStartNs + WINDOW_NS) {
+      flood.windowStartNs = tNs;
+      flood.frameCount = 0;
+      flood.lastReportedNsByContent = new Map(
+        [...flood.lastReportedNsByContent].filter(([, atNs]) => tNs < atNs + DUPLICATE_WINDOW_NS),
       );
     }
-    flood.frames += 1;
+    flood.frameCount += 1;
     const buffer = Buffer.isBuffer(bytes)
       ? bytes
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const content = buffer.toString('latin1');
-    const lastPassedNs = flood.passed.get(content) ?? -Infinity;
-    if (flood.frames > MAX_PER_WINDOW && tNs < lastPassedNs + DUPLICATE_WINDOW_NS) {
-      if (flood.omitted === 0) flood.sinceNs = tNs;
-      flood.omitted += 1;
+    const lastReportedNs = flood.lastReportedNsByContent.get(content) ?? -Infinity;
+    if (flood.frameCount > MAX_FRAMES_PER_WINDOW && tNs < lastReportedNs + DUPLICATE_WINDOW_NS) {
+      if (flood.omittedCount === 0) flood.firstOmittedNs = tNs;
+      flood.omittedCount += 1;
       return;
     }
-    flood.passed.set(content, tNs);
+    flood.lastReportedNsByContent.set(content, tNs);
     report({ ...frame, bytes: new Uint8Array(bytes) });
   }
 
@@ -60,8 +60,8 @@ export class FloodGate {
     if (states === undefined) this.#floods.set(link, (states = []));
     const index = (direction === 'a>b' ? 0 : 2) + (stage === 'in' ? 0 : 1);
     return (states[index] ??= {
-      ...{ at: { link, direction, stage }, windowNs: tNs, sinceNs: tNs },
-      ...{ frames: 0, passed: new Map(), omitted: 0 },
+      ...{ capturePoint: { link, direction, stage }, windowStartNs: tNs, firstOmittedNs: tNs },
+      ...{ frameCount: 0, lastReportedNsByContent: new Map(), omittedCount: 0 },
     });
   }
 
@@ -69,10 +69,16 @@ export class FloodGate {
   reportOmitted(nowNs: number, report: FloodGateSink): void {
     for (const flood of [...this.#floods.values()].flat()) {
       if (flood === undefined) continue;
-      const { at, omitted: count, sinceNs } = flood;
+      const { capturePoint, omittedCount: count, firstOmittedNs } = flood;
       if (count === 0) continue;
-      report({ type: 'frames-left-out', ...at, count, sinceNs, tNs: nowNs });
-      flood.omitted = 0;
+      report({
+        type: 'frames-left-out',
+        ...capturePoint,
+        count,
+        sinceNs: firstOmittedNs,
+        tNs: nowNs,
+      });
+      flood.omittedCount = 0;
     }
   }
 }

@@ -3,7 +3,7 @@ import { BPF } from '../../linux/packet/classic-bpf.ts';
 import { FrameFileWriter, MAX_FRAMES_BYTES } from '../../linux/packet/frame-file.ts';
 import { PacketCapture, WHOLE_FRAME_BYTES } from '../../linux/packet/packet-capture.ts';
 import { oppositeDirection, type Direction } from '../../desired-state/desired-effect.ts';
-import { isDirect, type Wire } from '../links/wire.ts';
+import { isDirectWire, type Wire } from '../links/wire.ts';
 
 const BUFFER_BYTES = 256 << 20;
 const DRAIN_EVERY_NS = 5e6;
@@ -19,8 +19,11 @@ const MATCH_ALL_FILTER = [{ code: BPF.RETURN, k: WHOLE_FRAME_BYTES }];
 export class FullCapture {
   readonly #capture: PacketCapture;
   readonly #file: FrameFileWriter;
-  readonly #points = new Map<number, { readonly wire: number; readonly direction: Direction }>();
-  #nextNs = 0;
+  readonly #pointsByIfindex = new Map<
+    number,
+    { readonly wire: number; readonly direction: Direction }
+  >();
+  #nextDrainNs = 0;
 
   constructor(clock: TimestampConverter, path: string) {
     this.#file = new FrameFileWriter(path, MAX_FRAMES_BYTES);
@@ -29,27 +32,33 @@ export class FullCapture {
 
   registerWire(wire: Wire): void {
     const { number, ends } = wire;
-    if (isDirect(wire)) return;
-    this.#points.set(ends.a.deviceIndex, { wire: number, direction: 'a>b' });
-    this.#points.set(ends.b.deviceIndex, { wire: number, direction: 'b>a' });
+    if (isDirectWire(wire)) return;
+    this.#pointsByIfindex.set(ends.a.deviceIfindex, { wire: number, direction: 'a>b' });
+    this.#pointsByIfindex.set(ends.b.deviceIfindex, { wire: number, direction: 'b>a' });
   }
 
   /** Call this each time the thread wakes up. */
   drainIfDue(nowNs: number): void {
-    if (nowNs >= this.#nextNs) this.#drain(nowNs);
+    if (nowNs >= this.#nextDrainNs) this.#drain(nowNs);
   }
 
   #drain(nowNs: number): void {
-    this.#nextNs = nowNs + DRAIN_EVERY_NS;
-    this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
-      const point = this.#points.get(ifindex);
+    this.#nextDrainNs = nowNs + DRAIN_EVERY_NS;
+    this.#capture.drain(({ tNs, ifindex, isOutgoing, bytes }) => {
+      const point = this.#pointsByIfindex.get(ifindex);
       if (point === undefined) return;
       const { wire, direction } = point;
-      const frameDirection = outgoing ? oppositeDirection(direction) : direction;
-      this.#file.writeFrame({ tNs, wire, direction: frameDirection, leaves: outgoing, bytes });
+      const frameDirection = isOutgoing ? oppositeDirection(direction) : direction;
+      this.#file.writeFrame({
+        tNs,
+        wireNumber: wire,
+        direction: frameDirection,
+        isLeaving: isOutgoing,
+        bytes,
+      });
     });
-    const lost = this.#capture.takeDrops();
-    if (lost > 0) this.#file.writeLost(nowNs, lost);
+    const droppedCount = this.#capture.takeDropCount();
+    if (droppedCount > 0) this.#file.writeLost(nowNs, droppedCount);
   }
 
   close(nowNs: number): void {

@@ -13,44 +13,53 @@ const COPY_BYTES = 256;
  * socket captures incoming frames. Create it in the node's network namespace.
  */
 export class NodeCapture {
-  readonly #logger: NflogSocket;
+  readonly #nflogSocket: NflogSocket;
   readonly #capture: PacketCapture;
   /** The link and the outgoing direction of each interface. */
-  readonly #points = new Map<number, { readonly link: string; readonly direction: Direction }>();
-  #sinceNs = 0;
+  readonly #pointsByIfindex = new Map<
+    number,
+    { readonly link: string; readonly direction: Direction }
+  >();
+  #lastDrainNs = 0;
 
   constructor(clock: TimestampConverter) {
-    this.#logger = new NflogSocket(clock, CONTROL_LOG_GROUP, COPY_BYTES);
+    this.#nflogSocket = new NflogSocket(clock, CONTROL_LOG_GROUP, COPY_BYTES);
     this.#capture = new PacketCapture(clock, CONTROL_TRAFFIC_FILTER, BUFFER_BYTES);
   }
 
   get fds(): readonly number[] {
-    return [this.#logger.fd, this.#capture.fd];
+    return [this.#nflogSocket.fd, this.#capture.fd];
   }
 
   registerInterface(ifindex: number, link: string, direction: Direction): void {
-    this.#points.set(ifindex, { link, direction });
+    this.#pointsByIfindex.set(ifindex, { link, direction });
   }
 
   drain(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
-    this.#logger.drain(nowNs, ({ tNs, ifindex, bytes }) => {
-      const point = this.#points.get(ifindex);
+    this.#nflogSocket.drain(nowNs, ({ tNs, ifindex, bytes }) => {
+      const point = this.#pointsByIfindex.get(ifindex);
       if (point !== undefined) report({ type: 'frame', tNs, ...point, stage: 'in', bytes });
     });
-    this.#capture.drain(({ tNs, ifindex, outgoing, bytes }) => {
-      const point = this.#points.get(ifindex);
-      if (outgoing || point === undefined) return;
+    this.#capture.drain(({ tNs, ifindex, isOutgoing, bytes }) => {
+      const point = this.#pointsByIfindex.get(ifindex);
+      if (isOutgoing || point === undefined) return;
       const direction = oppositeDirection(point.direction);
       report({ type: 'frame', tNs, link: point.link, direction, stage: 'out', bytes });
     });
-    const lost = this.#capture.takeDrops() + this.#logger.takeLosses();
-    if (lost > 0)
-      report({ type: 'gap', source: 'capture', lost, sinceNs: this.#sinceNs, tNs: nowNs });
-    this.#sinceNs = nowNs;
+    const droppedCount = this.#capture.takeDropCount() + this.#nflogSocket.takeOverflowCount();
+    if (droppedCount > 0)
+      report({
+        type: 'gap',
+        source: 'capture',
+        lost: droppedCount,
+        sinceNs: this.#lastDrainNs,
+        tNs: nowNs,
+      });
+    this.#lastDrainNs = nowNs;
   }
 
   close(): void {
-    this.#logger.close();
+    this.#nflogSocket.close();
     this.#capture.close();
   }
 }

@@ -16,18 +16,18 @@ import type { WireEndSpec } from '../link-namespace.ts';
  */
 export function adoptVethPairs(endpoints: readonly WireEndpoint[], linkNetnsFd: number): void {
   for (const { end } of endpoints) {
-    const { spec, device, deviceIndex } = end;
+    const { spec, device, deviceIfindex } = end;
     const { hostEnd } = spec;
     if (hostEnd === undefined) continue;
-    end.nodeIndex = withNetlinkIn(spec.netnsFd, (socket) => {
+    end.nodeIfindex = withNetlinkIn(spec.netnsFd, (socket) => {
       const { index } = requireInterface(socket, spec.interface, spec.node);
       socket.request([configureWireEnd(index, spec.mtu, `${spec.node}:${spec.interface}`)]);
       return index;
     });
     withNetlinkIn(hostEnd.netnsFd, (socket) => {
       const { index } = requireInterface(socket, hostEnd.device, 'the host');
-      const to = { name: device, index: deviceIndex, netnsFd: linkNetnsFd };
-      socket.request([moveAndRenameLink(index, to)]);
+      const destination = { name: device, index: deviceIfindex, netnsFd: linkNetnsFd };
+      socket.request([moveAndRenameLink(index, destination)]);
     });
   }
 }
@@ -38,9 +38,14 @@ export function findNodeIfindex({ netnsFd, interface: name }: WireEndSpec): numb
 }
 
 /** @throws if there is no interface with this name */
-export function requireInterface(socket: NetlinkSocket, name: string, where: string): VethInfo {
+export function requireInterface(
+  socket: NetlinkSocket,
+  name: string,
+  namespaceLabel: string,
+): VethInfo {
   const link = findLink(socket, name);
-  if (link === undefined) throw new Error(`interface '${name}' does not exist in ${where}`);
+  if (link === undefined)
+    throw new Error(`interface '${name}' does not exist in ${namespaceLabel}`);
   return link;
 }
 

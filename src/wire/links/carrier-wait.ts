@@ -11,8 +11,8 @@ interface CarrierWaiter {
   readonly wires: readonly Wire[];
   /** The number of ends without carrier at the last poll. */
   missingCount: number;
-  untilNs: number;
-  readonly done: (failure?: string) => void;
+  deadlineNs: number;
+  readonly onDone: (failure?: string) => void;
 }
 
 /** Waits until the nodes see carrier on new wires. */
@@ -26,15 +26,15 @@ export class CarrierWait {
 
   /** The next timeout, or Infinity if there are no waiters. */
   get dueNs(): number {
-    return Math.min(Infinity, ...this.#waiters.map(({ untilNs }) => untilNs));
+    return Math.min(Infinity, ...this.#waiters.map(({ deadlineNs }) => deadlineNs));
   }
 
   add(wires: readonly Wire[], nowNs: number, done: (failure?: string) => void): void {
     this.#waiters.push({
       wires,
       missingCount: Infinity,
-      untilNs: nowNs + PROGRESS_TIMEOUT_NS,
-      done,
+      deadlineNs: nowNs + PROGRESS_TIMEOUT_NS,
+      onDone: done,
     });
     this.poll(nowNs);
   }
@@ -44,12 +44,12 @@ export class CarrierWait {
     this.#waiters = this.#waiters.filter((waiter) => {
       const missing = this.#wires.withoutCarrier(waiter.wires);
       if (missing.length > 0 && missing.length < waiter.missingCount) {
-        waiter.untilNs = nowNs + PROGRESS_TIMEOUT_NS;
+        waiter.deadlineNs = nowNs + PROGRESS_TIMEOUT_NS;
         waiter.missingCount = missing.length;
       }
-      if (missing.length > 0 && nowNs < waiter.untilNs) return true;
+      if (missing.length > 0 && nowNs < waiter.deadlineNs) return true;
       const names = missing.map(({ spec }) => `${spec.node}:${spec.interface}`);
-      waiter.done(missing.length === 0 ? undefined : `no carrier on ${names.join(', ')}`);
+      waiter.onDone(missing.length === 0 ? undefined : `no carrier on ${names.join(', ')}`);
       return false;
     });
   }

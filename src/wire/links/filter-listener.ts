@@ -12,9 +12,9 @@ export class FilterListener {
     subscribeIfSupported(family, group),
   );
   // Only the namespace of a message matters, so its content may be truncated.
-  readonly #receiver = new DatagramReceiver({ batch: 32, dataBytes: 64, nameBytes: 0 });
+  readonly #receiver = new DatagramReceiver({ batchSize: 32, dataBytes: 64, addressBytes: 0 });
 
-  takeChanged(nodes: WatchedNodes): ReadonlySet<WatchedNode> {
+  takeChangedNodes(nodes: WatchedNodes): ReadonlySet<WatchedNode> {
     const changed = new Set<WatchedNode>();
     for (const fd of this.fds) {
       for (;;) {
@@ -23,8 +23,15 @@ export class FilterListener {
         // Events were lost, so any node may have changed.
         if (count < 0) for (const node of nodes.all()) changed.add(node);
         for (let k = 0; k < count; k++) {
-          const at = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
-          const node = at < 0 ? undefined : nodes.byNsid(this.#receiver.control.readInt32LE(at));
+          const nsidOffset = this.#receiver.controlOffset(
+            k,
+            SOL.NETLINK,
+            NETLINK_OPTION.LISTEN_ALL_NSID,
+          );
+          const node =
+            nsidOffset < 0
+              ? undefined
+              : nodes.byNsid(this.#receiver.control.readInt32LE(nsidOffset));
           if (node !== undefined) changed.add(node);
         }
       }

@@ -9,7 +9,7 @@ export interface InterfaceState {
   readonly adminUp: boolean;
   readonly carrier: boolean;
   readonly mac: string;
-  readonly master: number;
+  readonly masterIndex: number;
   readonly portState: number | null;
   readonly stack: LinkStack;
 }
@@ -20,7 +20,7 @@ const NOT_STACKED: LinkStack = { lower: 0, vlan: null };
 export class InterfaceTable {
   readonly #byNsid = new Map<number, Map<number, InterfaceState>>();
   /** The interfaces that a running dump has not listed yet. */
-  readonly #unseen = new Map<number, Set<number>>();
+  readonly #missingFromDump = new Map<number, Set<number>>();
 
   get(nsid: number, index: number): InterfaceState | undefined {
     return this.#byNsid.get(nsid)?.get(index);
@@ -30,20 +30,20 @@ export class InterfaceTable {
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
     const interfaces = this.#byNsid.get(nsid) ?? new Map<number, InterfaceState>();
     this.#byNsid.set(nsid, interfaces);
-    this.#unseen.get(nsid)?.delete(message.index);
+    this.#missingFromDump.get(nsid)?.delete(message.index);
     const before = interfaces.get(message.index);
-    if (message.removed && !message.fromBridge) return this.#remove(nsid, message.index);
+    if (message.removed && !message.isFromBridge) return this.#remove(nsid, message.index);
     // A bridge uses the same message format for itself and for its ports.
-    if (message.fromBridge && before === undefined) return undefined;
-    const leftBridge = message.fromBridge && message.removed;
-    const isAboutBridge = message.fromBridge && message.portState === null;
+    if (message.isFromBridge && before === undefined) return undefined;
+    const leftBridge = message.isFromBridge && message.removed;
+    const isAboutBridge = message.isFromBridge && message.portState === null;
     const after: InterfaceState = {
       index: message.index,
       name: message.name,
       adminUp: message.adminUp,
       carrier: message.carrier,
       mac: message.mac ?? before?.mac ?? '',
-      master: leftBridge ? 0 : isAboutBridge ? (before?.master ?? 0) : message.master,
+      masterIndex: leftBridge ? 0 : isAboutBridge ? (before?.masterIndex ?? 0) : message.master,
       portState: leftBridge
         ? null
         : isAboutBridge
@@ -57,14 +57,14 @@ export class InterfaceTable {
   }
 
   startDump(nsid: number): void {
-    this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
+    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
   /** Removes and returns the interfaces that disappeared without an event. */
   endDump(nsid: number): InterfaceChange[] {
-    const gone = [...(this.#unseen.get(nsid) ?? [])];
-    this.#unseen.delete(nsid);
-    return gone.flatMap((index) => this.#remove(nsid, index) ?? []);
+    const removedKeys = [...(this.#missingFromDump.get(nsid) ?? [])];
+    this.#missingFromDump.delete(nsid);
+    return removedKeys.flatMap((index) => this.#remove(nsid, index) ?? []);
   }
 
   /** Converts a change to a report for the engine. */
@@ -82,7 +82,7 @@ export class InterfaceTable {
       adminUp: state.adminUp,
       carrier: state.carrier,
       mac: state.mac,
-      bridge: state.master === 0 ? null : (this.get(nsid, state.master)?.name ?? null),
+      bridge: state.masterIndex === 0 ? null : (this.get(nsid, state.masterIndex)?.name ?? null),
       portState: state.portState,
       ...state.stack,
     };
@@ -108,7 +108,7 @@ function isSameState(a: InterfaceState, b: InterfaceState): boolean {
     a.adminUp === b.adminUp &&
     a.carrier === b.carrier &&
     a.mac === b.mac &&
-    a.master === b.master &&
+    a.masterIndex === b.masterIndex &&
     a.portState === b.portState &&
     a.stack.lower === b.stack.lower &&
     a.stack.vlan === b.stack.vlan
@@ -125,14 +125,14 @@ export interface AddressState {
 export class AddressTable {
   readonly #byNsid = new Map<number, Map<string, AddressState>>();
   /** The addresses that a running dump has not listed yet. */
-  readonly #unseen = new Map<number, Set<string>>();
+  readonly #missingFromDump = new Map<number, Set<string>>();
 
   /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
     const addresses = this.#byNsid.get(nsid) ?? new Map<string, AddressState>();
     this.#byNsid.set(nsid, addresses);
     const key = `${String(message.index)}/${message.address}`;
-    this.#unseen.get(nsid)?.delete(key);
+    this.#missingFromDump.get(nsid)?.delete(key);
     const existing = addresses.get(key);
     if (message.present === (existing !== undefined)) return undefined;
     if (existing !== undefined) {
@@ -145,15 +145,15 @@ export class AddressTable {
   }
 
   startDump(nsid: number): void {
-    this.#unseen.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
+    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys() ?? []));
   }
 
   /** Removes and returns the addresses that disappeared without an event. */
   endDump(nsid: number): AddressState[] {
     const addresses = this.#byNsid.get(nsid);
-    const gone = [...(this.#unseen.get(nsid) ?? [])];
-    this.#unseen.delete(nsid);
-    return gone.flatMap((key) => {
+    const removedKeys = [...(this.#missingFromDump.get(nsid) ?? [])];
+    this.#missingFromDump.delete(nsid);
+    return removedKeys.flatMap((key) => {
       const state = addresses?.get(key);
       addresses?.delete(key);
       return state ?? [];

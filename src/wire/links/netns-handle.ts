@@ -13,7 +13,7 @@ export interface NetnsHandle {
   /** Null for the link namespace. */
   readonly node: string | null;
   /** The table and hook of the fault rules. */
-  readonly rules: RuleLocation;
+  readonly ruleLocation: RuleLocation;
   readonly socket: NetlinkSocket;
   /** A socket of the NETFILTER family. */
   readonly netfilter: NetlinkSocket;
@@ -37,22 +37,25 @@ export class NetnsHandles {
   }
 
   close(): void {
-    for (const { socket, netfilter: filter, nft } of [this.linkNamespace, ...this.#nodes.values()])
-      for (const part of [socket, filter, nft]) part.close();
+    for (const { socket, netfilter: netfilterSocket, nft } of [
+      this.linkNamespace,
+      ...this.#nodes.values(),
+    ])
+      for (const resource of [socket, netfilterSocket, nft]) resource.close();
   }
 }
 
 /** Opens the sockets in the calling thread's current namespace. */
 function openNetnsHandle(node: string | null, rules: RuleLocation): NetnsHandle {
   const socket = new NetlinkSocket();
-  const filter = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
+  const netfilterSocket = new NetlinkSocket(NETLINK_FAMILY.NETFILTER);
   const nft = new Nftables();
   return {
-    ...{ node, rules, socket, netfilter: filter, nft },
+    ...{ node, ruleLocation: rules, socket, netfilter: netfilterSocket, nft },
     switchChains: (switches) => {
       // An owned table accepts changes only from the libnftables socket that created it.
       if (rules.isOwned) nft.run(switchChainCommands(rules.table, switches));
-      else switchChains(filter, rules.table, switches);
+      else switchChains(netfilterSocket, rules.table, switches);
     },
   };
 }

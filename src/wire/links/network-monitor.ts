@@ -21,7 +21,7 @@ export interface NetworkMonitorContext {
   readonly now: () => number;
   readonly report: (report: LinkNamespaceReport) => void;
   /** Called when an interface in a node or in the link namespace changes. */
-  readonly onInterface: (nsid: number, change: InterfaceChange) => void;
+  readonly onInterfaceChange: (nsid: number, change: InterfaceChange) => void;
   /** The socket buffer size. The default is enough for the largest lab. */
   readonly bufferBytes?: number;
 }
@@ -35,8 +35,8 @@ export class NetworkMonitor implements RtnetlinkHandler {
   readonly #listener: RtnetlinkListener;
   /** When the messages were read from the socket. They have no kernel timestamps. */
   #receivedNs = 0;
-  #routes: RouteMonitor | undefined;
-  #filters: FilterListener | undefined;
+  #routeMonitor: RouteMonitor | undefined;
+  #filterListener: FilterListener | undefined;
 
   constructor(context: NetworkMonitorContext) {
     this.#context = context;
@@ -49,13 +49,13 @@ export class NetworkMonitor implements RtnetlinkHandler {
   }
 
   /** Returns true if the descriptor is one of the monitor's sockets. */
-  has(fd: number): boolean {
-    return fd === this.fd || this.#filters?.fds.includes(fd) === true;
+  ownsFd(fd: number): boolean {
+    return fd === this.fd || this.#filterListener?.fds.includes(fd) === true;
   }
 
   /** When to drain even without an event, because the kernel does not announce some changes. */
   get dueNs(): number {
-    return this.#routes?.dueNs ?? Infinity;
+    return this.#routeMonitor?.dueNs ?? Infinity;
   }
 
   /**
@@ -78,31 +78,32 @@ export class NetworkMonitor implements RtnetlinkHandler {
   drain(): void {
     this.#receivedNs = this.#context.now();
     this.#listener.drain();
-    for (const node of this.#filters?.takeChanged(this.nodes) ?? []) this.#routes?.markStale(node);
-    for (const update of this.#routes?.reports(this.#receivedNs) ?? []) {
+    for (const node of this.#filterListener?.takeChangedNodes(this.nodes) ?? [])
+      this.#routeMonitor?.markStale(node);
+    for (const update of this.#routeMonitor?.takeReports(this.#receivedNs) ?? []) {
       this.#context.report({ type: 'routes', ...update });
     }
   }
 
   watchRoutes(epoll: Epoll): void {
-    if (this.#routes === undefined) {
-      this.#routes = new RouteMonitor(this.#context.now);
-      this.#listener.join(NETWORK_GROUPS);
-      this.#filters = new FilterListener();
-      for (const fd of this.#filters.fds) epoll.add(fd, EPOLL.IN);
+    if (this.#routeMonitor === undefined) {
+      this.#routeMonitor = new RouteMonitor(this.#context.now);
+      this.#listener.joinGroups(NETWORK_GROUPS);
+      this.#filterListener = new FilterListener();
+      for (const fd of this.#filterListener.fds) epoll.add(fd, EPOLL.IN);
     }
-    for (const node of this.nodes.all()) this.#routes.markStale(node);
+    for (const node of this.nodes.all()) this.#routeMonitor.markStale(node);
     this.drain();
   }
 
   onMessage(nsid: number, message: NetlinkMessage): void {
     const node = this.nodes.byNsid(nsid);
-    if (node !== undefined) this.#routes?.handleMessage(node, message);
+    if (node !== undefined) this.#routeMonitor?.handleMessage(node, message);
   }
 
   close(): void {
     this.#listener.close();
-    this.#filters?.close();
+    this.#filterListener?.close();
   }
 
   onLink(nsid: number, message: LinkMessage): void {
@@ -113,7 +114,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
   dumpBegan(nsid: number, kind: DumpKind): void {
     // A dump follows a new namespace or lost events.
     const node = this.nodes.byNsid(nsid);
-    if (node !== undefined) this.#routes?.markStale(node);
+    if (node !== undefined) this.#routeMonitor?.markStale(node);
     if (kind === 'links') this.interfaces.startDump(nsid);
     else this.#addresses.startDump(nsid);
   }
@@ -145,7 +146,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
   }
 
   #reportInterface(nsid: number, change: InterfaceChange): void {
-    this.#context.onInterface(nsid, change);
+    this.#context.onInterfaceChange(nsid, change);
     const node = this.nodes.byNsid(nsid);
     if (node === undefined) return;
     this.#context.report(this.interfaces.toReport(this.#receivedNs, node.name, nsid, change));

@@ -15,34 +15,36 @@ export class RouteMirror {
     if ([route, ...before].some((each) => each.isConditional || each.lifetimeNs !== 0))
       return false;
     const others = before.filter(({ metric }) => metric !== route.metric);
-    const [equal, ...more] = before.filter(({ metric }) => metric === route.metric);
+    const [sameMetricRoute, ...furtherSameMetricRoutes] = before.filter(
+      ({ metric }) => metric === route.metric,
+    );
     const isRemoval = type === RTM_ROUTE.DEL;
     const isUnambiguous = isRemoval
-      ? isSame(equal, route)
-      : equal === undefined || (flags & NLM_F.REPLACE) !== 0;
-    if (!isUnambiguous || more.length > 0) return false;
-    this.#put(routeKey(route), isRemoval ? others : [...others, route]);
+      ? isJsonEqual(sameMetricRoute, route)
+      : sameMetricRoute === undefined || (flags & NLM_F.REPLACE) !== 0;
+    if (!isUnambiguous || furtherSameMetricRoutes.length > 0) return false;
+    this.#setRoutes(routeKey(route), isRemoval ? others : [...others, route]);
     return true;
   }
 
   replaceAll(routes: readonly KernelRoute[]): void {
     const found = groupBy(routes, routeKey);
     for (const key of new Set([...this.#routes.keys(), ...found.keys()]))
-      this.#put(key, found.get(key) ?? []);
+      this.#setRoutes(key, found.get(key) ?? []);
   }
 
   takeChanges(): readonly RouteChange[] {
     return this.#changes.splice(0);
   }
 
-  #put(key: string, routes: readonly KernelRoute[]): void {
+  #setRoutes(key: string, routes: readonly KernelRoute[]): void {
     const old = this.#routes.get(key) ?? [];
-    const sample = routes[0] ?? old[0];
+    const anyRoute = routes[0] ?? old[0];
     if (routes.length === 0) this.#routes.delete(key);
     else this.#routes.set(key, routes);
     const best = bestRoute(routes);
-    if (sample !== undefined && !isSame(bestRoute(old), best))
-      this.#changes.push([sample.table, sample.prefix, best]);
+    if (anyRoute !== undefined && !isJsonEqual(bestRoute(old), best))
+      this.#changes.push([anyRoute.table, anyRoute.prefix, best]);
   }
 }
 
@@ -73,6 +75,6 @@ function bestRoute(routes: readonly KernelRoute[]): Route | null {
   return isIpv6 ? { action, hops, hasBackup: true } : { action, hops };
 }
 
-function isSame(a: unknown, b: unknown): boolean {
+function isJsonEqual(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

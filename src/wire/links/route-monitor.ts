@@ -8,7 +8,7 @@ import {
   type NetworkPart,
 } from '../../linux/rtnetlink/network-settings.ts';
 import { readDevices } from '../../linux/rtnetlink/device.ts';
-import { awaitLinkChanges } from '../../linux/rtnetlink/link.ts';
+import { linkBarrierRequest } from '../../linux/rtnetlink/link.ts';
 import {
   decodeRoute,
   hasRouteExceptions,
@@ -35,7 +35,7 @@ const SETTINGS_POLL_NS = 250e6;
 interface NodeRoutingState {
   readonly mirror: RouteMirror;
   /** The parts that must be reread, because events do not describe their current state. */
-  readonly stale: Set<NetworkPart>;
+  readonly staleParts: Set<NetworkPart>;
   network: NodeNetwork | undefined;
   state: RoutesReport['state'] | undefined;
   /** Until this time, a route may be in the tick of its expiry, where it looks like a permanent route. */
@@ -53,7 +53,7 @@ export class RouteMonitor {
   dueNs: number = Infinity;
   readonly #now: () => number;
   readonly #nodes = new Map<WatchedNode, NodeRoutingState>();
-  readonly #touched = new Set<WatchedNode>();
+  readonly #changedNodes = new Set<WatchedNode>();
   readonly #pollAtNs = new Map<WatchedNode, number>();
 
   #settingsDueNs: number;
@@ -65,25 +65,25 @@ export class RouteMonitor {
   }
 
   markStale(node: WatchedNode, parts: readonly NetworkPart[] = ALL_PARTS): void {
-    for (const part of parts) this.#touch(node).stale.add(part);
+    for (const part of parts) this.#markChanged(node).staleParts.add(part);
   }
 
   handleMessage(node: WatchedNode, message: NetlinkMessage): void {
     this.markStale(node, partsChangedBy(message.type));
     const route = decodeRoute(message);
     if (route === undefined) return;
-    const { stale, mirror } = this.#touch(node);
-    if (!stale.has('routes') && !mirror.apply(route, message)) stale.add('routes');
+    const { staleParts, mirror } = this.#markChanged(node);
+    if (!staleParts.has('routes') && !mirror.apply(route, message)) staleParts.add('routes');
   }
 
   /** Yields the changes since the last call. */
-  *reports(tNs: number): Generator<RoutesReport> {
+  *takeReports(tNs: number): Generator<RoutesReport> {
     for (const [node, atNs] of this.#pollAtNs) if (atNs <= tNs) this.markStale(node, ['routes']);
     if (this.#settingsDueNs <= tNs) this.#pollSettings(tNs);
-    for (const node of [...this.#touched]) {
-      const routing = this.#touch(node);
+    for (const node of [...this.#changedNodes]) {
+      const routing = this.#markChanged(node);
       const before = routing.network;
-      const state = routing.stale.size > 0 ? this.#read(node, routing) : 'read';
+      const state = routing.staleParts.size > 0 ? this.#rereadStaleParts(node, routing) : 'read';
       const changes = routing.mirror.takeChanges();
       const isSame =
         routing.network === before || JSON.stringify(routing.network) === JSON.stringify(before);
@@ -93,7 +93,7 @@ export class RouteMonitor {
       }
       routing.state = state;
     }
-    this.#touched.clear();
+    this.#changedNodes.clear();
     this.dueNs = Math.min(this.#settingsDueNs, ...this.#pollAtNs.values());
   }
 
@@ -104,24 +104,27 @@ export class RouteMonitor {
     if (node !== undefined) this.markStale(node, ['devices', 'settings']);
   }
 
-  #touch(node: WatchedNode): NodeRoutingState {
+  #markChanged(node: WatchedNode): NodeRoutingState {
     const routing = this.#nodes.get(node) ?? {
-      ...{ mirror: new RouteMirror(), stale: new Set(ALL_PARTS) },
+      ...{ mirror: new RouteMirror(), staleParts: new Set(ALL_PARTS) },
       ...{ network: undefined, state: undefined, expiringUntilNs: -Infinity, hasRedirects: false },
     };
     this.#nodes.set(node, routing);
-    this.#touched.add(node);
+    this.#changedNodes.add(node);
     return routing;
   }
 
-  #read(node: WatchedNode, routing: NodeRoutingState): RoutesReport['state'] {
+  #rereadStaleParts(node: WatchedNode, routing: NodeRoutingState): RoutesReport['state'] {
     const readStale = (socket: NetlinkSocket): NodeNetwork => {
       // The kernel announces that a link is down before it removes the routes over it.
-      socket.request([awaitLinkChanges()]);
-      if (routing.stale.has('settings') && (routing.hasRedirects || hasRouteExceptions(socket)))
-        routing.stale.add('routes');
+      socket.request([linkBarrierRequest()]);
+      if (
+        routing.staleParts.has('settings') &&
+        (routing.hasRedirects || hasRouteExceptions(socket))
+      )
+        routing.staleParts.add('routes');
       const cached = (part: NetworkPart): NodeNetwork | undefined =>
-        routing.stale.has(part) ? undefined : routing.network;
+        routing.staleParts.has(part) ? undefined : routing.network;
       return {
         rules: cached('routes')?.rules ?? this.#readTables(socket, node, routing),
         devices: cached('devices')?.devices ?? readDevices(socket),
@@ -130,7 +133,7 @@ export class RouteMonitor {
     };
     try {
       routing.network = inNetns(node.netnsFd, () => withNetlink(readStale));
-      routing.stale.clear();
+      routing.staleParts.clear();
       return 'read';
     } catch (error) {
       this.#pollAtNs.delete(node);

@@ -17,7 +17,7 @@ import {
 import {
   RTM_ADDRESS,
   decodeAddress,
-  dumpAddresses,
+  dumpAddressesRequest,
   type AddressMessage,
 } from '../../linux/rtnetlink/address.ts';
 import { RTM_LINK, decodeLink, dumpLinks, type LinkMessage } from '../../linux/rtnetlink/link.ts';
@@ -28,9 +28,9 @@ export const LOCAL_NSID = -1;
 
 const NLM_F_DUMP_INTR = 0x10;
 /** RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR */
-const GROUPS = [1, 5, 9];
+const MULTICAST_GROUPS = [1, 5, 9];
 const BUFFER_BYTES = 8 << 20;
-const BATCH = 8;
+const BATCH_SIZE = 8;
 /** The kernel's dump messages are at most 32 kB. */
 const MESSAGE_BYTES = 32768;
 
@@ -61,18 +61,18 @@ interface PendingDump {
 export class RtnetlinkListener {
   readonly fd: number;
   readonly #handler: RtnetlinkHandler;
-  readonly #watched = new Set<number>([LOCAL_NSID]);
+  readonly #watchedNsids = new Set<number>([LOCAL_NSID]);
   readonly #dumps: PendingDump[] = [];
   /**
    * An event carries the sequence number of the request that caused it, so start far above the numbers that other
    * programs use.
    */
   #sequence = 0x5a00_0000;
-  #interrupted = false;
+  #isDumpInterrupted = false;
   readonly #receiver = new DatagramReceiver({
-    batch: BATCH,
+    batchSize: BATCH_SIZE,
     dataBytes: MESSAGE_BYTES,
-    nameBytes: 0,
+    addressBytes: 0,
   });
 
   constructor(handler: RtnetlinkHandler, bufferBytes: number = BUFFER_BYTES) {
@@ -81,18 +81,18 @@ export class RtnetlinkListener {
     setReceiveBuffer(this.fd, bufferBytes);
     setNetlinkOption(this.fd, NETLINK_OPTION.LISTEN_ALL_NSID, 1);
     setNetlinkOption(this.fd, NETLINK_OPTION.GET_STRICT_CHK, 1);
-    this.join(GROUPS);
+    this.joinGroups(MULTICAST_GROUPS);
   }
 
-  join(groups: readonly number[]): void {
+  joinGroups(groups: readonly number[]): void {
     for (const group of groups) setNetlinkOption(this.fd, NETLINK_OPTION.ADD_MEMBERSHIP, group);
   }
 
   /** Starts reporting a namespace. Calls `done` after its current state has been reported. */
   watch(nsid: number, done: () => void): void {
-    this.#watched.add(nsid);
-    this.#dump({ nsid, kind: 'links', done: () => undefined });
-    this.#dump({ nsid, kind: 'addresses', done });
+    this.#watchedNsids.add(nsid);
+    this.#queueDump({ nsid, kind: 'links', done: () => undefined });
+    this.#queueDump({ nsid, kind: 'addresses', done });
   }
 
   /** Processes all queued messages. */
@@ -116,12 +116,12 @@ export class RtnetlinkListener {
     const { data, control } = this.#receiver;
     const start = this.#receiver.dataOffset(k);
     const length = this.#receiver.length(k);
-    const at = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
-    const eventNsid = at < 0 ? LOCAL_NSID : control.readInt32LE(at);
+    const nsidOffset = this.#receiver.controlOffset(k, SOL.NETLINK, NETLINK_OPTION.LISTEN_ALL_NSID);
+    const eventNsid = nsidOffset < 0 ? LOCAL_NSID : control.readInt32LE(nsidOffset);
     for (const message of decodeMessages(data.subarray(start, start + length), length)) {
       const dump = this.#dumps[0];
       const isDumpReply = dump !== undefined && message.sequence === this.#sequence;
-      if (isDumpReply && message.flags & NLM_F_DUMP_INTR) this.#interrupted = true;
+      if (isDumpReply && message.flags & NLM_F_DUMP_INTR) this.#isDumpInterrupted = true;
       if (isDumpReply && (message.type === NLMSG.DONE || message.type === NLMSG.ERROR)) {
         this.#dumpEnded(dump, message);
       } else {
@@ -131,7 +131,7 @@ export class RtnetlinkListener {
   }
 
   #dispatch(nsid: number, message: NetlinkMessage): void {
-    if (!this.#watched.has(nsid)) return;
+    if (!this.#watchedNsids.has(nsid)) return;
     this.#handler.onMessage?.(nsid, message);
     if (message.type === RTM_LINK.NEW || message.type === RTM_LINK.DEL) {
       this.#handler.onLink(nsid, decodeLink(message));
@@ -141,7 +141,7 @@ export class RtnetlinkListener {
   }
 
   /** Queues a dump. The kernel runs only one dump at a time per socket. */
-  #dump(dump: PendingDump): void {
+  #queueDump(dump: PendingDump): void {
     this.#dumps.push(dump);
     if (this.#dumps.length === 1) this.#sendDump(dump);
   }
@@ -149,15 +149,15 @@ export class RtnetlinkListener {
   #sendDump(dump: PendingDump): void {
     const nsid = dump.nsid === LOCAL_NSID ? undefined : dump.nsid;
     this.#handler.dumpBegan(dump.nsid, dump.kind);
-    this.#interrupted = false;
-    const request = dump.kind === 'links' ? dumpLinks(nsid) : dumpAddresses(nsid);
+    this.#isDumpInterrupted = false;
+    const request = dump.kind === 'links' ? dumpLinks(nsid) : dumpAddressesRequest(nsid);
     const data = encodeMessage(request, ++this.#sequence);
     libc.send(this.fd, data, data.length, 0);
   }
 
   #dumpEnded(dump: PendingDump, message: NetlinkMessage): void {
     const { errno, kernelMessage } = decodeNetlinkError(message);
-    if (errno === 0 && this.#interrupted) {
+    if (errno === 0 && this.#isDumpInterrupted) {
       this.#sendDump(dump);
       return;
     }
@@ -174,7 +174,7 @@ export class RtnetlinkListener {
 
   /** EINVAL means that the namespace was deleted and has lost its ID, so stop watching it. */
   #handleDumpError({ nsid, kind }: PendingDump, errno: number, kernelMessage: string): void {
-    if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watched.delete(nsid);
+    if (errno === ERRNO.EINVAL && nsid !== LOCAL_NSID) this.#watchedNsids.delete(nsid);
     else
       throw new NetlinkError(`list the ${kind} of namespace ${String(nsid)}`, errno, kernelMessage);
   }
@@ -182,6 +182,6 @@ export class RtnetlinkListener {
   #resynchronize(): void {
     this.#handler.onOverflow();
     // Only events are lost, because the kernel pauses a dump until there is space. Dump everything again.
-    for (const nsid of this.#watched) this.watch(nsid, () => undefined);
+    for (const nsid of this.#watchedNsids) this.watch(nsid, () => undefined);
   }
 }

@@ -27,7 +27,7 @@ export class NetlinkSubscriptions {
     this.#context.epoll.add(fd, EPOLL.IN);
   }
 
-  has(fd: number): boolean {
+  ownsFd(fd: number): boolean {
     return this.#ids.has(fd);
   }
 

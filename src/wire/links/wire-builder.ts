@@ -7,7 +7,7 @@ import { baseRuleset } from '../rules/nft-commands.ts';
 import type { NetnsHandle } from './netns-handle.ts';
 import { requireInterface, adoptVethPairs } from './adopt-veth-pairs.ts';
 import { FRAME_OVERHEAD_BYTES, maxFrameBytes, installQdiscTree } from '../queue/qdisc-tree.ts';
-import { isDirect, type WireEnd, type WireEndpoint } from './wire.ts';
+import { isDirectWire, type WireEnd, type WireEndpoint } from './wire.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
 export interface WireBuilderContext {
@@ -30,31 +30,31 @@ export class WireBuilder {
   /** Creates the veth pairs, then the chains and qdisc trees. */
   build(endpoints: readonly WireEndpoint[]): void {
     const { linkNamespace, linkNetnsFd } = this.#context;
-    this.#prepareDirect(endpoints.filter(({ wire }) => isDirect(wire)));
-    const indirect = endpoints.filter(({ wire }) => !isDirect(wire));
-    const toCreate = indirect.filter(({ end }) => end.spec.hostEnd === undefined);
+    this.#prepareDirectWires(endpoints.filter(({ wire }) => isDirectWire(wire)));
+    const namespaceEndpoints = endpoints.filter(({ wire }) => !isDirectWire(wire));
+    const toCreate = namespaceEndpoints.filter(({ end }) => end.spec.hostEnd === undefined);
     withoutIpv6(() =>
-      linkNamespace.socket.request(toCreate.map(({ end }) => this.#pairRequest(end))),
+      linkNamespace.socket.request(toCreate.map(({ end }) => this.#createPairRequest(end))),
     );
-    const toAdopt = indirect.filter((endpoint) => !toCreate.includes(endpoint));
+    const toAdopt = namespaceEndpoints.filter((endpoint) => !toCreate.includes(endpoint));
     adoptVethPairs(toAdopt, linkNetnsFd);
-    linkNamespace.socket.request(toAdopt.map(({ end }) => deviceRequest(end)));
-    for (const { end } of toAdopt) turnOffIpv6(end.device);
-    this.#prepare(indirect);
+    linkNamespace.socket.request(toAdopt.map(({ end }) => configureDeviceRequest(end)));
+    for (const { end } of toAdopt) disableIpv6(end.device);
+    this.#installRulesAndQdiscs(namespaceEndpoints);
   }
 
   /** Prepares a device that another tool (containerlab) has created. */
   adopt(endpoint: WireEndpoint): void {
-    this.#context.linkNamespace.socket.request([deviceRequest(endpoint.end)]);
-    turnOffIpv6(endpoint.end.device);
-    this.#prepare([endpoint]);
+    this.#context.linkNamespace.socket.request([configureDeviceRequest(endpoint.end)]);
+    disableIpv6(endpoint.end.device);
+    this.#installRulesAndQdiscs([endpoint]);
   }
 
   /**
    * Prepares direct wires, whose interfaces are already connected. Their nodes get only the base rules that faults
    * attach to.
    */
-  #prepareDirect(endpoints: readonly WireEndpoint[]): void {
+  #prepareDirectWires(endpoints: readonly WireEndpoint[]): void {
     for (const [netns, group] of groupBy(endpoints, ({ end }) => end.netns)) {
       for (const { end } of group) {
         const { index, queueLength } = requireInterface(
@@ -62,8 +62,8 @@ export class WireBuilder {
           end.spec.interface,
           end.spec.node,
         );
-        end.nodeIndex = index;
-        end.deviceIndex = index;
+        end.nodeIfindex = index;
+        end.deviceIfindex = index;
         end.queueLength = queueLength;
       }
       const ends = group.map(({ end }) => ({ name: end.device, interface: end.spec.interface }));
@@ -72,31 +72,31 @@ export class WireBuilder {
     }
   }
 
-  #pairRequest(end: WireEnd): NetlinkRequest {
-    const { spec, device, deviceIndex, nodeIndex } = end;
+  #createPairRequest(end: WireEnd): NetlinkRequest {
+    const { spec, device, deviceIfindex, nodeIfindex } = end;
     const nodeEnd: VethEnd = {
       name: spec.interface,
-      index: nodeIndex,
+      index: nodeIfindex,
       netnsFd: spec.netnsFd,
       mtu: spec.mtu,
       mac: spec.mac,
     };
     return createVeth(nodeEnd, {
       name: device,
-      index: deviceIndex,
+      index: deviceIfindex,
       netnsFd: this.#context.linkNetnsFd,
       mtu: wireDeviceMtu(spec.mtu),
-      mac: wireDeviceMac(deviceIndex),
+      mac: wireDeviceMac(deviceIfindex),
     });
   }
 
-  #prepare(endpoints: readonly WireEndpoint[]): void {
+  #installRulesAndQdiscs(endpoints: readonly WireEndpoint[]): void {
     if (endpoints.length === 0) return;
     const { qdiscSupport, neutralNetem, linkNamespace } = this.#context;
     const wires = new Set(endpoints.map(({ wire }) => wire));
-    linkNamespace.nft.runInParts(baseRuleset([...wires]));
+    linkNamespace.nft.runInBatches(baseRuleset([...wires]));
     const trees = endpoints.map(({ wire, end }) => ({
-      device: end.deviceIndex,
+      device: end.deviceIfindex,
       rateBitPerSec: wire.spec.rateBitPerSec,
       queueLimitPackets: wire.spec.queueLimitPackets,
       mtu: end.spec.mtu,
@@ -111,8 +111,8 @@ export class WireBuilder {
   }
 }
 
-function deviceRequest({ deviceIndex, device, spec }: WireEnd): NetlinkRequest {
-  return configureWireEnd(deviceIndex, wireDeviceMtu(spec.mtu), device);
+function configureDeviceRequest({ deviceIfindex, device, spec }: WireEnd): NetlinkRequest {
+  return configureWireEnd(deviceIfindex, wireDeviceMtu(spec.mtu), device);
 }
 
 /** A device in the link namespace must accept any frame that its node can send. */
@@ -142,17 +142,17 @@ function withoutIpv6(create: () => void): void {
     create();
     return;
   }
-  const before = readFileSync(path, 'utf8');
+  const originalValue = readFileSync(path, 'utf8');
   writeFileSync(path, '1');
   try {
     create();
   } finally {
-    writeFileSync(path, before);
+    writeFileSync(path, originalValue);
   }
 }
 
 /** Disables IPv6 on a device that another tool has created. */
-function turnOffIpv6(device: string): void {
+function disableIpv6(device: string): void {
   const path = `${IPV6_CONF}/${device}/disable_ipv6`;
   if (existsSync(path)) writeFileSync(path, '1');
 }

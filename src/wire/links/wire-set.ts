@@ -7,7 +7,7 @@ import type { WatchedNodes } from './watched-nodes.ts';
 import type { NetnsHandles } from './netns-handle.ts';
 import {
   bothEnds,
-  isDirect,
+  isDirectWire,
   createWire,
   otherSide,
   type Wire,
@@ -42,7 +42,7 @@ export class WireSet {
   readonly #byDevice = new Map<string, WireEndpoint>();
   /** Keyed by the node's nsid and its interface index. */
   readonly #byNodeIndex = new Map<string, WireEndpoint>();
-  #building = false;
+  #isBuilding = false;
 
   constructor(context: WireSetContext) {
     this.#context = context;
@@ -62,40 +62,41 @@ export class WireSet {
   add(specs: readonly WireSpec[], drainEvents: () => void): readonly Wire[] {
     const newSpecs = specs.filter(({ link }) => !this.#byLink.has(link));
     const wires = specs.map((spec) => this.#upsertWire(spec));
-    const missing = wires.flatMap((wire) =>
+    const unbuiltEndpoints = wires.flatMap((wire) =>
       bothEnds(wire)
         .filter((end) => !end.isBuilt)
         .map((end) => ({ wire, end })),
     );
-    this.#building = true;
+    this.#isBuilding = true;
     try {
-      this.#context.builder.build(missing);
-      for (const { wire, end } of missing) this.#byNodeIndex.set(nodeKey(end), { wire, end });
-      for (const wire of new Set(missing.map((endpoint) => endpoint.wire)))
+      this.#context.builder.build(unbuiltEndpoints);
+      for (const { wire, end } of unbuiltEndpoints)
+        this.#byNodeIndex.set(nodeKey(end), { wire, end });
+      for (const wire of new Set(unbuiltEndpoints.map((endpoint) => endpoint.wire)))
         this.#context.onBuilt(wire);
       drainEvents();
     } catch (error) {
       this.#rollBack(newSpecs.map(({ link }) => this.get(link)));
       throw error;
     } finally {
-      this.#building = false;
+      this.#isBuilding = false;
     }
     this.syncAdminState(wires);
-    this.#flushCarrierChanges(missing);
+    this.#flushCarrierChanges(unbuiltEndpoints);
     return wires;
   }
 
   /** Makes the kernel process pending carrier changes now. Until it does, no frame can leave these interfaces. */
   #flushCarrierChanges(endpoints: readonly WireEndpoint[]): void {
     const requests = endpoints
-      .filter(({ wire }) => !isDirect(wire))
+      .filter(({ wire }) => !isDirectWire(wire))
       .flatMap(({ end }) => [
-        getLink(end.deviceIndex, undefined, end.device),
-        getLink(end.nodeIndex, end.nsid, `${end.spec.node}:${end.spec.interface}`),
+        getLink(end.deviceIfindex, undefined, end.device),
+        getLink(end.nodeIfindex, end.nsid, `${end.spec.node}:${end.spec.interface}`),
       ]);
-    for (let at = 0; at < requests.length; at += LINKS_PER_QUERY) {
+    for (let start = 0; start < requests.length; start += LINKS_PER_QUERY) {
       ignoreMissingDevice(() => {
-        this.#context.socket.get(requests.slice(at, at + LINKS_PER_QUERY), () => undefined);
+        this.#context.socket.get(requests.slice(start, start + LINKS_PER_QUERY), () => undefined);
       });
     }
   }
@@ -111,7 +112,7 @@ export class WireSet {
       const nsid = this.#context.nodes.byName(end.spec.node)?.nsid ?? LOCAL_NSID;
       // The container of an adopted pair may have a new namespace by now.
       if (end.isBuilt && end.spec.hostEnd !== undefined) {
-        end.nodeIndex = findNodeIfindex(end.spec) ?? end.nodeIndex;
+        end.nodeIfindex = findNodeIfindex(end.spec) ?? end.nodeIfindex;
       }
       end.nsid = nsid;
       this.#byDevice.set(end.device, { wire, end });
@@ -134,34 +135,34 @@ export class WireSet {
       for (const end of bothEnds(wire)) {
         this.#byDevice.delete(end.device);
         this.#byNodeIndex.delete(nodeKey(end));
-        if (isDirect(wire)) continue;
+        if (isDirectWire(wire)) continue;
         ignoreMissingDevice(() => {
-          this.#context.socket.request([deleteLink(end.deviceIndex, end.device)]);
+          this.#context.socket.request([deleteLink(end.deviceIfindex, end.device)]);
         });
       }
     }
   }
 
   /** Handles a change of an interface in a node or in the link namespace. */
-  interfaceChanged(nsid: number, change: InterfaceChange): void {
+  onInterfaceChanged(nsid: number, change: InterfaceChange): void {
     const index = change.after?.index ?? change.before?.index ?? 0;
     if (nsid === LOCAL_NSID) {
       const endpoint = this.#byDevice.get(change.after?.name ?? change.before?.name ?? '');
-      if (endpoint !== undefined) this.#deviceChanged(endpoint, index, change);
+      if (endpoint !== undefined) this.#onDeviceChanged(endpoint, index, change);
     } else {
       const endpoint = this.#byNodeIndex.get(`${String(nsid)} ${String(index)}`);
-      if (endpoint !== undefined && !this.#building) this.syncAdminState([endpoint.wire]);
+      if (endpoint !== undefined && !this.#isBuilding) this.syncAdminState([endpoint.wire]);
     }
   }
 
   /** Handles a link namespace device that was deleted with its peer, or that another tool has created. */
-  #deviceChanged({ wire, end }: WireEndpoint, index: number, change: InterfaceChange): void {
+  #onDeviceChanged({ wire, end }: WireEndpoint, index: number, change: InterfaceChange): void {
     if (change.after === undefined) {
-      if (index !== end.deviceIndex) return;
+      if (index !== end.deviceIfindex) return;
       end.isBuilt = false;
       end.isAdminUp = false;
-    } else if (change.before === undefined && !end.isBuilt && !this.#building) {
-      end.deviceIndex = index;
+    } else if (change.before === undefined && !end.isBuilt && !this.#isBuilding) {
+      end.deviceIfindex = index;
       ignoreMissingDevice(() => {
         this.#context.builder.adopt({ wire, end });
         this.#context.onBuilt(wire);
@@ -174,31 +175,31 @@ export class WireSet {
   syncAdminState(wires: Iterable<Wire>): void {
     // A wire can be listed once per direction, and its ends must not be toggled twice. Direct wires are skipped because
     // their ends belong to the nodes.
-    const indirect = [...new Set(wires)].filter((wire) => !isDirect(wire));
-    const changes = indirect.flatMap((wire) =>
+    const namespaceWires = [...new Set(wires)].filter((wire) => !isDirectWire(wire));
+    const changes = namespaceWires.flatMap((wire) =>
       bothEnds(wire).filter((end) => end.isBuilt && end.isAdminUp !== this.#shouldBeUp(wire, end)),
     );
     if (changes.length === 0) return;
     for (const end of changes) end.isAdminUp = !end.isAdminUp;
     ignoreMissingDevice(() => {
       this.#context.socket.request(
-        changes.map((end) => setLinkUp(end.deviceIndex, end.isAdminUp, end.device)),
+        changes.map((end) => setLinkUp(end.deviceIfindex, end.isAdminUp, end.device)),
       );
     });
   }
 
   #shouldBeUp(wire: Wire, end: WireEnd): boolean {
-    return !end.carrierLost && this.#isUp(wire.ends[otherSide(end.side)]);
+    return !end.isCarrierLost && this.#isNodeInterfaceUp(wire.ends[otherSide(end.side)]);
   }
 
-  #isUp(end: WireEnd): boolean {
+  #isNodeInterfaceUp(end: WireEnd): boolean {
     const { interfaces, nodes } = this.#context;
     const alive = nodes.byName(end.spec.node)?.alive ?? false;
-    return alive && (interfaces.get(end.nsid, end.nodeIndex)?.adminUp ?? false);
+    return alive && (interfaces.get(end.nsid, end.nodeIfindex)?.adminUp ?? false);
   }
 
   /** Handles a node that died or came back. */
-  nodeChanged(name: string): void {
+  onNodeAliveChanged(name: string): void {
     this.syncAdminState(
       [...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name)),
     );
@@ -207,20 +208,20 @@ export class WireSet {
   /** Returns the ends whose node should see carrier but does not yet. */
   withoutCarrier(wires: readonly Wire[]): readonly WireEnd[] {
     const { interfaces } = this.#context;
-    const indirect = wires.filter((wire) => !isDirect(wire));
-    return indirect.flatMap((wire) =>
+    const namespaceWires = wires.filter((wire) => !isDirectWire(wire));
+    return namespaceWires.flatMap((wire) =>
       bothEnds(wire).filter(
         (end) =>
           this.#shouldBeUp(wire, end) &&
-          this.#isUp(end) &&
-          interfaces.get(end.nsid, end.nodeIndex)?.carrier !== true,
+          this.#isNodeInterfaceUp(end) &&
+          interfaces.get(end.nsid, end.nodeIfindex)?.carrier !== true,
       ),
     );
   }
 }
 
-function nodeKey({ nsid, nodeIndex }: WireEnd): string {
-  return `${String(nsid)} ${String(nodeIndex)}`;
+function nodeKey({ nsid, nodeIfindex }: WireEnd): string {
+  return `${String(nsid)} ${String(nodeIfindex)}`;
 }
 
 /** Ignores ENODEV. The device has just been deleted, and the event about it will follow. */

@@ -5,7 +5,7 @@ import type { WireEndSpec, WireSpec } from '../link-namespace.ts';
 export type WireSide = 'a' | 'b';
 
 /** The first interface index for wires. Interfaces that nodes create count from 1. */
-const FIRST_INDEX = 1000;
+const FIRST_IFINDEX = 1000;
 
 /**
  * One end of a wire: the veth pair `node:interface = w1a`. Both interfaces have indexes that are unique in the lab,
@@ -17,13 +17,13 @@ export interface WireEnd {
   /** The device in the link namespace, such as 'w1a'. For a direct wire, it only names chains and counters. */
   readonly device: string;
   /** The device's index in its namespace. It changes only if another tool recreates the device. */
-  deviceIndex: number;
+  deviceIfindex: number;
   /** For a direct wire, the interface's original queue length. The kernel changes it when a qdisc tree is installed. */
   queueLength: number;
   /** The namespace in which faults apply to frames that enter here. */
   readonly netns: NetnsHandle;
   /** The index of the node's interface. If another tool created the pair, it is unique only within the node. */
-  nodeIndex: number;
+  nodeIfindex: number;
   spec: WireEndSpec;
   nsid: number;
   /** True if the veth pair, its chains and its qdiscs exist. */
@@ -31,7 +31,7 @@ export interface WireEnd {
   /** True if the device in the link namespace is admin-up. */
   isAdminUp: boolean;
   /** True while a fault removes this end's carrier. */
-  carrierLost: boolean;
+  isCarrierLost: boolean;
 }
 
 export interface Wire {
@@ -56,19 +56,19 @@ export function createWire(
   getNetns: (end: WireEndSpec) => NetnsHandle,
 ): Wire {
   const name = `w${String(number)}`;
-  const first = FIRST_INDEX + 4 * (number - 1);
+  const first = FIRST_IFINDEX + 4 * (number - 1);
   const end = (side: WireSide, deviceIndex: number, nodeIndex: number): WireEnd => ({
     side,
     device: name + side,
-    deviceIndex,
-    nodeIndex,
+    deviceIfindex: deviceIndex,
+    nodeIfindex: nodeIndex,
     queueLength: 0,
     netns: getNetns(spec[side]),
     spec: spec[side],
     nsid: -1,
     isBuilt: false,
     isAdminUp: false,
-    carrierLost: false,
+    isCarrierLost: false,
   });
   return {
     link: spec.link,
@@ -84,21 +84,21 @@ export function otherSide(side: WireSide): WireSide {
 }
 
 /** Returns the end at which the frames of a direction enter the wire. */
-export function entryEnd(wire: Wire, direction: Direction): WireEnd {
+export function getIngressEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.a : wire.ends.b;
 }
 
-export function exitEnd(wire: Wire, direction: Direction): WireEnd {
+export function getEgressEnd(wire: Wire, direction: Direction): WireEnd {
   return direction === 'a>b' ? wire.ends.b : wire.ends.a;
 }
 
 /** Returns the end whose device has the direction's qdisc tree. */
-export function queueEnd(wire: Wire, direction: Direction): WireEnd {
-  return isDirect(wire) ? entryEnd(wire, direction) : exitEnd(wire, direction);
+export function getQdiscEnd(wire: Wire, direction: Direction): WireEnd {
+  return isDirectWire(wire) ? getIngressEnd(wire, direction) : getEgressEnd(wire, direction);
 }
 
 /** Returns true if the wire connects two nodes without passing through the link namespace. */
-export function isDirect({ spec }: Wire): boolean {
+export function isDirectWire({ spec }: Wire): boolean {
   return spec.isDirect === true;
 }
 

@@ -16,11 +16,11 @@ const POLL_INTERVAL_NS = 5e6;
  */
 export class LogTimeRecorder {
   /** Undefined if the user's other programs have used up all inotify instances. */
-  readonly #watch = ignoreSystemCallError(() => new DirectoryWatch());
+  readonly #directoryWatch = ignoreSystemCallError(() => new DirectoryWatch());
   readonly #now: () => number;
   readonly #directories = new Map<number, string>();
-  readonly #bytes = new Map<string, number>();
-  #logs: { readonly root: string; readonly file: number } | undefined;
+  readonly #sizeByLog = new Map<string, number>();
+  #recording: { readonly root: string; readonly file: number } | undefined;
   #pollsLeft = MAX_POLL_BURST;
   #refilledNs = 0;
   /** When to poll next, or Infinity if no log has grown. */
@@ -31,13 +31,13 @@ export class LogTimeRecorder {
   }
 
   get fd(): number | undefined {
-    return this.#watch?.fd;
+    return this.#directoryWatch?.fd;
   }
 
   /** Starts recording, including the logs that already exist. */
   start({ root, timesPath, startedNs }: WatchedLogs): void {
-    if (this.#watch === undefined) return;
-    this.#logs = { root, file: openSync(timesPath, 'w', 0o600) };
+    if (this.#directoryWatch === undefined) return;
+    this.#recording = { root, file: openSync(timesPath, 'w', 0o600) };
     this.#write({ startedNs });
     this.#addWatch(root, '', DirectoryWatch.created);
     for (const name of readdirSync(root)) this.#addNodeDirectory(name);
@@ -57,21 +57,21 @@ export class LogTimeRecorder {
   poll(): void {
     this.dueNs = Infinity;
     this.#pollsLeft = Math.max(0, this.#pollsLeft - 1);
-    const grown = new Set<string>();
-    this.#watch?.take(({ watch, name }) => {
-      const directory = this.#directories.get(watch);
+    const grownLogs = new Set<string>();
+    this.#directoryWatch?.drainEvents(({ watchDescriptor, name }) => {
+      const directory = this.#directories.get(watchDescriptor);
       if (directory === '') this.#addNodeDirectory(name);
-      else if (directory !== undefined) grown.add(join(directory, name));
+      else if (directory !== undefined) grownLogs.add(join(directory, name));
       // Events were lost, so any log may have grown.
-      else for (const log of this.#bytes.keys()) grown.add(log);
+      else for (const log of this.#sizeByLog.keys()) grownLogs.add(log);
     });
-    for (const log of grown) this.#recordSize(log);
+    for (const log of grownLogs) this.#recordSize(log);
   }
 
   /** Watches a node's log directory, which may already contain logs. */
   #addNodeDirectory(name: string): void {
-    if (this.#logs === undefined) return;
-    const path = join(this.#logs.root, name);
+    if (this.#recording === undefined) return;
+    const path = join(this.#recording.root, name);
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
     this.#addWatch(path, name, DirectoryWatch.created + DirectoryWatch.modified);
     for (const log of readdirSync(path)) this.#recordSize(join(name, log));
@@ -79,36 +79,36 @@ export class LogTimeRecorder {
 
   /** If no inotify watch is left, this node's logs get no times. */
   #addWatch(path: string, name: string, events: number): void {
-    const watch = ignoreSystemCallError(() => this.#watch?.add(path, events));
+    const watch = ignoreSystemCallError(() => this.#directoryWatch?.add(path, events));
     if (watch !== undefined) this.#directories.set(watch, name);
   }
 
   #recordSize(log: string): void {
-    if (this.#logs === undefined) return;
-    const bytes = statSync(join(this.#logs.root, log), { throwIfNoEntry: false })?.size ?? 0;
-    if (bytes === (this.#bytes.get(log) ?? 0)) return;
-    this.#bytes.set(log, bytes);
+    if (this.#recording === undefined) return;
+    const bytes = statSync(join(this.#recording.root, log), { throwIfNoEntry: false })?.size ?? 0;
+    if (bytes === (this.#sizeByLog.get(log) ?? 0)) return;
+    this.#sizeByLog.set(log, bytes);
     this.#write({ atNs: this.#now(), log, bytes });
   }
 
   /** Writes a line in the format of events/log-times.ts. If the disk is full, recording stops and the run continues. */
   #write(line: object): void {
-    if (this.#logs === undefined) return;
+    if (this.#recording === undefined) return;
     try {
-      writeSync(this.#logs.file, `${JSON.stringify(line)}\n`);
+      writeSync(this.#recording.file, `${JSON.stringify(line)}\n`);
     } catch {
-      this.#end();
+      this.#stopRecording();
     }
   }
 
-  #end(): void {
-    if (this.#logs !== undefined) closeSync(this.#logs.file);
-    this.#logs = undefined;
+  #stopRecording(): void {
+    if (this.#recording !== undefined) closeSync(this.#recording.file);
+    this.#recording = undefined;
   }
 
   close(): void {
-    this.#end();
-    this.#watch?.close();
+    this.#stopRecording();
+    this.#directoryWatch?.close();
   }
 }
 

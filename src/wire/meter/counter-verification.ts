@@ -1,18 +1,18 @@
 import { readNftCounters } from '../../linux/nftables/counters.ts';
 import { directionKey } from '../../desired-state/direction-state.ts';
 import { flattenCounterNames } from '../rules/fault-counters.ts';
-import type { SteeredState } from '../../desired-state/steering.ts';
+import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { listFaultCounters } from '../rules/fault-counters.ts';
 import type { DirectionQueue } from '../queue/direction-queue.ts';
 import type { NetemDrops } from '../queue/netem-drops.ts';
-import { entryEnd } from '../links/wire.ts';
+import { getIngressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
 import { frameClassKey } from '../../desired-state/frame-class-key.ts';
 
 /** The frames that a netem dropped while a fault contributed to it. */
 interface NetemDropTally {
-  dropped: number;
+  droppedCount: number;
   /** The netem's drop counter at the last read. */
   lastCount: number;
 }
@@ -24,11 +24,11 @@ interface NetemDropTally {
 export class CounterVerification {
   readonly #wires: WireSet;
   /** Keyed by direction and fault. */
-  readonly #netems = new Map<string, NetemDropTally>();
+  readonly #netemDropTallies = new Map<string, NetemDropTally>();
   /** For rules whose loss ratio varies: the frames matched and the expected number of drops, by direction and fault. */
-  readonly #expected = new Map<string, { seen: number; hits: number }>();
+  readonly #expectedLossTallies = new Map<string, { seen: number; hits: number }>();
   /** The frames discarded on carrier loss, by direction and fault. */
-  readonly #flushed = new Map<string, number>();
+  readonly #flushedFrameCounts = new Map<string, number>();
 
   constructor(wires: WireSet) {
     this.#wires = wires;
@@ -37,66 +37,66 @@ export class CounterVerification {
   /** Call this when a direction changes state. It records the drops that belong to the old state. */
   onStateChange(
     direction: DirectionQueue,
-    before: SteeredState | undefined,
-    after: SteeredState | undefined,
+    before: LinkDirectionState | undefined,
+    after: LinkDirectionState | undefined,
   ): void {
     if (before !== undefined) this.#updateExpectedLoss(before);
     if ((before?.impairs.length ?? 0) + (after?.impairs.length ?? 0) === 0) return;
     const drops = direction.netemDrops();
     if (before !== undefined) this.#updateNetemDrops(before, drops);
     for (const { fault, match } of after?.impairs ?? []) {
-      const tally = this.#tally(tallyKey(direction, fault));
+      const tally = this.#getTally(tallyKey(direction, fault));
       tally.lastCount = dropsForClass(drops, after, frameClassKey(match));
     }
   }
 
-  #updateExpectedLoss(state: SteeredState): void {
+  #updateExpectedLoss(state: LinkDirectionState): void {
     const rules = state.drops.filter(({ changes }) => changes === true);
     if (rules.length === 0) return;
-    const { device, netns } = entryEnd(this.#wires.get(state.link), state.direction);
+    const { device, netns } = getIngressEnd(this.#wires.get(state.link), state.direction);
     const faultCounterNames = listFaultCounters(state, device).filter(
       ({ quantity }) => quantity === 'loss',
     );
     for (const { fault, ratio } of rules) {
       const name = faultCounterNames.find((each) => each.fault === fault)?.seen;
       if (name === undefined) continue;
-      const counted = readNftCounters(netns.netfilter, netns.rules.table, [name]);
-      const seen = counted.get(name) ?? 0;
+      const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [name]);
+      const seen = counters.get(name) ?? 0;
       const key = tallyKey(state, fault);
-      const tally = this.#expected.get(key) ?? { seen: 0, hits: 0 };
+      const tally = this.#expectedLossTallies.get(key) ?? { seen: 0, hits: 0 };
       tally.hits += (seen - tally.seen) * ratio;
       tally.seen = seen;
-      this.#expected.set(key, tally);
+      this.#expectedLossTallies.set(key, tally);
     }
   }
 
-  #updateNetemDrops(state: SteeredState, drops: NetemDrops): void {
+  #updateNetemDrops(state: LinkDirectionState, drops: NetemDrops): void {
     for (const { fault, match } of state.impairs) {
-      const tally = this.#tally(tallyKey(state, fault));
+      const tally = this.#getTally(tallyKey(state, fault));
       const dropped = dropsForClass(drops, state, frameClassKey(match));
       // A recreated device counts from 0.
-      tally.dropped += dropped - (dropped < tally.lastCount ? 0 : tally.lastCount);
+      tally.droppedCount += dropped - (dropped < tally.lastCount ? 0 : tally.lastCount);
       tally.lastCount = dropped;
     }
   }
 
-  #tally(key: string): NetemDropTally {
-    const tally = this.#netems.get(key) ?? { dropped: 0, lastCount: 0 };
-    this.#netems.set(key, tally);
+  #getTally(key: string): NetemDropTally {
+    const tally = this.#netemDropTallies.get(key) ?? { droppedCount: 0, lastCount: 0 };
+    this.#netemDropTallies.set(key, tally);
     return tally;
   }
 
   /** Records queued frames that the kernel discards because the receiving end loses carrier. */
-  recordFlushed(state: SteeredState, frames: number): void {
+  recordFlushed(state: LinkDirectionState, frames: number): void {
     for (const fault of state.carrier) {
       const key = tallyKey(state, fault);
-      this.#flushed.set(key, (this.#flushed.get(key) ?? 0) + frames);
+      this.#flushedFrameCounts.set(key, (this.#flushedFrameCounts.get(key) ?? 0) + frames);
     }
   }
 
   /** Returns the measured effects so far of the selected faults in these states. */
-  read(
-    states: Iterable<SteeredState>,
+  getVerificationReports(
+    states: Iterable<LinkDirectionState>,
     isSelected: (fault: string) => boolean,
   ): VerificationReport[] {
     return [...states].flatMap((state) => [
@@ -106,29 +106,31 @@ export class CounterVerification {
   }
 
   #carrierReports(
-    state: SteeredState,
+    state: LinkDirectionState,
     isSelected: (fault: string) => boolean,
   ): VerificationReport[] {
     return state.carrier.filter(isSelected).map((fault) => {
-      const hit = this.#flushed.get(tallyKey(state, fault)) ?? 0;
+      const hit = this.#flushedFrameCounts.get(tallyKey(state, fault)) ?? 0;
       return { ...reportHeader(state), fault, quantity: 'carrier', seen: hit, hit };
     });
   }
 
   #counterReports(
-    state: SteeredState,
+    state: LinkDirectionState,
     isSelected: (fault: string) => boolean,
   ): VerificationReport[] {
-    const { device, netns } = entryEnd(this.#wires.get(state.link), state.direction);
+    const { device, netns } = getIngressEnd(this.#wires.get(state.link), state.direction);
     const faultCounterNames = listFaultCounters(state, device).filter(({ fault }) =>
       isSelected(fault),
     );
     const names = faultCounterNames.flatMap(flattenCounterNames);
-    const counters = readNftCounters(netns.netfilter, netns.rules.table, [...new Set(names)]);
+    const counters = readNftCounters(netns.netfilter, netns.ruleLocation.table, [
+      ...new Set(names),
+    ]);
     return faultCounterNames.map(({ fault, quantity, seen, hit, near }) => {
       const key = tallyKey(state, fault);
-      const dropped = this.#netems.get(key)?.dropped ?? 0;
-      const expected = quantity === 'loss' ? this.#expected.get(key) : undefined;
+      const dropped = this.#netemDropTallies.get(key)?.droppedCount ?? 0;
+      const expected = quantity === 'loss' ? this.#expectedLossTallies.get(key) : undefined;
       return {
         ...reportHeader(state),
         fault,
@@ -146,12 +148,12 @@ export class CounterVerification {
 function reportHeader({
   link,
   direction,
-}: SteeredState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
+}: LinkDirectionState): Pick<VerificationReport, 'type' | 'link' | 'direction'> {
   return { type: 'dose', link, direction };
 }
 
-function tallyKey(at: Parameters<typeof directionKey>[0], fault: string): string {
-  return `${directionKey(at)} ${fault}`;
+function tallyKey(wireDirection: Parameters<typeof directionKey>[0], fault: string): string {
+  return `${directionKey(wireDirection)} ${fault}`;
 }
 
 /**
@@ -160,11 +162,11 @@ function tallyKey(at: Parameters<typeof directionKey>[0], fault: string): string
  */
 function dropsForClass(
   drops: NetemDrops,
-  state: SteeredState | undefined,
+  state: LinkDirectionState | undefined,
   classKey: string,
 ): number {
   const steered = state?.steered.find(({ key }) => key === classKey);
-  if (steered === undefined) return drops.whole;
+  if (steered === undefined) return drops.allFrames;
   let sum = 0;
   for (const [mark, dropped] of drops.bands) if ((mark & (1 << steered.bit)) !== 0) sum += dropped;
   return sum;

@@ -8,8 +8,8 @@ export interface TimingEstimate {
   readonly measured: number | null;
   readonly interval: readonly [low: number, high: number] | null;
   /** `seen` counts the fault's observed frames, and `used` counts those that gave a sample. */
-  readonly seen: number;
-  readonly used: number;
+  readonly frameCount: number;
+  readonly sampleCount: number;
 }
 
 const MIN_JITTER_SAMPLES = 30;
@@ -21,8 +21,8 @@ const MAX_FRAME_BITS = 1518 * 8;
  * delays.
  */
 export class DelayEstimator {
-  #seen = 0;
-  #used = 0;
+  #frameCount = 0;
+  #sampleCount = 0;
   #configuredNs = 0;
   #variance = 0;
   /** Sums over all samples of the residuals, the weights and their products. */
@@ -32,12 +32,17 @@ export class DelayEstimator {
   #residualWeightProducts = 0;
   #weightSquares = 0;
   /** The sums for frames with configured jitter that no earlier frame held up. */
-  readonly #jittered: ResidualSums = { n: 0, configured: 0, variance: 0, powers: [0, 0, 0, 0] };
-  #ownVariance = 0;
+  readonly #jitterSums: ResidualSums = {
+    count: 0,
+    configured: 0,
+    variance: 0,
+    powers: [0, 0, 0, 0],
+  };
+  #faultVarianceSum = 0;
 
   /** Counts a frame of this fault that left the wire. */
   countFrame(): void {
-    this.#seen++;
+    this.#frameCount++;
   }
 
   /**
@@ -47,7 +52,7 @@ export class DelayEstimator {
    * it up
    */
   addSample(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void {
-    this.#used++;
+    this.#sampleCount++;
     this.#configuredNs += timing.delayNs;
     this.#variance += varianceNs2;
     this.#residualSum += residualNs;
@@ -56,13 +61,14 @@ export class DelayEstimator {
     this.#residualWeightProducts += residualNs * weight;
     this.#weightSquares += weight ** 2;
     if (timing.jitterNs === 0 || weight < 1) return;
-    addResidual(this.#jittered, timing.jitterNs, residualNs, varianceNs2);
-    this.#ownVariance += timing.varianceNs2;
+    addResidual(this.#jitterSums, timing.jitterNs, residualNs, varianceNs2);
+    this.#faultVarianceSum += timing.varianceNs2;
   }
 
   delay(): TimingEstimate {
-    const [n, seen] = [this.#used, this.#seen];
-    if (n === 0) return { configured: 0, measured: null, interval: null, seen, used: 0 };
+    const [n, frameCount] = [this.#sampleCount, this.#frameCount];
+    if (n === 0)
+      return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
     const configured = this.#configuredNs / n;
     const residual = this.#residualSum / this.#weightSum;
     const squaredError =
@@ -77,29 +83,29 @@ export class DelayEstimator {
       configured,
       measured,
       interval: [measured - halfWidth, measured + halfWidth],
-      seen,
-      used: n,
+      frameCount,
+      sampleCount: n,
     };
   }
 
   /** Assumes that other faults on the same frames add exactly their configured jitter. */
   jitter(): TimingEstimate {
-    const { n, configured: sum, variance: expectedVariance, powers } = this.#jittered;
-    const seen = this.#seen;
-    if (n < MIN_JITTER_SAMPLES)
-      return { configured: 0, measured: null, interval: null, seen, used: 0 };
-    const configured = sum / n;
-    const ownVariance = this.#ownVariance / n;
-    const otherVariance = expectedVariance / n - ownVariance;
-    const [mean, second, third, fourth] = powers.map((power) => power / n) as typeof powers;
+    const { count, configured: sum, variance: expectedVariance, powers } = this.#jitterSums;
+    const frameCount = this.#frameCount;
+    if (count < MIN_JITTER_SAMPLES)
+      return { configured: 0, measured: null, interval: null, frameCount, sampleCount: 0 };
+    const configured = sum / count;
+    const faultVariance = this.#faultVarianceSum / count;
+    const otherVariance = expectedVariance / count - faultVariance;
+    const [mean, second, third, fourth] = powers.map((power) => power / count) as typeof powers;
     const variance = second - mean ** 2;
     const fourthMoment = fourth - 4 * mean * third + 6 * mean ** 2 * second - 3 * mean ** 4;
     // This confidence interval of a sample variance holds for any distribution.
-    const halfWidth = Z_99_9 * Math.sqrt(Math.max(0, fourthMoment - variance ** 2) / n);
+    const halfWidth = Z_99_9 * Math.sqrt(Math.max(0, fourthMoment - variance ** 2) / count);
     const scaled = (value: number): number =>
-      configured * Math.sqrt(Math.max(0, value - otherVariance) / ownVariance);
+      configured * Math.sqrt(Math.max(0, value - otherVariance) / faultVariance);
     return {
-      ...{ configured, seen, used: n },
+      ...{ configured, frameCount, sampleCount: count },
       measured: scaled(variance),
       interval: [scaled(variance - halfWidth), scaled(variance + halfWidth)],
     };
@@ -108,7 +114,7 @@ export class DelayEstimator {
 
 /** Sums over all samples of the configured jitter, the expected variance, and the first four powers of the residual. */
 interface ResidualSums {
-  n: number;
+  count: number;
   configured: number;
   variance: number;
   readonly powers: [number, number, number, number];
@@ -120,7 +126,7 @@ function addResidual(
   residual: number,
   variance: number,
 ): void {
-  sums.n++;
+  sums.count++;
   sums.configured += configured;
   sums.variance += variance;
   for (let k = 0; k < 4; k++) sums.powers[k] = (sums.powers[k] ?? 0) + residual ** (k + 1);
@@ -130,26 +136,26 @@ function addResidual(
  * Estimates one fault's rate limit in one direction, from the departure times of frames that queued behind each other.
  */
 export class RateEstimator {
-  #seen = 0;
-  #used = 0;
+  #frameCount = 0;
+  #sampleCount = 0;
   #bits = 0;
-  #ns = 0;
+  #durationNs = 0;
   #expectedBits = 0;
   #windowBits = 0;
   #windowExpectedBits = 0;
-  #windows = 0;
-  #ratios = 0;
+  #windowCount = 0;
+  #ratioSum = 0;
   #ratioSquares = 0;
 
   countFrame(): void {
-    this.#seen++;
+    this.#frameCount++;
   }
 
   /** Adds a queued frame that left `ns` after the previous one. */
   addSample(timing: FaultTiming, bytes: number, ns: number): void {
-    this.#used++;
+    this.#sampleCount++;
     this.#bits += bytes * 8;
-    this.#ns += ns;
+    this.#durationNs += ns;
     this.#expectedBits += (timing.rateBitPerSec * ns) / 1e9;
     this.#windowBits += bytes * 8;
     this.#windowExpectedBits += (timing.rateBitPerSec * ns) / 1e9;
@@ -159,8 +165,8 @@ export class RateEstimator {
   endWindow(): void {
     if (this.#windowExpectedBits > 0) {
       const ratio = this.#windowBits / this.#windowExpectedBits;
-      this.#windows++;
-      this.#ratios += ratio;
+      this.#windowCount++;
+      this.#ratioSum += ratio;
       this.#ratioSquares += ratio ** 2;
     }
     this.#windowBits = 0;
@@ -168,24 +174,25 @@ export class RateEstimator {
   }
 
   rate(): TimingEstimate {
-    const [seen, used] = [this.#seen, this.#used];
-    if (used === 0) return { configured: 0, measured: null, interval: null, seen, used };
-    const configured = (this.#expectedBits / this.#ns) * 1e9;
-    const measured = (this.#bits / this.#ns) * 1e9;
+    const [frameCount, sampleCount] = [this.#frameCount, this.#sampleCount];
+    if (sampleCount === 0)
+      return { configured: 0, measured: null, interval: null, frameCount, sampleCount };
+    const configured = (this.#expectedBits / this.#durationNs) * 1e9;
+    const measured = (this.#bits / this.#durationNs) * 1e9;
     const halfWidth = measured * Math.max(this.#relativeError(), MAX_FRAME_BITS / this.#bits);
     return {
       configured,
       measured,
       interval: [Math.max(0, measured - halfWidth), measured + halfWidth],
-      seen,
-      used,
+      frameCount,
+      sampleCount,
     };
   }
 
   #relativeError(): number {
-    const n = this.#windows;
+    const n = this.#windowCount;
     if (n < 3) return 0;
-    const mean = this.#ratios / n;
+    const mean = this.#ratioSum / n;
     const variance = Math.max(0, this.#ratioSquares / n - mean ** 2) * (n / (n - 1));
     return (Z_99_9 * Math.sqrt(variance / n)) / mean;
   }

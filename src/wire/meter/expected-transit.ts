@@ -10,7 +10,7 @@ import {
   BAND_MASK,
   markToBand,
   bandNetems,
-  type SteeredState,
+  type LinkDirectionState,
 } from '../../desired-state/steering.ts';
 
 /** The delay and rate that apply to frames with one mark (see steering.ts) in one direction. */
@@ -26,7 +26,7 @@ export interface TransitModel {
 export interface FaultTiming {
   readonly fault: string;
   /** The mark bit of its traffic class, or null if it applies to all frames. */
-  readonly bit: number | null;
+  readonly markBit: number | null;
   readonly delayNs: number;
   readonly jitterNs: number;
   /** The variance of this fault's jitter alone. */
@@ -39,12 +39,12 @@ export interface FaultTiming {
 export interface ExpectedTransit {
   /** Equal expectations have equal keys. */
   readonly key: string;
-  readonly whole: NetemDelay;
+  readonly allFramesDelay: NetemDelay;
   /** The netem that causes the `whole` delay. */
-  readonly wholeNetem: NetemSettings;
+  readonly allFramesNetem: NetemSettings;
   readonly byMark: ReadonlyMap<number, TransitModel>;
   readonly timings: readonly FaultTiming[];
-  readonly link: LinkRate;
+  readonly linkRate: LinkRate;
 }
 
 /** The token bucket at the end of a direction. */
@@ -56,7 +56,10 @@ export interface LinkRate {
 const cache = new WeakMap<readonly ImpairRule[], ExpectedTransit | null>();
 
 /** Returns undefined if no fault on the direction can be measured from frame timestamps. */
-export function expectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
+export function expectedTransit(
+  state: LinkDirectionState,
+  link: LinkRate,
+): ExpectedTransit | undefined {
   // Composition returns the same rules object for equal input, so a repeating burst costs only a cache lookup.
   const cached = cache.get(state.impairs);
   if (cached === null) return undefined;
@@ -66,16 +69,22 @@ export function expectedTransit(state: SteeredState, link: LinkRate): ExpectedTr
   return found;
 }
 
-function cacheKey({ whole, steered, impairs }: SteeredState, link: LinkRate): string {
-  return JSON.stringify([whole, steered.map(({ key, bit }) => [key, bit]), impairs, link]);
+function cacheKey(
+  { whole: allFrames, steered, impairs }: LinkDirectionState,
+  link: LinkRate,
+): string {
+  return JSON.stringify([allFrames, steered.map(({ key, bit }) => [key, bit]), impairs, link]);
 }
 
-function computeExpectedTransit(state: SteeredState, link: LinkRate): ExpectedTransit | undefined {
+function computeExpectedTransit(
+  state: LinkDirectionState,
+  link: LinkRate,
+): ExpectedTransit | undefined {
   const timings = state.impairs.map((rule) => toFaultTiming(rule, state));
   const affectsTiming = ({ delayNs, rateBitPerSec }: FaultTiming): boolean =>
     delayNs > 0 || rateBitPerSec > 0;
   if (!timings.some(affectsTiming)) return undefined;
-  const whole = expectedNetemDelay(state.whole);
+  const allFrames = expectedNetemDelay(state.whole);
   const byMark = new Map<number, TransitModel>([[0, toTransitModel(state.whole, NEUTRAL_NETEM)]]);
   const bands = bandNetems(state.steered);
   for (let mark = 1; mark <= BAND_MASK; mark++) {
@@ -85,18 +94,18 @@ function computeExpectedTransit(state: SteeredState, link: LinkRate): ExpectedTr
   const measurable = timings.filter(affectsTiming);
   return {
     key: cacheKey(state, link),
-    whole,
-    wholeNetem: state.whole,
+    allFramesDelay: allFrames,
+    allFramesNetem: state.whole,
     byMark,
     timings: measurable,
-    link,
+    linkRate: link,
   };
 }
 
-function toTransitModel(whole: NetemSettings, band: NetemSettings): TransitModel {
-  const netems = [whole, band];
+function toTransitModel(allFrames: NetemSettings, band: NetemSettings): TransitModel {
+  const netems = [allFrames, band];
   return {
-    delay: addDelays(expectedNetemDelay(whole), expectedNetemDelay(band)),
+    delay: addDelays(expectedNetemDelay(allFrames), expectedNetemDelay(band)),
     rateBitPerSec: band.rateBitPerSec,
     isMeasurable: netems.every(
       ({ reorderRatio, slotMaxNs }) => reorderRatio === 0 && slotMaxNs === 0,
@@ -104,13 +113,16 @@ function toTransitModel(whole: NetemSettings, band: NetemSettings): TransitModel
   };
 }
 
-function toFaultTiming({ fault, match, impairment }: ImpairRule, state: SteeredState): FaultTiming {
+function toFaultTiming(
+  { fault, match, impairment }: ImpairRule,
+  state: LinkDirectionState,
+): FaultTiming {
   const { delayNs = 0, jitterNs = 0, distribution = 'uniform', rateBitPerSec = 0 } = impairment;
   const key = frameClassKey(match);
   const bit = state.steered.find((each) => each.key === key)?.bit ?? null;
   const minRate = key === '' ? state.rateBitPerSec : minClassRate(state, key);
   return {
-    ...{ fault, bit, delayNs, jitterNs },
+    ...{ fault, markBit: bit, delayNs, jitterNs },
     varianceNs2: jitterNs > 0 ? jitterVariance({ jitterNs, distribution }) : 0,
     rateBitPerSec: rateBitPerSec === minRate ? rateBitPerSec : 0,
   };
@@ -123,6 +135,6 @@ function minClassRate({ impairs }: DirectionState, classKey: string): number {
 }
 
 /** Returns true if the fault applies to frames with this mark. */
-export function appliesToMark({ bit }: FaultTiming, mark: number): boolean {
-  return bit === null || (mark & (1 << bit)) !== 0;
+export function appliesToMark({ markBit }: FaultTiming, mark: number): boolean {
+  return markBit === null || (mark & (1 << markBit)) !== 0;
 }

@@ -6,7 +6,7 @@ import type { VerificationReport } from '../link-namespace.ts';
 import type { ExpectedEffect, WireDirection } from '../../desired-state/desired-effect.ts';
 
 interface FaultMeterStats {
-  readonly at: WireDirection;
+  readonly wireDirection: WireDirection;
   readonly fault: string;
   readonly delay: DelayEstimator;
   readonly rate: RateEstimator;
@@ -21,53 +21,63 @@ export class MeterStats {
   readonly #stats = new Map<string, FaultMeterStats>();
 
   /** Registers an active fault, so that it is reported even if no frame hits it. */
-  register(at: WireDirection, timing: FaultTiming): void {
-    const stats = this.#statsFor(at, timing);
+  register(wireDirection: WireDirection, timing: FaultTiming): void {
+    const stats = this.#statsFor(wireDirection, timing);
     stats.hasDelay ||= timing.delayNs > 0;
     stats.hasJitter ||= timing.jitterNs > 0;
     stats.hasRate ||= timing.rateBitPerSec > 0;
   }
 
-  #statsFor(at: WireDirection, { fault }: FaultTiming): FaultMeterStats {
-    const key = `${directionKey(at)} ${fault}`;
+  #statsFor(wireDirection: WireDirection, { fault }: FaultTiming): FaultMeterStats {
+    const key = `${directionKey(wireDirection)} ${fault}`;
     let stats = this.#stats.get(key);
     if (stats === undefined) {
       const estimators = { delay: new DelayEstimator(), rate: new RateEstimator() };
       const flags = { hasDelay: false, hasJitter: false, hasRate: false };
-      stats = { at, fault, ...estimators, ...flags };
+      stats = { wireDirection, fault, ...estimators, ...flags };
       this.#stats.set(key, stats);
     }
     return stats;
   }
 
-  createSink(at: WireDirection): MeterSink {
+  createSink(wireDirection: WireDirection): MeterSink {
     return {
       countFrame: (timing) => {
-        const { delay, rate } = this.#statsFor(at, timing);
+        const { delay, rate } = this.#statsFor(wireDirection, timing);
         delay.countFrame();
         rate.countFrame();
       },
       delay: (timing, residualNs, varianceNs2, weight) => {
-        this.#statsFor(at, timing).delay.addSample(timing, residualNs, varianceNs2, weight);
+        this.#statsFor(wireDirection, timing).delay.addSample(
+          timing,
+          residualNs,
+          varianceNs2,
+          weight,
+        );
       },
       rate: (timing, bytes, ns) => {
-        this.#statsFor(at, timing).rate.addSample(timing, bytes, ns);
+        this.#statsFor(wireDirection, timing).rate.addSample(timing, bytes, ns);
       },
-      close: () => {
+      endWindow: () => {
         for (const stats of this.#stats.values()) {
-          if (directionKey(stats.at) === directionKey(at)) stats.rate.endWindow();
+          if (directionKey(stats.wireDirection) === directionKey(wireDirection))
+            stats.rate.endWindow();
         }
       },
     };
   }
 
-  has(isSelected: (fault: string, at: WireDirection) => boolean): boolean {
-    return [...this.#stats.values()].some(({ fault, at }) => isSelected(fault, at));
+  hasStats(isSelected: (fault: string, wireDirection: WireDirection) => boolean): boolean {
+    return [...this.#stats.values()].some(({ fault, wireDirection }) =>
+      isSelected(fault, wireDirection),
+    );
   }
 
-  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(
+    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
+  ): VerificationReport[] {
     return [...this.#stats.values()]
-      .filter(({ fault, at }) => isSelected(fault, at))
+      .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
       .flatMap((stats) => {
         const { delay, rate, hasDelay, hasJitter, hasRate } = stats;
         return [
@@ -80,15 +90,15 @@ export class MeterStats {
 }
 
 function toReport(
-  { at, fault }: FaultMeterStats,
+  { wireDirection, fault }: FaultMeterStats,
   quantity: ExpectedEffect['quantity'],
-  { configured, measured, interval, seen, used }: TimingEstimate,
+  { configured, measured, interval, frameCount, sampleCount }: TimingEstimate,
 ): VerificationReport {
   return {
     type: 'dose',
-    ...at,
-    ...{ fault, quantity, seen, hit: used, measured },
-    ...(used > 0 && { asked: configured }),
+    ...wireDirection,
+    ...{ fault, quantity, seen: frameCount, hit: sampleCount, measured },
+    ...(sampleCount > 0 && { asked: configured }),
     ...(interval !== null && { interval }),
   };
 }

@@ -34,7 +34,7 @@ export interface MeterSink {
   delay(timing: FaultTiming, residualNs: number, varianceNs2: number, weight: number): void;
   rate(timing: FaultTiming, bytes: number, ns: number): void;
   /** Ends the window. */
-  close(): void;
+  endWindow(): void;
 }
 
 interface FrameArrival {
@@ -54,8 +54,8 @@ const TIMER_LATENESS_NS = 1e6;
 export class MeterWindow {
   /** Earlier frames are not sampled, because identical frames may have entered before the window opened. */
   readonly #samplesFromNs: number;
-  readonly #entered = new Map<string, FrameArrival>();
-  readonly #left: FrameDeparture[] = [];
+  readonly #arrivals = new Map<string, FrameArrival>();
+  readonly #departures: FrameDeparture[] = [];
   readonly #departureCounts = new Map<string, number>();
 
   constructor(samplesFromNs: number) {
@@ -63,27 +63,27 @@ export class MeterWindow {
   }
 
   recordArrival(tNs: number, key: string): void {
-    const arrival = this.#entered.get(key);
-    if (arrival === undefined) this.#entered.set(key, { tNs, count: 1 });
+    const arrival = this.#arrivals.get(key);
+    if (arrival === undefined) this.#arrivals.set(key, { tNs, count: 1 });
     else arrival.count++;
   }
 
   recordDeparture(frame: FrameDeparture): void {
-    this.#left.push(frame);
+    this.#departures.push(frame);
     this.#departureCounts.set(frame.key, (this.#departureCounts.get(frame.key) ?? 0) + 1);
   }
 
   /** @param epochs sorted by time, without overlap */
   evaluate(epochs: readonly TransitEpoch[], sink: MeterSink): void {
     const extractor = new SampleExtractor(epochs, sink, this.#samplesFromNs);
-    for (const frame of this.#left) extractor.process(frame, this.#enteredAt(frame.key));
-    sink.close();
+    for (const frame of this.#departures) extractor.process(frame, this.#findArrivalNs(frame.key));
+    sink.endWindow();
   }
 
   /** Returns undefined if the frame's arrival was not seen, or if its key is not unique. */
-  #enteredAt(key: string): number | undefined {
-    const entered = this.#entered.get(key);
-    return entered?.count === 1 && this.#departureCounts.get(key) === 1 ? entered.tNs : undefined;
+  #findArrivalNs(key: string): number | undefined {
+    const arrival = this.#arrivals.get(key);
+    return arrival?.count === 1 && this.#departureCounts.get(key) === 1 ? arrival.tNs : undefined;
   }
 }
 
@@ -91,12 +91,12 @@ class SampleExtractor {
   readonly #epochs: readonly TransitEpoch[];
   readonly #sink: MeterSink;
   readonly #samplesFromNs: number;
-  #lastLeftNs = -Infinity;
-  readonly #lastByMark = new Map<number, number>();
+  #lastDepartureNs = -Infinity;
+  readonly #lastDepartureNsByMark = new Map<number, number>();
   /** A lower bound for the tokens in the link's bucket, which may have been empty when the window opened. */
   #tokens = 0;
   #tokensAtNs: number | undefined;
-  #link: LinkRate | undefined;
+  #linkRate: LinkRate | undefined;
   #waitedOnLink = false;
   readonly #waitedInBand = new Set<number>();
 
@@ -106,24 +106,24 @@ class SampleExtractor {
     this.#samplesFromNs = samplesFromNs;
   }
 
-  process(frame: FrameDeparture, enteredNs: number | undefined): void {
+  process(frame: FrameDeparture, arrivalNs: number | undefined): void {
     const mark = frame.mark & BAND_MASK;
     const atDeparture = this.#epochAt(frame.tNs);
-    const hadTokens = this.#spendTokens(frame, atDeparture?.link);
-    const expected = enteredNs === undefined ? undefined : this.#epochAt(enteredNs);
+    const hadTokens = this.#spendTokens(frame, atDeparture?.linkRate);
+    const expected = arrivalNs === undefined ? undefined : this.#epochAt(arrivalNs);
     const transit = expected?.byMark.get(mark);
-    if (enteredNs !== undefined && expected !== undefined && transit !== undefined) {
-      if (enteredNs >= this.#samplesFromNs) {
+    if (arrivalNs !== undefined && expected !== undefined && transit !== undefined) {
+      if (arrivalNs >= this.#samplesFromNs) {
         for (const timing of timingsForMark(expected, mark)) this.#sink.countFrame(timing);
-        if (hadTokens) this.#readDelay(frame, enteredNs, expected, transit);
+        if (hadTokens) this.#sampleDelay(frame, arrivalNs, expected, transit);
       }
-      this.#readRates(frame, enteredNs, transit, atDeparture);
+      this.#sampleRates(frame, arrivalNs, transit, atDeparture);
     } else {
       this.#waitedOnLink = false;
       this.#waitedInBand.delete(mark);
     }
-    this.#lastLeftNs = frame.tNs;
-    this.#lastByMark.set(mark, frame.tNs);
+    this.#lastDepartureNs = frame.tNs;
+    this.#lastDepartureNsByMark.set(mark, frame.tNs);
   }
 
   #epochAt(ns: number): ExpectedTransit | undefined {
@@ -135,8 +135,8 @@ class SampleExtractor {
    * delay the frame.
    */
   #spendTokens({ tNs, bytes }: FrameDeparture, link: LinkRate | undefined): boolean {
-    if (link?.rateBitPerSec !== this.#link?.rateBitPerSec) {
-      this.#link = link;
+    if (link?.rateBitPerSec !== this.#linkRate?.rateBitPerSec) {
+      this.#linkRate = link;
       this.#tokens = 0;
       this.#tokensAtNs = undefined;
     }
@@ -154,44 +154,48 @@ class SampleExtractor {
    * previous frame, whichever is later. The previous frame's time was fixed before this frame's delay was drawn, so the
    * residual is unbiased.
    */
-  #readDelay(
+  #sampleDelay(
     frame: FrameDeparture,
-    enteredNs: number,
+    arrivalNs: number,
     expected: ExpectedTransit,
     transit: TransitModel,
   ): void {
     const mark = frame.mark & BAND_MASK;
     const { delay, isMeasurable, rateBitPerSec } = transit;
     if (!isMeasurable) return;
-    const previousLeftNs =
-      mark === 0 ? this.#lastLeftNs : (this.#lastByMark.get(mark) ?? -Infinity);
-    if (mark === 0 && previousLeftNs > enteredNs + delay.minNs) {
-      this.#readBlockedDelay(frame, enteredNs, expected, previousLeftNs - enteredNs);
+    const previousDepartureNs =
+      mark === 0 ? this.#lastDepartureNs : (this.#lastDepartureNsByMark.get(mark) ?? -Infinity);
+    if (mark === 0 && previousDepartureNs > arrivalNs + delay.minNs) {
+      this.#sampleBlockedDelay(frame, arrivalNs, expected, previousDepartureNs - arrivalNs);
       return;
     }
-    if (previousLeftNs > enteredNs + delay.minNs) return;
-    if (expected.whole.maxNs > 0 && this.#lastLeftNs > enteredNs + expected.whole.minNs) return;
+    if (previousDepartureNs > arrivalNs + delay.minNs) return;
+    if (
+      expected.allFramesDelay.maxNs > 0 &&
+      this.#lastDepartureNs > arrivalNs + expected.allFramesDelay.minNs
+    )
+      return;
     const serializationNs = rateBitPerSec > 0 ? (frame.bytes * 8e9) / rateBitPerSec : 0;
-    const residualNs = frame.tNs - enteredNs - delay.meanNs - serializationNs;
+    const residualNs = frame.tNs - arrivalNs - delay.meanNs - serializationNs;
     for (const timing of timingsForMark(expected, mark)) {
       if (timing.delayNs > 0) this.#sink.delay(timing, residualNs, delay.varianceNs2, 1);
     }
   }
 
-  #readBlockedDelay(
+  #sampleBlockedDelay(
     frame: FrameDeparture,
-    enteredNs: number,
-    { wholeNetem, timings: parts }: ExpectedTransit,
+    arrivalNs: number,
+    { allFramesNetem, timings }: ExpectedTransit,
     blockedNs: number,
   ): void {
     const { meanNs, varianceNs2, unblockedProbability } = expectedBlockedDelay(
-      wholeNetem,
+      allFramesNetem,
       blockedNs,
     );
     if (unblockedProbability < MIN_UNBLOCKED_PROBABILITY) return;
-    const residualNs = frame.tNs - enteredNs - meanNs;
-    for (const timing of parts) {
-      if (timing.bit === null && timing.delayNs > 0)
+    const residualNs = frame.tNs - arrivalNs - meanNs;
+    for (const timing of timings) {
+      if (timing.markBit === null && timing.delayNs > 0)
         this.#sink.delay(timing, residualNs, varianceNs2, unblockedProbability);
     }
   }
@@ -200,35 +204,35 @@ class SampleExtractor {
    * Takes rate samples from frames that were ready before the previous frame left. The gap between such frames shows
    * the rate.
    */
-  #readRates(
+  #sampleRates(
     frame: FrameDeparture,
-    enteredNs: number,
+    arrivalNs: number,
     transit: TransitModel,
     atDeparture: ExpectedTransit | undefined,
   ): void {
     const mark = frame.mark & BAND_MASK;
-    const readyNs = enteredNs + transit.delay.maxNs;
+    const readyNs = arrivalNs + transit.delay.maxNs;
     const inBand = transit.rateBitPerSec > 0;
-    const waitedOnLink = !inBand && readyNs <= this.#lastLeftNs;
-    const previousInBandNs = this.#lastByMark.get(mark) ?? -Infinity;
+    const waitedOnLink = !inBand && readyNs <= this.#lastDepartureNs;
+    const previousInBandNs = this.#lastDepartureNsByMark.get(mark) ?? -Infinity;
     const waitedInBand = inBand && readyNs <= previousInBandNs;
     for (const timing of atDeparture === undefined ? [] : timingsForMark(atDeparture, mark)) {
       if (timing.rateBitPerSec === 0) continue;
-      if (timing.bit === null && waitedOnLink && this.#waitedOnLink)
-        this.#sink.rate(timing, frame.bytes, frame.tNs - this.#lastLeftNs);
-      if (timing.bit !== null && waitedInBand && this.#waitedInBand.has(mark))
+      if (timing.markBit === null && waitedOnLink && this.#waitedOnLink)
+        this.#sink.rate(timing, frame.bytes, frame.tNs - this.#lastDepartureNs);
+      if (timing.markBit !== null && waitedInBand && this.#waitedInBand.has(mark))
         this.#sink.rate(timing, frame.bytes, frame.tNs - previousInBandNs);
     }
     // The token level is unknown for the first queued frame, so a burst starts only with a frame that clearly lacked
     // tokens.
-    const link = atDeparture?.link.rateBitPerSec ?? 0;
-    const lackedTokens = (frame.tNs - this.#lastLeftNs) * link >= frame.bytes * 4e9;
+    const link = atDeparture?.linkRate.rateBitPerSec ?? 0;
+    const lackedTokens = (frame.tNs - this.#lastDepartureNs) * link >= frame.bytes * 4e9;
     this.#waitedOnLink = waitedOnLink && (this.#waitedOnLink || lackedTokens);
     if (waitedInBand) this.#waitedInBand.add(mark);
     else this.#waitedInBand.delete(mark);
   }
 }
 
-function timingsForMark({ timings: parts }: ExpectedTransit, mark: number): readonly FaultTiming[] {
-  return parts.filter((timing) => appliesToMark(timing, mark));
+function timingsForMark({ timings }: ExpectedTransit, mark: number): readonly FaultTiming[] {
+  return timings.filter((timing) => appliesToMark(timing, mark));
 }

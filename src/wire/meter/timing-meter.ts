@@ -5,10 +5,10 @@ import { expectedTransit, type ExpectedTransit } from './expected-transit.ts';
 import { MeterStats } from './meter-stats.ts';
 import { MeterWindow, type TransitEpoch } from './meter-window.ts';
 import { burstBytes } from '../queue/qdisc-tree.ts';
-import { entryEnd, isDirect, exitEnd } from '../links/wire.ts';
+import { getIngressEnd, isDirectWire, getEgressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
-import type { SteeredState } from '../../desired-state/steering.ts';
+import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** The initial length of a sampling window. */
@@ -20,11 +20,11 @@ const MAX_TRANSIT_NS = 10e9;
 /** On average, at most one frame is captured per this interval, which keeps the overhead negligible. */
 const NS_PER_FRAME = 10e6;
 /** The first windows follow each other without a rest, so that short faults are measured too. */
-const FIRST_WINDOWS = 4;
-const REST_NS = 1.5e9;
+const BACK_TO_BACK_WINDOWS = 4;
+const WINDOW_PAUSE_NS = 1.5e9;
 
 interface MeteredDirection {
-  readonly at: WireDirection;
+  readonly wireDirection: WireDirection;
   /** Sorted by time. The last epoch is the current one. */
   epochs: readonly TransitEpoch[];
 }
@@ -34,7 +34,7 @@ interface OpenWindow {
   readonly openedNs: number;
   readonly byDirection: ReadonlyMap<string, MeterWindow>;
   readonly devices: ReadonlyMap<number, { readonly in?: MeterWindow; readonly out?: MeterWindow }>;
-  readonly tailNs: number;
+  readonly arrivalsEndNs: number;
   /** Infinity until the tail begins. */
   endNs: number;
 }
@@ -56,7 +56,7 @@ export class TimingMeter {
   readonly #stats = new MeterStats();
   #tap: FrameTap | undefined;
   #window: OpenWindow | undefined;
-  #windows = 0;
+  #windowCount = 0;
   #windowNs = INITIAL_WINDOW_NS;
   /** When to call `tick` next, or Infinity if no direction is metered. */
   dueNs: number = Infinity;
@@ -67,62 +67,66 @@ export class TimingMeter {
 
   /** Records the new states of the directions that a step boundary changed between `fromNs` and `toNs`. */
   update(
-    touched: Iterable<WireDirection>,
-    states: ReadonlyMap<string, SteeredState>,
+    changedDirections: Iterable<WireDirection>,
+    states: ReadonlyMap<string, LinkDirectionState>,
     fromNs: number,
     toNs: number,
   ): void {
     let selectionChanged = false;
-    for (const at of touched) {
-      const key = directionKey(at);
+    for (const wireDirection of changedDirections) {
+      const key = directionKey(wireDirection);
       const state = states.get(key);
-      const expected = state === undefined ? undefined : this.#expected(state);
+      const expected = state === undefined ? undefined : this.#getExpectedTransit(state);
       const before = this.#directions.get(key);
       const current = before?.epochs.at(-1)?.expected;
       if (current?.key === expected?.key) continue;
       if ((current === undefined) !== (expected === undefined)) selectionChanged = true;
-      const direction = before ?? { at: { link: at.link, direction: at.direction }, epochs: [] };
+      const direction = before ?? {
+        wireDirection: { link: wireDirection.link, direction: wireDirection.direction },
+        epochs: [],
+      };
       const epochs = direction.epochs.map((epoch) =>
         epoch.untilNs === Infinity ? { ...epoch, untilNs: fromNs } : epoch,
       );
       direction.epochs = [...epochs, { fromNs: toNs, untilNs: Infinity, expected }];
       this.#directions.set(key, direction);
-      for (const part of expected?.timings ?? []) this.#stats.register(direction.at, part);
+      for (const timing of expected?.timings ?? [])
+        this.#stats.register(direction.wireDirection, timing);
     }
     if (!selectionChanged) return;
-    this.#finish(toNs);
-    this.#windows = 0;
-    if (this.#metered().length > 0) this.#open(toNs);
+    this.#closeWindow(toNs);
+    this.#windowCount = 0;
+    if (this.#listMeteredDirections().length > 0) this.#openWindow(toNs);
     else this.dueNs = Infinity;
   }
 
-  #expected(state: SteeredState): ExpectedTransit | undefined {
+  #getExpectedTransit(state: LinkDirectionState): ExpectedTransit | undefined {
     const wire = this.#context.wires.get(state.link);
     // Frames have no timestamp where they enter a direct wire.
-    if (isDirect(wire)) return undefined;
+    if (isDirectWire(wire)) return undefined;
     const { rateBitPerSec: linkRate } = wire.spec;
     const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, linkRate);
-    const { mtu } = exitEnd(wire, state.direction).spec;
+    const { mtu } = getEgressEnd(wire, state.direction).spec;
     return expectedTransit(state, { rateBitPerSec, burstBytes: burstBytes(rateBitPerSec, mtu) });
   }
 
   /** Returns the directions to meter now, truncated to the tap's capacity. */
-  #metered(): readonly (readonly [string, MeteredDirection])[] {
+  #listMeteredDirections(): readonly (readonly [string, MeteredDirection])[] {
     return [...this.#directions]
       .filter(([, { epochs }]) => epochs.at(-1)?.expected !== undefined)
       .slice(0, FrameTap.maxInterfaces / 2);
   }
 
   tick(nowNs: number): void {
-    if (this.#window === undefined) this.#open(nowNs);
-    else if (this.#window.endNs === Infinity) this.#beginTail(this.#window, nowNs);
-    else this.#finish(nowNs);
+    if (this.#window === undefined) this.#openWindow(nowNs);
+    else if (this.#window.endNs === Infinity) this.#stopCapturingArrivals(this.#window, nowNs);
+    else this.#closeWindow(nowNs);
   }
 
-  #open(nowNs: number): void {
+  #openWindow(nowNs: number): void {
     this.#tap ??= new FrameTap(this.#context.clock);
     const { wires } = this.#context;
-    const metered = this.#metered();
+    const metered = this.#listMeteredDirections();
     // Sampling starts after all earlier frames have left. Otherwise a departure could be matched to the arrival of an
     // identical frame.
     const waitNs = Math.max(
@@ -131,68 +135,84 @@ export class TimingMeter {
     );
     const byDirection = new Map<string, MeterWindow>();
     const devices = new Map<number, { in?: MeterWindow; out?: MeterWindow }>();
-    const put = (device: number, end: { in?: MeterWindow; out?: MeterWindow }): number => {
+    const registerDevice = (
+      device: number,
+      end: { in?: MeterWindow; out?: MeterWindow },
+    ): number => {
       devices.set(device, { ...devices.get(device), ...end });
       return device;
     };
     const [entryDevices, exitDevices]: [number[], number[]] = [[], []];
-    for (const [key, { at }] of metered) {
-      const wire = wires.get(at.link);
+    for (const [key, { wireDirection }] of metered) {
+      const wire = wires.get(wireDirection.link);
       const window = new MeterWindow(nowNs + waitNs);
       byDirection.set(key, window);
-      entryDevices.push(put(entryEnd(wire, at.direction).deviceIndex, { in: window }));
-      exitDevices.push(put(exitEnd(wire, at.direction).deviceIndex, { out: window }));
+      entryDevices.push(
+        registerDevice(getIngressEnd(wire, wireDirection.direction).deviceIfindex, { in: window }),
+      );
+      exitDevices.push(
+        registerDevice(getEgressEnd(wire, wireDirection.direction).deviceIfindex, { out: window }),
+      );
     }
-    this.#tap.listen({ entering: entryDevices, leaving: exitDevices });
+    this.#tap.setInterfaces({ entering: entryDevices, leaving: exitDevices });
     const tailNs = nowNs + waitNs + this.#windowNs;
-    this.#window = { openedNs: nowNs, byDirection, devices, tailNs, endNs: Infinity };
+    this.#window = {
+      openedNs: nowNs,
+      byDirection,
+      devices,
+      arrivalsEndNs: tailNs,
+      endNs: Infinity,
+    };
     this.dueNs = tailNs;
   }
 
   /** Stops capturing arrivals, and waits for the frames in flight to leave. */
-  #beginTail(window: OpenWindow, nowNs: number): void {
+  #stopCapturingArrivals(window: OpenWindow, nowNs: number): void {
     const exitDevices = [...window.devices].flatMap(([device, end]) =>
       end.out === undefined ? [] : [device],
     );
-    this.#tap?.listen({ entering: [], leaving: exitDevices });
-    const expected = this.#metered().flatMap(([, { epochs }]) => epochs);
+    this.#tap?.setInterfaces({ entering: [], leaving: exitDevices });
+    const expected = this.#listMeteredDirections().flatMap(([, { epochs }]) => epochs);
     window.endNs = nowNs + maxTransitNs(expected);
     this.dueNs = window.endNs;
   }
 
   /** Closes the window and adds its samples to the statistics. */
-  #finish(nowNs: number): void {
+  #closeWindow(nowNs: number): void {
     const window = this.#window;
     if (window === undefined || this.#tap === undefined) return;
     this.#window = undefined;
-    this.#tap.listen({ entering: [], leaving: [] });
+    this.#tap.setInterfaces({ entering: [], leaving: [] });
     let frames = 0;
-    this.#tap.take(({ tNs, ifindex, isOutgoing, bytes, mark, key }) => {
+    this.#tap.drain(({ tNs, ifindex, isOutgoing, bytes, mark, key }) => {
       frames++;
       const device = window.devices.get(ifindex);
       if (isOutgoing) device?.out?.recordDeparture({ tNs, key, bytes, mark });
       else device?.in?.recordArrival(tNs, key);
     });
-    const isComplete = this.#tap.takeDrops() === 0;
+    const isComplete = this.#tap.takeDropCount() === 0;
     for (const [key, meterWindow] of window.byDirection) {
       const direction = this.#directions.get(key);
       if (direction === undefined) continue;
-      if (isComplete) meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.at));
+      if (isComplete)
+        meterWindow.evaluate(direction.epochs, this.#stats.createSink(direction.wireDirection));
       direction.epochs = direction.epochs.slice(-2);
     }
     // With frames missing, it is unknown which of the others were held up. Use shorter windows from now on.
     if (!isComplete) this.#windowNs = Math.max(MIN_WINDOW_NS, this.#windowNs / 2);
-    this.#windows++;
-    const earliestNs = this.#windows < FIRST_WINDOWS ? nowNs : nowNs + REST_NS;
+    this.#windowCount++;
+    const earliestNs = this.#windowCount < BACK_TO_BACK_WINDOWS ? nowNs : nowNs + WINDOW_PAUSE_NS;
     this.dueNs = Math.max(earliestNs, window.openedNs + frames * NS_PER_FRAME);
   }
 
   /** Returns the measured effects so far of the selected faults. */
-  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
-    if (!this.#stats.has(isSelected)) return [];
-    if (this.#window !== undefined) this.#finish(this.#context.now());
-    if (this.#metered().length === 0) this.dueNs = Infinity;
-    return this.#stats.verifications(isSelected);
+  getVerificationReports(
+    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
+  ): VerificationReport[] {
+    if (!this.#stats.hasStats(isSelected)) return [];
+    if (this.#window !== undefined) this.#closeWindow(this.#context.now());
+    if (this.#listMeteredDirections().length === 0) this.dueNs = Infinity;
+    return this.#stats.getVerificationReports(isSelected);
   }
 
   close(): void {

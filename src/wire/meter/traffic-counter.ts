@@ -3,18 +3,18 @@ import { readNftCounters } from '../../linux/nftables/counters.ts';
 import { decodeQdisc, dumpQdiscs, getQdisc, type QdiscState } from '../../linux/rtnetlink/qdisc.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import { queueLocation } from '../queue/qdisc-tree.ts';
-import { bothEnds, entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
+import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { QdiscSupport, LinkNamespaceReport, SegmentTraffic } from '../link-namespace.ts';
 import {
-  STORM_SOURCE,
+  STORM_MAC_PREFIX,
   type Direction,
   type WireDirection,
 } from '../../desired-state/desired-effect.ts';
 
 const TABLE = 'netdev traffic';
 const DIRECTIONS: readonly Direction[] = ['a>b', 'b>a'];
-const IS_STORM = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_SOURCE}:00:00:00`;
+const STORM_FRAME_MATCH = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_MAC_PREFIX}:00:00:00`;
 
 export interface TrafficContext {
   readonly linkNamespace: NetnsHandle;
@@ -25,12 +25,12 @@ export interface TrafficContext {
 /** Counts all frames and storm frames on every wire, and measures storm amplification per segment. */
 export class TrafficCounter {
   readonly #context: TrafficContext;
-  readonly #counted = new Set<string>();
-  #blocked = false;
+  readonly #countedDevices = new Set<string>();
+  #areStormsBlocked = false;
   #everyNs = 0;
   /** The sent and counted storm frames at the start of the active storms. */
-  #markedSent = 0;
-  #marked: ReadonlyMap<string, number> = new Map();
+  #sentAtStormStart = 0;
+  #countsAtStormStart: ReadonlyMap<string, number> = new Map();
   /** The number of storm frames sent so far. */
   sent = 0;
   /** When to report next, or Infinity if no reports were requested. */
@@ -42,30 +42,30 @@ export class TrafficCounter {
 
   /** Starts a report every `everyNs`. The shortest requested interval applies to all subscribers. */
   watch(everyNs: number, nowNs: number): void {
-    this.prepare();
+    this.installStormCounters();
     if (this.#everyNs > 0 && this.#everyNs <= everyNs) return;
     this.#everyNs = everyNs;
     this.dueNs = (Math.floor(nowNs / everyNs) + 1) * everyNs;
   }
 
   /** Starts counting storm frames on all current wires. */
-  prepare(): void {
-    const devices = this.#devices().filter((device) => !this.#counted.has(device));
+  installStormCounters(): void {
+    const devices = this.#devices().filter((device) => !this.#countedDevices.has(device));
     if (devices.length === 0) return;
     const lines = devices.flatMap((device) => [
-      `add counter ${TABLE} ${stormCounter(device)}`,
+      `add counter ${TABLE} ${stormCounterName(device)}`,
       `add chain ${TABLE} ${device} { type filter hook ingress device "${device}" priority -10 ; }`,
-      stormRule(device, this.#blocked),
+      stormRule(device, this.#areStormsBlocked),
     ]);
     this.#context.linkNamespace.nft.run(`add table ${TABLE}\n${lines.join('\n')}\n`);
-    for (const device of devices) this.#counted.add(device);
+    for (const device of devices) this.#countedDevices.add(device);
   }
 
   /** Drops storm frames on every wire, or lets them pass again. */
   setStormsBlocked(blocked: boolean): void {
-    if (blocked === this.#blocked) return;
-    this.#blocked = blocked;
-    const lines = [...this.#counted].flatMap((device) => [
+    if (blocked === this.#areStormsBlocked) return;
+    this.#areStormsBlocked = blocked;
+    const lines = [...this.#countedDevices].flatMap((device) => [
       `flush chain ${TABLE} ${device}`,
       stormRule(device, blocked),
     ]);
@@ -74,66 +74,67 @@ export class TrafficCounter {
 
   /** Returns the link namespace's devices. Storms are never sent on direct wires. */
   #devices(): readonly string[] {
-    const indirect = [...this.#context.wires].filter((wire) => !isDirect(wire));
+    const indirect = [...this.#context.wires].filter((wire) => !isDirectWire(wire));
     return indirect.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
   }
 
   /** Restores the hooks of recreated devices. */
   onWireBuilt(devices: readonly string[]): void {
-    const counted = devices.filter((device) => this.#counted.delete(device));
-    if (counted.length > 0) this.prepare();
+    const counted = devices.filter((device) => this.#countedDevices.delete(device));
+    if (counted.length > 0) this.installStormCounters();
   }
 
   /** Marks the start of the storms. Amplification is measured from here. */
   markStormStart(): void {
-    this.#markedSent = this.sent;
-    this.#marked = this.#stormCounts();
+    this.#sentAtStormStart = this.sent;
+    this.#countsAtStormStart = this.#readStormCounts();
   }
 
   /** Returns the storm frame counts, by device. */
-  #stormCounts(): ReadonlyMap<string, number> {
+  #readStormCounts(): ReadonlyMap<string, number> {
     const devices = this.#devices();
     const found = readNftCounters(
       this.#context.linkNamespace.netfilter,
       'traffic',
-      devices.map(stormCounter),
+      devices.map(stormCounterName),
     );
-    return new Map(devices.map((device) => [device, found.get(stormCounter(device)) ?? 0]));
+    return new Map(devices.map((device) => [device, found.get(stormCounterName(device)) ?? 0]));
   }
 
   /** Returns the counts of all entering frames, by device. */
-  #frameCounts(): ReadonlyMap<string, number> {
+  #readFrameCounts(): ReadonlyMap<string, number> {
     const ends = [...this.#segments()].map(({ end }) => end);
     const found = [...groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
       const names = group.map(({ device }) => `seen_${device}`);
-      return [...readNftCounters(netns.netfilter, netns.rules.table, names)];
+      return [...readNftCounters(netns.netfilter, netns.ruleLocation.table, names)];
     });
     return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
   }
 
   /** Returns the segment with the highest amplification since the mark. In a loop-free network it is at most 1. */
-  worstSegment(): (WireDirection & { readonly amplification: number }) | null {
-    if (this.sent <= this.#markedSent) return null;
-    const counts = this.#stormCounts();
+  findMostAmplifiedSegment(): (WireDirection & { readonly amplification: number }) | null {
+    if (this.sent <= this.#sentAtStormStart) return null;
+    const counts = this.#readStormCounts();
     let worst: (WireDirection & { readonly amplification: number }) | null = null;
-    for (const { at, end } of this.#segments()) {
+    for (const { at: wireDirection, end } of this.#segments()) {
       const { device } = end;
       const amplification = this.#amplification(device, counts);
-      if (worst === null || amplification > worst.amplification) worst = { ...at, amplification };
+      if (worst === null || amplification > worst.amplification)
+        worst = { ...wireDirection, amplification };
     }
     return worst;
   }
 
   #amplification(device: string, counts: ReadonlyMap<string, number>): number {
-    const sent = this.sent - this.#markedSent;
-    const passed = (counts.get(device) ?? 0) - (this.#marked.get(device) ?? 0);
+    const sent = this.sent - this.#sentAtStormStart;
+    const passed = (counts.get(device) ?? 0) - (this.#countsAtStormStart.get(device) ?? 0);
     return sent <= 0 ? 0 : passed / sent;
   }
 
   *#segments(): Generator<{ readonly at: WireDirection; readonly end: WireEnd }> {
     for (const wire of this.#context.wires) {
       for (const direction of DIRECTIONS) {
-        yield { at: { link: wire.link, direction }, end: entryEnd(wire, direction) };
+        yield { at: { link: wire.link, direction }, end: getIngressEnd(wire, direction) };
       }
     }
   }
@@ -141,16 +142,18 @@ export class TrafficCounter {
   tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     const tNs = this.dueNs;
     this.dueNs = Math.max(tNs, nowNs) + this.#everyNs - (Math.max(tNs, nowNs) % this.#everyNs);
-    const all = this.#frameCounts();
-    const storm = this.#stormCounts();
-    const queues = this.#queues();
-    const segments = [...this.#segments()].map(({ at, end: { device } }): SegmentTraffic => ({
-      ...at,
-      frames: all.get(device) ?? 0,
-      stormFrames: storm.get(device) ?? 0,
-      amplification: this.#amplification(device, storm),
-      ...(queues.get(device) ?? NO_QUEUE),
-    }));
+    const all = this.#readFrameCounts();
+    const storm = this.#readStormCounts();
+    const queues = this.#readQueueStats();
+    const segments = [...this.#segments()].map(
+      ({ at: wireDirection, end: { device } }): SegmentTraffic => ({
+        ...wireDirection,
+        frames: all.get(device) ?? 0,
+        stormFrames: storm.get(device) ?? 0,
+        amplification: this.#amplification(device, storm),
+        ...(queues.get(device) ?? NO_QUEUE),
+      }),
+    );
     report({ type: 'traffic', tNs: nowNs, segments });
   }
 
@@ -158,12 +161,15 @@ export class TrafficCounter {
    * Returns queue statistics, keyed by the device where the direction enters. A direct wire has a queue only while a
    * fault needs it.
    */
-  #queues(): ReadonlyMap<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>> {
+  #readQueueStats(): ReadonlyMap<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>> {
     const { qdiscSupport, wires } = this.#context;
     const found = new Map<string, Pick<SegmentTraffic, 'overflowed' | 'waiting'>>();
-    const all = [...this.#segments()].map(({ at, end }) => {
-      const { netns, deviceIndex } = queueEnd(wires.get(at.link), at.direction);
-      return { end, netns, location: queueLocation(deviceIndex, qdiscSupport) };
+    const all = [...this.#segments()].map(({ at: wireDirection, end }) => {
+      const { netns, deviceIfindex } = getQdiscEnd(
+        wires.get(wireDirection.link),
+        wireDirection.direction,
+      );
+      return { end, netns, location: queueLocation(deviceIfindex, qdiscSupport) };
     });
     for (const [netns, group] of groupBy(all, (each) => each.netns)) {
       const states =
@@ -174,7 +180,7 @@ export class TrafficCounter {
             )
           : netns.socket.dump(dumpQdiscs(), decodeQdisc);
       for (const { end, location } of group) {
-        const state = states.find((each) => isAt(each, location));
+        const state = states.find((each) => hasLocation(each, location));
         if (state !== undefined)
           found.set(end.device, { overflowed: state.drops, waiting: state.queuePackets });
       }
@@ -185,15 +191,18 @@ export class TrafficCounter {
 
 const NO_QUEUE = { overflowed: 0, waiting: 0 } as const;
 
-function isAt({ location }: QdiscState, { device, handle }: QdiscState['location']): boolean {
-  return location.device === device && location.handle === handle;
+function hasLocation(
+  { location }: QdiscState,
+  { ifindex, handle }: QdiscState['location'],
+): boolean {
+  return location.ifindex === ifindex && location.handle === handle;
 }
 
-function stormCounter(device: string): string {
+function stormCounterName(device: string): string {
   return `in_${device}`;
 }
 
 function stormRule(device: string, blocked: boolean): string {
-  const rule = `add rule ${TABLE} ${device} ${IS_STORM} counter name "${stormCounter(device)}"`;
+  const rule = `add rule ${TABLE} ${device} ${STORM_FRAME_MATCH} counter name "${stormCounterName(device)}"`;
   return blocked ? `${rule} drop` : rule;
 }

@@ -11,8 +11,8 @@ export class BoundaryQueue {
   }
 
   add(boundary: ScheduledBoundary): void {
-    const at = this.#pending.findLastIndex((other) => other.atNs <= boundary.atNs);
-    this.#pending.splice(at + 1, 0, boundary);
+    const index = this.#pending.findLastIndex((other) => other.atNs <= boundary.atNs);
+    this.#pending.splice(index + 1, 0, boundary);
   }
 
   /**

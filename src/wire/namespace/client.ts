@@ -43,8 +43,8 @@ class LinkNamespaceClient implements LinkNamespace {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #eventFd: number;
-  readonly #stop = new SharedArrayBuffer(4);
-  readonly #calls = new Map<number, PendingCall>();
+  readonly #stopFlag = new SharedArrayBuffer(4);
+  readonly #pendingCalls = new Map<number, PendingCall>();
   readonly #listeners: ((reports: readonly LinkNamespaceReport[]) => void)[] = [];
   #resolveStarted!: (qdiscSupport: QdiscSupport) => void;
   #rejectStarted!: (error: Error) => void;
@@ -57,7 +57,12 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#eventFd = openEventFd();
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    const start: LinkWorkerData = { originNs, eventFd: this.#eventFd, stop: this.#stop, options };
+    const start: LinkWorkerData = {
+      originNs,
+      eventFd: this.#eventFd,
+      stop: this.#stopFlag,
+      options,
+    };
     this.#worker = startWorker('./worker', import.meta.url, {
       workerData: { start, port: port2 },
       transferList: [port2],
@@ -159,7 +164,7 @@ class LinkNamespaceClient implements LinkNamespace {
 
   /** Wakes the worker. An exiting process waits for its threads, and the worker is blocked in a system call. */
   readonly #onProcessExit = (): void => {
-    Atomics.store(new Int32Array(this.#stop), 0, 1);
+    Atomics.store(new Int32Array(this.#stopFlag), 0, 1);
     signalEventFd(this.#eventFd);
   };
 
@@ -167,7 +172,7 @@ class LinkNamespaceClient implements LinkNamespace {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const call = ++this.#lastCallId;
     return new Promise((resolve, reject) => {
-      this.#calls.set(call, { resolve, reject });
+      this.#pendingCalls.set(call, { resolve, reject });
       this.#send({ ...command, call });
     });
   }
@@ -201,8 +206,8 @@ class LinkNamespaceClient implements LinkNamespace {
   }
 
   #takePendingCall(call: number): PendingCall | undefined {
-    const pending = this.#calls.get(call);
-    this.#calls.delete(call);
+    const pending = this.#pendingCalls.get(call);
+    this.#pendingCalls.delete(call);
     return pending;
   }
 
@@ -211,8 +216,8 @@ class LinkNamespaceClient implements LinkNamespace {
     const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
     this.#failure = error;
     this.#rejectStarted(error);
-    const waiting = [...this.#calls.values()];
-    this.#calls.clear();
+    const waiting = [...this.#pendingCalls.values()];
+    this.#pendingCalls.clear();
     for (const call of waiting) call.reject(error);
     const report: LinkNamespaceReport = { type: 'error', message: error.message };
     for (const listener of this.#listeners) listener([report]);

@@ -7,7 +7,7 @@ import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './pro
  * The number of boundaries in a new list that are prepared in advance. A boundary that is scheduled individually is
  * always prepared.
  */
-const WARM_AHEAD = 8;
+const PRECOMPUTED_BOUNDARIES = 8;
 
 export interface LinkCommandContext {
   readonly components: LinkNamespaceComponents;
@@ -46,7 +46,7 @@ export class LinkCommandHandler {
     switch (command.type) {
       case 'set-node-alive':
         components.network.nodes.setAlive(command.node, command.alive);
-        components.wires.nodeChanged(command.node);
+        components.wires.onNodeAliveChanged(command.node);
         return;
       case 'schedule':
         components.applier.warmUp(command.boundary.effects);
@@ -54,7 +54,7 @@ export class LinkCommandHandler {
         return;
       case 'replace-boundaries':
         components.boundaries.replace(command.boundaries, now());
-        for (const { effects } of components.boundaries.peek(WARM_AHEAD))
+        for (const { effects } of components.boundaries.peek(PRECOMPUTED_BOUNDARIES))
           components.applier.warmUp(effects);
         return;
       case 'warm-up':

@@ -68,8 +68,8 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
     socket,
     now,
     report,
-    onInterface: (nsid, change) => {
-      wires.interfaceChanged(nsid, change);
+    onInterfaceChange: (nsid, change) => {
+      wires.onInterfaceChanged(nsid, change);
     },
   });
   const { nodes, interfaces } = network;

@@ -35,7 +35,7 @@ export function detectQdiscSupport(socket: NetlinkSocket, netnsFd: number): Qdis
 
 function acceptsQdisc(socket: NetlinkSocket, device: number, qdisc: QdiscSpec): boolean {
   try {
-    socket.request([addQdisc({ device, handle: classId(1, 0), parent: TC_ROOT }, qdisc)]);
+    socket.request([addQdisc({ ifindex: device, handle: classId(1, 0), parent: TC_ROOT }, qdisc)]);
     return true;
   } catch (error) {
     if (error instanceof NetlinkError && error.code === 'ENOENT') return false;

@@ -19,9 +19,9 @@ const CLOCK_SYNC_INTERVAL_NS = 10e9;
  * One timer covers step boundaries, streams and all other deadlines.
  */
 export class LinkNamespaceLoop {
-  readonly #start: LinkWorkerData;
+  readonly #workerData: LinkWorkerData;
   readonly #port: MessagePort;
-  readonly #stop: Int32Array;
+  readonly #stopFlag: Int32Array;
   readonly #epoll = new Epoll();
   readonly #timer = new DeadlineTimer();
   readonly #clock: TimestampConverter;
@@ -31,12 +31,12 @@ export class LinkNamespaceLoop {
   #nextClockSyncNs: number;
   /** When the timer fires, or Infinity if it is disarmed. */
   #armedNs = Infinity;
-  #open = true;
+  #isOpen = true;
 
   constructor(start: LinkWorkerData, port: MessagePort) {
-    this.#start = start;
+    this.#workerData = start;
     this.#port = port;
-    this.#stop = new Int32Array(start.stop);
+    this.#stopFlag = new Int32Array(start.stop);
     this.#clock = new TimestampConverter(start.originNs);
     this.#nextClockSyncNs = this.#now() + CLOCK_SYNC_INTERVAL_NS;
     const report = this.#report;
@@ -55,7 +55,7 @@ export class LinkNamespaceLoop {
       report,
       post: this.#post,
       close: () => {
-        this.#open = false;
+        this.#isOpen = false;
         this.#drainCapture(this.#now());
       },
     });
@@ -66,29 +66,29 @@ export class LinkNamespaceLoop {
   /** Runs until the link namespace is closed or the process exits. */
   run(): void {
     const { network, streams, logTimes } = this.#components;
-    this.#epoll.add(this.#start.eventFd, EPOLL.IN);
+    this.#epoll.add(this.#workerData.eventFd, EPOLL.IN);
     this.#epoll.add(network.fd, EPOLL.IN);
     if (logTimes.fd !== undefined) this.#epoll.add(logTimes.fd, EPOLL.IN + EPOLL.EDGE);
     this.#epoll.add(this.#timer.fd, EPOLL.IN + EPOLL.EDGE);
-    while (this.#open && Atomics.load(this.#stop, 0) === 0) {
-      this.#arm();
+    while (this.#isOpen && Atomics.load(this.#stopFlag, 0) === 0) {
+      this.#armTimer();
       (streams.sendChain ?? this.#epoll).wait(this.#onReady);
-      this.#guarded(this.#runDueWork);
-      this.#flush();
+      this.#runAndReportErrors(this.#runDueWork);
+      this.#flushReports();
     }
     this.#components.close();
     this.#timer.close();
     this.#epoll.close();
   }
 
-  readonly #now = (): number => monotonicNs() - this.#start.originNs;
+  readonly #now = (): number => monotonicNs() - this.#workerData.originNs;
 
   readonly #report = (report: LinkNamespaceReport): void => {
     this.#reports.push(report);
   };
 
   /** Turns an exception into an error report. The loop continues, and the engine decides how to react. */
-  #guarded(body: () => void): void {
+  #runAndReportErrors(body: () => void): void {
     try {
       body();
     } catch (error) {
@@ -101,12 +101,12 @@ export class LinkNamespaceLoop {
   readonly #onReady = (fd: number): void => {
     const { network, capture, rejecter, logTimes, subscriptions } = this.#components;
     if (fd === this.#timer.fd) this.#armedNs = Infinity;
-    else if (capture.has(fd)) capture.onReadable(this.#now());
-    else if (rejecter.has(fd)) this.#guarded(this.#sendRejectReplies);
-    else if (network.has(fd)) this.#guarded(this.#drainNetworkEvents);
-    else if (subscriptions.has(fd)) subscriptions.drain(fd);
+    else if (capture.ownsFd(fd)) capture.onReadable(this.#now());
+    else if (rejecter.ownsFd(fd)) this.#runAndReportErrors(this.#sendRejectReplies);
+    else if (network.ownsFd(fd)) this.#runAndReportErrors(this.#drainNetworkEvents);
+    else if (subscriptions.ownsFd(fd)) subscriptions.drain(fd);
     else if (fd === logTimes.fd) logTimes.onReadable(this.#now());
-    else if (fd === this.#start.eventFd) this.#drainCommands();
+    else if (fd === this.#workerData.eventFd) this.#drainCommands();
   };
 
   readonly #drainNetworkEvents = (): void => {
@@ -120,16 +120,8 @@ export class LinkNamespaceLoop {
 
   /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
-    const {
-      boundaries,
-      applier,
-      streams,
-      capture,
-      carrierWait,
-      injector: senders,
-      traffic,
-      meter,
-    } = this.#components;
+    const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter } =
+      this.#components;
     const { logTimes, fullCapture, network } = this.#components;
     let nowNs = this.#now();
     for (;;) {
@@ -139,7 +131,7 @@ export class LinkNamespaceLoop {
       nowNs = this.#now();
     }
     if (network.dueNs <= nowNs) network.drain();
-    if (senders.dueNs <= nowNs) senders.tick(nowNs);
+    if (injector.dueNs <= nowNs) injector.tick(nowNs);
     if (traffic.dueNs <= nowNs) traffic.tick(nowNs, this.#report);
     if (streams.isDue(nowNs)) streams.tick(nowNs, this.#report);
     if (applier.dueNs <= nowNs) applier.cleanUpDrained();
@@ -158,49 +150,49 @@ export class LinkNamespaceLoop {
     this.#components.capture.drain(nowNs, this.#report);
   }
 
-  #arm(): void {
+  #armTimer(): void {
     const {
       boundaries,
       applier,
       streams,
       capture,
       carrierWait,
-      injector: senders,
+      injector,
       traffic,
       meter,
       logTimes,
     } = this.#components;
-    const at = Math.min(
+    const nextDueNs = Math.min(
       streams.nextNs,
       boundaries.nextNs,
       applier.dueNs,
       capture.dueNs,
       carrierWait.dueNs,
-      senders.dueNs,
+      injector.dueNs,
       traffic.dueNs,
       meter.dueNs,
       logTimes.dueNs,
       this.#components.network.dueNs,
     );
-    if (this.#armedNs === at) return;
-    this.#armedNs = at;
-    if (at === Infinity) this.#timer.disarm();
-    else this.#timer.arm(at + this.#start.originNs);
+    if (this.#armedNs === nextDueNs) return;
+    this.#armedNs = nextDueNs;
+    if (nextDueNs === Infinity) this.#timer.disarm();
+    else this.#timer.arm(nextDueNs + this.#workerData.originNs);
   }
 
   #drainCommands(): void {
-    clearEventFd(this.#start.eventFd);
+    clearEventFd(this.#workerData.eventFd);
     for (;;) {
       const received = receiveMessageOnPort(this.#port) as
         { message: LinkWorkerCommand } | undefined;
       if (received === undefined) return;
-      this.#guarded(() => {
+      this.#runAndReportErrors(() => {
         this.#commands.handle(received.message);
       });
     }
   }
 
-  #flush(): void {
+  #flushReports(): void {
     if (this.#reports.length === 0) return;
     const reports = this.#reports;
     this.#reports = [];
@@ -210,7 +202,7 @@ export class LinkNamespaceLoop {
 
   /** Flushes pending reports first, so that a reply arrives after the events that led to it. */
   readonly #post = (message: LinkWorkerMessage): void => {
-    this.#flush();
+    this.#flushReports();
     this.#port.postMessage(message);
   };
 }

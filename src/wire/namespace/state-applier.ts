@@ -17,8 +17,8 @@ import type { FrameInjector } from '../send/frame-injector.ts';
 import type { TimingMeter } from '../meter/timing-meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
 import type { WireSet } from '../links/wire-set.ts';
-import { entryEnd, isDirect, exitEnd, type Wire } from '../links/wire.ts';
-import { assignClassBits, type SteeredState } from '../../desired-state/steering.ts';
+import { getIngressEnd, isDirectWire, getEgressEnd, type Wire } from '../links/wire.ts';
+import { assignClassBits, type LinkDirectionState } from '../../desired-state/steering.ts';
 import type {
   VerificationReport,
   QdiscSupport,
@@ -44,7 +44,7 @@ export interface StateApplierContext {
 }
 
 /** Lower than the number of cached chains per hook, so the chains of a warm state still exist. */
-const MAX_WARM_STATES = 100;
+const MAX_PREPARED_STATES = 100;
 
 /** A netlink request for a direction's qdisc tree. */
 interface QueueRequest {
@@ -54,9 +54,9 @@ interface QueueRequest {
 
 /** All changes for one step boundary, computed before any is applied. */
 interface StateTransition {
-  readonly states: ReadonlyMap<string, SteeredState>;
+  readonly states: ReadonlyMap<string, LinkDirectionState>;
   readonly requests: readonly QueueRequest[];
-  readonly touched: readonly DirectionQueue[];
+  readonly changedQueues: readonly DirectionQueue[];
 }
 
 /**
@@ -67,11 +67,11 @@ export class StateApplier {
   readonly #context: StateApplierContext;
   readonly #verification: CounterVerification;
   readonly #rules: FaultRules;
-  readonly #directions = new Map<string, DirectionQueue>();
+  readonly #queues = new Map<string, DirectionQueue>();
   /** Burst loss alternates between the same two states thousands of times. */
-  readonly #warmKeys = new Set<string>();
+  readonly #preparedStateKeys = new Set<string>();
   #desired: ReadonlyMap<string, DirectionState> = new Map();
-  #states: ReadonlyMap<string, SteeredState> = new Map();
+  #states: ReadonlyMap<string, LinkDirectionState> = new Map();
   /** When to check whether netems have drained, or Infinity if none is draining. */
   dueNs: number = Infinity;
 
@@ -80,7 +80,7 @@ export class StateApplier {
     const { wires } = context;
     this.#verification = new CounterVerification(wires);
     this.#rules = new FaultRules(
-      ({ link, direction }) => entryEnd(wires.get(link), direction).netns,
+      ({ link, direction }) => getIngressEnd(wires.get(link), direction).netns,
       (link, direction) => wireDevices(wires.get(link), direction),
     );
   }
@@ -88,9 +88,9 @@ export class StateApplier {
   /** Does slow work before the boundary. Delay tables take up to 50 ms to compute, and rules up to 5 ms to create. */
   warmUp(effects: readonly DesiredEffect[]): void {
     const key = JSON.stringify(effects);
-    if (this.#warmKeys.has(key)) return;
-    if (this.#warmKeys.size >= MAX_WARM_STATES) this.#warmKeys.clear();
-    this.#warmKeys.add(key);
+    if (this.#preparedStateKeys.has(key)) return;
+    if (this.#preparedStateKeys.size >= MAX_PREPARED_STATES) this.#preparedStateKeys.clear();
+    this.#preparedStateKeys.add(key);
     const states = [...composeStates(effects).values()];
     for (const state of states) DirectionQueue.warmUp(state);
     this.#rules.warmUp(states.map((state) => ({ ...state, steered: assignClassBits([], state) })));
@@ -104,26 +104,27 @@ export class StateApplier {
   apply(boundary: ScheduledBoundary): readonly (VerificationReport | BoundaryReport)[] {
     const { now, wires } = this.#context;
     this.#desired = composeStates(boundary.effects);
-    const transition = this.#prepare(this.#desired);
+    const transition = this.#computeTransition(this.#desired);
     const fromNs = now();
     this.#context.rejecter.prepare(transition.states.values());
     sendRequests(transition.requests);
-    this.#rules.change(this.#states, transition.states);
+    this.#rules.applyStates(this.#states, transition.states);
     this.#setCarrier(transition);
     this.#context.injector.update(transition.states, boundary.atNs);
     const toNs = now();
     const before = this.#states;
     this.#states = transition.states;
     this.#scheduleDrainPoll(toNs);
-    this.#context.meter.update(transition.touched, this.#states, fromNs, toNs);
-    const readBacks = transition.touched
+    this.#context.meter.update(transition.changedQueues, this.#states, fromNs, toNs);
+    const readBacks = transition.changedQueues
       .filter(
-        (at) => !hasSameFaults(before.get(directionKey(at)), this.#states.get(directionKey(at))),
+        (queue) =>
+          !hasSameFaults(before.get(directionKey(queue)), this.#states.get(directionKey(queue))),
       )
-      .map((at) => ({
-        link: at.link,
-        direction: at.direction,
-        readBack: [at.readBack(this.#rules, wires), this.#context.injector.readBack(at)]
+      .map((queue) => ({
+        link: queue.link,
+        direction: queue.direction,
+        readBack: [queue.readBack(this.#rules, wires), this.#context.injector.readBack(queue)]
           .filter((text) => text !== '')
           .join('; '),
       }));
@@ -136,11 +137,11 @@ export class StateApplier {
   }
 
   #reportEndedFaults(
-    before: ReadonlyMap<string, SteeredState>,
-    { touched, states }: StateTransition,
+    before: ReadonlyMap<string, LinkDirectionState>,
+    { changedQueues, states }: StateTransition,
   ): VerificationReport[] {
     const reports: VerificationReport[] = [];
-    for (const at of touched) {
+    for (const at of changedQueues) {
       const key = directionKey(at);
       const old = before.get(key);
       const current = states.get(key);
@@ -148,12 +149,14 @@ export class StateApplier {
       const stillActive = activeFaults(current);
       const ended = [...activeFaults(old)].filter((fault) => !stillActive.has(fault));
       if (old !== undefined && ended.length > 0) {
-        reports.push(...this.#verification.read([old], (fault) => ended.includes(fault)));
-        const isEnded = (fault: string, where: WireDirection): boolean =>
-          ended.includes(fault) && key === directionKey(where);
+        reports.push(
+          ...this.#verification.getVerificationReports([old], (fault) => ended.includes(fault)),
+        );
+        const isEnded = (fault: string, wireDirection: WireDirection): boolean =>
+          ended.includes(fault) && key === directionKey(wireDirection);
         const { injector, rejecter, meter } = this.#context;
-        for (const part of [injector, rejecter, meter])
-          reports.push(...part.verifications(isEnded));
+        for (const component of [injector, rejecter, meter])
+          reports.push(...component.getVerificationReports(isEnded));
       }
     }
     return reports;
@@ -163,40 +166,38 @@ export class StateApplier {
   cleanUpDrained(): void {
     const { now } = this.#context;
     sendRequests(
-      [...this.#directions.values()].flatMap((queue) =>
-        toQueueRequests(queue, queue.resetDrained()),
-      ),
+      [...this.#queues.values()].flatMap((queue) => toQueueRequests(queue, queue.resetDrained())),
     );
-    const { states } = this.#prepare(this.#desired);
-    this.#rules.change(this.#states, states);
+    const { states } = this.#computeTransition(this.#desired);
+    this.#rules.applyStates(this.#states, states);
     this.#states = states;
     this.#scheduleDrainPoll(now());
   }
 
   /** Polls while a netem is draining, or while a class is still steered but no longer impaired. */
   #scheduleDrainPoll(nowNs: number): void {
-    const draining = [...this.#directions.values()].some((direction) => direction.draining);
-    const lingering = [...this.#states.values()].some(
+    const draining = [...this.#queues.values()].some((direction) => direction.isDraining);
+    const hasStaleSteering = [...this.#states.values()].some(
       ({ steered, classes }) => steered.length > classes.length,
     );
-    this.dueNs = draining || lingering ? nowNs + DRAIN_POLL_NS : Infinity;
+    this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
   /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
   onWireBuilt(wire: Wire): void {
-    const group = [...this.#directions.values()].filter((each) => each.link === wire.link);
+    const group = [...this.#queues.values()].filter((each) => each.link === wire.link);
     sendRequests(group.flatMap((queue) => toQueueRequests(queue, queue.reapply())));
   }
 
   /** The current states of all directions that are not neutral. */
-  get states(): ReadonlyMap<string, SteeredState> {
+  get states(): ReadonlyMap<string, LinkDirectionState> {
     return this.#states;
   }
 
-  #prepare(desired: ReadonlyMap<string, DirectionState>): StateTransition {
-    const states = new Map<string, SteeredState>();
+  #computeTransition(desired: ReadonlyMap<string, DirectionState>): StateTransition {
+    const states = new Map<string, LinkDirectionState>();
     const requests: QueueRequest[] = [];
-    const touched: DirectionQueue[] = [];
+    const changedQueues: DirectionQueue[] = [];
     const keys = new Set([...desired.keys(), ...this.#states.keys()]);
     for (const key of [...keys].sort()) {
       const before = this.#states.get(key);
@@ -209,35 +210,35 @@ export class StateApplier {
       );
       const after = { ...state, steered };
       if (desired.has(key) || steered.length > 0) states.set(key, after);
-      const changes = direction.changes(after);
+      const changes = direction.buildChangeRequests(after);
       requests.push(...toQueueRequests(direction, changes));
-      if (changes.length > 0 || !isSameState(before, after)) touched.push(direction);
+      if (changes.length > 0 || !isSameState(before, after)) changedQueues.push(direction);
     }
-    return { states, requests, touched };
+    return { states, requests, changedQueues };
   }
 
   #queueFor(key: string, state: DirectionState): DirectionQueue {
-    let direction = this.#directions.get(key);
+    let direction = this.#queues.get(key);
     if (direction === undefined) {
       const wire = this.#context.wires.get(state.link);
       direction = new DirectionQueue(wire, state.direction, this.#context.qdiscSupport);
-      this.#directions.set(key, direction);
+      this.#queues.set(key, direction);
     }
     return direction;
   }
 
-  #setCarrier({ touched, states }: StateTransition): void {
+  #setCarrier({ changedQueues, states }: StateTransition): void {
     const { wires } = this.#context;
-    const changed = touched.flatMap((at) => {
+    const changed = changedQueues.flatMap((at) => {
       const wire = wires.get(at.link);
       const state = states.get(directionKey(at));
-      const end = entryEnd(wire, at.direction);
+      const end = getIngressEnd(wire, at.direction);
       const lost = (state?.carrier.length ?? 0) > 0;
-      if (end.carrierLost === lost) return [];
-      end.carrierLost = lost;
+      if (end.isCarrierLost === lost) return [];
+      end.isCarrierLost = lost;
       // The frames queued toward this end are discarded when it loses carrier.
       if (lost && state !== undefined) {
-        const location = rateLocation(end.deviceIndex);
+        const location = rateLocation(end.deviceIfindex);
         this.#verification.recordFlushed(state, queuedPackets(end.netns.socket, location));
       }
       return [wire];
@@ -251,9 +252,11 @@ export class StateApplier {
  * original.
  */
 function wireDevices(wire: Wire, direction: Direction): WireDevices {
-  const { device, deviceIndex, netns } = entryEnd(wire, direction);
-  const exitDevice = isDirect(wire) ? String(deviceIndex) : `"${exitEnd(wire, direction).device}"`;
-  return { enters: device, leaves: exitDevice, location: netns.rules };
+  const { device, deviceIfindex, netns } = getIngressEnd(wire, direction);
+  const exitDevice = isDirectWire(wire)
+    ? String(deviceIfindex)
+    : `"${getEgressEnd(wire, direction).device}"`;
+  return { ingressDevice: device, egressDevice: exitDevice, location: netns.ruleLocation };
 }
 
 function toQueueRequests(
@@ -270,7 +273,7 @@ function sendRequests(all: readonly QueueRequest[]): void {
 }
 
 /** Returns the names of all faults that contribute to a state. */
-function activeFaults(state: SteeredState | undefined): ReadonlySet<string> {
+function activeFaults(state: LinkDirectionState | undefined): ReadonlySet<string> {
   if (state === undefined) return new Set();
   const { carrier, cut, drops, duplicates, impairs, joins, sends } = state;
   const rules = [...drops, ...duplicates, ...impairs, ...joins, ...sends].map(({ fault }) => fault);
@@ -278,7 +281,7 @@ function activeFaults(state: SteeredState | undefined): ReadonlySet<string> {
 }
 
 /** Compares by value. Both states are plain data with a fixed key order. */
-function isSameState(before: SteeredState | undefined, after: SteeredState): boolean {
+function isSameState(before: LinkDirectionState | undefined, after: LinkDirectionState): boolean {
   const neutral = { ...neutralState(after.link, after.direction), steered: [] };
   return JSON.stringify(before ?? neutral) === JSON.stringify(after);
 }
@@ -287,7 +290,10 @@ function isSameState(before: SteeredState | undefined, after: SteeredState): boo
  * The state is read back only when the set of faults changes. Bursts start and end hundreds of times, and the kernel's
  * acknowledgement is enough for those.
  */
-function hasSameFaults(before: SteeredState | undefined, after: SteeredState | undefined): boolean {
+function hasSameFaults(
+  before: LinkDirectionState | undefined,
+  after: LinkDirectionState | undefined,
+): boolean {
   const [old, current] = [activeFaults(before), activeFaults(after)];
   return old.size === current.size && [...old].every((fault) => current.has(fault));
 }

@@ -24,16 +24,16 @@ import {
   installQdiscTree,
   queueLocation,
   rateLocation,
-  wholeNetemLocation,
+  allFramesNetemLocation,
 } from './qdisc-tree.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
-import { entryEnd, isDirect, queueEnd, type Wire } from '../links/wire.ts';
+import { getIngressEnd, isDirectWire, getQdiscEnd, type Wire } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import {
   BAND_MASK,
   markToBand,
   bandNetems,
-  type SteeredState,
+  type LinkDirectionState,
 } from '../../desired-state/steering.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
@@ -47,8 +47,8 @@ export class DirectionQueue {
   readonly direction: Direction;
   readonly #wire: Wire;
   readonly #qdiscSupport: QdiscSupport;
-  #whole: NetemQdisc | undefined;
-  readonly #bands = new Map<number, NetemQdisc>();
+  #allFramesNetem: NetemQdisc | undefined;
+  readonly #bandNetems = new Map<number, NetemQdisc>();
   #rateBitPerSec: number;
   #limitPackets: number;
   #isInstalled: boolean;
@@ -60,15 +60,15 @@ export class DirectionQueue {
     this.link = wire.link;
     this.direction = direction;
     this.#qdiscSupport = qdiscSupport;
-    this.#whole = this.#createWholeNetem();
+    this.#allFramesNetem = this.#createAllFramesNetem();
     this.#rateBitPerSec = wire.spec.rateBitPerSec;
     this.#limitPackets = wire.spec.queueLimitPackets;
-    this.#isInstalled = !isDirect(wire);
+    this.#isInstalled = !isDirectWire(wire);
   }
 
-  #createWholeNetem(): NetemQdisc | undefined {
+  #createAllFramesNetem(): NetemQdisc | undefined {
     if (!this.#qdiscSupport.netem) return undefined;
-    return new NetemQdisc(() => wholeNetemLocation(this.#device), true);
+    return new NetemQdisc(() => allFramesNetemLocation(this.#device), true);
   }
 
   /** Precomputes the delay tables that this state needs. */
@@ -78,31 +78,33 @@ export class DirectionQueue {
   }
 
   get #device(): number {
-    return queueEnd(this.#wire, this.direction).deviceIndex;
+    return getQdiscEnd(this.#wire, this.direction).deviceIfindex;
   }
 
   /** The namespace that has the tree. */
   get netns(): NetnsHandle {
-    return queueEnd(this.#wire, this.direction).netns;
+    return getQdiscEnd(this.#wire, this.direction).netns;
   }
 
   /** Returns the requests that bring the tree to `state`. */
-  changes(state: SteeredState): NetlinkRequest[] {
+  buildChangeRequests(state: LinkDirectionState): NetlinkRequest[] {
     this.#isNeeded = needsTree(state);
     if (!this.#isInstalled && !this.#isNeeded) return [];
     const requests = this.#isInstalled ? [] : this.#install();
-    requests.push(...this.#linkChanges(state));
-    if (this.#whole !== undefined) pushIfDefined(requests, this.#whole.change(state.whole));
+    requests.push(...this.#rateAndLimitRequests(state));
+    if (this.#allFramesNetem !== undefined)
+      pushIfDefined(requests, this.#allFramesNetem.change(state.whole));
     const netems = bandNetems(state.steered);
     // A netem that is no longer needed stays in place, because no frames are steered to it.
-    for (const [band, netem] of netems) pushIfDefined(requests, this.#band(band).change(netem));
+    for (const [band, netem] of netems)
+      pushIfDefined(requests, this.#getBandNetem(band).change(netem));
     return requests;
   }
 
   #install(): NetlinkRequest[] {
     this.#isInstalled = true;
     const { rateBitPerSec, queueLimitPackets } = this.#wire.spec;
-    const { mtu } = queueEnd(this.#wire, this.direction).spec;
+    const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
     const tree = { device: this.#device, rateBitPerSec, queueLimitPackets, mtu };
     return installQdiscTree(tree, this.#qdiscSupport, encodeNetemOptions(NEUTRAL_NETEM));
   }
@@ -110,18 +112,18 @@ export class DirectionQueue {
   /** Restores the node's interface. The tree must be empty. */
   #uninstall(): NetlinkRequest[] {
     this.#isInstalled = false;
-    this.#whole = this.#createWholeNetem();
-    this.#bands.clear();
+    this.#allFramesNetem = this.#createAllFramesNetem();
+    this.#bandNetems.clear();
     this.#rateBitPerSec = this.#wire.spec.rateBitPerSec;
     this.#limitPackets = this.#wire.spec.queueLimitPackets;
-    const { device, queueLength } = queueEnd(this.#wire, this.direction);
+    const { device, queueLength } = getQdiscEnd(this.#wire, this.direction);
     return [
       deleteQdisc(rateLocation(this.#device)),
       setQueueLength(this.#device, queueLength, device),
     ];
   }
 
-  *#linkChanges(state: SteeredState): Generator<NetlinkRequest> {
+  *#rateAndLimitRequests(state: LinkDirectionState): Generator<NetlinkRequest> {
     const { spec } = this.#wire;
     // A fault can only lower the link's rate.
     const rateBitPerSec = Math.min(state.rateBitPerSec || Infinity, spec.rateBitPerSec);
@@ -138,7 +140,7 @@ export class DirectionQueue {
 
   #rateRequest(): NetlinkRequest {
     const rateBitPerSec = this.#rateBitPerSec;
-    const { mtu } = queueEnd(this.#wire, this.direction).spec;
+    const { mtu } = getQdiscEnd(this.#wire, this.direction).spec;
     return changeQdisc(
       rateLocation(this.#device),
       tokenBucket({
@@ -150,35 +152,35 @@ export class DirectionQueue {
     );
   }
 
-  #band(band: number): NetemQdisc {
-    let netem = this.#bands.get(band);
+  #getBandNetem(band: number): NetemQdisc {
+    let netem = this.#bandNetems.get(band);
     if (netem === undefined) {
       netem = new NetemQdisc(() => bandNetemLocation(this.#device, band), false);
-      this.#bands.set(band, netem);
+      this.#bandNetems.set(band, netem);
     }
     return netem;
   }
 
   /** True if a netem may still hold frames from an earlier delay, or if an unused tree is waiting for removal. */
-  get draining(): boolean {
-    return this.#isUnused || [...this.#netems()].some((netem) => netem.draining);
+  get isDraining(): boolean {
+    return this.#isUnused || [...this.#netems()].some((netem) => netem.isDraining);
   }
 
   get #isUnused(): boolean {
-    return isDirect(this.#wire) && this.#isInstalled && !this.#isNeeded;
+    return isDirectWire(this.#wire) && this.#isInstalled && !this.#isNeeded;
   }
 
   *#netems(): Generator<NetemQdisc> {
-    if (this.#whole !== undefined) yield this.#whole;
-    yield* this.#bands.values();
+    if (this.#allFramesNetem !== undefined) yield this.#allFramesNetem;
+    yield* this.#bandNetems.values();
   }
 
   /** Returns true if all bands of the class with this bit are empty. */
   isDrained(bit: number): boolean {
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
-      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bands.get(markToBand(mark));
-      if (netem !== undefined && (netem.draining || queuedPackets(socket, netem.location) > 0))
+      const netem = (mark & (1 << bit)) === 0 ? undefined : this.#bandNetems.get(markToBand(mark));
+      if (netem !== undefined && (netem.isDraining || queuedPackets(socket, netem.location) > 0))
         return false;
     }
     return true;
@@ -191,7 +193,7 @@ export class DirectionQueue {
     if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0)
       return this.#uninstall();
     for (const netem of this.#netems()) {
-      if (netem.draining && queuedPackets(socket, netem.location) === 0)
+      if (netem.isDraining && queuedPackets(socket, netem.location) === 0)
         pushIfDefined(requests, netem.finishReset());
     }
     return requests;
@@ -199,13 +201,18 @@ export class DirectionQueue {
 
   /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
-    if (this.#whole === undefined || !this.#isInstalled) return { whole: 0, bands: new Map() };
+    if (this.#allFramesNetem === undefined || !this.#isInstalled)
+      return { allFrames: 0, bands: new Map() };
     const below = this.#qdiscSupport.bands
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
-    const installed = [...this.#bands].filter(([, netem]) => netem.isInstalled);
+    const installed = [...this.#bandNetems].filter(([, netem]) => netem.isInstalled);
     const bands = installed.map(([band, { location }]) => [band, location] as const);
-    return readNetemDrops(this.netns.socket, { whole: this.#whole.location, below, bands });
+    return readNetemDrops(this.netns.socket, {
+      allFrames: this.#allFramesNetem.location,
+      child: below,
+      bands,
+    });
   }
 
   /** Returns the requests that restore the current state on a recreated device, which has the default tree. */
@@ -218,14 +225,14 @@ export class DirectionQueue {
       requests.push(changeQdisc(location, packetFifo(this.#limitPackets)));
     }
     for (const netem of this.#netems())
-      pushIfDefined(requests, netem.reapply(netem === this.#whole));
+      pushIfDefined(requests, netem.reapply(netem === this.#allFramesNetem));
     return requests;
   }
 
   /** Describes the direction's rules, netems and carrier as the kernel reports them, or returns 'no faults'. */
   readBack(rules: FaultRules, wires: WireSet): string {
     const wire = wires.get(this.link);
-    const entry = entryEnd(wire, this.direction);
+    const ingressEnd = getIngressEnd(wire, this.direction);
     const { socket } = this.netns;
     const netems = this.#isInstalled
       ? [...this.#netems()].filter((netem) => netem.isInstalled)
@@ -235,7 +242,7 @@ export class DirectionQueue {
       (message) => describeNetem(decodeQdisc(message).options),
     );
     const parts = [
-      ...(entry.carrierLost ? [`${entry.device} down`] : []),
+      ...(ingressEnd.isCarrierLost ? [`${ingressEnd.device} down`] : []),
       ...rules.readBack(this),
       ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
       ...(this.#rateBitPerSec === wire.spec.rateBitPerSec
@@ -246,7 +253,7 @@ export class DirectionQueue {
   }
 }
 
-function needsTree({ whole, steered, rateBitPerSec, limitPackets }: SteeredState): boolean {
+function needsTree({ whole, steered, rateBitPerSec, limitPackets }: LinkDirectionState): boolean {
   if (rateBitPerSec > 0 || limitPackets > 0 || steered.length > 0) return true;
   return !isDeepStrictEqual(whole, NEUTRAL_NETEM);
 }

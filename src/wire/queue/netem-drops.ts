@@ -3,15 +3,15 @@ import { decodeQdisc, getQdisc, type QdiscLocation } from '../../linux/rtnetlink
 import { markToBand } from '../../desired-state/steering.ts';
 
 export interface NetemLocations {
-  readonly whole: QdiscLocation;
+  readonly allFrames: QdiscLocation;
   /** The child of the netem for all frames. */
-  readonly below: QdiscLocation;
+  readonly child: QdiscLocation;
   readonly bands: readonly (readonly [band: number, location: QdiscLocation])[];
 }
 
 /** The drop counts so far. `bands` is keyed by the mark that steers frames to the band. */
 export interface NetemDrops {
-  readonly whole: number;
+  readonly allFrames: number;
   readonly bands: ReadonlyMap<number, number>;
 }
 
@@ -21,15 +21,15 @@ function bandToMark(band: number): number {
 
 export function readNetemDrops(
   socket: NetlinkSocket,
-  { whole, below, bands }: NetemLocations,
+  { allFrames, child, bands }: NetemLocations,
 ): NetemDrops {
-  const locations = [whole, below, ...bands.map(([, location]) => location)];
-  const [all = 0, inner = 0, ...bandDrops] = socket.get(
+  const locations = [allFrames, child, ...bands.map(([, location]) => location)];
+  const [totalDrops = 0, childDrops = 0, ...bandDrops] = socket.get(
     locations.map(getQdisc),
     (message) => decodeQdisc(message).drops,
   );
   return {
-    whole: all - inner,
+    allFrames: totalDrops - childDrops,
     bands: new Map(bands.map(([band], k) => [bandToMark(band), bandDrops[k] ?? 0])),
   };
 }

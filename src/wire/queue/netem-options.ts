@@ -16,7 +16,7 @@ import type { LossModel, NetemSettings } from '../../desired-state/direction-sta
  * jitter or a shortened delay. In a test with 200 changes between 20 ms and 0, 1914 of 10,400 frames were reordered
  * without it, and none with it.
  */
-export const HITLESS_RATE_BIT_PER_SEC = 10e9;
+export const ORDER_PRESERVING_RATE_BIT_PER_SEC = 10e9;
 
 /**
  * The maximum number of frames that a netem holds. It is never lowered, because frames above a lowered limit would be
@@ -36,9 +36,13 @@ export interface NetemOptions {
 export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions = {}): Buffer {
   const { limitPackets = NETEM_LIMIT_PACKETS, keepOrder = false, seed } = options;
   const jitter = jitterTable(netem.jitters);
-  const ordered = keepOrder || netem.delayNs > 0 || jitter.jitterNs > 0;
+  const mustKeepOrder = keepOrder || netem.delayNs > 0 || jitter.jitterNs > 0;
   const rate =
-    netem.rateBitPerSec > 0 ? netem.rateBitPerSec : ordered ? HITLESS_RATE_BIT_PER_SEC : 0;
+    netem.rateBitPerSec > 0
+      ? netem.rateBitPerSec
+      : mustKeepOrder
+        ? ORDER_PRESERVING_RATE_BIT_PER_SEC
+        : 0;
   return Buffer.concat([
     // Delay and jitter are given here in 64 ns ticks, for kernels that lack the 64-bit attributes.
     encodeWords([
@@ -64,15 +68,15 @@ export function encodeNetemOptions(netem: NetemSettings, options: NetemOptions =
   ]);
 }
 
-const tables = new Map<string, DelayTable>();
+const delayTableCache = new Map<string, DelayTable>();
 
 /** Returns a cached delay table. Computing one takes up to 50 ms because of the convolution. */
 export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
   const key = JSON.stringify(jitters);
-  let table = tables.get(key);
+  let table = delayTableCache.get(key);
   if (table === undefined) {
     table = buildDelayTable(jitters);
-    tables.set(key, table);
+    delayTableCache.set(key, table);
   }
   return table;
 }

@@ -34,21 +34,21 @@ export class NetemQdisc {
   change(netem: NetemSettings): NetlinkRequest | undefined {
     // Burst loss causes hundreds of state changes that do not affect the netem.
     if (this.#installed && isDeepStrictEqual(netem, this.#desired)) return undefined;
-    const mayHoldFrames = this.#keepsOrder || holdsFrames(this.#desired);
+    const mayHoldFrames = this.#keepsOrder || delaysFrames(this.#desired);
     this.#desired = netem;
-    this.#keepsOrder = mayHoldFrames && !holdsFrames(netem);
-    return this.#request(encodeNetemOptions(netem, { keepOrder: this.#keepsOrder }));
+    this.#keepsOrder = mayHoldFrames && !delaysFrames(netem);
+    return this.#buildRequest(encodeNetemOptions(netem, { keepOrder: this.#keepsOrder }));
   }
 
   /** True if frames from an earlier delay may still be queued. */
-  get draining(): boolean {
+  get isDraining(): boolean {
     return this.#keepsOrder;
   }
 
   /** Performs the second step of the reset. Call it when the queue is empty. */
   finishReset(): NetlinkRequest | undefined {
     this.#keepsOrder = false;
-    return this.#request(encodeNetemOptions(this.#desired));
+    return this.#buildRequest(encodeNetemOptions(this.#desired));
   }
 
   get isInstalled(): boolean {
@@ -60,11 +60,11 @@ export class NetemQdisc {
     this.#installed = isInstalled;
     this.#keepsOrder = false;
     this.#options = encodeNetemOptions(NEUTRAL_NETEM);
-    return this.#request(encodeNetemOptions(this.#desired));
+    return this.#buildRequest(encodeNetemOptions(this.#desired));
   }
 
   /** Skips unchanged options, because sending them again would restart a loss model. */
-  #request(options: Buffer): NetlinkRequest | undefined {
+  #buildRequest(options: Buffer): NetlinkRequest | undefined {
     const qdisc = { kind: 'netem', options };
     if (!this.#installed) {
       // No frames are steered to a band before its netem exists.
@@ -78,7 +78,7 @@ export class NetemQdisc {
   }
 }
 
-function holdsFrames(netem: NetemSettings): boolean {
+function delaysFrames(netem: NetemSettings): boolean {
   const { delayNs, jitters, rateBitPerSec, slotMaxNs } = netem;
   return delayNs > 0 || jitters.length > 0 || rateBitPerSec > 0 || slotMaxNs > 0;
 }

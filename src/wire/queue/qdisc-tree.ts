@@ -50,7 +50,7 @@ export interface QdiscTreeSpec {
 }
 
 function toLocation(device: number, handle: number, parent: number): QdiscLocation {
-  return { device, handle: classId(handle, 0), parent };
+  return { ifindex: device, handle: classId(handle, 0), parent };
 }
 
 export function rateLocation(device: number): QdiscLocation {
@@ -58,7 +58,7 @@ export function rateLocation(device: number): QdiscLocation {
 }
 
 /** Returns the location of the netem for all frames. */
-export function wholeNetemLocation(device: number): QdiscLocation {
+export function allFramesNetemLocation(device: number): QdiscLocation {
   return toLocation(device, TREE_HANDLE.WHOLE, classId(TREE_HANDLE.RATE, 1));
 }
 
@@ -90,7 +90,7 @@ const BPDUS_FIRST = priorityBands(2, (priority) => (priority === TC_PRIO_CONTROL
 export function installQdiscTree(
   spec: QdiscTreeSpec,
   qdiscSupport: QdiscSupport,
-  neutral: Buffer,
+  neutralOptions: Buffer,
 ): NetlinkRequest[] {
   const { device } = spec;
   return [
@@ -102,7 +102,7 @@ export function installQdiscTree(
       }),
     ),
     ...(qdiscSupport.netem
-      ? [addQdisc(wholeNetemLocation(device), { kind: 'netem', options: neutral })]
+      ? [addQdisc(allFramesNetemLocation(device), { kind: 'netem', options: neutralOptions })]
       : []),
     ...(qdiscSupport.bands
       ? [

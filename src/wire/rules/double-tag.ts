@@ -13,13 +13,13 @@ import { addressBytes } from '../../net/ip-address.ts';
  * This expression reads the types of both tags. For the outer tag it keeps only the bits that 0x8100 and 0x88a8 share,
  * so one comparison covers both.
  */
-const TAG_TYPES = `${field(12, 6)} & 0xf6570000ffff`;
-export const TWO_TAGS = `${TAG_TYPES} == 0x800000008100`;
-export const FEWER_TAGS = `${TAG_TYPES} != 0x800000008100`;
+const TAG_TYPES = `${rawField(12, 6)} & 0xf6570000ffff`;
+export const DOUBLE_TAGGED_MATCH = `${TAG_TYPES} == 0x800000008100`;
+export const NOT_DOUBLE_TAGGED_MATCH = `${TAG_TYPES} != 0x800000008100`;
 
 /** The destination addresses of BPDUs, regardless of tags. */
 export const BPDU_DESTINATIONS = 'ether daddr { 01:80:c2:00:00:00 , 01:80:c2:00:00:08 }';
-export const PVST = 'ether daddr 01:00:0c:cc:cc:cd';
+export const PVST_DESTINATION = 'ether daddr 01:00:0c:cc:cc:cd';
 
 /** The LLC header of OSI protocols, and the protocol identifier of IS-IS (ISO 10589). */
 export const ISIS_HEADER = '0xfefe0383';
@@ -31,21 +31,33 @@ const NETWORK_OFFSET = 22;
 interface IpHeaderLayout {
   readonly etherType: string;
   readonly protocolOffset: number;
-  readonly source: number;
-  readonly destination: number;
+  readonly sourceOffset: number;
+  readonly destinationOffset: number;
   readonly addressBytes: number;
   /** Requires a header without options, so that the transport header is at the expected offset. */
-  readonly noOptions: string;
+  readonly noOptionsMatch: string;
   readonly transportOffset: number;
 }
 
 const IPV4: IpHeaderLayout = {
-  ...{ etherType: '0x0800', protocolOffset: 9, source: 12, destination: 16, addressBytes: 4 },
-  ...{ noOptions: ` ${field(NETWORK_OFFSET, 1)} 0x45`, transportOffset: 20 },
+  ...{
+    etherType: '0x0800',
+    protocolOffset: 9,
+    sourceOffset: 12,
+    destinationOffset: 16,
+    addressBytes: 4,
+  },
+  ...{ noOptionsMatch: ` ${rawField(NETWORK_OFFSET, 1)} 0x45`, transportOffset: 20 },
 };
 const IPV6: IpHeaderLayout = {
-  ...{ etherType: '0x86dd', protocolOffset: 6, source: 8, destination: 24, addressBytes: 16 },
-  ...{ noOptions: '', transportOffset: 40 },
+  ...{
+    etherType: '0x86dd',
+    protocolOffset: 6,
+    sourceOffset: 8,
+    destinationOffset: 24,
+    addressBytes: 16,
+  },
+  ...{ noOptionsMatch: '', transportOffset: 40 },
 };
 const ARP = { etherType: '0x0806', operationAt: 6, source: 14, destination: 24 } as const;
 
@@ -58,28 +70,28 @@ interface InnerMatch {
   readonly has?: readonly FieldMatch[];
 }
 
-const SOURCE_PORT = 0;
-const DESTINATION_PORT = 2;
+const SOURCE_PORT_OFFSET = 0;
+const DESTINATION_PORT_OFFSET = 2;
 const TCP = 6;
 const UDP = 17;
 const ICMPV6 = 58;
-const NDP = '133-137';
+const NDP_TYPES = '133-137';
 
 const toPort = (protocol: number, port: string): InnerMatch => ({
   protocol,
-  has: [[DESTINATION_PORT, 2, port]],
+  has: [[DESTINATION_PORT_OFFSET, 2, port]],
 });
 
 /** Matches a port as destination or as source, because either side may be the server. No frame matches both. */
 const eitherDirection = (protocol: number, port: string): readonly InnerMatch[] => [
   toPort(protocol, port),
-  { protocol, has: [[SOURCE_PORT, 2, port], [DESTINATION_PORT, 2, `!= ${port}`]] },
+  { protocol, has: [[SOURCE_PORT_OFFSET, 2, port], [DESTINATION_PORT_OFFSET, 2, `!= ${port}`]] },
 ]; // prettier-ignore
 
-const BFD = ['3784', '3785', '4784', '6784', '7784'];
+const BFD_PORTS = ['3784', '3785', '4784', '6784', '7784'];
 
 /** The same classes as in selector.ts. Null means that the class is not identified by its IP headers. */
-const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
+const IP_PROTOCOL_MATCHES: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   bpdu: null,
   lacp: null,
   isis: null,
@@ -87,12 +99,12 @@ const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   ospf: [{ protocol: 89 }],
   'ospf-hello': [{ protocol: 89, has: [[1, 1, '1']] }],
   bfd: [
-    ...BFD.map((port) => toPort(UDP, port)),
+    ...BFD_PORTS.map((port) => toPort(UDP, port)),
     {
       protocol: UDP,
       has: [
-        [SOURCE_PORT, 2, '7784'],
-        ...BFD.map((port): FieldMatch => [DESTINATION_PORT, 2, `!= ${port}`]),
+        [SOURCE_PORT_OFFSET, 2, '7784'],
+        ...BFD_PORTS.map((port): FieldMatch => [DESTINATION_PORT_OFFSET, 2, `!= ${port}`]),
       ],
     },
   ],
@@ -104,11 +116,11 @@ const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   igmp: [{ protocol: 2 }],
   // MLD always follows a hop-by-hop header.
   mld: ['130-132', '143'].map((type) => ({ protocol: 0, has: [[0, 1, '58'], [8, 1, type]] })), // prettier-ignore
-  ndp: [{ protocol: ICMPV6, has: [[0, 1, NDP]] }],
+  ndp: [{ protocol: ICMPV6, has: [[0, 1, NDP_TYPES]] }],
   corosync: [toPort(UDP, '5404-5412')],
   icmp: [
     { protocol: 1 },
-    { protocol: ICMPV6, has: [[0, 1, `!= ${NDP}`]] },
+    { protocol: ICMPV6, has: [[0, 1, `!= ${NDP_TYPES}`]] },
     // MLD
     { protocol: 0, has: [[0, 1, '58']] },
   ],
@@ -131,21 +143,25 @@ const INNER: Readonly<Record<ProtocolClass, readonly InnerMatch[] | null>> = {
   multicast: null,
 };
 
-const ETHER_TYPE = field(ETHER_TYPE_OFFSET, 2);
+const ETHER_TYPE = rawField(ETHER_TYPE_OFFSET, 2);
 
 /** Classes that are neither IP nor ARP. LLC frames have a length in place of a type. */
-const LINK_LAYER: Readonly<Partial<Record<ProtocolClass, readonly string[]>>> = {
-  bpdu: [`${BPDU_DESTINATIONS} ${ETHER_TYPE} < 0x0600`, PVST],
-  lacp: [`${ETHER_TYPE} 0x8809 ${field(NETWORK_OFFSET, 1)} 1`],
+const LINK_LAYER_MATCHES: Readonly<Partial<Record<ProtocolClass, readonly string[]>>> = {
+  bpdu: [`${BPDU_DESTINATIONS} ${ETHER_TYPE} < 0x0600`, PVST_DESTINATION],
+  lacp: [`${ETHER_TYPE} 0x8809 ${rawField(NETWORK_OFFSET, 1)} 1`],
   isis: ['< 0x0600', '0x8870'].map(
-    (type) => `${ETHER_TYPE} ${type} ${field(NETWORK_OFFSET, 4)} ${ISIS_HEADER}`,
+    (type) => `${ETHER_TYPE} ${type} ${rawField(NETWORK_OFFSET, 4)} ${ISIS_HEADER}`,
   ),
 };
 
 /** Matches SYN without ACK. */
 const TCP_SYN: InnerMatch = { protocol: TCP, has: [[13, 1, '& 0x12 == 0x02']] };
 
-const FLOW_PROTOCOLS = { tcp: INNER.tcp, udp: INNER.udp, icmp: INNER.icmp } as const;
+const FLOW_PROTOCOLS = {
+  tcp: IP_PROTOCOL_MATCHES.tcp,
+  udp: IP_PROTOCOL_MATCHES.udp,
+  icmp: IP_PROTOCOL_MATCHES.icmp,
+} as const;
 
 /**
  * Returns the rule prefixes for the double-tagged frames of a class. The list is empty if the normal rules already
@@ -153,9 +169,9 @@ const FLOW_PROTOCOLS = { tcp: INNER.tcp, udp: INNER.udp, icmp: INNER.icmp } as c
  */
 export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): readonly string[] {
   if (isArp(protocol)) return doubleTaggedArpMatches(protocol, flow);
-  const linkLayer = protocol === undefined ? undefined : LINK_LAYER[protocol];
-  if (linkLayer !== undefined) return linkLayer.map((match) => `${TWO_TAGS} ${match}`);
-  const inner = protocol === undefined ? null : INNER[protocol];
+  const linkLayer = protocol === undefined ? undefined : LINK_LAYER_MATCHES[protocol];
+  if (linkLayer !== undefined) return linkLayer.map((match) => `${DOUBLE_TAGGED_MATCH} ${match}`);
+  const inner = protocol === undefined ? null : IP_PROTOCOL_MATCHES[protocol];
   if (inner === null && flow === undefined && opens === undefined) return [];
   const flowProtocol = flow?.ipProtocol === undefined ? null : FLOW_PROTOCOLS[flow.ipProtocol];
   const addresses = [flow?.source, flow?.destination].filter((each) => each !== undefined);
@@ -163,11 +179,11 @@ export function doubleTaggedMatches({ protocol, flow, opens }: FrameClass): read
     if (protocol === 'ipv4' && family !== IPV4) return [];
     if (protocol === 'ipv6' && family !== IPV6) return [];
     if (addresses.some((each) => each.includes(':') !== (family === IPV6))) return [];
-    const isType = `${TWO_TAGS} ${field(ETHER_TYPE_OFFSET, 2)} ${family.etherType}`;
+    const etherTypeMatch = `${DOUBLE_TAGGED_MATCH} ${rawField(ETHER_TYPE_OFFSET, 2)} ${family.etherType}`;
     return (inner ?? [{}]).flatMap((classMatch) =>
       (flowProtocol ?? [{}]).map((flowMatch) =>
         [
-          isType,
+          etherTypeMatch,
           ...innerMatches(classMatch, family),
           ...innerMatches(flowMatch, family),
           ...flowMatches(flow ?? {}, family),
@@ -183,27 +199,27 @@ function innerMatches(
   family: IpHeaderLayout,
 ): readonly string[] {
   if (protocol === undefined) return [];
-  const isProtocol = `${field(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
-  if (fields.length === 0) return [isProtocol];
+  const protocolMatch = `${rawField(NETWORK_OFFSET + family.protocolOffset, 1)} ${String(protocol)}`;
+  if (fields.length === 0) return [protocolMatch];
   const transport = NETWORK_OFFSET + family.transportOffset;
   return [
-    `${isProtocol}${family.noOptions}`,
-    ...fields.map(([offset, bytes, match]) => `${field(transport + offset, bytes)} ${match}`),
+    `${protocolMatch}${family.noOptionsMatch}`,
+    ...fields.map(([offset, bytes, match]) => `${rawField(transport + offset, bytes)} ${match}`),
   ];
 }
 
 function flowMatches(flow: FlowClass, family: IpHeaderLayout): readonly string[] {
   const { source, destination, sourcePort, destinationPort } = flow;
   const transport = NETWORK_OFFSET + family.transportOffset;
-  const address = (at: number, text: string): string =>
-    addressMatch(NETWORK_OFFSET + at, family.addressBytes, text);
+  const address = (offset: number, text: string): string =>
+    addressMatch(NETWORK_OFFSET + offset, family.addressBytes, text);
   return [
-    ...(source === undefined ? [] : [address(family.source, source)]),
-    ...(destination === undefined ? [] : [address(family.destination, destination)]),
-    ...(sourcePort === undefined ? [] : [`${field(transport, 2)} ${String(sourcePort)}`]),
+    ...(source === undefined ? [] : [address(family.sourceOffset, source)]),
+    ...(destination === undefined ? [] : [address(family.destinationOffset, destination)]),
+    ...(sourcePort === undefined ? [] : [`${rawField(transport, 2)} ${String(sourcePort)}`]),
     ...(destinationPort === undefined
       ? []
-      : [`${field(transport + DESTINATION_PORT, 2)} ${String(destinationPort)}`]),
+      : [`${rawField(transport + DESTINATION_PORT_OFFSET, 2)} ${String(destinationPort)}`]),
   ];
 }
 
@@ -217,10 +233,10 @@ function doubleTaggedArpMatches(
   const { source, destination } = flow;
   return [
     [
-      `${TWO_TAGS} ${field(ETHER_TYPE_OFFSET, 2)} ${ARP.etherType}`,
+      `${DOUBLE_TAGGED_MATCH} ${rawField(ETHER_TYPE_OFFSET, 2)} ${ARP.etherType}`,
       ...(operation === undefined
         ? []
-        : [`${field(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
+        : [`${rawField(NETWORK_OFFSET + ARP.operationAt, 2)} ${operation}`]),
       ...(source === undefined ? [] : [addressMatch(NETWORK_OFFSET + ARP.source, 4, source)]),
       ...(destination === undefined
         ? []
@@ -230,7 +246,7 @@ function doubleTaggedArpMatches(
 }
 
 /** Returns a raw payload expression relative to the link-layer header, in bits, such as '@ll,160,16'. */
-function field(offsetBytes: number, bytes: number): string {
+function rawField(offsetBytes: number, bytes: number): string {
   return `@ll,${String(8 * offsetBytes)},${String(8 * bytes)}`;
 }
 
@@ -240,5 +256,5 @@ function addressMatch(offsetBytes: number, bytes: number, text: string): string 
   const bits = 8n * BigInt(bytes);
   const mask = ((1n << BigInt(length)) - 1n) << (bits - BigInt(length));
   const value = BigInt(`0x${addressBytes(address).toString('hex')}`) & mask;
-  return `${field(offsetBytes, bytes)} & 0x${mask.toString(16)} == 0x${value.toString(16)}`;
+  return `${rawField(offsetBytes, bytes)} & 0x${mask.toString(16)} == 0x${value.toString(16)}`;
 }

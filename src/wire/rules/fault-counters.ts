@@ -28,11 +28,14 @@ export function counterStatement(kind: CounterKind, fault: string, device: strin
  * the limit of 255.
  */
 function counterName(kind: CounterKind, fault: string, device: string): string {
-  const safe = fault.replace(
+  const escapedName = fault.replace(
     /[^A-Za-z0-9]/gu,
     (character) => `_${Buffer.from(character).toString('hex')}_`,
   );
-  const name = safe.length <= 180 ? safe : `_${createHash('sha256').update(fault).digest('hex')}`;
+  const name =
+    escapedName.length <= 180
+      ? escapedName
+      : `_${createHash('sha256').update(fault).digest('hex')}`;
   return `${COUNTER_PREFIX[kind]}_${device}_${name}`;
 }
 
@@ -77,7 +80,7 @@ export function listFaultCounters(
 ): readonly FaultCounters[] {
   const nameFor = (kind: CounterKind, fault: string): string =>
     counterName(kind, fault, entryDevice);
-  const pairs = (
+  const counterPairs = (
     rules: readonly DropRule[],
     quantity: 'loss' | 'duplicate',
     kinds: readonly [CounterKind, CounterKind],
@@ -94,8 +97,8 @@ export function listFaultCounters(
       const name = nameFor('cut', fault);
       return { fault, quantity: 'cut', seen: name, hit: name };
     }),
-    ...pairs(state.drops, 'loss', ['seen', 'hit']),
-    ...pairs(state.duplicates, 'duplicate', ['dup-seen', 'dup-hit']),
+    ...counterPairs(state.drops, 'loss', ['seen', 'hit']),
+    ...counterPairs(state.duplicates, 'duplicate', ['dup-seen', 'dup-hit']),
     ...unique(state.joins.map(({ fault }) => fault)).map((fault): FaultCounters => {
       const name = nameFor('join', fault);
       return { fault, quantity: 'joined', seen: name, hit: name };

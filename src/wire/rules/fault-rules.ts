@@ -1,7 +1,7 @@
 import { groupBy } from '../../collections/group-by.ts';
 import type { ChainSwitch } from '../../linux/nftables/switch-chains.ts';
 import { neutralState } from '../../desired-state/direction-state.ts';
-import type { SteeredState } from '../../desired-state/steering.ts';
+import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { stateCounterNames } from './fault-counters.ts';
 import {
   addChainCommands,
@@ -14,14 +14,14 @@ import {
 import type { NetnsHandle } from '../links/netns-handle.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
-type SteeredStates = ReadonlyMap<string, SteeredState>;
+type StatesByDirection = ReadonlyMap<string, LinkDirectionState>;
 
 /** Beyond this limit, the least recently used chains of a hook are deleted. */
 const MAX_CHAINS_PER_HOOK = 256;
 
 /** The computed rules for both hooks of a direction. */
 interface DesiredRules {
-  readonly state: SteeredState;
+  readonly state: LinkDirectionState;
   readonly hooks: readonly HookRules[];
 }
 
@@ -42,7 +42,7 @@ export class FaultRules {
   readonly #getNetns: (at: WireDirection) => NetnsHandle;
   readonly #lookUpDevices: WireDevicesLookup;
   readonly #hooks = new Map<string, HookState>();
-  readonly #counters = new Set<string>();
+  readonly #createdCounters = new Set<string>();
 
   constructor(getNetns: (at: WireDirection) => NetnsHandle, lookUpDevices: WireDevicesLookup) {
     this.#getNetns = getNetns;
@@ -50,7 +50,7 @@ export class FaultRules {
   }
 
   /** Creates any missing chains for these states, without affecting traffic. */
-  warmUp(states: Iterable<SteeredState>): void {
+  warmUp(states: Iterable<LinkDirectionState>): void {
     this.#createChains(
       [...states].map((state) => ({ state, hooks: hookRules(state, this.#lookUpDevices) })),
     );
@@ -59,48 +59,50 @@ export class FaultRules {
   #createChains(desired: readonly DesiredRules[]): void {
     for (const [netns, group] of groupBy(desired, ({ state }) => this.#getNetns(state))) {
       // No rule jumps to these chains yet, so they need not be created atomically.
-      const parts = group.map((each) => this.#missingChainCommands(each, netns.rules.table));
-      netns.nft.runInParts(parts.filter((part) => part !== ''));
+      const parts = group.map((each) => this.#missingChainCommands(each, netns.ruleLocation.table));
+      netns.nft.runInBatches(parts.filter((part) => part !== ''));
     }
   }
 
   /** Switches from one set of states to another. Unchanged directions are not touched. */
-  change(before: SteeredStates, after: SteeredStates): void {
+  applyStates(before: StatesByDirection, after: StatesByDirection): void {
     const changed = changedStates(before, after).map((state) => ({
       state,
       hooks: hookRules(state, this.#lookUpDevices),
     }));
     this.#createChains(changed);
     for (const [netns, group] of groupBy(changed, ({ state }) => this.#getNetns(state))) {
-      const switches = group.flatMap(({ hooks }) => hooks.flatMap((each) => this.#switch(each)));
+      const switches = group.flatMap(({ hooks }) =>
+        hooks.flatMap((each) => this.#switchHook(each)),
+      );
       if (switches.length > 0) netns.switchChains(switches);
     }
   }
 
-  #switch({ hook: from, rules }: HookRules): ChainSwitch[] {
-    const hook = this.#hook(from);
+  #switchHook({ hook: from, rules }: HookRules): ChainSwitch[] {
+    const hook = this.#getHookState(from);
     const desired = rules.length === 0 ? null : rules.join('\n');
     if (desired === hook.activeRules) return [];
     hook.activeRules = desired;
     if (desired === null) return [{ from, to: null }];
-    const to = touchChain(hook, desired);
+    const to = findChainAndMarkUsed(hook, desired);
     if (to === undefined) throw new Error(`no chain was created for ${from}`);
     return [{ from, to }];
   }
 
   #missingChainCommands({ state, hooks }: DesiredRules, table: string): string {
-    const { enters } = this.#lookUpDevices(state.link, state.direction);
+    const { ingressDevice } = this.#lookUpDevices(state.link, state.direction);
     return hooks
       .map(({ hook: name, rules }) => {
-        const hook = this.#hook(name);
+        const hook = this.#getHookState(name);
         const key = rules.join('\n');
-        if (rules.length === 0 || touchChain(hook, key) !== undefined) return '';
+        if (rules.length === 0 || findChainAndMarkUsed(hook, key) !== undefined) return '';
         const chain = `${name}_${String(++hook.chainCount)}`;
         hook.chains.set(key, chain);
-        const newCounters = stateCounterNames(state, enters).filter(
-          (each) => !this.#counters.has(each),
+        const newCounters = stateCounterNames(state, ingressDevice).filter(
+          (each) => !this.#createdCounters.has(each),
         );
-        for (const each of newCounters) this.#counters.add(each);
+        for (const each of newCounters) this.#createdCounters.add(each);
         return `${addChainCommands(table, chain, rules, newCounters)}${this.#evictOldest(hook, table)}`;
       })
       .join('');
@@ -114,7 +116,7 @@ export class FaultRules {
     return deleteChainCommand(table, oldest[1]);
   }
 
-  #hook(name: string): HookState {
+  #getHookState(name: string): HookState {
     const hook = this.#hooks.get(name) ?? {
       chains: new Map<string, string>(),
       chainCount: 0,
@@ -125,24 +127,24 @@ export class FaultRules {
   }
 
   /** Returns a direction's rules as the kernel lists them, one string per rule. */
-  readBack(at: WireDirection): string[] {
-    const netns = this.#getNetns(at);
-    const { enters } = this.#lookUpDevices(at.link, at.direction);
-    return [`f_${enters}`, `d_${enters}`].flatMap((hook) => {
-      const [jump] = this.#list(netns, hook);
-      return jump === undefined ? [] : this.#list(netns, jump.replace(/^jump /u, ''));
+  readBack(wireDirection: WireDirection): string[] {
+    const netns = this.#getNetns(wireDirection);
+    const { ingressDevice } = this.#lookUpDevices(wireDirection.link, wireDirection.direction);
+    return [`f_${ingressDevice}`, `d_${ingressDevice}`].flatMap((hook) => {
+      const [jump] = this.#listChainRules(netns, hook);
+      return jump === undefined ? [] : this.#listChainRules(netns, jump.replace(/^jump /u, ''));
     });
   }
 
-  #list({ nft, rules }: NetnsHandle, chain: string): string[] {
-    const listed = nft.run(`list chain netdev ${rules.table} ${chain}`);
+  #listChainRules({ nft, ruleLocation }: NetnsHandle, chain: string): string[] {
+    const listed = nft.run(`list chain netdev ${ruleLocation.table} ${chain}`);
     const lines = listed.split('\n').map((line) => line.trim());
     const start = lines.findIndex((line) => line.startsWith(`chain ${chain} `));
     return lines.slice(start + 1, lines.indexOf('}', start)).filter((line) => line !== '');
   }
 }
 
-function touchChain({ chains }: HookState, rules: string): string | undefined {
+function findChainAndMarkUsed({ chains }: HookState, rules: string): string | undefined {
   const chain = chains.get(rules);
   if (chain === undefined) return undefined;
   chains.delete(rules);
@@ -151,7 +153,7 @@ function touchChain({ chains }: HookState, rules: string): string | undefined {
 }
 
 /** Returns the states whose rules may have changed. A direction without faults returns to neutral. */
-function changedStates(before: SteeredStates, after: SteeredStates): SteeredState[] {
+function changedStates(before: StatesByDirection, after: StatesByDirection): LinkDirectionState[] {
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap((key) => {
     const [old, desired] = [before.get(key), after.get(key)];

@@ -3,24 +3,24 @@ import { counterStatement, nearLimitClass, sizeLimitedRules } from './fault-coun
 import { TC_PRIO_CONTROL } from '../../linux/rtnetlink/qdisc.ts';
 import type { DirectionState, DropRule } from '../../desired-state/direction-state.ts';
 import { LINK_NAMESPACE_RULES, type RuleLocation } from './rule-location.ts';
-import { GARP_PRELUDE, GARP_SET, needsGarpPrelude, selectFrames } from './selector.ts';
+import { GARP_PRELUDE, GARP_SET, needsGarpPrelude, buildFrameMatches } from './selector.ts';
 import {
   BAND_MASK,
   BANDS_MAJOR,
   markToBand,
-  type SteeredState,
+  type LinkDirectionState,
 } from '../../desired-state/steering.ts';
 import type { Direction } from '../../desired-state/desired-effect.ts';
 
 /** The names that rules use for one direction. */
 export interface WireDevices {
   /** The name of the entry end, such as 'w1a'. It is part of chain and counter names. */
-  readonly enters: string;
+  readonly ingressDevice: string;
   /**
    * The device that receives duplicates, as a quoted name ('"w1b"') or an index. An index is needed in nodes, because
    * nft resolves names in the namespace where it runs.
    */
-  readonly leaves: string;
+  readonly egressDevice: string;
   readonly location: RuleLocation;
 }
 
@@ -68,22 +68,22 @@ export function bandMapCommands(table: string): readonly string[] {
   ];
 }
 
-function deviceChains(enters: string, leaves: string): readonly string[] {
-  const hook = `type filter hook ingress device "${enters}"`;
+function deviceChains(ingressDevice: string, egressDevice: string): readonly string[] {
+  const hook = `type filter hook ingress device "${ingressDevice}"`;
   return [
-    `add chain ${WIRE_TABLE} ${enters} { ${hook} priority 100 ; }`,
-    `flush chain ${WIRE_TABLE} ${enters}`,
-    `add rule ${WIRE_TABLE} ${enters} fwd to "${leaves}"`,
-    `add counter ${FAULTS_TABLE} seen_${enters}`,
-    `add chain ${FAULTS_TABLE} f_${enters}`,
-    `add chain ${FAULTS_TABLE} d_${enters}`,
-    `add chain ${FAULTS_TABLE} ${enters} { ${hook} priority 0 ; }`,
-    `flush chain ${FAULTS_TABLE} ${enters}`,
-    `add rule ${FAULTS_TABLE} ${enters} counter name "seen_${enters}"`,
-    `add rule ${FAULTS_TABLE} ${enters} jump f_${enters}`,
-    `add rule ${FAULTS_TABLE} ${enters} ${PRIORITIZE_BPDUS}`,
-    `add rule ${FAULTS_TABLE} ${enters} ${CHOOSE_BAND}`,
-    `add rule ${FAULTS_TABLE} ${enters} jump d_${enters}`,
+    `add chain ${WIRE_TABLE} ${ingressDevice} { ${hook} priority 100 ; }`,
+    `flush chain ${WIRE_TABLE} ${ingressDevice}`,
+    `add rule ${WIRE_TABLE} ${ingressDevice} fwd to "${egressDevice}"`,
+    `add counter ${FAULTS_TABLE} seen_${ingressDevice}`,
+    `add chain ${FAULTS_TABLE} f_${ingressDevice}`,
+    `add chain ${FAULTS_TABLE} d_${ingressDevice}`,
+    `add chain ${FAULTS_TABLE} ${ingressDevice} { ${hook} priority 0 ; }`,
+    `flush chain ${FAULTS_TABLE} ${ingressDevice}`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} counter name "seen_${ingressDevice}"`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} jump f_${ingressDevice}`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} ${PRIORITIZE_BPDUS}`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} ${SELECT_BAND_STATEMENT}`,
+    `add rule ${FAULTS_TABLE} ${ingressDevice} jump d_${ingressDevice}`,
   ];
 }
 
@@ -96,14 +96,14 @@ export interface HookRules {
 
 /** Returns the rules for both hooks of a direction in this state. */
 export function hookRules(
-  state: SteeredState,
+  state: LinkDirectionState,
   lookUpDevices: WireDevicesLookup,
 ): readonly HookRules[] {
   const devices = lookUpDevices(state.link, state.direction);
   return [
-    { hook: `f_${devices.enters}`, rules: dropAndMarkRules(state, devices) },
+    { hook: `f_${devices.ingressDevice}`, rules: dropAndMarkRules(state, devices) },
     {
-      hook: `d_${devices.enters}`,
+      hook: `d_${devices.ingressDevice}`,
       rules: [...duplicateRules(state, devices), ...joinRules(state, devices, lookUpDevices)],
     },
   ];
@@ -137,7 +137,7 @@ export function deleteChainCommand(table: string, chain: string): string {
  * A fast identity check that may return false for equal rules. It relies on composition returning the same objects for
  * equal input.
  */
-export function hasSameRules(a: SteeredState, b: SteeredState): boolean {
+export function hasSameRules(a: LinkDirectionState, b: LinkDirectionState): boolean {
   return (
     a.cut === b.cut &&
     a.drops === b.drops &&
@@ -150,37 +150,37 @@ export function hasSameRules(a: SteeredState, b: SteeredState): boolean {
 }
 
 function dropAndMarkRules(
-  state: SteeredState,
-  { enters, location }: WireDevices,
+  state: LinkDirectionState,
+  { ingressDevice, location }: WireDevices,
 ): readonly string[] {
   const { hook } = location;
   const matches = [...state.drops, ...state.duplicates, ...state.steered].map(({ match }) => match);
   const hasGarp = matches.some(needsGarpPrelude);
-  const drop = DROP[hook];
+  const drop = DROP_STATEMENT[hook];
   const isMarked = hasGarp || state.duplicates.length > 0 || state.steered.length > 0;
   return [
     // Clear the node's marks. They have served their purpose, and must not be mistaken for marks of chaos.
     ...(hook === 'egress' && isMarked ? ['meta mark set 0'] : []),
     ...(hasGarp ? GARP_PRELUDE : []),
-    ...state.cut.map((fault) => counterStatement('cut', fault, enters)),
+    ...state.cut.map((fault) => counterStatement('cut', fault, ingressDevice)),
     ...(state.cut.length > 0 ? [drop] : []),
     ...sizeLimitedRules(state).flatMap(({ fault, match }) =>
-      selectFrames(nearLimitClass(match) ?? match, hook).map((select) =>
-        joinParts(select, counterStatement('near', fault, enters)),
+      buildFrameMatches(nearLimitClass(match) ?? match, hook).map((matchExpression) =>
+        joinParts(matchExpression, counterStatement('near', fault, ingressDevice)),
       ),
     ),
-    ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', enters, drop, hook)),
+    ...state.drops.flatMap((rule) => ratioRules(rule, 'drop', ingressDevice, drop, hook)),
     ...state.impairs.flatMap(({ fault, match }) =>
-      selectFrames(match, hook).map((select) =>
-        joinParts(select, counterStatement('impair', fault, enters)),
+      buildFrameMatches(match, hook).map((matchExpression) =>
+        joinParts(matchExpression, counterStatement('impair', fault, ingressDevice)),
       ),
     ),
     ...state.steered.flatMap(({ match, bit }) =>
-      selectFrames(match, hook).map((select) =>
-        joinParts(select, `meta mark set meta mark | ${1 << bit}`),
+      buildFrameMatches(match, hook).map((matchExpression) =>
+        joinParts(matchExpression, `meta mark set meta mark | ${1 << bit}`),
       ),
     ),
-    ...(hook === 'egress' && state.steered.length > 0 ? [CHOOSE_BAND] : []),
+    ...(hook === 'egress' && state.steered.length > 0 ? [SELECT_BAND_STATEMENT] : []),
   ];
 }
 
@@ -189,13 +189,13 @@ function dropAndMarkRules(
  * first.
  */
 const PRIORITIZE_BPDUS = `ether daddr 01:80:c2:00:00:00 meta priority set 0:${TC_PRIO_CONTROL}`;
-const CHOOSE_BAND = `meta priority set meta mark & ${BAND_MASK} map @bands`;
+const SELECT_BAND_STATEMENT = `meta priority set meta mark & ${BAND_MASK} map @bands`;
 
 /**
  * The statement that drops a frame. On egress, a plain drop is reported to the sender, and TCP treats it as a full
  * local queue. Forwarding to a nonexistent interface (the highest index) looks like a successful send.
  */
-const DROP: Readonly<Record<RuleLocation['hook'], string>> = {
+const DROP_STATEMENT: Readonly<Record<RuleLocation['hook'], string>> = {
   ingress: 'drop',
   egress: 'fwd to 2147483647',
 };
@@ -207,26 +207,26 @@ export const DUPLICATED_MARK = '0xca05ca05';
 
 function duplicateRules(state: DirectionState, devices: WireDevices): readonly string[] {
   if (state.duplicates.length === 0) return [];
-  const { enters, leaves, location } = devices;
+  const { ingressDevice, egressDevice, location } = devices;
   const verdict = `meta mark set meta mark | ${DUPLICATE_BIT}`;
-  const copied = location.hook === 'egress' ? ` meta mark set ${DUPLICATED_MARK}` : '';
+  const markCopyStatement = location.hook === 'egress' ? ` meta mark set ${DUPLICATED_MARK}` : '';
   return [
     ...state.duplicates.flatMap((rule) =>
-      ratioRules(rule, 'duplicate', enters, verdict, location.hook),
+      ratioRules(rule, 'duplicate', ingressDevice, verdict, location.hook),
     ),
-    `meta mark & ${DUPLICATE_BIT} == ${DUPLICATE_BIT}${copied} dup to ${leaves}`,
+    `meta mark & ${DUPLICATE_BIT} == ${DUPLICATE_BIT}${markCopyStatement} dup to ${egressDevice}`,
   ];
 }
 
 /** Copies each frame to the exit of another wire, where that wire's rate and queue apply. */
 function joinRules(
   { joins }: DirectionState,
-  { enters }: WireDevices,
+  { ingressDevice }: WireDevices,
   lookUpDevices: WireDevicesLookup,
 ): readonly string[] {
   return joins.map(({ fault, to }) => {
-    const { leaves } = lookUpDevices(to.link, to.direction);
-    return `${counterStatement('join', fault, enters)} dup to ${leaves}`;
+    const { egressDevice } = lookUpDevices(to.link, to.direction);
+    return `${counterStatement('join', fault, ingressDevice)} dup to ${egressDevice}`;
   });
 }
 
@@ -242,10 +242,10 @@ function ratioRules(
   const hit = counterStatement(kind === 'drop' ? 'hit' : 'dup-hit', rule.fault, device);
   const logStatement = rule.answer === undefined ? '' : rejectLogStatement(rule.answer, rule.fault);
   const perMillion = Math.round(rule.ratio * 1e6);
-  return selectFrames(rule.match, hook).map((select) => {
-    if (perMillion <= 0) return joinParts(select, seen);
+  return buildFrameMatches(rule.match, hook).map((matchExpression) => {
+    if (perMillion <= 0) return joinParts(matchExpression, seen);
     const probability = perMillion >= 1e6 ? '' : `numgen random mod 1000000 < ${perMillion}`;
-    return joinParts(select, seen, probability, hit, logStatement, verdict);
+    return joinParts(matchExpression, seen, probability, hit, logStatement, verdict);
   });
 }
 

@@ -29,9 +29,9 @@ export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
       `flush chain ${qualifiedTable} ${name}`,
       `add rule ${qualifiedTable} ${name} meta mark ${DUPLICATED_MARK} accept`,
       `add rule ${qualifiedTable} ${name} counter name "seen_${name}"`,
-      ...CONTROL_FRAMES.map(
-        (select) =>
-          `add rule ${qualifiedTable} ${name} ${select} log group ${CONTROL_LOG_GROUP} snaplen 256`,
+      ...CONTROL_FRAME_MATCHES.map(
+        (matchExpression) =>
+          `add rule ${qualifiedTable} ${name} ${matchExpression} log group ${CONTROL_LOG_GROUP} snaplen 256`,
       ),
       `add rule ${qualifiedTable} ${name} jump f_${name}`,
       `add rule ${qualifiedTable} ${name} jump d_${name}`,
@@ -40,7 +40,7 @@ export function nodeRuleset(ends: readonly DirectWireEnd[]): string {
 }
 
 /** Matches the same frames as `CONTROL_TRAFFIC_FILTER`. */
-const CONTROL_FRAMES: readonly string[] = [
+const CONTROL_FRAME_MATCHES: readonly string[] = [
   'ether daddr 01:80:c2:00:00:00',
   'meta protocol arp',
   'meta l4proto { 89, 112 }',

@@ -3,14 +3,14 @@ import type { FlowClass, FrameClass, ProtocolClass } from '../../desired-state/d
 import {
   doubleTaggedMatches,
   BPDU_DESTINATIONS,
-  FEWER_TAGS,
+  NOT_DOUBLE_TAGGED_MATCH,
   ISIS_HEADER,
-  PVST,
-  TWO_TAGS,
+  PVST_DESTINATION,
+  DOUBLE_TAGGED_MATCH,
 } from './double-tag.ts';
 
 /** Classes that depend only on the destination MAC address, regardless of tags. */
-const BY_DESTINATION: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
+const DESTINATION_MAC_CLASSES: readonly (ProtocolClass | undefined)[] = ['broadcast', 'multicast'];
 
 /** The size of a VLAN tag that the kernel has left in the frame. */
 const TAG_BYTES = 4;
@@ -19,22 +19,22 @@ const TAG_BYTES = 4;
  * The ICMPv6 types of neighbor discovery (RFC 4861): router and neighbor solicitations and advertisements, and
  * redirects.
  */
-const NDP = '133-137';
+const NDP_TYPES = '133-137';
 
 /**
  * BFD has a port for each mode: single hop and echo (RFC 5881), micro-BFD on LAG members (RFC 7130), multihop (RFC
  * 5883) and seamless BFD (RFC 7881). A seamless BFD reflector replies from its port to the initiator's port.
  */
-const BFD = '{ 3784, 3785, 4784, 6784, 7784 }';
+const BFD_PORTS = '{ 3784, 3785, 4784, 6784, 7784 }';
 
 /**
  * The nft(8) matches for each protocol class, for netdev hooks. Each alternative is a rule prefix that matches part of
  * the class, and no frame matches two alternatives. A class covers exactly the frames that its daemons send. All
  * classes were checked against each other, frame by frame.
  */
-const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
+const PROTOCOL_MATCHES: Readonly<Record<ProtocolClass, readonly string[]>> = {
   // Customer and provider bridge addresses (802.1Q table 8-1), excluding EtherType protocols such as LLDP, and PVST+.
-  bpdu: [`${BPDU_DESTINATIONS} meta protocol < 0x0600`, PVST],
+  bpdu: [`${BPDU_DESTINATIONS} meta protocol < 0x0600`, PVST_DESTINATION],
   // Subtype 1 of the slow protocols (802.1AX).
   lacp: ['meta protocol 0x8809 @nh,0,8 1'],
   // RFC 9568. With auth_type AH, keepalived adds an authentication header (RFC 4302).
@@ -44,7 +44,7 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   'ospf-hello': ['meta l4proto 89 @th,8,8 1'],
   // An LLC frame has a length instead of a type, or type 0x8870 if it is longer than 1500 bytes.
   isis: ['< 0x0600', '0x8870'].map((type) => `meta protocol ${type} @nh,0,32 ${ISIS_HEADER}`),
-  bfd: [`udp dport ${BFD}`, `udp sport 7784 udp dport != ${BFD}`],
+  bfd: [`udp dport ${BFD_PORTS}`, `udp sport 7784 udp dport != ${BFD_PORTS}`],
   // Either side may be the server.
   bgp: ['tcp dport 179', 'tcp sport 179 tcp dport != 179'],
   arp: ['meta protocol arp'],
@@ -55,12 +55,12 @@ const PROTOCOLS: Readonly<Record<ProtocolClass, readonly string[]>> = {
   igmp: ['meta l4proto 2'],
   // See RFC 2710 and RFC 3810.
   mld: ['icmpv6 type { 130, 131, 132, 143 }'],
-  ndp: [`icmpv6 type ${NDP}`],
+  ndp: [`icmpv6 type ${NDP_TYPES}`],
   // With knet, link n uses port 5405 + n, for up to eight links. The udp and udpu transports use 5405, or the port of a
   // second ring.
   corosync: ['udp dport 5404-5412'],
   // The excluded types do not exist in ICMP for IPv4.
-  icmp: [`meta l4proto { 1, 58 } @th,0,8 != ${NDP}`],
+  icmp: [`meta l4proto { 1, 58 } @th,0,8 != ${NDP_TYPES}`],
   // DNS also runs over TCP (RFC 7766).
   dns: [
     'udp dport 53',
@@ -101,38 +101,44 @@ export const GARP_PRELUDE: readonly string[] = [
 ];
 
 /** Returns the rule prefixes that match exactly this class. `['']` matches every frame. */
-export function selectFrames(
+export function buildFrameMatches(
   match: FrameClass,
   hook: 'ingress' | 'egress' = 'ingress',
 ): readonly string[] {
   // On ingress the Ethernet header is already removed, so `meta length` is the size of the IP packet.
   const headerBytes = hook === 'ingress' ? 0 : 14;
-  const sizeWith = (tagBytes: number): readonly string[] =>
+  const sizeMatches = (tagBytes: number): readonly string[] =>
     match.largerThanBytes === undefined
       ? []
       : [`meta length > ${match.largerThanBytes + headerBytes + tagBytes}`];
-  const from =
+  const sourceMacMatches =
     match.sourceMacs === undefined ? [] : [`ether saddr { ${match.sourceMacs.join(' , ')} }`];
-  const flow = match.flow === undefined ? [] : selectFlow(match.flow, match.protocol);
+  const flow = match.flow === undefined ? [] : buildFlowMatches(match.flow, match.protocol);
   const protocols = protocolMatches(match);
   const opens = match.opens === true ? [TCP_SYN] : [];
   const doubleTagged = doubleTaggedMatches(match);
   // A pure Ethernet match also sees double-tagged frames, whose length includes the second tag.
-  const isByEthernet =
-    (match.protocol === undefined || BY_DESTINATION.includes(match.protocol)) &&
+  const isEthernetOnly =
+    (match.protocol === undefined || DESTINATION_MAC_CLASSES.includes(match.protocol)) &&
     flow.length + opens.length + doubleTagged.length === 0;
-  const isSized = isByEthernet && match.largerThanBytes !== undefined;
+  const isEthernetOnlyWithSize = isEthernetOnly && match.largerThanBytes !== undefined;
   return [
     ...protocols.map((protocol) => [
-      ...[protocol, ...from, ...flow, ...opens, ...(isByEthernet && !isSized ? [] : [FEWER_TAGS])],
-      ...sizeWith(0),
+      ...[
+        protocol,
+        ...sourceMacMatches,
+        ...flow,
+        ...opens,
+        ...(isEthernetOnly && !isEthernetOnlyWithSize ? [] : [NOT_DOUBLE_TAGGED_MATCH]),
+      ],
+      ...sizeMatches(0),
     ]),
-    ...(isSized ? protocols : []).map((protocol) => [
-      ...[protocol, ...from, TWO_TAGS, ...sizeWith(TAG_BYTES)],
+    ...(isEthernetOnlyWithSize ? protocols : []).map((protocol) => [
+      ...[protocol, ...sourceMacMatches, DOUBLE_TAGGED_MATCH, ...sizeMatches(TAG_BYTES)],
     ]),
     ...doubleTagged.map((tagged) => [
-      ...(BY_DESTINATION.includes(match.protocol) ? protocols : []),
-      ...[tagged, ...from, ...sizeWith(TAG_BYTES)],
+      ...(DESTINATION_MAC_CLASSES.includes(match.protocol) ? protocols : []),
+      ...[tagged, ...sourceMacMatches, ...sizeMatches(TAG_BYTES)],
     ]),
   ].map((parts) => parts.filter((part) => part !== '').join(' '));
 }
@@ -146,14 +152,14 @@ const TCP_SYN = 'meta l4proto 6 @th,104,8 & 0x12 == 0x02';
  */
 function protocolMatches({ protocol, opens }: FrameClass): readonly string[] {
   if (protocol === undefined) return [''];
-  return PROTOCOLS[protocol].filter((each) => opens !== true || !each.startsWith('udp '));
+  return PROTOCOL_MATCHES[protocol].filter((each) => opens !== true || !each.startsWith('udp '));
 }
 
 export function needsGarpPrelude(match: FrameClass): boolean {
   return match.protocol === 'garp';
 }
 
-function selectFlow(flow: FlowClass, protocol: ProtocolClass | undefined): readonly string[] {
+function buildFlowMatches(flow: FlowClass, protocol: ProtocolClass | undefined): readonly string[] {
   const { source, destination, sourcePort, destinationPort } = flow;
   const address = (side: 'saddr' | 'daddr', value: string): string => {
     if (isArp(protocol)) return `arp ${side} ip ${value}`;
@@ -176,7 +182,7 @@ function transportMatch(name: 'tcp' | 'udp' | 'icmp'): string {
     case 'udp':
       return 'meta l4proto 17';
     case 'icmp':
-      return `meta l4proto { 1, 58 } @th,0,8 != ${NDP}`;
+      return `meta l4proto { 1, 58 } @th,0,8 != ${NDP_TYPES}`;
     default:
       return name satisfies never;
   }

@@ -2,16 +2,16 @@ import { DatagramSender } from '../../linux/socket/datagram-sender.ts';
 import { libc } from '../../linux/syscall/libc.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
 import type { SendRule } from '../../desired-state/direction-state.ts';
-import type { SteeredState } from '../../desired-state/steering.ts';
+import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
 import type { TrafficCounter } from '../meter/traffic-counter.ts';
-import { exitEnd } from '../links/wire.ts';
+import { getEgressEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport, LinkNamespaceReport } from '../link-namespace.ts';
 import type { WireDirection } from '../../desired-state/desired-effect.ts';
 
 /** At higher rates, frames are sent in groups, so that the thread wakes at most once per interval. */
-const GROUP_NS = 1e6;
+const MIN_WAKE_INTERVAL_NS = 1e6;
 /** The maximum number of frames per system call. */
 const MAX_BATCH = 64;
 /** A thread that is later than this skips the older frames. */
@@ -22,24 +22,24 @@ const STORM_POLL_NS = 100e6;
 const DEVICE_GONE_ERRNOS = new Set([6 /* ENXIO */, 19 /* ENODEV */, 100 /* ENETDOWN */]);
 
 interface FrameSender {
-  readonly at: WireDirection;
+  readonly wireDirection: WireDirection;
   readonly rule: SendRule;
   readonly key: string;
   readonly frames: readonly Buffer[];
-  readonly outgoing: DatagramSender;
+  readonly datagramSender: DatagramSender;
   readonly startNs: number;
   /** The frames passed to the wire, including those that it rejected. */
-  offered: number;
+  attemptedCount: number;
   /** True if the storm was stopped by its amplification limit. */
-  aborted: boolean;
+  isAborted: boolean;
 }
 
 /** The frames that a fault has sent in one direction, over all cycles of a flap. */
 interface SendTally {
-  readonly at: WireDirection;
+  readonly wireDirection: WireDirection;
   readonly fault: string;
-  offered: number;
-  accepted: number;
+  attemptedCount: number;
+  acceptedCount: number;
 }
 
 export interface FrameInjectorContext {
@@ -70,7 +70,7 @@ export class FrameInjector {
   warmUp(states: Iterable<{ readonly sends: readonly SendRule[] }>): void {
     for (const { sends } of states) {
       if (sends.some(({ mostAmplified }) => mostAmplified !== null))
-        this.#context.traffic.prepare();
+        this.#context.traffic.installStormCounters();
     }
   }
 
@@ -78,11 +78,12 @@ export class FrameInjector {
    * Starts the senders of these states at the boundary. Senders that are no longer needed send up to the boundary and
    * stop.
    */
-  update(states: ReadonlyMap<string, SteeredState>, boundaryNs: number): void {
+  update(states: ReadonlyMap<string, LinkDirectionState>, boundaryNs: number): void {
     const desired = new Map<string, { readonly at: WireDirection; readonly rule: SendRule }>();
     for (const [key, state] of states) {
-      const at = { link: state.link, direction: state.direction };
-      for (const rule of state.sends) desired.set(`${key} ${JSON.stringify(rule)}`, { at, rule });
+      const wireDirection = { link: state.link, direction: state.direction };
+      for (const rule of state.sends)
+        desired.set(`${key} ${JSON.stringify(rule)}`, { at: wireDirection, rule });
     }
     if (desired.size === 0 && this.#senders.length === 0) return;
     // A frame that is due exactly at the boundary belongs to the new state.
@@ -92,23 +93,32 @@ export class FrameInjector {
     const nowNs = this.#context.now();
     // A boundary that is long overdue starts now.
     const startNs = nowNs - boundaryNs > MAX_CATCH_UP_NS ? nowNs : boundaryNs;
-    for (const [key, { at, rule }] of desired) {
+    for (const [key, { at: wireDirection, rule }] of desired) {
       if (this.#senders.some((sender) => sender.key === key)) continue;
       const frames = rule.frames.map(({ hex, bytes }) => paddedFrame(hex, bytes));
       const outgoing = new DatagramSender({
-        batch: Math.min(MAX_BATCH, groupSize(rule)),
+        batchSize: Math.min(MAX_BATCH, groupSize(rule)),
         dataBytes: Math.max(...frames.map(({ length }) => length)),
       });
-      this.#senders.push({ at, rule, key, frames, outgoing, startNs, offered: 0, aborted: false });
+      this.#senders.push({
+        wireDirection,
+        rule,
+        key,
+        frames,
+        datagramSender: outgoing,
+        startNs,
+        attemptedCount: 0,
+        isAborted: false,
+      });
     }
-    if (!this.#senders.some(({ aborted }) => aborted))
+    if (!this.#senders.some(({ isAborted }) => isAborted))
       this.#context.traffic.setStormsBlocked(false);
-    const watched = this.#storms();
-    if (watched.length > 0 && this.#stormPollNs === Infinity) {
-      this.#context.traffic.prepare();
+    const storms = this.#activeStorms();
+    if (storms.length > 0 && this.#stormPollNs === Infinity) {
+      this.#context.traffic.installStormCounters();
       this.#context.traffic.markStormStart();
       this.#stormPollNs = nowNs + STORM_POLL_NS;
-    } else if (watched.length === 0) this.#stormPollNs = Infinity;
+    } else if (storms.length === 0) this.#stormPollNs = Infinity;
     this.#updateDueTime();
   }
 
@@ -120,72 +130,77 @@ export class FrameInjector {
 
   #updateDueTime(): void {
     const due = this.#senders
-      .filter(({ aborted }) => !aborted)
+      .filter(({ isAborted }) => !isAborted)
       .map((sender) => nextGroupNs(sender));
     this.dueNs = Math.min(this.#stormPollNs, ...due);
   }
 
   /** Sends every frame that is due by `untilNs`. */
   #send(sender: FrameSender, untilNs: number): void {
-    const { rule, frames, outgoing, at, startNs } = sender;
-    if (sender.aborted || untilNs < startNs) return;
+    const { rule, frames, datagramSender, wireDirection, startNs } = sender;
+    if (sender.isAborted || untilNs < startNs) return;
     const intervalNs = 1e9 / rule.perSecond;
     const due = Math.floor((untilNs - startNs) / intervalNs) + 1;
-    const tally = this.#tally(at, rule.fault);
-    const fd = this.#socketFor(at);
-    const skipped = Math.max(0, due - sender.offered - Math.ceil(MAX_CATCH_UP_NS / intervalNs));
-    sender.offered += skipped;
+    const tally = this.#getTally(wireDirection, rule.fault);
+    const fd = this.#socketFor(wireDirection);
+    const skipped = Math.max(
+      0,
+      due - sender.attemptedCount - Math.ceil(MAX_CATCH_UP_NS / intervalNs),
+    );
+    sender.attemptedCount += skipped;
     const errnos = new Set<number>();
-    while (sender.offered < due) {
-      const count = Math.min(outgoing.batch, due - sender.offered);
+    while (sender.attemptedCount < due) {
+      const count = Math.min(datagramSender.batchSize, due - sender.attemptedCount);
       for (let k = 0; k < count; k++) {
-        const number = sender.offered + k;
+        const number = sender.attemptedCount + k;
         const frame = frames[number % frames.length];
         if (frame === undefined) return;
-        const start = outgoing.put(k, frame);
-        if (rule.countAt !== null) outgoing.data.writeUInt32BE(number >>> 0, start + rule.countAt);
+        const start = datagramSender.setDatagram(k, frame);
+        if (rule.countAt !== null)
+          datagramSender.data.writeUInt32BE(number >>> 0, start + rule.countAt);
       }
-      const accepted = outgoing.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
-      sender.offered += count;
-      tally.offered += count;
-      tally.accepted += accepted;
+      const accepted = datagramSender.send(fd, count, SEND_FLAGS, (errno) => errnos.add(errno));
+      sender.attemptedCount += count;
+      tally.attemptedCount += count;
+      tally.acceptedCount += accepted;
       if (rule.mostAmplified !== null) this.#context.traffic.sent += count;
     }
-    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno))) this.#closeSocket(at);
+    if ([...errnos].some((errno) => DEVICE_GONE_ERRNOS.has(errno)))
+      this.#closeSocket(wireDirection);
   }
 
-  #storms(): readonly FrameSender[] {
-    return this.#senders.filter(({ rule, aborted }) => rule.mostAmplified !== null && !aborted);
+  #activeStorms(): readonly FrameSender[] {
+    return this.#senders.filter(({ rule, isAborted }) => rule.mostAmplified !== null && !isAborted);
   }
 
   /** Stops any storm that exceeds its amplification limit, and drops storm frames on every wire. */
   #checkStorms(nowNs: number): void {
     this.#stormPollNs = nowNs + STORM_POLL_NS;
-    const worst = this.#context.traffic.worstSegment();
-    for (const sender of this.#storms()) {
+    const worst = this.#context.traffic.findMostAmplifiedSegment();
+    for (const sender of this.#activeStorms()) {
       const maxAmplification = sender.rule.mostAmplified ?? Infinity;
       if (worst === null || worst.amplification <= maxAmplification) continue;
-      sender.aborted = true;
+      sender.isAborted = true;
       this.#context.traffic.setStormsBlocked(true);
-      const { at, rule } = sender;
+      const { wireDirection, rule } = sender;
       this.#context.report({
         type: 'storm-aborted',
         tNs: nowNs,
         fault: rule.fault,
-        ...at,
+        ...wireDirection,
         segment: { link: worst.link, direction: worst.direction },
         amplification: worst.amplification,
         most: maxAmplification,
       });
     }
-    if (this.#storms().length === 0) this.#stormPollNs = Infinity;
+    if (this.#activeStorms().length === 0) this.#stormPollNs = Infinity;
   }
 
-  #tally(at: WireDirection, fault: string): SendTally {
-    const key = `${at.link} ${at.direction} ${fault}`;
+  #getTally(wireDirection: WireDirection, fault: string): SendTally {
+    const key = `${wireDirection.link} ${wireDirection.direction} ${fault}`;
     let tally = this.#tallies.get(key);
     if (tally === undefined) {
-      tally = { at, fault, offered: 0, accepted: 0 };
+      tally = { wireDirection, fault, attemptedCount: 0, acceptedCount: 0 };
       this.#tallies.set(key, tally);
     }
     return tally;
@@ -194,7 +209,9 @@ export class FrameInjector {
   /** Describes the frames being sent in this direction, or returns ''. */
   readBack({ link, direction }: WireDirection): string {
     return this.#senders
-      .filter(({ at }) => at.link === link && at.direction === direction)
+      .filter(
+        ({ wireDirection }) => wireDirection.link === link && wireDirection.direction === direction,
+      )
       .map(({ rule, frames }) => {
         const sizes = [...new Set(frames.map(({ length }) => length))].join(' and ');
         return `sends ${String(Number(rule.perSecond.toPrecision(4)))}/s of ${sizes} bytes`;
@@ -206,36 +223,44 @@ export class FrameInjector {
    * Returns the send counts so far of the selected faults. `seen` frames were offered to the wire, and `hit` frames
    * were accepted.
    */
-  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(
+    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
+  ): VerificationReport[] {
     return [...this.#tallies.values()]
-      .filter(({ fault, at }) => isSelected(fault, at))
-      .map(({ at, fault, offered, accepted }) => ({
+      .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
+      .map(({ wireDirection, fault, attemptedCount, acceptedCount }) => ({
         type: 'dose',
-        ...at,
+        ...wireDirection,
         fault,
         quantity: 'sent',
-        seen: offered,
-        hit: accepted,
+        seen: attemptedCount,
+        hit: acceptedCount,
       }));
   }
 
-  #socketFor(at: WireDirection): number {
-    const { deviceIndex } = exitEnd(this.#context.wires.get(at.link), at.direction);
-    let fd = this.#sockets.get(deviceIndex);
+  #socketFor(wireDirection: WireDirection): number {
+    const { deviceIfindex } = getEgressEnd(
+      this.#context.wires.get(wireDirection.link),
+      wireDirection.direction,
+    );
+    let fd = this.#sockets.get(deviceIfindex);
     if (fd === undefined) {
-      fd = openPacketSender(deviceIndex);
-      this.#sockets.set(deviceIndex, fd);
+      fd = openPacketSender(deviceIfindex);
+      this.#sockets.set(deviceIfindex, fd);
     }
     return fd;
   }
 
   /** The next frame reopens the socket, in case the device was recreated. */
-  #closeSocket(at: WireDirection): void {
-    const { deviceIndex } = exitEnd(this.#context.wires.get(at.link), at.direction);
-    const fd = this.#sockets.get(deviceIndex);
+  #closeSocket(wireDirection: WireDirection): void {
+    const { deviceIfindex } = getEgressEnd(
+      this.#context.wires.get(wireDirection.link),
+      wireDirection.direction,
+    );
+    const fd = this.#sockets.get(deviceIfindex);
     if (fd === undefined) return;
     libc.close(fd);
-    this.#sockets.delete(deviceIndex);
+    this.#sockets.delete(deviceIfindex);
   }
 
   close(): void {
@@ -251,11 +276,11 @@ function paddedFrame(hex: string, bytes: number): Buffer {
 
 /** Returns how many frames are sent together. */
 function groupSize({ perSecond }: SendRule): number {
-  return Math.max(1, Math.floor(GROUP_NS / (1e9 / perSecond)));
+  return Math.max(1, Math.floor(MIN_WAKE_INTERVAL_NS / (1e9 / perSecond)));
 }
 
 /** Returns when the last frame of the next group is due. */
-function nextGroupNs({ rule, startNs, offered }: FrameSender): number {
+function nextGroupNs({ rule, startNs, attemptedCount }: FrameSender): number {
   const intervalNs = 1e9 / rule.perSecond;
-  return startNs + (offered + groupSize(rule) - 1) * intervalNs;
+  return startNs + (attemptedCount + groupSize(rule) - 1) * intervalNs;
 }

@@ -7,17 +7,19 @@ import type { RejectReply } from '../../desired-state/desired-effect.ts';
 
 const ETHERNET_BYTES = 14;
 const TAG_BYTES = 4;
-const TAGS: readonly number[] = [0x8100, 0x88a8];
+const VLAN_ETHER_TYPES: readonly number[] = [0x8100, 0x88a8];
 const ETHER_TYPE = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const PROTOCOL = { icmp: 1, tcp: 6, icmpv6: 58 } as const;
-const FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
+const TCP_FLAG = { FIN: 0x01, SYN: 0x02, RST: 0x04, ACK: 0x10 } as const;
 const TTL = 64;
 const MIN_FRAME_BYTES = 60;
 /** How much of the rejected packet an ICMP error quotes. It covers the IP header, the ports and the sequence number. */
 const QUOTED_BYTES = 128;
 
 /** The "destination unreachable" codes of ICMP (type 3) and ICMPv6 (type 1). */
-const CODES: Readonly<Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>> = {
+const UNREACHABLE_CODES: Readonly<
+  Record<Exclude<RejectReply, 'reset'>, readonly [v4: number, v6: number]>
+> = {
   'port-unreachable': [3, 4],
   'host-unreachable': [1, 3],
   'net-unreachable': [0, 0],
@@ -48,7 +50,10 @@ interface RejectedPacket {
 export function buildRejectReply(frame: Buffer, replyType: RejectReply): Buffer | null {
   if (frame.length < ETHERNET_BYTES || ((frame[0] ?? 1) & 1) === 1) return null;
   let typeOffset = 12;
-  while (typeOffset + 2 <= frame.length && TAGS.includes(frame.readUInt16BE(typeOffset))) {
+  while (
+    typeOffset + 2 <= frame.length &&
+    VLAN_ETHER_TYPES.includes(frame.readUInt16BE(typeOffset))
+  ) {
     typeOffset += TAG_BYTES;
   }
   const networkOffset = typeOffset + 2;
@@ -99,19 +104,19 @@ function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayl
   if (protocol === PROTOCOL.tcp) {
     if (transportOffset + 20 > bytes.length) return null;
     // A reset never gets a reply.
-    if (((bytes[transportOffset + 13] ?? 0) & FLAG.RST) !== 0) return null;
+    if (((bytes[transportOffset + 13] ?? 0) & TCP_FLAG.RST) !== 0) return null;
     if (replyType === 'reset') return buildTcpReset(packet);
   }
   const type = bytes[transportOffset] ?? 0;
   if (protocol === PROTOCOL.icmp && ICMP_ERROR_TYPES.includes(type)) return null;
   // Reply only to echo messages. Types below 128 are errors, and neighbor discovery and MLD are not user traffic.
   if (protocol === PROTOCOL.icmpv6 && type !== 128 && type !== 129) return null;
-  const code = CODES[replyType === 'reset' ? 'port-unreachable' : replyType];
+  const code = UNREACHABLE_CODES[replyType === 'reset' ? 'port-unreachable' : replyType];
   const quoted = bytes.subarray(0, QUOTED_BYTES);
-  const head = Buffer.alloc(8);
-  head.writeUInt8(version === 4 ? 3 : 1, 0);
-  head.writeUInt8(version === 4 ? code[0] : code[1], 1);
-  const message = Buffer.concat([head, quoted]);
+  const icmpHeader = Buffer.alloc(8);
+  icmpHeader.writeUInt8(version === 4 ? 3 : 1, 0);
+  icmpHeader.writeUInt8(version === 4 ? code[0] : code[1], 1);
+  const message = Buffer.concat([icmpHeader, quoted]);
   const icmpProtocol = version === 4 ? PROTOCOL.icmp : PROTOCOL.icmpv6;
   const pseudo =
     version === 4 ? Buffer.alloc(0) : pseudoHeader(packet, icmpProtocol, message.length);
@@ -121,20 +126,21 @@ function buildPayload(packet: RejectedPacket, replyType: RejectReply): ReplyPayl
 
 /** Builds the reset that a host sends when it has no such connection and no listener. */
 function buildTcpReset(packet: RejectedPacket): ReplyPayload {
-  const { bytes, transportOffset: at, transportBytes } = packet;
-  const flags = bytes[at + 13] ?? 0;
-  const dataBytes = transportBytes - ((bytes[at + 12] ?? 0) >>> 4) * 4;
-  const has = (flag: number): number => ((flags & flag) === 0 ? 0 : 1);
+  const { bytes, transportOffset: offset, transportBytes } = packet;
+  const flags = bytes[offset + 13] ?? 0;
+  const dataBytes = transportBytes - ((bytes[offset + 12] ?? 0) >>> 4) * 4;
+  const flagBit = (flag: number): number => ((flags & flag) === 0 ? 0 : 1);
   const segment = Buffer.alloc(20);
-  bytes.copy(segment, 0, at + 2, at + 4);
-  bytes.copy(segment, 2, at, at + 2);
-  if (has(FLAG.ACK) === 1) {
-    bytes.copy(segment, 4, at + 8, at + 12);
-    segment.writeUInt8(FLAG.RST, 13);
+  bytes.copy(segment, 0, offset + 2, offset + 4);
+  bytes.copy(segment, 2, offset, offset + 2);
+  if (flagBit(TCP_FLAG.ACK) === 1) {
+    bytes.copy(segment, 4, offset + 8, offset + 12);
+    segment.writeUInt8(TCP_FLAG.RST, 13);
   } else {
-    const next = bytes.readUInt32BE(at + 4) + dataBytes + has(FLAG.SYN) + has(FLAG.FIN);
-    segment.writeUInt32BE(next % 2 ** 32, 8);
-    segment.writeUInt8(FLAG.RST | FLAG.ACK, 13);
+    const ackNumber =
+      bytes.readUInt32BE(offset + 4) + dataBytes + flagBit(TCP_FLAG.SYN) + flagBit(TCP_FLAG.FIN);
+    segment.writeUInt32BE(ackNumber % 2 ** 32, 8);
+    segment.writeUInt8(TCP_FLAG.RST | TCP_FLAG.ACK, 13);
   }
   segment.writeUInt8(0x50, 12);
   segment.writeUInt16BE(checksum(pseudoHeader(packet, PROTOCOL.tcp, 20), segment), 16);
@@ -180,8 +186,8 @@ function pseudoHeader(
 function checksum(...parts: readonly Buffer[]): number {
   const bytes = Buffer.concat(parts);
   let sum = 0;
-  for (let at = 0; at < bytes.length; at += 2) {
-    sum += ((bytes[at] ?? 0) << 8) | (bytes[at + 1] ?? 0);
+  for (let offset = 0; offset < bytes.length; offset += 2) {
+    sum += ((bytes[offset] ?? 0) << 8) | (bytes[offset + 1] ?? 0);
   }
   while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
   return ~sum & 0xffff;

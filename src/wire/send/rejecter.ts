@@ -4,14 +4,14 @@ import { NflogSocket } from '../../linux/nftables/nflog-socket.ts';
 import { libcUnchecked, libc } from '../../linux/syscall/libc.ts';
 import { inNetns } from '../../linux/syscall/namespaces.ts';
 import { openPacketSender } from '../../linux/packet/packet-sender.ts';
-import type { SteeredState } from '../../desired-state/steering.ts';
+import type { LinkDirectionState } from '../../desired-state/steering.ts';
 import {
   oppositeDirection,
   REJECT_REPLIES,
   type WireDirection,
 } from '../../desired-state/desired-effect.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
-import { entryEnd, isDirect, queueEnd, type WireEnd } from '../links/wire.ts';
+import { getIngressEnd, isDirectWire, getQdiscEnd, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { buildRejectReply } from './reject-reply.ts';
 import type { VerificationReport } from '../link-namespace.ts';
@@ -21,12 +21,12 @@ import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-
 
 /** The packets that a fault has rejected in one direction. */
 interface RejectTally {
-  readonly at: WireDirection;
+  readonly wireDirection: WireDirection;
   readonly fault: string;
   /** The packets for which a reply is allowed. */
-  seen: number;
+  rejectedCount: number;
   /** The replies that the wire accepted. */
-  replied: number;
+  repliedCount: number;
 }
 
 export interface RejecterContext {
@@ -42,7 +42,7 @@ export interface RejecterContext {
  */
 export class Rejecter {
   readonly #context: RejecterContext;
-  readonly #loggers = new Map<NetnsHandle, NflogSocket>();
+  readonly #nflogSockets = new Map<NetnsHandle, NflogSocket>();
   readonly #fds = new Map<number, NetnsHandle>();
   /** Keyed by direction and fault hash. */
   readonly #tallies = new Map<string, RejectTally>();
@@ -54,59 +54,66 @@ export class Rejecter {
   }
 
   /** Call this before the rules of these states become active, so that no rejected packet goes without a reply. */
-  prepare(states: Iterable<SteeredState>): void {
+  prepare(states: Iterable<LinkDirectionState>): void {
     for (const { link, direction, drops } of states) {
       for (const { fault, answer: reply } of drops) {
         if (reply === undefined) continue;
         const key = `${link} ${direction} ${faultHash(fault)}`;
         if (this.#tallies.has(key)) continue;
-        this.#tallies.set(key, { at: { link, direction }, fault, seen: 0, replied: 0 });
-        this.#listen(entryEnd(this.#context.wires.get(link), direction));
+        this.#tallies.set(key, {
+          wireDirection: { link, direction },
+          fault,
+          rejectedCount: 0,
+          repliedCount: 0,
+        });
+        this.#listen(getIngressEnd(this.#context.wires.get(link), direction));
       }
     }
   }
 
   #listen({ netns, spec }: WireEnd): void {
-    if (this.#loggers.has(netns)) return;
+    if (this.#nflogSockets.has(netns)) return;
     const { clock, epoll } = this.#context;
-    const openLogger = (): NflogSocket =>
+    const openNflogSocket = (): NflogSocket =>
       new NflogSocket(clock, REJECT_LOG_GROUP, REJECT_SNAP_BYTES);
-    const logger = netns.node === null ? openLogger() : inNetns(spec.netnsFd, openLogger);
-    this.#loggers.set(netns, logger);
-    this.#fds.set(logger.fd, netns);
-    epoll.add(logger.fd, EPOLL.IN);
+    const nflogSocket =
+      netns.node === null ? openNflogSocket() : inNetns(spec.netnsFd, openNflogSocket);
+    this.#nflogSockets.set(netns, nflogSocket);
+    this.#fds.set(nflogSocket.fd, netns);
+    epoll.add(nflogSocket.fd, EPOLL.IN);
   }
 
   /** Returns true if the descriptor is one of the log sockets. */
-  has(fd: number): boolean {
+  ownsFd(fd: number): boolean {
     return this.#fds.has(fd);
   }
 
   /** Replies to all packets rejected so far. */
   sendReplies(): void {
-    for (const [netns, logger] of this.#loggers) {
-      logger.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
+    for (const [netns, nflogSocket] of this.#nflogSockets) {
+      nflogSocket.drain(this.#context.now(), ({ ifindex, prefix, bytes }) => {
         const [replyName, hash = ''] = prefix.split(' ');
         const reply = REJECT_REPLIES.find((each) => each === replyName);
         const tally = this.#findTally(netns, ifindex, hash);
         if (tally === undefined || reply === undefined) return;
         const frame = buildRejectReply(bytes, reply);
         if (frame === null) return;
-        tally.seen++;
-        if (this.#send(tally.at, frame)) tally.replied++;
+        tally.rejectedCount++;
+        if (this.#send(tally.wireDirection, frame)) tally.repliedCount++;
       });
       // It is unknown which fault the lost packets belonged to.
-      const lost = logger.takeLosses();
-      for (const tally of lost === 0 ? [] : this.#tallies.values()) tally.seen += lost;
+      const overflowCount = nflogSocket.takeOverflowCount();
+      for (const tally of overflowCount === 0 ? [] : this.#tallies.values())
+        tally.rejectedCount += overflowCount;
     }
   }
 
   #findTally(netns: NetnsHandle, ifindex: number, hash: string): RejectTally | undefined {
     for (const [key, tally] of this.#tallies) {
       if (!key.endsWith(` ${hash}`)) continue;
-      const { link, direction } = tally.at;
-      const end = entryEnd(this.#context.wires.get(link), direction);
-      if (end.netns === netns && end.deviceIndex === ifindex) return tally;
+      const { link, direction } = tally.wireDirection;
+      const end = getIngressEnd(this.#context.wires.get(link), direction);
+      if (end.netns === netns && end.deviceIfindex === ifindex) return tally;
     }
     return undefined;
   }
@@ -114,34 +121,43 @@ export class Rejecter {
   /** Returns false if the wire did not accept the frame. */
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
     const wire = this.#context.wires.get(link);
-    const end = queueEnd(wire, oppositeDirection(direction));
-    const key = `${end.device} ${String(end.deviceIndex)}`;
+    const end = getQdiscEnd(wire, oppositeDirection(direction));
+    const key = `${end.device} ${String(end.deviceIfindex)}`;
     let fd = this.#sockets.get(key);
     if (fd === undefined) {
       // On a direct wire, the reply is sent from the peer node, with a mark that bypasses the faults there.
-      fd = isDirect(wire)
+      fd = isDirectWire(wire)
         ? inNetns(end.spec.netnsFd, () =>
-            openPacketSender(end.deviceIndex, Number(DUPLICATED_MARK)),
+            openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)),
           )
-        : openPacketSender(end.deviceIndex);
+        : openPacketSender(end.deviceIfindex);
       this.#sockets.set(key, fd);
     }
     return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
   }
 
   /** Returns the reject counts so far of the selected faults. */
-  verifications(isSelected: (fault: string, at: WireDirection) => boolean): VerificationReport[] {
+  getVerificationReports(
+    isSelected: (fault: string, wireDirection: WireDirection) => boolean,
+  ): VerificationReport[] {
     if (this.#tallies.size === 0) return [];
     this.sendReplies();
     return [...this.#tallies.values()]
-      .filter(({ fault, at }) => isSelected(fault, at))
-      .map(({ at, fault, seen, replied }) => ({
-        ...{ type: 'dose', ...at, fault, quantity: 'refused', seen, hit: replied },
+      .filter(({ fault, wireDirection }) => isSelected(fault, wireDirection))
+      .map(({ wireDirection, fault, rejectedCount, repliedCount }) => ({
+        ...{
+          type: 'dose',
+          ...wireDirection,
+          fault,
+          quantity: 'refused',
+          seen: rejectedCount,
+          hit: repliedCount,
+        },
       }));
   }
 
   close(): void {
-    for (const logger of this.#loggers.values()) logger.close();
+    for (const nflogSocket of this.#nflogSockets.values()) nflogSocket.close();
     for (const fd of this.#sockets.values()) libc.close(fd);
   }
 }

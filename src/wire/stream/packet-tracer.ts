@@ -1,15 +1,15 @@
 import { BPF, type BpfStep } from '../../linux/packet/classic-bpf.ts';
 import type { TimestampConverter } from '../../linux/syscall/clock.ts';
 import { PacketCapture, type InterfaceFrame } from '../../linux/packet/packet-capture.ts';
-import type { WirePassage } from '../capture/control-capture.ts';
+import type { WireCapturePoint } from '../capture/control-capture.ts';
 import {
   TRAILER,
-  type PacketSighting,
+  type PacketObservation,
   type StreamTrace,
   type TraceSpec,
 } from '../link-namespace.ts';
 
-const MAGIC = 0x7ace_c4a0;
+const TRAILER_MAGIC = 0x7ace_c4a0;
 const SNAP_BYTES = 512;
 const BUFFER_BYTES = 16 << 20;
 
@@ -18,17 +18,17 @@ const TRACED_PACKETS_FILTER: readonly BpfStep[] = [
   { code: BPF.SUBTRACT, k: TRAILER.magic },
   { code: BPF.MOVE_TO_INDEX, k: 0 },
   { code: BPF.LOAD_WORD_INDEXED, k: 0 },
-  { code: BPF.JUMP_EQUAL, k: MAGIC, no: 'ignore' },
+  { code: BPF.JUMP_EQUAL, k: TRAILER_MAGIC, no: 'ignore' },
   { code: BPF.RETURN, k: SNAP_BYTES },
   { label: 'ignore' },
   { code: BPF.RETURN, k: 0 },
 ];
 
 interface TracedStream extends TraceSpec {
-  readonly sightings: PacketSighting[];
+  readonly sightings: PacketObservation[];
 }
 
-type FrameLocator = (frame: InterfaceFrame) => WirePassage | undefined;
+type FrameLocator = (frame: InterfaceFrame) => WireCapturePoint | undefined;
 
 /**
  * Captures the packets of traced streams on all wires. It has a separate socket, so that looping packets cannot
@@ -38,11 +38,11 @@ export class PacketTracer {
   readonly #clock: TimestampConverter;
   readonly #now: () => number;
   readonly #locateFrame: FrameLocator;
-  readonly #byNumber: TracedStream[] = [];
-  readonly #byId = new Map<string, TracedStream>();
+  readonly #streamsByNumber: TracedStream[] = [];
+  readonly #streamsById = new Map<string, TracedStream>();
   /** Opened only for the first traced stream, because its filter runs for every frame in the lab. */
   #capture: PacketCapture | undefined;
-  #blindToNs = -Infinity;
+  #incompleteUntilNs = -Infinity;
 
   constructor(clock: TimestampConverter, now: () => number, locateFrame: FrameLocator) {
     this.#clock = clock;
@@ -51,37 +51,37 @@ export class PacketTracer {
   }
 
   /** Starts tracing a stream, and writes the trailer into its `packet` template. */
-  follow(id: string, packet: Buffer, spec: TraceSpec): void {
+  startTracing(id: string, packet: Buffer, spec: TraceSpec): void {
     this.#capture ??= new PacketCapture(
       this.#clock,
       TRACED_PACKETS_FILTER,
       BUFFER_BYTES,
       SNAP_BYTES,
     );
-    packet.writeUInt32BE(this.#byNumber.length, packet.length - TRAILER.stream);
-    packet.writeUInt32BE(MAGIC, packet.length - TRAILER.magic);
+    packet.writeUInt32BE(this.#streamsByNumber.length, packet.length - TRAILER.stream);
+    packet.writeUInt32BE(TRAILER_MAGIC, packet.length - TRAILER.magic);
     const traced: TracedStream = { ...spec, sightings: [] };
-    this.#byNumber.push(traced);
-    this.#byId.set(id, traced);
+    this.#streamsByNumber.push(traced);
+    this.#streamsById.set(id, traced);
   }
 
   /** Returns a stream's sightings since the last call, or undefined if it is not traced. */
-  take(id: string): StreamTrace | undefined {
-    const traced = this.#byId.get(id);
+  takeTrace(id: string): StreamTrace | undefined {
+    const traced = this.#streamsById.get(id);
     if (traced === undefined || this.#capture === undefined) return undefined;
     this.#capture.drain((frame) => this.#recordSighting(frame));
-    if (this.#capture.takeDrops() > 0) this.#blindToNs = this.#now();
-    return { sightings: traced.sightings.splice(0), blindToNs: this.#blindToNs };
+    if (this.#capture.takeDropCount() > 0) this.#incompleteUntilNs = this.#now();
+    return { sightings: traced.sightings.splice(0), blindToNs: this.#incompleteUntilNs };
   }
 
   #recordSighting(frame: InterfaceFrame): void {
     const { buffer, byteOffset, length } = frame.bytes;
     const bytes = new DataView(buffer, byteOffset, length);
-    const traced = this.#byNumber[bytes.getUint32(length - TRAILER.stream)];
-    const passage = this.#locateFrame(frame);
-    if (traced === undefined || passage === undefined) return;
+    const traced = this.#streamsByNumber[bytes.getUint32(length - TRAILER.stream)];
+    const capturePoint = this.#locateFrame(frame);
+    if (traced === undefined || capturePoint === undefined) return;
     if (length < traced.ttlFromEnd || length >= SNAP_BYTES || isIcmp(bytes)) return;
-    const { link, direction, stage } = passage;
+    const { link, direction, stage } = capturePoint;
     const sequence = bytes.getUint32(length - TRAILER.sequence);
     const ttl = bytes.getUint8(length - traced.ttlFromEnd);
     traced.sightings.push({ tNs: frame.tNs, link, direction, stage, sequence, ttl });
@@ -101,13 +101,18 @@ const ICMP = { ipv4: 1, ipv6: 58 } as const;
  * searches for an IP header whose protocol is ICMP and whose length reaches the end of the frame.
  */
 function isIcmp(frame: DataView): boolean {
-  for (let at = ETHERNET_HEADER_BYTES; at + IPV6_HEADER_BYTES < frame.byteLength; at += 2) {
-    const version = frame.getUint8(at) >> 4;
-    const rest = frame.byteLength - at;
-    const isIpv4 = version === 4 && frame.getUint16(at + 2) === rest;
-    if (isIpv4 && frame.getUint8(at + 9) === ICMP.ipv4) return true;
-    const isIpv6 = version === 6 && frame.getUint16(at + 4) === rest - IPV6_HEADER_BYTES;
-    if (isIpv6 && frame.getUint8(at + 6) === ICMP.ipv6) return true;
+  for (
+    let offset = ETHERNET_HEADER_BYTES;
+    offset + IPV6_HEADER_BYTES < frame.byteLength;
+    offset += 2
+  ) {
+    const version = frame.getUint8(offset) >> 4;
+    const remainingBytes = frame.byteLength - offset;
+    const isIpv4 = version === 4 && frame.getUint16(offset + 2) === remainingBytes;
+    if (isIpv4 && frame.getUint8(offset + 9) === ICMP.ipv4) return true;
+    const isIpv6 =
+      version === 6 && frame.getUint16(offset + 4) === remainingBytes - IPV6_HEADER_BYTES;
+    if (isIpv6 && frame.getUint8(offset + 6) === ICMP.ipv6) return true;
   }
   return false;
 }

@@ -4,7 +4,7 @@ import { IoUring } from '../../linux/syscall/io-uring.ts';
 import { MappedMemory } from '../../linux/syscall/mapped-memory.ts';
 import { type StreamState, SEND_FLAGS } from './stream-state.ts';
 
-const ENTRIES = 1024;
+const RING_ENTRIES = 1024;
 /** Special tags. The tag of a send is its index in the chain. */
 const TAG = { POLL: 0xffff_ffff, TIMEOUT: 0xffff_fffe, ARRIVED: 0xffff_fffd } as const;
 
@@ -17,20 +17,20 @@ export class SendChain {
    * Chains run in the first ring. The thread waits in the second, because each timeout would end a wait in the chain's
    * ring.
    */
-  readonly #ring = new IoUring(ENTRIES);
+  readonly #ring = new IoUring(RING_ENTRIES);
   readonly #waitRing = new IoUring(8);
   readonly #epoll: Epoll;
   readonly #originNs: number;
   /** The chain is stored as parallel arrays, to avoid an allocation per packet. */
   readonly #streams: StreamState[] = [];
-  readonly #sequences: Uint32Array = new Uint32Array(ENTRIES);
-  readonly #atNs: Float64Array = new Float64Array(ENTRIES);
+  readonly #sequences: Uint32Array = new Uint32Array(RING_ENTRIES);
+  readonly #atNs: Float64Array = new Float64Array(RING_ENTRIES);
   /** The kernel reads both regions while a chain runs. */
-  readonly #timespecs: MappedMemory = new MappedMemory(16 * ENTRIES);
+  readonly #timespecs: MappedMemory = new MappedMemory(16 * RING_ENTRIES);
   #packets: MappedMemory = new MappedMemory(65536);
   #isPolling = false;
   /** True from the submission of a chain until its end. */
-  running = false;
+  isRunning = false;
 
   /** @throws if io_uring is not available */
   constructor(epoll: Epoll, originNs: number) {
@@ -39,12 +39,12 @@ export class SendChain {
   }
 
   /** Submits a chain with as many of the packets due before `untilNs` as fit. Overdue packets are sent immediately. */
-  plan(streams: readonly StreamState[], nowNs: number, untilNs: number): void {
+  submitDuePackets(streams: readonly StreamState[], nowNs: number, untilNs: number): void {
     // Reserve one entry for the final message, and at most one wait for each send.
-    const maxSends = Math.floor((ENTRIES - 1) / 2);
+    const maxSends = Math.floor((RING_ENTRIES - 1) / 2);
     let bytes = 0;
     while (this.#streams.length < maxSends) {
-      const stream = earliest(streams);
+      const stream = findNextDueStream(streams);
       if (stream === undefined || stream.nextNs >= untilNs) break;
       const k = this.#streams.length;
       this.#atNs[k] = Math.max(nowNs, stream.nextNs);
@@ -58,21 +58,21 @@ export class SendChain {
       this.#packets = new MappedMemory(bytes);
     }
     this.#submit();
-    this.running = true;
+    this.isRunning = true;
   }
 
   #submit(): void {
     const { bytes: packets, address: packetsAddress } = this.#packets;
     const { bytes: timespecs, address: timespecsAddress } = this.#timespecs;
     let offset = 0;
-    let waits = 0;
+    let waitCount = 0;
     let lastNs = -Infinity;
     for (const [k, { packet, spec }] of this.#streams.entries()) {
       const atNs = this.#atNs[k] ?? 0;
       if (atNs !== lastNs) {
-        writeTimespec(timespecs, 16 * waits, atNs + this.#originNs);
-        this.#ring.waitUntil(timespecsAddress + 16 * waits, TAG.TIMEOUT);
-        waits++;
+        writeTimespec(timespecs, 16 * waitCount, atNs + this.#originNs);
+        this.#ring.queueTimeout(timespecsAddress + 16 * waitCount, TAG.TIMEOUT);
+        waitCount++;
         lastNs = atNs;
       }
       packets.set(packet, offset);
@@ -90,15 +90,15 @@ export class SendChain {
     this.#isPolling = true;
     const tags: number[] = [];
     this.#waitRing.wait(({ tag }) => tags.push(tag));
-    if (tags.includes(TAG.ARRIVED)) this.running = false;
+    if (tags.includes(TAG.ARRIVED)) this.isRunning = false;
     if (!tags.includes(TAG.POLL)) return;
     this.#isPolling = false;
     this.#epoll.wait(onReady, 0);
   }
 
   /** Records the sends of a finished chain. Each packet was sent at its deadline, and the last one before `nowNs`. */
-  finish(nowNs: number): void {
-    this.#ring.take(({ tag, result }) => {
+  recordSends(nowNs: number): void {
+    this.#ring.drainCompletions(({ tag, result }) => {
       if (result < 0) this.#streams[tag]?.recordSendError(this.#sequences[tag] ?? 0, -result);
     });
     const last = this.#streams.length - 1;
@@ -110,7 +110,7 @@ export class SendChain {
 
   /** True if a chain has ended and its sends are not yet recorded. */
   get isFinished(): boolean {
-    return !this.running && this.#streams.length > 0;
+    return !this.isRunning && this.#streams.length > 0;
   }
 
   /** The start of the current chain, from which sends are still unconfirmed. Infinity if there is no chain. */
@@ -130,7 +130,7 @@ export class SendChain {
   }
 }
 
-function earliest(streams: readonly StreamState[]): StreamState | undefined {
+function findNextDueStream(streams: readonly StreamState[]): StreamState | undefined {
   let first: StreamState | undefined;
   for (const stream of streams)
     if (first === undefined || stream.nextNs < first.nextNs) first = stream;

@@ -50,14 +50,14 @@ export class StreamScheduler {
 
   start(spec: StreamSpec, nowNs: number): void {
     const stream = new StreamState(spec, nowNs);
-    if (spec.trace !== undefined) this.#tracer.follow(spec.id, stream.packet, spec.trace);
+    if (spec.trace !== undefined) this.#tracer.startTracing(spec.id, stream.packet, spec.trace);
     this.#streams = [...this.#streams.filter(({ spec: { id } }) => id !== spec.id), stream];
-    this.#plan(nowNs);
+    this.#scheduleNextSend(nowNs);
   }
 
   /** Stops a stream. Packets already submitted are still sent and reported. */
   stop(id: string, nowNs: number, report: (report: LinkNamespaceReport) => void): void {
-    for (const stream of this.#streams) if (stream.spec.id === id) stream.stopping = true;
+    for (const stream of this.#streams) if (stream.spec.id === id) stream.isStopping = true;
     this.tick(nowNs, report);
   }
 
@@ -65,27 +65,27 @@ export class StreamScheduler {
   tick(nowNs: number, report: (report: LinkNamespaceReport) => void): void {
     if (this.#sendChain === undefined)
       for (const stream of this.#streams) this.#sendDue(stream, nowNs);
-    else if (this.#sendChain.isFinished) this.#sendChain.finish(nowNs);
-    this.#plan(nowNs);
+    else if (this.#sendChain.isFinished) this.#sendChain.recordSends(nowNs);
+    this.#scheduleNextSend(nowNs);
     for (const stream of this.#streams) {
-      const isFinished = stream.stopping && this.#sendChain?.includes(stream) !== true;
+      const isFinished = stream.isStopping && this.#sendChain?.includes(stream) !== true;
       if (!isFinished && stream.nextDrainNs > nowNs) continue;
       stream.nextDrainNs += stream.spec.drainEveryNs;
-      this.#drain(stream, report, isFinished);
+      this.#receiveAndReport(stream, report, isFinished);
       if (isFinished) this.#streams = this.#streams.filter((other) => other !== stream);
     }
   }
 
   /** Plans the next send. A stopping stream stays in a running chain, because submitted packets cannot be recalled. */
-  #plan(nowNs: number): void {
-    const active = this.#streams.filter(({ stopping }) => !stopping);
-    const first = Math.min(Infinity, ...active.map(({ nextNs }) => nextNs));
-    this.nextNs = first;
+  #scheduleNextSend(nowNs: number): void {
+    const active = this.#streams.filter(({ isStopping }) => !isStopping);
+    const firstSendNs = Math.min(Infinity, ...active.map(({ nextNs }) => nextNs));
+    this.nextNs = firstSendNs;
     if (this.#sendChain === undefined) return;
-    if (this.#sendChain.running) this.nextNs = Infinity;
-    else if (first > nowNs + SEND_AHEAD_NS) this.nextNs = first - SEND_AHEAD_NS / 2;
+    if (this.#sendChain.isRunning) this.nextNs = Infinity;
+    else if (firstSendNs > nowNs + SEND_AHEAD_NS) this.nextNs = firstSendNs - SEND_AHEAD_NS / 2;
     else {
-      this.#sendChain.plan(active, nowNs, first + SEND_AHEAD_NS);
+      this.#sendChain.submitDuePackets(active, nowNs, firstSendNs + SEND_AHEAD_NS);
       this.nextNs = Infinity;
     }
   }
@@ -93,7 +93,7 @@ export class StreamScheduler {
   #sendDue(stream: StreamState, nowNs: number): void {
     const { packet } = stream;
     const { sendOffset, sendFd } = stream.spec;
-    while (stream.nextNs <= nowNs && !stream.stopping) {
+    while (stream.nextNs <= nowNs && !stream.isStopping) {
       const dueNs = stream.nextNs;
       const sequence = stream.takeSequence();
       packet.writeUInt32BE(sequence, sendOffset);
@@ -106,15 +106,15 @@ export class StreamScheduler {
   }
 
   /** While a chain is running, its sends are unconfirmed, so the report is complete only up to the chain's start. */
-  #drain(
+  #receiveAndReport(
     stream: StreamState,
     report: (report: LinkNamespaceReport) => void,
     isLast: boolean,
   ): void {
     const completeToNs = Math.min(this.#now(), this.#sendChain?.completeToNs ?? Infinity);
     this.#receiver.receive(stream);
-    const trace = this.#tracer.take(stream.spec.id);
-    report({ ...stream.report(completeToNs, isLast), ...(trace && { trace }) });
+    const trace = this.#tracer.takeTrace(stream.spec.id);
+    report({ ...stream.takeReport(completeToNs, isLast), ...(trace && { trace }) });
   }
 
   close(): void {

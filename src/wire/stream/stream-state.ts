@@ -9,7 +9,7 @@ import {
   type LinkNamespaceReport,
 } from '../link-namespace.ts';
 
-const BATCH = 128;
+const BATCH_SIZE = 128;
 /** Sequence numbers are near the start of a packet, so the rest is not read. */
 const DATA_BYTES = 128;
 /** A socket reports each error once. More consecutive errors than packets in flight mean that the socket is broken. */
@@ -46,15 +46,15 @@ export class StreamState {
   nextDrainNs: number;
   nextSequence = 0;
   /** True once sending has stopped. The stream ends with its final report. */
-  stopping = false;
-  #reported = 0;
+  isStopping = false;
+  #reportedSendCount = 0;
   #maxLateNs = 0;
   #lateSends = 0;
   #sendErrors: { sequence: number; errno: number }[] = [];
-  readonly #sent = new GrowableFloat64Array();
+  readonly #sentTimesNs = new GrowableFloat64Array();
   readonly #receivedSequence = new GrowableFloat64Array();
-  readonly #received = new GrowableFloat64Array();
-  readonly #receivedBy = new GrowableFloat64Array();
+  readonly #receivedTimesNs = new GrowableFloat64Array();
+  readonly #receiveSocketIndexes = new GrowableFloat64Array();
 
   /** Deadlines before `fromNs` are skipped. */
   constructor(spec: StreamSpec, fromNs: number) {
@@ -72,7 +72,7 @@ export class StreamState {
   }
 
   recordSent(atNs: number, lateNs: number): void {
-    this.#sent.push(atNs);
+    this.#sentTimesNs.push(atNs);
     this.#maxLateNs = Math.max(this.#maxLateNs, lateNs);
     if (lateNs > LATE_SEND_NS) this.#lateSends += 1;
   }
@@ -82,19 +82,19 @@ export class StreamState {
   }
 
   recordReceived(sequence: number, atNs: number, socketIndex: number): void {
-    this.#receivedBy.push(socketIndex);
+    this.#receiveSocketIndexes.push(socketIndex);
     this.#receivedSequence.push(sequence);
-    this.#received.push(atNs);
+    this.#receivedTimesNs.push(atNs);
   }
 
   /**
    * Returns all results since the last report. A reception from a running send chain is held back until its send is
    * reported, because the engine could not interpret it before then.
    */
-  report(completeToNs: number, isLast: boolean): StreamReport {
-    const firstSequence = this.#reported;
-    const sentNs = this.#sent.take();
-    this.#reported += sentNs.length;
+  takeReport(completeToNs: number, isLast: boolean): StreamReport {
+    const firstSequence = this.#reportedSendCount;
+    const sentNs = this.#sentTimesNs.take();
+    this.#reportedSendCount += sentNs.length;
     const sendErrors = this.#sendErrors;
     const maxLateNs = this.#maxLateNs;
     const lateSends = this.#lateSends;
@@ -120,10 +120,10 @@ export class StreamState {
 
   #takeReceived(): { sequences: Float64Array; times: Float64Array; by: Float64Array } {
     const sequences = this.#receivedSequence.take();
-    const times = this.#received.take();
-    const socketIndex = this.#receivedBy.take();
+    const times = this.#receivedTimesNs.take();
+    const socketIndex = this.#receiveSocketIndexes.take();
     const isSendReported = (sequence: number | undefined): boolean =>
-      (sequence ?? 0) < this.#reported;
+      (sequence ?? 0) < this.#reportedSendCount;
     if (sequences.every(isSendReported)) return { sequences, times, by: socketIndex };
     for (const [k, sequence] of sequences.entries()) {
       if (!isSendReported(sequence))
@@ -141,9 +141,9 @@ export class StreamState {
 export class StreamReceiver {
   readonly #clock: TimestampConverter;
   readonly #receiver: DatagramReceiver = new DatagramReceiver({
-    batch: BATCH,
+    batchSize: BATCH_SIZE,
     dataBytes: DATA_BYTES,
-    nameBytes: 0,
+    addressBytes: 0,
   });
 
   constructor(clock: TimestampConverter) {
@@ -178,7 +178,7 @@ export class StreamReceiver {
           socketIndex,
         );
       }
-      if (count < BATCH) return;
+      if (count < BATCH_SIZE) return;
     }
   }
 }

@@ -18,7 +18,7 @@ export interface LabCommandOutput {
 
 /** Starts background labs on the host kernel with the built CLI. */
 export class CliLabs {
-  readonly #runtime = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
+  readonly #runtimeDirectory = mkdtempSync(join(tmpdir(), 'chaos-labs-'));
   readonly #up = new Set<string>();
 
   /** Returns why the host cannot run labs, if so. In CI that is a failure. */
@@ -32,7 +32,7 @@ export class CliLabs {
   chaos(...argv: readonly string[]): LabCommandOutput {
     const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
       encoding: 'utf8',
-      env: { ...process.env, XDG_RUNTIME_DIR: this.#runtime },
+      env: { ...process.env, XDG_RUNTIME_DIR: this.#runtimeDirectory },
     });
     return { code: status, out: stdout, err: stderr };
   }
@@ -49,7 +49,7 @@ export class CliLabs {
   }
 
   /** Retries a command until it succeeds, because protocols need time to converge. */
-  async eventually(
+  async execUntilSuccess(
     lab: string,
     node: string,
     ...argv: readonly string[]
@@ -69,6 +69,6 @@ export class CliLabs {
 
   cleanUp(): void {
     for (const lab of this.#up) this.down(lab);
-    rmSync(this.#runtime, { recursive: true, force: true });
+    rmSync(this.#runtimeDirectory, { recursive: true, force: true });
   }
 }

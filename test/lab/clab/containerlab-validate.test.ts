@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { globSync } from 'tinyglobby';
 import { readDocument } from '../../../src/lab/clab/read-topology.ts';
-import { writeDocument } from '../../../src/lab/clab/write-document.ts';
+import { serializeLabDocument } from '../../../src/lab/clab/write-document.ts';
 import { findContainerlab } from '../../../src/lab/containerlab/binary.ts';
 import { validLab } from './valid-labs.ts';
 
@@ -69,7 +69,7 @@ describe('written lab files in containerlab 0.79', function () {
     const file = join(directory, 'generated.clab.yml');
     await fc.assert(
       fc.asyncProperty(validLab, async (lab) => {
-        const text = writeDocument(lab);
+        const text = serializeLabDocument(lab);
         assert.deepEqual(readDocument(text, file, { environment: {} }), lab);
         writeFileSync(file, text);
         assert.equal(await validate(file), undefined, text);
@@ -88,7 +88,7 @@ describe('written lab files in containerlab 0.79', function () {
       const document = readDocument(readFileSync(file, 'utf8'), file, { environment: {} });
       // Write it next to the original, so that its binds resolve.
       const rewritten = `${file.slice(0, -basename(file).length)}.rewritten.clab.yml`;
-      writeFileSync(rewritten, writeDocument(document));
+      writeFileSync(rewritten, serializeLabDocument(document));
       try {
         assert.equal(await validate(join(process.cwd(), rewritten)), undefined);
       } finally {

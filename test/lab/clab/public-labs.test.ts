@@ -19,7 +19,7 @@ describe('public labs on the host kernel', function () {
 
   it('ospf-ring: hosts behind two routers of a ring reach each other', async () => {
     labs.up(`${LABS}/ospf-ring/ospf-ring.clab.yml`, 'ring');
-    await labs.eventually('ring', 'u1', 'ping', '-c1', '-W1', '10.3.0.10');
+    await labs.execUntilSuccess('ring', 'u1', 'ping', '-c1', '-W1', '10.3.0.10');
     const { out } = labs.exec('ring', 'r1', 'vtysh', '-c', 'show ip ospf neighbor json');
     assert.deepEqual(Object.keys((JSON.parse(out) as { neighbors: object }).neighbors).sort(), [
       '10.255.0.2',
@@ -31,7 +31,16 @@ describe('public labs on the host kernel', function () {
   it('exchange: every member learns all other routes across a named bridge', async () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
     for (const other of ['10.0.0.2', '10.0.0.3']) {
-      await labs.eventually('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', other);
+      await labs.execUntilSuccess(
+        'exchange',
+        'peer1',
+        'ping',
+        '-c1',
+        '-W1',
+        '-I',
+        '10.0.0.1',
+        other,
+      );
     }
     const { out } = labs.exec('exchange', 'peer1', 'ip', '-json', 'route', 'show', 'proto', 'bgp');
     assert.deepEqual(
@@ -50,7 +59,7 @@ describe('public labs on the host kernel', function () {
   it('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', async () => {
     const { err } = labs.up(`${LABS}/stretched-lan/stretched-lan.clab.yml`, 'stretched');
     assert.doesNotMatch(err, /exec/);
-    await labs.eventually('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
+    await labs.execUntilSuccess('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
     const { out } = labs.exec('stretched', 'host-a', 'ip', 'neighbor', 'show', '192.168.100.20');
     // The neighbor entry has the other host's MAC, so there is no router between them.
     const other = labs.exec('stretched', 'host-b', 'cat', '/sys/class/net/eth1/address').out.trim();
@@ -74,7 +83,7 @@ describe('public labs on the host kernel', function () {
     for (const file of writtenFiles) rmSync(file, { force: true });
     labs.up(`${LABS}/edge-firewall/lab/edge-firewall.clab.yml`, 'edge');
     const url = 'http://10.20.0.10:8080/greeting';
-    const fetched = await labs.eventually('edge', '1', 'curl', '-s', '-m', '3', url);
+    const fetched = await labs.execUntilSuccess('edge', '1', 'curl', '-s', '-m', '3', url);
     assert.equal(fetched.out, "IT'S UP\n");
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);
     assert.equal(labs.exec('edge', 'fw', 'cat', '/srv/state').out, 'tables=1\n');

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 
-const atH1 = { end: 'h1:eth1', direction: 'out' };
+const FROM_H1 = { end: 'h1:eth1', direction: 'out' };
 
 interface FaultStep {
   readonly at: number;
@@ -17,7 +17,7 @@ function createSteps(netem: boolean): readonly FaultStep[] {
     { at: 0.2, for: 4, refuse: { link: 'to-h2', protocol: 'tcp', connections: 'new' } },
     { at: 0.2, for: 5, kill: { node: 'r1', service: 'keepalived' } },
     { at: 0.3, for: 3, pause: { node: 'r2', service: 'keepalived' } },
-    { at: 0.3, for: 5, exec: { node: 'r1', argv: ADD, undo: DELETE } },
+    { at: 0.3, for: 5, exec: { node: 'r1', argv: ADD_ADDRESS_ARGV, undo: DELETE_ADDRESS_ARGV } },
     { at: 0.4, for: 5, config: { node: 'r1', file: '/etc/frr/extra.conf', text: 'x' } },
     { at: 0.5, for: 5, dns: { node: 'h2', answer: 'servfail' } },
     { at: 0.6, for: 5, route: { node: 'r1', 'black-hole': '10.9.0.0/16' } },
@@ -32,12 +32,12 @@ function createSteps(netem: boolean): readonly FaultStep[] {
     { at: 1.4, for: 1, 'carrier-loss': { link: 'to-r1' } },
     { at: 1.5, for: 1, 'admin-down': { end: 'r2:eth1' } },
     { at: 1.6, for: 3, partition: { groups: [['h1', 'r1'], ['h2', 'r2']] } },
-    { at: 1.7, for: 3, storm: { ...atH1, of: 'broadcast', rate: '100/s' } },
-    { at: 1.8, for: 3, 'superior-bpdu': { ...atH1, hello: '1s' } },
-    { at: 1.9, for: 3, 'topology-change': { ...atH1, every: '500ms' } },
-    { at: 2.0, for: 3, 'rogue-vrrp': { ...atH1, group: 51, source: '10.0.0.9', addresses: VIP } },
-    { at: 2.1, for: 3, 'duplicate-ip': { ...atH1, address: '10.0.0.12' } },
-    { at: 2.2, for: 3, 'mac-flapping': { ...atH1, of: 'h2:eth1' } },
+    { at: 1.7, for: 3, storm: { ...FROM_H1, of: 'broadcast', rate: '100/s' } },
+    { at: 1.8, for: 3, 'superior-bpdu': { ...FROM_H1, hello: '1s' } },
+    { at: 1.9, for: 3, 'topology-change': { ...FROM_H1, every: '500ms' } },
+    { at: 2.0, for: 3, 'rogue-vrrp': { ...FROM_H1, group: 51, source: '10.0.0.9', addresses: VIP } },
+    { at: 2.1, for: 3, 'duplicate-ip': { ...FROM_H1, address: '10.0.0.12' } },
+    { at: 2.2, for: 3, 'mac-flapping': { ...FROM_H1, of: 'h2:eth1' } },
     { at: 2.3, for: 3, loop: { deaf: 'sw-b:eth2' } },
     { at: 4.5, for: 1, 'node-pause': { node: 'r2' } },
     { at: 4.6, for: 1, 'node-stop': { node: 'h1' } },
@@ -45,8 +45,8 @@ function createSteps(netem: boolean): readonly FaultStep[] {
 }
 
 const VIP = '10.0.0.254';
-const ADD = ['ip', 'address', 'add', '10.7.7.7/32', 'dev', 'lo'];
-const DELETE = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
+const ADD_ADDRESS_ARGV = ['ip', 'address', 'add', '10.7.7.7/32', 'dev', 'lo'];
+const DELETE_ADDRESS_ARGV = ['ip', 'address', 'del', '10.7.7.7/32', 'dev', 'lo'];
 
 const getFaultKind = ({ at: _at, for: _for, ...fault }: FaultStep): string =>
   Object.keys(fault)[0] ?? '';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The cgroup v2 mount point, in a unified or hybrid hierarchy. */
 export const cgroupRoot: string | undefined = ['/sys/fs/cgroup/unified', '/sys/fs/cgroup'].find(
-  (at) => existsSync(join(at, 'cgroup.procs')),
+  (mountPoint) => existsSync(join(mountPoint, 'cgroup.procs')),
 );
 
 /**
@@ -21,12 +21,12 @@ export class TestCgroup {
   }
 
   /** Returns a command line that runs `argv` in the cgroup. */
-  enter(argv: readonly string[]): readonly string[] {
+  wrapCommand(argv: readonly string[]): readonly string[] {
     return ['sh', '-c', `echo $$ >"${this.path}/cgroup.procs"; exec "$@"`, 'sh', ...argv];
   }
 
   /** Returns the living processes in the cgroup. Zombies are excluded, because they wait for the machine's PID 1. */
-  members(): number[] {
+  listPids(): number[] {
     const pids = readFileSync(join(this.path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
     return pids.map(Number).filter((pid) => {
       const stat = readOrEmpty(`/proc/${String(pid)}/stat`);
@@ -35,24 +35,24 @@ export class TestCgroup {
   }
 
   describeProcess(pid: number): string {
-    const words = readOrEmpty(`/proc/${String(pid)}/cmdline`)
+    const commandLine = readOrEmpty(`/proc/${String(pid)}/cmdline`)
       .replaceAll('\0', ' ')
       .trim();
-    return `${String(pid)} ${words}`;
+    return `${String(pid)} ${commandLine}`;
   }
 
   /** Waits for the cgroup to become empty. Returns the processes that are still alive after the timeout. */
-  async remaining(): Promise<string[]> {
-    for (let waited = 0; ; waited += 20) {
-      const left = this.members();
-      if (left.length === 0) return [];
-      if (waited > EXIT_TIMEOUT_MS) return left.map((pid) => this.describeProcess(pid));
+  async waitUntilEmpty(): Promise<string[]> {
+    for (let waitedMs = 0; ; waitedMs += 20) {
+      const alivePids = this.listPids();
+      if (alivePids.length === 0) return [];
+      if (waitedMs > EXIT_TIMEOUT_MS) return alivePids.map((pid) => this.describeProcess(pid));
       await sleep(20);
     }
   }
 
   kill(): void {
-    for (const pid of this.members()) {
+    for (const pid of this.listPids()) {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {
@@ -63,7 +63,7 @@ export class TestCgroup {
 
   /** Retries, because a cgroup that contains a zombie is busy. */
   async remove(): Promise<void> {
-    await this.remaining();
+    await this.waitUntilEmpty();
     for (let tries = 1; ; tries++) {
       try {
         rmdirSync(this.path);

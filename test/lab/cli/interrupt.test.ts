@@ -105,7 +105,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       const scenario = resolve(machine.innerPath('files'), file);
       const argv = [main, 'run', scenario, '--verbose', '--kernel', kernel, '--clock', clock];
       const run = [process.execPath, ...argv, '--out', machine.innerPath('run')];
-      const [program = '', ...rest] = group.enter(machine.enter(run));
+      const [program = '', ...rest] = group.wrapCommand(machine.wrapCommand(run));
       const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
       let stderr = '';
       child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
@@ -133,7 +133,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
     }
 
     async function assertNoLeftovers(run: StartedRun, when: string): Promise<void> {
-      assert.deepEqual(await run.group.remaining(), [], when);
+      assert.deepEqual(await run.group.waitUntilEmpty(), [], when);
       assert.deepEqual(machine.fingerprint(), initialState, when);
       const chaosCgroups = readdirSync(cgroupRoot ?? '').filter((name) =>
         /^chaos-(?!cli-)/.test(name),
@@ -216,17 +216,17 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
       });
 
     it('does not start its sandbox if it is killed during the sandbox startup', async () => {
-      machine.slowDown('/usr/bin/setpriv');
+      machine.delayProgramStart('/usr/bin/setpriv');
       try {
         const run = start();
         const starting = /setpriv --pdeathsig/;
-        while (!run.group.members().some((pid) => starting.test(run.group.describeProcess(pid)))) {
+        while (!run.group.listPids().some((pid) => starting.test(run.group.describeProcess(pid)))) {
           assert.equal(run.child.exitCode, null, run.stderr());
           await sleep(5);
         }
         run.child.kill('SIGKILL');
         for (;;) {
-          const left = run.group.members().map((pid) => run.group.describeProcess(pid));
+          const left = run.group.listPids().map((pid) => run.group.describeProcess(pid));
           assert.deepEqual(
             left.filter((command) => /^\d+ (unshare|\S*\/linux) /.test(command)),
             [],
@@ -235,7 +235,7 @@ for (const { kernel, clock, instants, writes, wholeRunMs, isSupported } of kerne
           await sleep(1);
         }
       } finally {
-        machine.restoreSpeed('/usr/bin/setpriv');
+        machine.removeStartDelay('/usr/bin/setpriv');
       }
     });
   });
@@ -264,7 +264,7 @@ async function interruptOrKill(run: StartedRun, n: number, random: () => number)
     await exitCode(run);
     return 'SIGINT';
   }
-  const victim = n % 3 === 1 ? run.child.pid : pickRandom(run.group.members(), random());
+  const victim = n % 3 === 1 ? run.child.pid : pickRandom(run.group.listPids(), random());
   if (victim === undefined) return 'nothing';
   const how = `SIGKILL of ${run.group.describeProcess(victim)}`;
   killNow(victim);

@@ -23,14 +23,14 @@ const MOUNT_POINT = '/mnt';
 export class IsolatedMachine {
   /** The host directory that is mounted at `/mnt`. */
   readonly directory: string;
-  readonly #holder: ChildProcess;
+  readonly #namespaceProcess: ChildProcess;
 
   static async start(): Promise<IsolatedMachine> {
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     for (const name of ['home', 'tmp']) mkdirSync(join(directory, name));
     const script = [
       'mount --bind "$1" /mnt',
-      ...['/dev/shm', '/run', '/var/tmp'].map((at) => `mount -t tmpfs -o mode=1777 none ${at}`),
+      ...['/dev/shm', '/run', '/var/tmp'].map((path) => `mount -t tmpfs -o mode=1777 none ${path}`),
       'mount --make-rshared /',
       'ip link set dev lo up',
       'echo up',
@@ -38,23 +38,23 @@ export class IsolatedMachine {
     ].join(' && ');
     const namespaces = ['--mount', '--net', '--ipc', '--propagation', 'private'];
     const argv = [...namespaces, '--', 'sh', '-c', script, 'sh', directory];
-    const holder = spawn('unshare', argv, { stdio: ['ignore', 'pipe', 'inherit'] });
-    await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit')]);
-    if (holder.exitCode !== null) throw new Error('cannot create the isolated machine');
-    return new IsolatedMachine(directory, holder);
+    const namespaceProcess = spawn('unshare', argv, { stdio: ['ignore', 'pipe', 'inherit'] });
+    await Promise.race([once(namespaceProcess.stdout, 'data'), once(namespaceProcess, 'exit')]);
+    if (namespaceProcess.exitCode !== null) throw new Error('cannot create the isolated machine');
+    return new IsolatedMachine(directory, namespaceProcess);
   }
 
-  private constructor(directory: string, holder: ChildProcess) {
+  private constructor(directory: string, namespaceProcess: ChildProcess) {
     this.directory = directory;
-    this.#holder = holder;
+    this.#namespaceProcess = namespaceProcess;
   }
 
   get #pid(): string {
-    return String(this.#holder.pid);
+    return String(this.#namespaceProcess.pid);
   }
 
   /** Returns a command line that runs `argv` in the machine. The wrappers use exec, so the PID stays the same. */
-  enter(argv: readonly string[]): readonly string[] {
+  wrapCommand(argv: readonly string[]): readonly string[] {
     const environment = [`HOME=${MOUNT_POINT}/home`, `TMPDIR=${MOUNT_POINT}/tmp`];
     // Use the real cache, because building the kernel is not part of the test.
     const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
@@ -75,14 +75,14 @@ export class IsolatedMachine {
   }
 
   run(argv: readonly string[]): string {
-    const [program = '', ...rest] = this.enter(argv);
+    const [program = '', ...rest] = this.wrapCommand(argv);
     const { status, stdout, stderr } = spawnSync(program, rest, { encoding: 'utf8' });
     if (status !== 0) throw new Error(`${argv.join(' ')}: ${stderr}`);
     return stdout;
   }
 
   /** Delays the start of a program by a second, to widen a race window. */
-  slowDown(program: string): void {
+  delayProgramStart(program: string): void {
     const real = join(this.directory, 'real');
     const slow = join(this.directory, 'slow');
     copyFileSync(program, real);
@@ -92,7 +92,7 @@ export class IsolatedMachine {
     this.run(['mount', '--bind', this.innerPath('slow'), program]);
   }
 
-  restoreSpeed(program: string): void {
+  removeStartDelay(program: string): void {
     this.run(['umount', '--lazy', program]);
   }
 
@@ -103,8 +103,8 @@ export class IsolatedMachine {
   /** Returns the machine's state, except for run directories. */
   fingerprint(): Readonly<Record<string, readonly string[]>> {
     const root = `/proc/${this.#pid}/root`;
-    const listFiles = (at: string): string[] =>
-      readdirSync(root + at, { recursive: true, encoding: 'utf8' }).sort();
+    const listFiles = (path: string): string[] =>
+      readdirSync(root + path, { recursive: true, encoding: 'utf8' }).sort();
     const lines = (name: string): string[] =>
       readFileSync(`/proc/${this.#pid}/${name}`, 'utf8').split('\n');
     return {
@@ -113,9 +113,10 @@ export class IsolatedMachine {
       qdiscs: this.run(['tc', 'qdisc', 'show']).split('\n'),
       interfaces: lines('net/dev').map((line) => line.split(':')[0] ?? ''),
       sharedMemory: listFiles('/dev/shm'),
-      systemV: this.run(['cat', ...['shm', 'sem', 'msg'].map((of) => `/proc/sysvipc/${of}`)]).split(
-        '\n',
-      ),
+      systemV: this.run([
+        'cat',
+        ...['shm', 'sem', 'msg'].map((kind) => `/proc/sysvipc/${kind}`),
+      ]).split('\n'),
       run: listFiles('/run'),
       temporary: [...listFiles('/var/tmp'), ...listFiles(this.innerPath('tmp'))],
       home: listFiles(this.innerPath('home')),
@@ -123,9 +124,9 @@ export class IsolatedMachine {
   }
 
   async remove(): Promise<void> {
-    this.#holder.kill('SIGKILL');
-    if (this.#holder.exitCode === null && this.#holder.signalCode === null) {
-      await once(this.#holder, 'exit');
+    this.#namespaceProcess.kill('SIGKILL');
+    if (this.#namespaceProcess.exitCode === null && this.#namespaceProcess.signalCode === null) {
+      await once(this.#namespaceProcess, 'exit');
     }
     rmSync(this.directory, { recursive: true, force: true });
   }

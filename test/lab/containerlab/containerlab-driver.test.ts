@@ -47,7 +47,7 @@ describe('--driver containerlab', function () {
         '--out',
         join(out, 'run'),
       ];
-      const [program = '', ...rest] = group.enter([process.execPath, ...argv]);
+      const [program = '', ...rest] = group.wrapCommand([process.execPath, ...argv]);
       const child = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'], cwd: root });
       let output = '';
       child.stderr.setEncoding('utf8').on('data', (text: string) => (output += text));
@@ -55,8 +55,8 @@ describe('--driver containerlab', function () {
         assert.equal(child.exitCode, null, output);
         await sleep(5);
       }
-      process.kill(group.members()[0] ?? 0, 'SIGKILL');
-      assert.deepEqual(await group.remaining(), []);
+      process.kill(group.listPids()[0] ?? 0, 'SIGKILL');
+      assert.deepEqual(await group.waitUntilEmpty(), []);
       assert.deepEqual(machineState(), before);
     } finally {
       group.kill();

@@ -13,5 +13,5 @@ export function findTestGuestDocker(images: readonly string[] = []): GuestDocker
   if (containerlab === undefined || disk === undefined || listBuiltKernels('full').length === 0) {
     return undefined;
   }
-  return { programs: dirname(containerlab), disk };
+  return { programsDirectory: dirname(containerlab), diskImage: disk };
 }

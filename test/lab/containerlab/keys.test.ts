@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { nodeKeys, LAB_FILE_DRIVERS } from '../../../src/lab/clab/node-keys.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { settingsIgnoredBy } from '../../../src/lab/topology.ts';
+import { getSettingsIgnoredBy } from '../../../src/lab/topology.ts';
 import { findTestGuestDocker } from './find-guest-docker.ts';
 import { runLabInGuest } from './run-lab-in-guest.ts';
 
@@ -132,7 +132,7 @@ describe('node keys', function () {
       }
 
       it('reports exactly the ignored keys', () => {
-        const known = settingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
+        const known = getSettingsIgnoredBy(lab, driver).map(({ node, key }) => ({ node, key }));
         const about = [...known, ...notices].map(({ node, key }) => `${node ?? ''} ${key ?? ''}`);
         const always = ['elsewhere cmd', 'web cpu-set'];
         const ignored = ['web memory', 'web cpu', 'small privileged'];

@@ -63,7 +63,7 @@ export async function runLabInGuest(options: GuestLabOptions): Promise<readonly 
     const lines: unknown[] = [];
     sandbox.onLine((line) => lines.push(JSON.parse(line)));
     const { code } = await sandbox.exited;
-    assert.equal(code, 0, sandbox.output());
+    assert.equal(code, 0, sandbox.getRecentOutput());
     return lines;
   } finally {
     rmSync(directory, { recursive: true, force: true });

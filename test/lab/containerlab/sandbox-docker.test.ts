@@ -46,7 +46,7 @@ describe('a private Docker on the host kernel', function () {
       const lines: string[] = [];
       sandbox.onLine((line) => lines.push(line));
       const { code } = await sandbox.exited;
-      assert.equal(code, 0, sandbox.output());
+      assert.equal(code, 0, sandbox.getRecentOutput());
       const result = JSON.parse(lines[0] ?? '') as SandboxDockerResult;
       assert.ok(result.images.includes('chaos/firewall:latest'), result.images.join(', '));
       assert.ok(result.privileged);

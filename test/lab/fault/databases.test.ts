@@ -24,7 +24,7 @@ describe('faults on PostgreSQL, Redis and etcd', function () {
 
   it('undoes all faults, and all clients are served again', () => {
     run.assertCompleted();
-    assert.equal(run.code, 0, run.output);
+    assert.equal(run.exitCode, 0, run.output);
     assert.deepEqual(run.ineffectiveSteps(), []);
   });
 

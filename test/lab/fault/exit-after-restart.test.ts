@@ -37,7 +37,7 @@ describe('a restarted program', function () {
       event.type === 'not-back' ? event.what : [],
     );
     assert.deepEqual(notRecovered, ['left: once was restarted but is no longer running']);
-    assert.equal(run.code, 1, run.output);
+    assert.equal(run.exitCode, 1, run.output);
     assert.match(
       run.output,
       /^✗ {2}.*stopped programs restart\n(?: {3}.*\n)*? {3}observed {2}left: once was restarted but is no longer/m,

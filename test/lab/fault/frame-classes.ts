@@ -37,9 +37,9 @@ export interface ClassCase {
   /** Used as `match:` of impair, and as the parameters of drop. */
   readonly match: Readonly<Record<string, unknown>>;
   /** The frame types in the class. All others must pass. */
-  readonly inside: readonly FrameType[];
+  readonly matchedTypes: readonly FrameType[];
   /** The subset that r2 sends, if it is smaller. */
-  readonly insideBack?: readonly FrameType[];
+  readonly matchedReverseTypes?: readonly FrameType[];
   /** The frame types that are never sent when the class is dropped in both directions. */
   readonly suppressed?: readonly FrameType[];
   /** Extra slots for TCP to recover, because its timeout doubles while nothing arrives. */
@@ -55,30 +55,30 @@ const V4 = (Object.keys(FRAME_FILTERS) as FrameType[]).filter(
 type SwitchedClass = Exclude<ProtocolClass, keyof typeof PROTOCOL_WORDS>;
 
 const PROTOCOLS: Readonly<Record<SwitchedClass, Omit<ClassCase, 'name' | 'match'>>> = {
-  bpdu: { inside: ['bpdu'] },
-  vrrp: { inside: ['vrrp'] },
-  ospf: { inside: ['ospf hello', 'ospfv3 hello', 'ospf update'] },
-  'ospf-hello': { inside: ['ospf hello', 'ospfv3 hello'] },
-  bfd: { inside: ['bfd'] },
-  bgp: { inside: ['bgp'], recoverySlots: 2 },
-  arp: { inside: ['arp request', 'arp reply', 'gratuitous arp'] },
-  'arp-request': { inside: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
-  'arp-reply': { inside: ['arp reply'] },
-  garp: { inside: ['gratuitous arp'] },
-  igmp: { inside: ['igmp'] },
-  mld: { inside: ['mld'] },
-  corosync: { inside: ['corosync'] },
-  ndp: { inside: ['neighbor solicitation'] },
-  dns: { inside: ['dns'] },
-  vxlan: { inside: ['vxlan'] },
-  icmp: { inside: ['ping', 'large ping', 'ping6', 'mld'] },
-  tcp: { inside: ['bgp', 'other tcp'], recoverySlots: 2 },
-  udp: { inside: ['bfd', 'corosync', 'dns', 'vxlan', 'other udp'] },
-  ipv4: { inside: V4, recoverySlots: 2 },
-  ipv6: { inside: V6 },
-  broadcast: { inside: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
+  bpdu: { matchedTypes: ['bpdu'] },
+  vrrp: { matchedTypes: ['vrrp'] },
+  ospf: { matchedTypes: ['ospf hello', 'ospfv3 hello', 'ospf update'] },
+  'ospf-hello': { matchedTypes: ['ospf hello', 'ospfv3 hello'] },
+  bfd: { matchedTypes: ['bfd'] },
+  bgp: { matchedTypes: ['bgp'], recoverySlots: 2 },
+  arp: { matchedTypes: ['arp request', 'arp reply', 'gratuitous arp'] },
+  'arp-request': { matchedTypes: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
+  'arp-reply': { matchedTypes: ['arp reply'] },
+  garp: { matchedTypes: ['gratuitous arp'] },
+  igmp: { matchedTypes: ['igmp'] },
+  mld: { matchedTypes: ['mld'] },
+  corosync: { matchedTypes: ['corosync'] },
+  ndp: { matchedTypes: ['neighbor solicitation'] },
+  dns: { matchedTypes: ['dns'] },
+  vxlan: { matchedTypes: ['vxlan'] },
+  icmp: { matchedTypes: ['ping', 'large ping', 'ping6', 'mld'] },
+  tcp: { matchedTypes: ['bgp', 'other tcp'], recoverySlots: 2 },
+  udp: { matchedTypes: ['bfd', 'corosync', 'dns', 'vxlan', 'other udp'] },
+  ipv4: { matchedTypes: V4, recoverySlots: 2 },
+  ipv6: { matchedTypes: V6 },
+  broadcast: { matchedTypes: ['arp request', 'gratuitous arp'], suppressed: ['arp reply'] },
   multicast: {
-    inside: [
+    matchedTypes: [
       'bpdu',
       'vrrp',
       'ospf hello',
@@ -102,15 +102,15 @@ export const CLASS_CASES: readonly ClassCase[] = [
   {
     name: 'a flow',
     match: { flow: { ...toR2, 'destination-port': 7777 } },
-    inside: ['other udp'],
-    insideBack: [],
+    matchedTypes: ['other udp'],
+    matchedReverseTypes: [],
   },
-  { name: 'large packets', match: { 'larger-than': '1000B' }, inside: ['large ping'] },
+  { name: 'large packets', match: { 'larger-than': '1000B' }, matchedTypes: ['large ping'] },
 ];
 
 /** Each case takes two slots: a drop toward r2, then a netem loss in both directions. */
 export const SLOT_S = 2;
-const FIRST_S = 10;
+const FIRST_SLOT_START_S = 10;
 /** Slots without faults, to check that every frame type is present. */
 const QUIET_SLOTS = 2;
 
@@ -120,7 +120,7 @@ export const FIRST_SLOTS: readonly number[] = CLASS_CASES.map(
     QUIET_SLOTS +
     CLASS_CASES.slice(0, k).reduce((sum, { recoverySlots = 0 }) => sum + 2 + recoverySlots, 0),
 );
-const slots = (FIRST_SLOTS.at(-1) ?? 0) + 2;
+const slotCount = (FIRST_SLOTS.at(-1) ?? 0) + 2;
 
 /** Prints one line per frame type, with the number of captured frames in each slot. + means ten or more. */
 const COUNT_SCRIPT = [
@@ -128,28 +128,48 @@ const COUNT_SCRIPT = [
     ([frameType, filter]) =>
       `tcpdump -nttr /run/capture '${filter}' 2>/dev/null | awk -v first=$(cat /run/first) -v name='${frameType}' '
     { at = ($1 - first) / ${SLOT_S}; into = at - int(at); if (at > 0 && into > 0.03 && into < 0.97) n[int(at)]++ }
-    END { for (k = 0; k < ${slots}; k++) row = row (n[k] > 9 ? "+" : n[k] + 0); print name ":" row }'`,
+    END { for (k = 0; k < ${slotCount}; k++) row = row (n[k] > 9 ? "+" : n[k] + 0); print name ":" row }'`,
   ),
 ].join('\n');
 
-const step = (id: string, atS: number, as: string, argv: readonly string[], rc = 0): object => ({
+const buildActionStep = (
+  id: string,
+  atS: number,
+  node: string,
+  argv: readonly string[],
+  rc = 0,
+): object => ({
   id,
   at: `${atS}s`,
-  act: { as, argv, rc, within: '10m' },
+  act: { as: node, argv, rc, within: '10m' },
 });
 
-function listen(side: string, as: string, device: string): readonly object[] {
+function buildCaptureSteps(side: string, node: string, device: string): readonly object[] {
   const tcpdump = ['tcpdump', '-ni', device, '-Q', 'in', '-Z', 'root', '-s', '128', '-w'];
-  const forS = String(slots * SLOT_S + 4);
-  const until = ['timeout', '--signal', 'INT', forS];
+  const forS = String(slotCount * SLOT_S + 4);
+  const timeoutCommand = ['timeout', '--signal', 'INT', forS];
   return [
-    step(`listen-${side}`, FIRST_S - 2, as, [...until, ...tcpdump, '/run/capture'], 124),
-    step(`first-${side}`, FIRST_S, as, ['sh', '-c', 'date +%s.%N >/run/first']),
-    step(side, FIRST_S + slots * SLOT_S + 5, as, ['bash', '-c', COUNT_SCRIPT]),
+    buildActionStep(
+      `listen-${side}`,
+      FIRST_SLOT_START_S - 2,
+      node,
+      [...timeoutCommand, ...tcpdump, '/run/capture'],
+      124,
+    ),
+    buildActionStep(`first-${side}`, FIRST_SLOT_START_S, node, [
+      'sh',
+      '-c',
+      'date +%s.%N >/run/first',
+    ]),
+    buildActionStep(side, FIRST_SLOT_START_S + slotCount * SLOT_S + 5, node, [
+      'bash',
+      '-c',
+      COUNT_SCRIPT,
+    ]),
   ];
 }
 
-const TCP = 'iperf3 --client 10.0.0.1 --time 600 --bitrate 8k --length 200';
+const TCP_CLIENT_COMMAND = 'iperf3 --client 10.0.0.1 --time 600 --bitrate 8k --length 200';
 
 /** Drops each class in its slots, and counts the frames that reach r2 and its switch. */
 const scenario: object = {
@@ -160,14 +180,26 @@ const scenario: object = {
   probes: { there: { icmp: { from: 'r1', to: 'r2', rate: '2/s' } } },
   ready: { within: '60s', hold: '2s', that: ['there.ok'] },
   timeline: [
-    step('speak-r1', 1, 'r1', ['sh', '-c', 'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &']),
-    step('speak-r2', 1, 'r2', ['sh', '-c', 'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &']),
-    step('tcp-server', 2, 'r1', ['iperf3', '--server', '--daemon']),
-    step('tcp', 3, 'r2', ['sh', '-c', `${TCP} </dev/null >/dev/null 2>&1 &`]),
-    ...listen('toward', 'r2', 'eth1'),
-    ...listen('back', 'sw-b', 'eth4'),
+    buildActionStep('speak-r1', 1, 'r1', [
+      'sh',
+      '-c',
+      'bash /usr/local/bin/speak 1 2 >/dev/null 2>&1 &',
+    ]),
+    buildActionStep('speak-r2', 1, 'r2', [
+      'sh',
+      '-c',
+      'bash /usr/local/bin/speak 2 1 >/dev/null 2>&1 &',
+    ]),
+    buildActionStep('tcp-server', 2, 'r1', ['iperf3', '--server', '--daemon']),
+    buildActionStep('tcp', 3, 'r2', [
+      'sh',
+      '-c',
+      `${TCP_CLIENT_COMMAND} </dev/null >/dev/null 2>&1 &`,
+    ]),
+    ...buildCaptureSteps('toward', 'r2', 'eth1'),
+    ...buildCaptureSteps('back', 'sw-b', 'eth4'),
     ...CLASS_CASES.flatMap(({ match }, k) => {
-      const atS = FIRST_S + (FIRST_SLOTS[k] ?? 0) * SLOT_S;
+      const atS = FIRST_SLOT_START_S + (FIRST_SLOTS[k] ?? 0) * SLOT_S;
       const loss = { gemodel: { p: '50%', r: '50%', 'loss-bad': '100%', 'loss-good': '100%' } };
       return [
         {
@@ -212,7 +244,7 @@ const sorted = (frameTypes: readonly FrameType[]): readonly FrameType[] => [...f
 export const frameClasses: MeasuredScenario = {
   name: 'frame classes',
   scenario,
-  measures: [
+  measurements: [
     {
       kind: 'drop',
       about: 'tcpdump sees every frame type without a fault',
@@ -223,39 +255,41 @@ export const frameClasses: MeasuredScenario = {
         }
       },
     },
-    ...CLASS_CASES.flatMap(({ name, inside, insideBack = inside, suppressed = [] }, k) => {
-      const slot = FIRST_SLOTS[k] ?? 0;
-      return [
-        {
-          kind: 'drop',
-          about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
-          check: (run: RunEvents): void => {
-            assert.deepEqual(
-              sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)),
-              sorted(inside),
-            );
-            const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
-            const receivedBack = inside.filter((frameType) => !back.includes(frameType));
-            assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
+    ...CLASS_CASES.flatMap(
+      ({ name, matchedTypes, matchedReverseTypes = matchedTypes, suppressed = [] }, k) => {
+        const slot = FIRST_SLOTS[k] ?? 0;
+        return [
+          {
+            kind: 'drop',
+            about: `${name}, one way: tcpdump misses only these frames, and sees them in the other direction`,
+            check: (run: RunEvents): void => {
+              assert.deepEqual(
+                sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot)),
+                sorted(matchedTypes),
+              );
+              const back = getMissingTypes(readFrameCounts(run, 'back'), slot);
+              const receivedBack = matchedTypes.filter((frameType) => !back.includes(frameType));
+              assert.ok(receivedBack.length > 0 || name === 'bpdu' || name === 'arp-reply');
+            },
           },
-        },
-        {
-          kind: 'impair',
-          about: `${name}, both ways: tcpdump misses only these frames`,
-          check: (run: RunEvents): void => {
-            const toward = [...inside, ...suppressed];
-            assert.deepEqual(
-              sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)),
-              sorted(toward),
-            );
-            const back = new Set<FrameType>([...insideBack, ...suppressed, 'bpdu']);
-            assert.deepEqual(
-              sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)),
-              sorted([...back]),
-            );
+          {
+            kind: 'impair',
+            about: `${name}, both ways: tcpdump misses only these frames`,
+            check: (run: RunEvents): void => {
+              const toward = [...matchedTypes, ...suppressed];
+              assert.deepEqual(
+                sorted(getMissingTypes(readFrameCounts(run, 'toward'), slot + 1)),
+                sorted(toward),
+              );
+              const back = new Set<FrameType>([...matchedReverseTypes, ...suppressed, 'bpdu']);
+              assert.deepEqual(
+                sorted(getMissingTypes(readFrameCounts(run, 'back'), slot + 1)),
+                sorted([...back]),
+              );
+            },
           },
-        },
-      ];
-    }),
+        ];
+      },
+    ),
   ],
 };

@@ -14,13 +14,13 @@ import {
 const UP = /^eth\d@\S+ +UP .*LOWER_UP/;
 const NO_CARRIER = /^eth\d@\S+ +DOWN .*NO-CARRIER/;
 const VIP = /10\.0\.0\.254\/24/;
-const ROGUE = '02:ca:06:00:00:01';
+const ROGUE_MAC = '02:ca:06:00:00:01';
 
 /** Link faults, measured by fping, ping, iperf3, tcpdump, ip, bridge, nstat and ss. */
 export const linkFaults: MeasuredScenario = {
   name: 'wires',
   scenario: 'wires.yml',
-  measures: [
+  measurements: [
     {
       kind: 'impair',
       about: 'delay: fping measures 20 ms in each direction',
@@ -65,10 +65,10 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         const lost = 300 - parseFping(run, 'damaged-fping').received;
         assertRatio(lost, 300, 0.2);
-        const wrong = nstat(run, 'damaged-nstat', 'IcmpInCsumErrors');
+        const checksumErrors = nstat(run, 'damaged-nstat', 'IcmpInCsumErrors');
         // Only 64 of the 92 relevant bytes are ICMP. A flipped bit in the Ethernet or IP header is not counted as an
         // ICMP error.
-        assertRatio(wrong, lost, 64 / 92);
+        assertRatio(checksumErrors, lost, 64 / 92);
       },
     },
     {
@@ -77,10 +77,14 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         // A datagram is late if it is delayed and the next one is not, so two neighbors are never both late. Allow five
         // standard deviations.
-        const late = matchNumber(run, 'overtaken-iperf3', /(\d+) datagrams received out-of-order/);
+        const outOfOrderCount = matchNumber(
+          run,
+          'overtaken-iperf3',
+          /(\d+) datagrams received out-of-order/,
+        );
         const ratio = 0.75 * 0.25;
         const deviation = Math.sqrt(200 * ratio * (1 - 3 * ratio));
-        assert.ok(Math.abs(late - 200 * ratio) < 5 * deviation, String(late));
+        assert.ok(Math.abs(outOfOrderCount - 200 * ratio) < 5 * deviation, String(outOfOrderCount));
         assert.match(run.actionOutput('overtaken-iperf3'), / 0\/\d+ \(0%\) +receiver/);
       },
     },
@@ -179,8 +183,8 @@ export const linkFaults: MeasuredScenario = {
       kind: 'partition',
       about: 'fping reaches only its own side',
       check: (run) => {
-        const reached = (step: string, ...last: readonly number[]): readonly number[] =>
-          last.filter((byte) => parseFping(run, step, `10.0.0.${byte}`).received === 5);
+        const reached = (step: string, ...lastOctets: readonly number[]): readonly number[] =>
+          lastOctets.filter((byte) => parseFping(run, step, `10.0.0.${byte}`).received === 5);
         assert.deepEqual(reached('sides-h1', 1, 2, 12), [1]);
         assert.deepEqual(reached('sides-h2', 1, 2, 11), [2]);
       },
@@ -200,7 +204,7 @@ export const linkFaults: MeasuredScenario = {
       check: (run) => {
         const root = (step: string): string | undefined =>
           /root-id (\S+),/.exec(run.actionOutput(step))?.[1];
-        assert.equal(root('superior-tcpdump'), `0000.${ROGUE}`);
+        assert.equal(root('superior-tcpdump'), `0000.${ROGUE_MAC}`);
         assert.match(root('root-before') ?? '', /^1000\.aa:c1:ab/);
         assert.equal(root('root-after'), root('root-before'));
       },
@@ -233,7 +237,10 @@ export const linkFaults: MeasuredScenario = {
       kind: 'duplicate-ip',
       about: 'ip shows the rogue neighbor, and fping gets replies only afterwards',
       check: (run) => {
-        assert.match(run.actionOutput('twin-r1'), new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE}`));
+        assert.match(
+          run.actionOutput('twin-r1'),
+          new RegExp(`^10\\.0\\.0\\.12 .*lladdr ${ROGUE_MAC}`),
+        );
         assert.equal(parseFping(run, 'twin-fping').received, 0);
         assert.equal(parseFping(run, 'known-again').received, 1);
       },

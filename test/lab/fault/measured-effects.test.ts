@@ -2,20 +2,20 @@ import assert from 'node:assert/strict';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
 import { CLASS_CASES, frameClasses } from './frame-classes.ts';
-import { processes } from './processes.ts';
+import { processFaults } from './processes.ts';
 import { PROTOCOL_WORDS, protocols } from './protocols/protocols.ts';
 import { RunEvents } from './run-events.ts';
-import { services } from './services.ts';
+import { serviceFaults } from './services.ts';
 import { linkFaults } from './link-faults.ts';
 
-const scenarios = [linkFaults, frameClasses, protocols, processes, services];
+const scenarios = [linkFaults, frameClasses, protocols, processFaults, serviceFaults];
 
 /** Measures the real effects of faults in the embedded kernel with independent tools. */
 describe('fault effects measured by independent tools', function () {
   this.timeout(600_000);
   const injected = new Set<string>();
 
-  for (const { name, scenario, measures } of scenarios) {
+  for (const { name, scenario, measurements } of scenarios) {
     describe(name, () => {
       let run: RunEvents;
       before(() => {
@@ -31,7 +31,7 @@ describe('fault effects measured by independent tools', function () {
         assert.deepEqual(run.ineffectiveSteps(), []);
       });
 
-      for (const { kind, about, check } of measures) {
+      for (const { kind, about, check } of measurements) {
         it(`${kind}: ${about}`, () => {
           check(run);
         });
@@ -40,7 +40,9 @@ describe('fault effects measured by independent tools', function () {
   }
 
   describe('coverage of the fault registry', () => {
-    const measured = new Set(scenarios.flatMap(({ measures }) => measures.map(({ kind }) => kind)));
+    const measured = new Set(
+      scenarios.flatMap(({ measurements }) => measurements.map(({ kind }) => kind)),
+    );
     for (const kind of Object.keys(faultKinds)) {
       it(kind, () => {
         assert.ok(measured.has(kind), `no independent tool measures ${kind}`);

@@ -14,5 +14,5 @@ export interface EffectMeasurement {
 export interface MeasuredScenario {
   readonly name: string;
   readonly scenario: string | object;
-  readonly measures: readonly EffectMeasurement[];
+  readonly measurements: readonly EffectMeasurement[];
 }

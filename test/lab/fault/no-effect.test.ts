@@ -12,7 +12,7 @@ describe('a fault without effect', function () {
     });
 
     it('makes the run inconclusive', () => {
-      assert.equal(run.code, 2, run.output);
+      assert.equal(run.exitCode, 2, run.output);
       run.assertAllUndone();
     });
 
@@ -45,7 +45,7 @@ describe('a fault without effect', function () {
 
   it('distinguishes ignored frames from accepted frames on a link', () => {
     const run = new RunEvents('no-effect-on-link.yml');
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     const reactions = run.events.flatMap((event) =>
       event.type === 'dose' && event.quantity === 'heeded' ? [[event.step, event.measured]] : [],
     );

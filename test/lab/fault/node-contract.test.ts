@@ -64,7 +64,7 @@ describe('node fault contract', function () {
         results.set(result.kind ?? '', result);
       });
       const { code } = await sandbox.exited;
-      assert.equal(code, 0, sandbox.output());
+      assert.equal(code, 0, sandbox.getRecentOutput());
     } finally {
       rmSync(runDirectory, { recursive: true, force: true });
     }

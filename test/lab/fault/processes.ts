@@ -4,10 +4,10 @@ import type { MeasuredScenario } from './measured-scenario.ts';
 const VIP = /10\.0\.0\.254\/24/;
 
 /** Faults on processes and nodes, measured by ps, ip, tcpdump and fping. */
-export const processes: MeasuredScenario = {
+export const processFaults: MeasuredScenario = {
   name: 'processes',
   scenario: 'processes.yml',
-  measures: [
+  measurements: [
     {
       kind: 'kill',
       about: 'the process exits, its peer takes over, and it restarts at the end',

@@ -18,7 +18,7 @@ describe('a killed program', function () {
   });
 
   it('does not count as a crash', () => {
-    assert.equal(run.code, 0, run.output);
+    assert.equal(run.exitCode, 0, run.output);
     run.assertCompleted();
     // Only the check knows that an action kills zebra.
     assert.deepEqual(
@@ -129,7 +129,7 @@ describe('a killed program that chaos cannot restore', function () {
   });
 
   it('makes the run inconclusive if its command is unknown', () => {
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     assert.match(
       run.output.replaceAll(/\s+/g, ' '),
       /cannot restart sleep: its original command is unknown/,
@@ -151,7 +151,7 @@ describe('programs that exit by themselves', function () {
   });
 
   it('fail the run, and the report names them with their last output', () => {
-    assert.equal(run.code, 1, run.output);
+    assert.equal(run.exitCode, 1, run.output);
     const output = run.output.replaceAll(/\s+/g, ' ');
     assert.match(output, /command: cmd exited with code 3\. Last output: no database/);
     assert.match(output, /restarted: cmd exited with code 4\. Last output: stale lock/);

@@ -60,7 +60,7 @@ describe('a config fault with a rejected FRR command', function () {
   }
 
   it('makes the run inconclusive and leaves nothing behind', () => {
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     assert.match(run.output, /vtysh rejected 'bandwidht 8'/);
     run.assertAllUndone();
   });

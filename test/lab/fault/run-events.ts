@@ -16,7 +16,7 @@ export type TimedNodeFaultEvent = NodeFaultEvent & { readonly t: number };
 
 /** Runs a scenario with the built CLI in the embedded kernel, and holds its results. */
 export class RunEvents {
-  readonly code: number | null;
+  readonly exitCode: number | null;
   readonly output: string;
   readonly events: readonly RunEvent[];
   readonly journal: readonly JournalEntry[];
@@ -47,7 +47,7 @@ export class RunEvents {
         cwd: root,
         encoding: 'utf8',
       });
-      this.code = result.status;
+      this.exitCode = result.status;
       this.output = result.stdout + result.stderr;
       const text = (name: string): string => readFileSync(join(out, name), 'utf8');
       const lines = (name: string): unknown[] =>
@@ -73,7 +73,7 @@ export class RunEvents {
 
   /** Asserts that nothing crashed, every action had the expected exit code, and all node changes were undone. */
   assertCompleted(): void {
-    assert.ok(this.code === 0 || this.code === 2, this.output);
+    assert.ok(this.exitCode === 0 || this.exitCode === 2, this.output);
     const failed = this.events.filter(
       (event) => event.type === 'act' && event.rc !== event.expected,
     );

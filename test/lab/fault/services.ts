@@ -9,10 +9,10 @@ const queryMs = (run: RunEvents, step: string): number =>
   Number(/Query time: (\d+) msec/.exec(run.execOutput(step))?.[1]);
 
 /** Faults on routes, names, files and resources, measured by ip, fping, dig and dd. */
-export const services: MeasuredScenario = {
+export const serviceFaults: MeasuredScenario = {
   name: 'services',
   scenario: 'services.yml',
-  measures: [
+  measurements: [
     {
       kind: 'exec',
       about: 'runs the command once',
@@ -80,8 +80,8 @@ export const services: MeasuredScenario = {
       kind: 'bgp-reset',
       about: "the bgp observer reports a session exactly while the neighbor's routes exist",
       check: (run) => {
-        const moments = { pushed: 45, 'pushed-over': 61, 'reset-over': 92, killed: 102, 'killed-over': 118 }; // prettier-ignore
-        for (const [step, atS] of Object.entries(moments)) {
+        const timeByStepS = { pushed: 45, 'pushed-over': 61, 'reset-over': 92, killed: 102, 'killed-over': 118 }; // prettier-ignore
+        for (const [step, atS] of Object.entries(timeByStepS)) {
           const isEstablished = step.endsWith('-over');
           assert.match(
             run.execOutput(isEstablished ? step : `${step}-route`),

@@ -49,8 +49,11 @@ export function assertRatio(count: number, total: number, ratio: number): void {
   );
 }
 
-export const assertNear = (measured: number, expected: number, relative: number): void => {
-  assert.ok(Math.abs(measured / expected - 1) < relative, `${measured}, expected ${expected}`);
+export const assertNear = (measured: number, expected: number, relativeTolerance: number): void => {
+  assert.ok(
+    Math.abs(measured / expected - 1) < relativeTolerance,
+    `${measured}, expected ${expected}`,
+  );
 };
 
 /** Returns the number of frames that tcpdump captured. */
@@ -65,9 +68,9 @@ interface BridgeLinkJson {
 }
 
 /** Returns a bridge attribute from the output of `ip -d -j link show br0`. */
-export function getBridgeField(run: RunEvents, step: string, member: string): unknown {
-  const [only] = JSON.parse(run.actionOutput(step)) as BridgeLinkJson[];
-  return only?.linkinfo.info_data[member];
+export function getBridgeField(run: RunEvents, step: string, fieldName: string): unknown {
+  const [bridgeLink] = JSON.parse(run.actionOutput(step)) as BridgeLinkJson[];
+  return bridgeLink?.linkinfo.info_data[fieldName];
 }
 
 /** Returns a port's state, such as 'blocking', from the output of `bridge link show`. */

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 
-export interface Deb {
+export interface TestDebPackage {
   readonly name: string;
   readonly version: string;
   readonly sha256: string;
@@ -21,9 +21,18 @@ export interface DebianServer {
   /** The variables that point chaos at the mirror. */
   readonly environment: Readonly<Record<string, string>>;
   readonly requests: string[];
-  deb(name: string, version: string, fields?: Record<string, string>, postinst?: string): Deb;
+  buildPackage(
+    name: string,
+    version: string,
+    fields?: Record<string, string>,
+    postinst?: string,
+  ): TestDebPackage;
   /** Replaces the content of the mirror, or of the snapshot of `time`, whose Release files have expired. */
-  publish(content: { main?: readonly Deb[]; security?: readonly Deb[]; time?: string }): void;
+  publish(content: {
+    main?: readonly TestDebPackage[];
+    security?: readonly TestDebPackage[];
+    time?: string;
+  }): void;
   /** Removes the mirror and all snapshots. */
   clear(): void;
   close(): void;
@@ -58,7 +67,7 @@ export async function startDebianServer(): Promise<DebianServer> {
   const writeSuite = (
     root: string,
     suite: string,
-    debs: readonly Deb[],
+    debs: readonly TestDebPackage[],
     expired: boolean,
   ): void => {
     const paragraphs = debs.map((deb) => {
@@ -86,7 +95,7 @@ export async function startDebianServer(): Promise<DebianServer> {
       CHAOS_DEBIAN_SECURITY_MIRROR: `${url}/security`,
       CHAOS_DEBIAN_KEYRING: pathTo('key.gpg'),
     },
-    deb(name, version, fields = {}, postinst) {
+    buildPackage(name, version, fields = {}, postinst) {
       const all = { Package: name, Version: version, Architecture: 'all', ...fields };
       const control = Object.entries({ ...all, Maintainer: 'Test', Description: 'test' })
         .map(([key, value]) => `${key}: ${value}\n`)

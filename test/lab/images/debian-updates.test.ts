@@ -9,11 +9,11 @@ import { loadPackageLists } from '../../../src/image/load-package-lists.ts';
 import { layerDirectory } from '../../../src/image/store.ts';
 import { tryImageBuild } from '../../../src/image/try-build.ts';
 import { useTempDirectory } from '../../scratch.ts';
-import { startDebianServer, type Deb, type DebianServer } from './debian-server.ts';
+import { startDebianServer, type TestDebPackage, type DebianServer } from './debian-server.ts';
 
 const TIME = '20240102T030405Z';
 
-const toLock = (...debs: Deb[]) =>
+const toLock = (...debs: TestDebPackage[]) =>
   Object.fromEntries(debs.map(({ name, version, sha256 }) => [name, { version, sha256 }]));
 
 describe('packages from a Debian mirror that changes', function () {
@@ -22,15 +22,15 @@ describe('packages from a Debian mirror that changes', function () {
   let server: DebianServer;
   let messages: string[];
   /** Versions 0 to 3 of a library, and of a tool from the same source that needs exactly that version. */
-  let lib: Deb[];
-  let tool: Deb[];
+  let lib: TestDebPackage[];
+  let tool: TestDebPackage[];
 
   before(async () => {
     server = await startDebianServer();
     const versions = ['0', '1', '2', '3'];
-    lib = versions.map((version) => server.deb('lib', version));
+    lib = versions.map((version) => server.buildPackage('lib', version));
     tool = versions.map((version) =>
-      server.deb('tool', version, { Source: 'lib', Depends: `lib (= ${version})` }),
+      server.buildPackage('tool', version, { Source: 'lib', Depends: `lib (= ${version})` }),
     );
   });
   after(() => server.close());
@@ -68,7 +68,7 @@ describe('packages from a Debian mirror that changes', function () {
   const optIn = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
 
   it('upgrades a package of the image only if a new package needs it', async () => {
-    const other = server.deb('other', '1', { Depends: 'lib' });
+    const other = server.buildPackage('other', '1', { Depends: 'lib' });
     server.publish({ main: [other], security: [lib[2], tool[2]] });
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
     assert.deepEqual(await add(['other'], image), ['other 1']);
@@ -160,8 +160,16 @@ describe('packages from a Debian mirror that changes', function () {
     const options = { environment, progress: (line: string) => messages.push(line) };
     const request = { below: base, packages: ['jq-extra'] };
     const script = '#!/bin/sh\nset -e\nmktemp\nenv >/etc/seen\n';
-    const old = server.deb('jq-extra', '1', { Depends: `jq (= ${base.packages.jq})` }, script);
-    const update = [server.deb('jq', '99'), server.deb('jq-extra', '2', { Depends: 'jq (= 99)' })];
+    const old = server.buildPackage(
+      'jq-extra',
+      '1',
+      { Depends: `jq (= ${base.packages.jq})` },
+      script,
+    );
+    const update = [
+      server.buildPackage('jq', '99'),
+      server.buildPackage('jq-extra', '2', { Depends: 'jq (= 99)' }),
+    ];
     const topLayerFile = ({ layers }, name: string) =>
       join(layerDirectory(layers.at(-1), environment), name);
 

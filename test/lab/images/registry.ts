@@ -31,11 +31,14 @@ export async function startRegistry(directory: string): Promise<TestRegistry> {
 }
 
 /** Starts a TCP proxy that forwards `bytes` of responses and then stalls. */
-export async function startStallingProxy(to: number, bytes: number): Promise<TestRegistry> {
+export async function startStallingProxy(
+  upstreamPort: number,
+  bytes: number,
+): Promise<TestRegistry> {
   let remainingBytes = bytes;
   const sockets = new Set<Socket>();
   const server = createServer((client) => {
-    const upstream = connect(to, '127.0.0.1');
+    const upstream = connect(upstreamPort, '127.0.0.1');
     for (const socket of [client, upstream]) {
       sockets.add(socket);
       socket.on('error', () => socket.destroy());

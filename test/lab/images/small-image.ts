@@ -7,9 +7,9 @@ const LIBRARIES = ['libc.so.6', 'ld-linux-x86-64.so.2'];
 /**
  * Creates an OCI layout with one image, tagged `7`. It has a shell, two programs, a configuration and a marker file.
  */
-export function makeSmallImage(layout: string, work: string, base: string): void {
+export function makeSmallImage(layout: string, workDirectory: string, baseRoot: string): void {
   const image = `${layout}:7`;
-  const bundle = join(work, 'bundle');
+  const bundle = join(workDirectory, 'bundle');
   umoci('init', '--layout', layout);
   umoci('new', '--image', image);
   umoci('unpack', '--image', image, bundle);
@@ -20,11 +20,11 @@ export function makeSmallImage(layout: string, work: string, base: string): void
   for (const name of ['bin', 'lib', 'lib64']) symlinkSync(`usr/${name}`, join(root, name));
   for (const program of ['sh', 'cat', 'sleep']) {
     const options = { dereference: true };
-    cpSync(join(base, 'usr', 'bin', program), join(root, 'usr', 'bin', program), options);
+    cpSync(join(baseRoot, 'usr', 'bin', program), join(root, 'usr', 'bin', program), options);
   }
   for (const library of LIBRARIES) {
     const found = ['usr/lib/x86_64-linux-gnu', 'usr/lib64']
-      .map((directory) => join(base, directory, library))
+      .map((directory) => join(baseRoot, directory, library))
       .find((path) => existsSync(path));
     const to = join(root, library.startsWith('ld') ? 'usr/lib64' : 'usr/lib', library);
     mkdirSync(dirname(to), { recursive: true });

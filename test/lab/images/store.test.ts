@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureBuiltInImages } from '../../../src/image/ensure-images.ts';
-import { holdLayers } from '../../../src/image/layer-locks.ts';
+import { lockLayersForUse } from '../../../src/image/layer-locks.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
 import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/image/layer-files.ts';
 import { imageRecipeDigest } from '../../../src/image/recipe-digest.ts';
@@ -104,7 +104,7 @@ describe('image store', () => {
     const used = storeLegacyImage('acme/used', 'in use');
     const changed = storeLegacyImage('acme/changed', 'another text');
     writeFileSync(store('layers', changed, 'tmp', 'left'), 'by another user');
-    using _held = holdLayers([store('layers', used)]);
+    using _held = lockLayersForUse([store('layers', used)]);
     const messages: string[] = [];
     const options = { environment: environment(), progress: (line: string) => messages.push(line) };
     assert.deepEqual((await ensureBuiltInImages(['base'], options))[0]?.layers, [base]);

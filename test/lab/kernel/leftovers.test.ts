@@ -44,8 +44,8 @@ function start(
   mkdirSync(runDirectory);
   copyFileSync(join(PROGRAMS, 'stubborn.mjs'), join(runDirectory, 'stubborn.mjs'));
   for (const name of ['home', 'tmp', 'run']) chownSync(join(machine.directory, name), user, user);
-  const [program = '', ...argv] = group.enter(
-    machine.enter([
+  const [program = '', ...argv] = group.wrapCommand(
+    machine.wrapCommand([
       ...['env', `XDG_CACHE_HOME=${cache}`],
       ...['setpriv', '--reuid', `${user}`, '--regid', `${user}`, '--clear-groups'],
       ...[process.execPath, join(PROGRAMS, 'outer.mjs')],
@@ -59,7 +59,7 @@ function start(
 /** Returns a PID of the given kind, or undefined if there is none yet. */
 function pickVictim(started: StartedSandbox, kind: Victim, random: number): number | undefined {
   const starter = started.starter.pid;
-  const below = started.group.members().filter((pid) => pid !== starter);
+  const below = started.group.listPids().filter((pid) => pid !== starter);
   if (kind === 'starter') return starter;
   if (kind === 'any') return below[Math.floor(random * below.length)];
   return below.find((pid) => /^(\S*\/linux|unshare|setpriv)$/.test(readProgramName(pid)));
@@ -105,7 +105,7 @@ async function killAndVerify(
     // The sandbox may survive the loss of one guest process or daemon, so kill the starter too.
     await sleep(100);
     if (kind !== 'starter') started.starter.kill('SIGKILL');
-    assert.deepEqual(await started.group.remaining(), [], `processes left: ${context}`);
+    assert.deepEqual(await started.group.waitUntilEmpty(), [], `processes left: ${context}`);
     const after = [machine.fingerprint(), inCache()];
     assert.deepEqual(after, before, `the machine state has changed: ${context}`);
     assert.deepEqual(

@@ -16,7 +16,11 @@ import { cacheDirectory, makeCacheDirectory } from '../../../src/linux/paths/cac
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
 import { applyPatches, splitFileDiffs } from '../../../src/kernel/apply-patches.ts';
 import type { BuildCommandOptions } from '../../../src/kernel/build-command.ts';
-import { findSource, SeriesNotOffered, unpackSource } from '../../../src/kernel/kernel-source.ts';
+import {
+  findKernelSource,
+  SeriesUnavailableError,
+  unpackKernelSource,
+} from '../../../src/kernel/kernel-source.ts';
 import { listRecipePatches } from '../../../src/kernel/recipe.ts';
 import { KERNEL_SERIES, type KernelSeries } from '../../../src/kernel/series.ts';
 
@@ -32,14 +36,14 @@ function patchedFiles(series: string): readonly string[] {
 
 /** Returns a directory with these files from Debian's current source. Each version is downloaded once. */
 async function originalFiles(series: KernelSeries, command: BuildCommandOptions): Promise<string> {
-  const source = await findSource(series, resolveDebianMirror(process.env), command);
+  const source = await findKernelSource(series, resolveDebianMirror(process.env), command);
   const files = patchedFiles(series.name);
   const key = createHash('sha256').update(files.join('\n')).digest('hex').slice(0, 8);
   const cache = join(cacheDirectory(process.env), 'patch-test');
   const directory = join(cache, `${source.version}-${key}`);
   if (existsSync(directory)) return directory;
   const tree = join(command.cwd, 'unpacked');
-  await unpackSource(await source.download(), source, tree, command, files);
+  await unpackKernelSource(await source.download(), source, tree, command, files);
   makeCacheDirectory(cache);
   const unfinished = `${directory}.${process.pid}`;
   cpSync(tree, unfinished, { recursive: true });
@@ -55,14 +59,14 @@ describe("the kernel patches on Debian's current sources", () => {
       const lock = openSync(cwd, 'r');
       try {
         const tree = join(cwd, 'tree');
-        const original = await originalFiles(series, { cwd, lock, log: join(cwd, 'log') });
+        const original = await originalFiles(series, { cwd, lockFd: lock, log: join(cwd, 'log') });
         cpSync(original, tree, { recursive: true });
         const fuzzy = applyPatches(tree, listRecipePatches(series.name));
         problems.push(...fuzzy.map((change) => `Linux ${series.name}: ${change} needs fuzz`));
       } catch (error) {
         // Backports drops each series after some months. Users then get the long-term series, so this is only a
         // warning.
-        if (error instanceof SeriesNotOffered && series !== KERNEL_SERIES.at(-1))
+        if (error instanceof SeriesUnavailableError && series !== KERNEL_SERIES.at(-1))
           console.warn(
             `Warning: Linux ${series.name} was not tested: ${error.message}. Replace it in src/kernel/series.ts.`,
           );

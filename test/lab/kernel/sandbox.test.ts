@@ -80,7 +80,7 @@ for (const [kernel, clock] of KINDS)
       assert.equal(await line(2), '{"received":"interrupt"}');
       sandbox.send('resume');
       assert.deepEqual(await sandbox.exited, { code: 5, signal: null, stall: null });
-      assert.match(sandbox.output(), /^this is not a message$/m);
+      assert.match(sandbox.getRecentOutput(), /^this is not a message$/m);
     });
 
     it('exits when killed, and keeps the files that it wrote', async () => {

@@ -12,8 +12,8 @@ const checkout = fileURLToPath(new URL('../../../', import.meta.url));
 const program = fileURLToPath(new URL('programs/machine.mjs', import.meta.url));
 
 /** The paths of the checkout and its build cache on the machine. */
-const CHAOS = '/opt/chaos';
-const CACHE = '/opt/cache';
+const CHECKOUT_PATH = '/opt/chaos';
+const CACHE_PATH = '/opt/cache';
 
 export interface DockerMachineOptions {
   /** The state of the daemon at /run/docker.sock. With 'none', dockerd is installed but not running. */
@@ -62,11 +62,11 @@ export class MachineWithDocker {
     assert.ok(guest !== undefined, 'a machine with Docker cannot be started here');
     const directory = mkdtempSync(join(tmpdir(), 'machine-'));
     const mounts = [
-      { from: checkout, to: CHAOS },
+      { from: checkout, to: CHECKOUT_PATH },
       // The layout is ${cache}/chaos/containerlab/<digest>/containerlab and ${cache}/chaos/images/<digest>/images.ext4.
-      { from: dirname(guest.programs), to: `${CACHE}/chaos/containerlab` },
-      { from: dirname(dirname(guest.disk)), to: `${CACHE}/chaos/images` },
-      { from: userStorePath(process.env), to: `${CACHE}/chaos/trees` },
+      { from: dirname(guest.programsDirectory), to: `${CACHE_PATH}/chaos/containerlab` },
+      { from: dirname(dirname(guest.diskImage)), to: `${CACHE_PATH}/chaos/images` },
+      { from: userStorePath(process.env), to: `${CACHE_PATH}/chaos/trees` },
     ];
     writeFileSync(join(directory, 'machine.json'), JSON.stringify({ mounts, docker }));
     copyFileSync(program, join(directory, 'machine.mjs'));
@@ -94,23 +94,29 @@ export class MachineWithDocker {
 
   /** Runs `chaos <args>` in the checkout, and waits for it to exit. */
   chaos(...args: readonly string[]): Promise<MachineCommandResult> {
-    return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, ...args).ended;
+    return this.startProcess('/node/node', `${CHECKOUT_PATH}/dist/cli/main.js`, ...args).ended;
   }
 
   /**
    * Starts `chaos run --verbose <args>`, which prints the start and end of each fault, so that tests can wait for them.
    */
   beginRun(...args: readonly string[]): MachineProcess {
-    return this.begin('/node/node', `${CHAOS}/dist/cli/main.js`, 'run', '--verbose', ...args);
+    return this.startProcess(
+      '/node/node',
+      `${CHECKOUT_PATH}/dist/cli/main.js`,
+      'run',
+      '--verbose',
+      ...args,
+    );
   }
 
   run(...argv: readonly string[]): Promise<MachineCommandResult> {
-    return this.begin(...argv).ended;
+    return this.startProcess(...argv).ended;
   }
 
-  begin(...argv: readonly string[]): MachineProcess {
-    const env = { XDG_CACHE_HOME: CACHE };
-    const id = this.#send({ type: 'start', argv, env, cwd: CHAOS });
+  startProcess(...argv: readonly string[]): MachineProcess {
+    const env = { XDG_CACHE_HOME: CACHE_PATH };
+    const id = this.#send({ type: 'start', argv, env, cwd: CHECKOUT_PATH });
     return new MachineProcess(this, id, (listener) => this.#listeners.set(id, listener));
   }
 
@@ -164,7 +170,7 @@ export class MachineWithDocker {
   ): Promise<MachineMessage> {
     return new Promise((resolve, reject) => {
       void this.#sandbox.exited.then(() => {
-        reject(new Error(`the machine has stopped: ${this.#sandbox.output()}`));
+        reject(new Error(`the machine has stopped: ${this.#sandbox.getRecentOutput()}`));
       });
       this.#listeners.set(id, (message) => {
         if (message.failed !== undefined) reject(new Error(message.failed));
@@ -199,7 +205,7 @@ export class MachineProcess {
   readonly ended: Promise<MachineCommandResult>;
   readonly #machine: MachineWithDocker;
   readonly #id: number;
-  readonly #waiting = new Set<() => void>();
+  readonly #outputWaiters = new Set<() => void>();
   #output = '';
   #hasExited = false;
 
@@ -222,7 +228,7 @@ export class MachineProcess {
           const { code, signal = null } = message;
           resolve({ code, signal, ...streams, output: this.#output });
         }
-        for (const check of this.#waiting) check();
+        for (const check of this.#outputWaiters) check();
       });
     });
   }
@@ -237,9 +243,9 @@ export class MachineProcess {
             new Error(`the program exited without printing ${String(pattern)}: ${this.#output}`),
           );
         else return;
-        this.#waiting.delete(check);
+        this.#outputWaiters.delete(check);
       };
-      this.#waiting.add(check);
+      this.#outputWaiters.add(check);
       check();
     });
   }

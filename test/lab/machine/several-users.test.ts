@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { detectHostFeatures } from '../../../src/kernel/host-features.ts';
 import { findMissingHostFeatures } from '../../../src/kernel/choose-kernel.ts';
 import { findKernel } from '../../../src/kernel/find-kernel.ts';
-import { SHARED, SharedHost, type HostCommandResult, type HostUser } from './shared-host.ts';
+import {
+  SHARED_DIRECTORY,
+  SharedHost,
+  type HostCommandResult,
+  type HostUser,
+} from './shared-host.ts';
 
 const ann: HostUser = { name: 'ann', id: 64321, hasRuntimeDirectory: true };
 const bob: HostUser = { name: 'bob', id: 64322, hasRuntimeDirectory: false };
@@ -73,7 +78,7 @@ describe('two ordinary users and root on one host', function () {
       this.skip();
     }
     host = await SharedHost.start(users);
-    const images = `${SHARED}/images.tar`;
+    const images = `${SHARED_DIRECTORY}/images.tar`;
     await chaos(root, 'images', 'export', images, 'base', 'linux', 'engine');
     // On the host kernel, an ordinary user needs a private copy of the images.
     await Promise.all([ann, bob].map((user) => chaos(user, 'images', 'import', images)));

@@ -28,8 +28,8 @@ export interface HostProcess {
 }
 
 /** Paths inside the simulated host. */
-const CHAOS = '/mnt';
-export const SHARED = '/srv/shared';
+const CHECKOUT_PATH = '/mnt';
+export const SHARED_DIRECTORY = '/srv/shared';
 
 /**
  * Simulates a multi-user host in a mount namespace, which hides it from other users of this machine. It has a private
@@ -37,7 +37,7 @@ export const SHARED = '/srv/shared';
  */
 export class SharedHost {
   readonly #directory: string;
-  readonly #holder: ChildProcess;
+  readonly #namespaceProcess: ChildProcess;
 
   /** @param hasOwnNetwork creates a network namespace that has only a loopback interface, which is down */
   static async start(
@@ -52,22 +52,22 @@ export class SharedHost {
         chownSync(join(directory, path), id, id);
       }
     }
-    const ordinary = users.filter(({ id }) => id !== 0);
+    const nonRootUsers = users.filter(({ id }) => id !== 0);
     const lines = {
-      passwd: ordinary.map(({ name, id }) => `${name}:x:${id}:${id}::/srv/${name}:/bin/sh`),
-      group: ordinary.map(({ name, id }) => `${name}:x:${id}:`),
-      subuid: ordinary.map(({ name }, k) => `${name}:${300_000 + k * 65_536}:65536`),
-      subgid: ordinary.map(({ name }, k) => `${name}:${300_000 + k * 65_536}:65536`),
+      passwd: nonRootUsers.map(({ name, id }) => `${name}:x:${id}:${id}::/srv/${name}:/bin/sh`),
+      group: nonRootUsers.map(({ name, id }) => `${name}:x:${id}:`),
+      subuid: nonRootUsers.map(({ name }, k) => `${name}:${300_000 + k * 65_536}:65536`),
+      subgid: nonRootUsers.map(({ name }, k) => `${name}:${300_000 + k * 65_536}:65536`),
     };
     for (const [name, added] of Object.entries(lines)) {
       const existing = readFileSync(`/etc/${name}`, 'utf8');
       writeFileSync(join(directory, name), `${existing}${added.join('\n')}\n`);
     }
     const script = [
-      `mount --bind "$1" ${CHAOS}`,
+      `mount --bind "$1" ${CHECKOUT_PATH}`,
       'mount --bind "$2" /srv',
       'chmod 755 /srv',
-      `chmod 1777 ${SHARED}`,
+      `chmod 1777 ${SHARED_DIRECTORY}`,
       'mount -t tmpfs -o mode=1777 none /tmp',
       ...Object.keys(lines).map((name) => `mount --bind /srv/${name} /etc/${name}`),
       'echo up',
@@ -84,22 +84,22 @@ export class SharedHost {
       script,
       'sh',
     ];
-    const holder = spawn('unshare', [...argv, checkout, directory], {
+    const namespaceProcess = spawn('unshare', [...argv, checkout, directory], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    await Promise.race([once(holder.stdout, 'data'), once(holder, 'exit')]);
-    if (holder.exitCode !== null) throw new Error('cannot create the multi-user host');
-    return new SharedHost(directory, holder);
+    await Promise.race([once(namespaceProcess.stdout, 'data'), once(namespaceProcess, 'exit')]);
+    if (namespaceProcess.exitCode !== null) throw new Error('cannot create the multi-user host');
+    return new SharedHost(directory, namespaceProcess);
   }
 
-  private constructor(directory: string, holder: ChildProcess) {
+  private constructor(directory: string, namespaceProcess: ChildProcess) {
     this.#directory = directory;
-    this.#holder = holder;
+    this.#namespaceProcess = namespaceProcess;
   }
 
   /** Runs `chaos <args>` as a user, in the shared directory. */
   chaos(user: HostUser, ...args: readonly string[]): Promise<HostCommandResult> {
-    return this.run(user, [process.execPath, `${CHAOS}/dist/cli/main.js`, ...args]);
+    return this.run(user, [process.execPath, `${CHECKOUT_PATH}/dist/cli/main.js`, ...args]);
   }
 
   run(
@@ -107,16 +107,16 @@ export class SharedHost {
     argv: readonly string[],
     environment: Readonly<Record<string, string>> = {},
   ): Promise<HostCommandResult> {
-    return this.begin(user, argv, environment).ended;
+    return this.startProcess(user, argv, environment).ended;
   }
 
   /** Translates a path inside the host to a path that this process can use. */
   path(inside: string): string {
-    return `/proc/${String(this.#holder.pid)}/root${inside}`;
+    return `/proc/${String(this.#namespaceProcess.pid)}/root${inside}`;
   }
 
   /** Starts a command in a new process group, as a shell would. */
-  begin(
+  startProcess(
     user: HostUser,
     argv: readonly string[],
     environment: Readonly<Record<string, string>> = {},
@@ -128,15 +128,23 @@ export class SharedHost {
       ...(user.hasRuntimeDirectory && { XDG_RUNTIME_DIR: `${home}/run` }),
       ...environment,
     };
-    const enter = [
+    const nsenterArguments = [
       '--mount',
       '--net',
-      `--target=${String(this.#holder.pid)}`,
-      `--wdns=${SHARED}`,
+      `--target=${String(this.#namespaceProcess.pid)}`,
+      `--wdns=${SHARED_DIRECTORY}`,
       '--',
     ];
-    const drop = ['setpriv', `--reuid=${String(id)}`, `--regid=${String(id)}`, '--clear-groups'];
-    const child = spawn('nsenter', [...enter, ...drop, '--', ...argv], { env, detached: true });
+    const dropPrivileges = [
+      'setpriv',
+      `--reuid=${String(id)}`,
+      `--regid=${String(id)}`,
+      '--clear-groups',
+    ];
+    const child = spawn('nsenter', [...nsenterArguments, ...dropPrivileges, '--', ...argv], {
+      env,
+      detached: true,
+    });
     const output = { out: '', err: '' };
     child.stdout.setEncoding('utf8').on('data', (text) => (output.out += text));
     child.stderr.setEncoding('utf8').on('data', (text) => (output.err += text));
@@ -156,9 +164,9 @@ export class SharedHost {
   }
 
   async remove(): Promise<void> {
-    this.#holder.kill('SIGKILL');
-    if (this.#holder.exitCode === null && this.#holder.signalCode === null) {
-      await once(this.#holder, 'exit');
+    this.#namespaceProcess.kill('SIGKILL');
+    if (this.#namespaceProcess.exitCode === null && this.#namespaceProcess.signalCode === null) {
+      await once(this.#namespaceProcess, 'exit');
     }
     rmSync(this.#directory, { recursive: true, force: true });
   }

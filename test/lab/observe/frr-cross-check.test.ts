@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { useTempDirectory } from '../../scratch.ts';
-import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-scenario.ts';
+import { assertNear, FrrScenarioRun, RESOLUTION_S } from './frr/frr-scenario.ts';
 import { assertMatchesFrames } from './frr/frame-evidence.ts';
 import { crossCheckSeeds } from './cross-check-seeds.ts';
 
@@ -86,7 +86,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
       const frames = run.frames('ospf || isis.hello || tcp.port == 179 || bfd');
       const readyAt = wallClockAtReady(run, frames);
       // Sessions end when the lab is stopped, less than a millisecond after this event.
-      const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION;
+      const endAt = run.events.find(({ type }) => type === 'settled').at - RESOLUTION_S;
       const isInRun = ({ at }) => at > 0 && at < endAt;
       for (const [protocol, up] of Object.entries(UP)) {
         for (const [node, peer] of [
@@ -117,7 +117,7 @@ describe('observers of FRR 8.4 and 10.3, compared with log files, counters and d
             run.steps(node, protocol, 'detected').filter(isInRun),
           ]) {
             assert.equal(reported.length, reference.length, label);
-            reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION, label));
+            reported.forEach(({ at }, i) => assertNear(at, reference[i].at, RESOLUTION_S, label));
           }
           if (protocol !== 'bfd') {
             assertMatchesFrames(observed, frames, { protocol, end: `${node}:eth1`, isInRun });

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { zebraDialect } from '../../../src/observe/clients/frr-zebra.ts';
-import { bfdd } from '../../../src/observe/bfd/frr-bfd.ts';
-import { bgpd } from '../../../src/observe/bgp/frr-bgp.ts';
-import { isisd } from '../../../src/observe/isis/frr-isis.ts';
-import { ospf6d, ospfd } from '../../../src/observe/ospf/frr-ospf.ts';
+import { frrBfdDialect } from '../../../src/observe/bfd/frr-bfd.ts';
+import { frrBgpDialect } from '../../../src/observe/bgp/frr-bgp.ts';
+import { frrIsisDialect } from '../../../src/observe/isis/frr-isis.ts';
+import { frrOspf6Dialect, frrOspfDialect } from '../../../src/observe/ospf/frr-ospf.ts';
 import { SEED } from '../run/chaos-run.ts';
-import { assertNear, FrrScenarioRun, RESOLUTION } from './frr/frr-scenario.ts';
+import { assertNear, FrrScenarioRun, RESOLUTION_S } from './frr/frr-scenario.ts';
 
 describe('FRR observers', function () {
   this.timeout(600_000);
@@ -58,7 +58,7 @@ describe('FRR observers', function () {
           );
           const loss = lossAfter(HOLE, node, protocol, link);
           // A poll(2) call may sleep 0.1% too long, and these daemons wake up every 10 s.
-          assertNear(loss.at - last.at, seconds, RESOLUTION + 0.01);
+          assertNear(loss.at - last.at, seconds, RESOLUTION_S + 0.01);
           assert.match(loss.what, reasonPattern);
           const { timers } = run.events.find(
             (each) => each.timers && each.node === node && each.protocol === protocol,
@@ -75,7 +75,7 @@ describe('FRR observers', function () {
           assertNear(loss.at, CUT, 0.02, protocol);
           assert.match(loss.what, /interface down/);
         }
-        assertNear(lossAfter(CUT, node, 'bfd', 'eth1').at - CUT, 0.75, 0.15 + RESOLUTION);
+        assertNear(lossAfter(CUT, node, 'bfd', 'eth1').at - CUT, 0.75, 0.15 + RESOLUTION_S);
       });
 
       it(`${release}: signals report why a session ended`, () => {
@@ -90,11 +90,11 @@ describe('FRR observers', function () {
       it(`${release}: every step pattern and every timer rule matches the daemon's output`, () => {
         for (const { protocol, steps, timers } of [
           zebraDialect,
-          ospfd,
-          ospf6d,
-          isisd,
-          bgpd,
-          bfdd,
+          frrOspfDialect,
+          frrOspf6Dialect,
+          frrIsisDialect,
+          frrBgpDialect,
+          frrBfdDialect,
         ]) {
           for (const { stage } of steps)
             assert.ok(run.steps(node, protocol, stage).length > 0, `${protocol} ${stage}`);

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RunEvents } from '../fault/run-events.ts';
-import { randomFault } from './random-labs/random-faults.ts';
-import { RandomLab, SERVICES, VRF } from './random-labs/random-lab.ts';
+import { createRandomFault } from './random-labs/random-faults.ts';
+import { RandomLab, SERVICE_ADDRESSES, VRF } from './random-labs/random-lab.ts';
 
 const FIRST_SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 const SEEDS = Number(process.env['CHAOS_TEST_SEEDS'] ?? 4);
@@ -40,14 +40,14 @@ function runLabs(labs) {
         ROUNDS,
         ROUND_S,
         FLOWS,
-        ...SERVICES[1 - side],
+        ...SERVICE_ADDRESSES[1 - side],
         ...(lab.vrfs.has(host) ? [VRF] : []),
       ];
       const argv = ['python3', '-I', '-S', '/opt/send-flows.py', ...settings.map(String)];
       timeline.push({ id: host, at: `${GENERATOR_AT_S}s`, act: { as: host, argv, within: '2m' } });
     });
     lab.faults = FAULT_ROUNDS.map((round) =>
-      randomFault(
+      createRandomFault(
         lab,
         `s${lab.seed}-f${round}`,
         GENERATOR_AT_S + (round + 1) * ROUND_S - 1,
@@ -65,7 +65,11 @@ function runLabs(labs) {
     }),
   );
   const vrf = labs.some(({ vrfs }) => vrfs.size > 0) ? { vrf: VRF } : {};
-  const routes = { nodes: labs.flatMap(({ hosts }) => hosts), prefixes: SERVICES.flat(), ...vrf };
+  const routes = {
+    nodes: labs.flatMap(({ hosts }) => hosts),
+    prefixes: SERVICE_ADDRESSES.flat(),
+    ...vrf,
+  };
   try {
     const scenario = {
       name: 'random',
@@ -90,7 +94,7 @@ function getSamples(run, lab) {
     const [sender, receiver] = [findAction(host), findAction(lab.hosts[1 - side])];
     assert.equal(receiver?.rc, 0, receiver?.output ?? run.output);
     return JSON.parse(receiver.output).flatMap((counts, family) => {
-      const signal = `fib.fate["${host}","${SERVICES[1 - side][family]}"]`;
+      const signal = `fib.fate["${host}","${SERVICE_ADDRESSES[1 - side][family]}"]`;
       const steps = run.events.filter((event) => event.signal === signal);
       return counts.map((arrived, round) => {
         // The generator's clock starts after its action starts, and stops before its action ends.

@@ -68,7 +68,7 @@ class TwoRouters {
 /** Returns a path to an address. The route selects the source address. */
 const pathTo = (address: string, port = 0) => ({ target: toSocketAddress(address), port });
 
-const receiver = new DatagramReceiver({ batch: 8, dataBytes: 256, nameBytes: 0 });
+const receiver = new DatagramReceiver({ batchSize: 8, dataBytes: 256, addressBytes: 0 });
 
 /** Returns the datagrams that the socket has received after a short wait. A veth pair only needs microseconds. */
 async function receiveAll(fd: number): Promise<readonly { bytes: Buffer; stamped: boolean }[]> {

@@ -18,9 +18,12 @@ describe('commands with --on', () => {
   const edit = (file, from, to) => testbed.write(file, testbed.read(file).replace(from, to));
   const bind = (entry) => edit('two-nodes.clab.yml', 'exec:', `binds: [${entry}]\n      exec:`);
   const remoteRuns = () => testbed.list(REMOTE_REPORTS).filter((name) => /^\d/.test(name));
-  const readOutcome = (directory) => testbed.json(`${directory}/report.json`).verdict.outcome;
+  const readOutcome = (directory) => testbed.readJson(`${directory}/report.json`).verdict.outcome;
   const kill = (user, pattern) =>
-    process.kill(testbed.processes(user).find(({ line }) => pattern.test(line)).pid, 'SIGKILL');
+    process.kill(
+      testbed.listUserProcesses(user).find(({ line }) => pattern.test(line)).pid,
+      'SIGKILL',
+    );
 
   /** Prepares a 24-hour run with a bound file, and returns its command line. Tests stop it early. */
   function prepareEndlessRun(clock = 'warp') {
@@ -36,7 +39,9 @@ describe('commands with --on', () => {
   }
 
   it('pause a run on the lab host, enter its lab and continue with Enter', async () => {
-    const run = testbed.inTerminal('run two-nodes.yml --pause-at lossy --out out --on labhost');
+    const run = testbed.startChaosInTerminal(
+      'run two-nodes.yml --pause-at lossy --out out --on labhost',
+    );
     await run.waitForOutput(/chaos lab shell NODE --lab two-nodes --on labhost/);
     assert.match(
       assertPassed(await testbed.chaos('lab exec left --on labhost -- hostname')).out,
@@ -46,7 +51,7 @@ describe('commands with --on', () => {
     const { code, out } = await run.ended;
     assert.equal(code, 2, out);
     assert.match(
-      testbed.json('out/report.json').verdict.judgement,
+      testbed.readJson('out/report.json').verdict.judgement,
       /^the lab was changed manually/,
     );
     await testbed.waitUntilClean();
@@ -61,7 +66,7 @@ describe('commands with --on', () => {
       echo not-to-be-sent >../beside
       cd .. && git init -q && git -c user.name=x -c user.email=x@x commit -q --allow-empty -m x`,
     );
-    await testbed.onHost(
+    await testbed.runOnServer(
       'labhost',
       'mkdir /srv/only-there; mount -t tmpfs none /srv/only-there; echo of-the-host >/srv/only-there/file',
     );
@@ -85,7 +90,10 @@ describe('commands with --on', () => {
     assert.equal(await files(`${testbed.directory}/out`), expected);
     assert.equal(await files(`${REMOTE_REPORTS}/${remoteRuns()[0]}`), expected);
     for (const key of ['sources', 'git', 'build', 'plan']) {
-      assert.deepEqual(testbed.json('out/run.json')[key], testbed.json('home/run.json')[key]);
+      assert.deepEqual(
+        testbed.readJson('out/run.json')[key],
+        testbed.readJson('home/run.json')[key],
+      );
     }
     assert.equal(await testbed.sh('root', 'grep -rl not-to-be-sent /srv/lab || :'), '');
     assert.ok(testbed.list(REMOTE_REPORTS).includes('index.html'));
@@ -134,7 +142,7 @@ describe('commands with --on', () => {
     assert.deepEqual(exec, { code: 7, out: 'from the laptop\n', err: '$(x) --on\n' });
     await testbed.sh('laptop', 'head -c 100000 /dev/urandom >bytes');
     assertPassed(await testbed.chaos('lab exec left --on labhost cat <bytes | cmp - bytes'));
-    const shell = testbed.inTerminal('lab shell right --on labhost');
+    const shell = testbed.startChaosInTerminal('lab shell right --on labhost');
     await shell.waitForOutput(/# /);
     shell.child.stdin.write('echo $((6 * 7)) $(tty); exit 3\n');
     assert.equal((await shell.ended).code, 3);
@@ -159,11 +167,13 @@ describe('commands with --on', () => {
     }
 
     it('write a report after Ctrl-C', () =>
-      interrupt(testbed.inTerminal(`${prepareEndlessRun()} --out out`)));
+      interrupt(testbed.startChaosInTerminal(`${prepareEndlessRun()} --out out`)));
 
     it("write a report after Ctrl-C when the system's ssh has prompted on the same terminal", async () => {
       testbed.write('config', 'PubkeyAuthentication no\nInclude ~/.ssh/config\n');
-      const terminal = testbed.inTerminal(`${prepareEndlessRun()} --out out --ssh-config config`);
+      const terminal = testbed.startChaosInTerminal(
+        `${prepareEndlessRun()} --out out --ssh-config config`,
+      );
       await terminal.waitForOutput(/password:/);
       terminal.child.stdin.write(`${PASSWORD}\n`);
       await interrupt(terminal);
@@ -171,26 +181,26 @@ describe('commands with --on', () => {
 
     it('clean up runs and labs when a firewall cuts the connection, but tolerate a suspended command', async () => {
       const run = await waitUntilReady(
-        testbed.begin(
+        testbed.startChaos(
           `${prepareEndlessRun('real')} --heartbeat 3s --junit junit.xml --allow-inconclusive`,
         ),
       );
       run.child.kill('SIGSTOP');
-      const lab = testbed.begin(
+      const lab = testbed.startChaos(
         'lab up two-nodes.yml --kernel embedded --on behind --heartbeat 3s',
       );
       await Promise.all([lab.waitForOutput(/ready\. /), sleep(4000)]);
       run.child.kill('SIGCONT');
       const directory = `${REMOTE_REPORTS}/${remoteRuns()[0]}`;
       assert.doesNotMatch(testbed.read(`${directory}/host.ndjson`), /"interrupt"/);
-      await testbed.cut();
+      await testbed.dropAllPackets();
       assertFailed(await run.ended, 69, /lost the connection to labhost: no heartbeat for 3 s/);
       assertFailed(await lab.ended, 69, /lost the connection to behind/);
       await testbed.waitUntilClean();
       assert.match(testbed.read('junit.xml'), /<error .*lost the connection/);
       assert.deepEqual(testbed.list('reports'), []);
       assert.equal(readOutcome(directory), 'inconclusive');
-      assert.equal(testbed.json(`${directory}/report.json`).clean.outcome, 'clean');
+      assert.equal(testbed.readJson(`${directory}/report.json`).clean.outcome, 'clean');
     });
 
     for (const [victim, user, pattern] of [
@@ -202,7 +212,7 @@ describe('commands with --on', () => {
       it(`leave nothing behind after kill -9 of ${victim}`, async () => {
         testbed.write('config', 'BindAddress 127.0.0.1\nInclude ~/.ssh/config\n');
         const run = await waitUntilReady(
-          testbed.begin(
+          testbed.startChaos(
             `${prepareEndlessRun()} --remote-reports none --ssh-config config --heartbeat 1h`,
           ),
         );
@@ -216,7 +226,7 @@ describe('commands with --on', () => {
 
     it('resume a batch where it stopped', async () => {
       const commandLine = 'run two-nodes.yml --seeds 1..2 --jobs 1 --out loop --on labhost';
-      const batch = testbed.begin(commandLine);
+      const batch = testbed.startChaos(commandLine);
       await batch.waitForOutput(/pass {2}two-nodes seed 1/);
       kill('laptop', /client-relay-main/);
       assertFailed(await batch.ended, 69, /lost the connection/);
@@ -234,7 +244,7 @@ describe('commands with --on', () => {
 
   describe('with a full disk', () => {
     it('name the lab host when its disk is full', async () => {
-      await testbed.onHost('labhost', 'mount -t tmpfs -o size=32k none /srv/lab');
+      await testbed.runOnServer('labhost', 'mount -t tmpfs -o size=32k none /srv/lab');
       try {
         assertFailed(
           await testbed.chaos('run two-nodes.yml --on labhost'),
@@ -248,9 +258,9 @@ describe('commands with --on', () => {
           69,
           /^chaos: labhost: no space left: \S+\/large$/m,
         );
-        assert.equal(await testbed.onHost('labhost', 'find /srv/lab -type f'), '');
+        assert.equal(await testbed.runOnServer('labhost', 'find /srv/lab -type f'), '');
       } finally {
-        await testbed.onHost('labhost', 'umount -l /srv/lab');
+        await testbed.runOnServer('labhost', 'umount -l /srv/lab');
       }
     });
 
@@ -277,7 +287,7 @@ describe('commands with --on', () => {
         await testbed.chaos('run two-nodes.yml fails.yml --jobs 1 --on labhost --detach'),
       ).out.trim();
       await testbed.sh('laptop', 'rm *.yml');
-      await retryUntilPassing(() => assert.deepEqual(testbed.processes('lab'), []));
+      await retryUntilPassing(() => assert.deepEqual(testbed.listUserProcesses('lab'), []));
       assertFailed(
         await testbed.chaos(`attach ${id}x --on labhost`),
         64,
@@ -315,17 +325,17 @@ describe('commands with --on', () => {
       assertPassed(
         await testbed.chaos(`${prepareEndlessRun('real')} --detach --remote-reports none`),
       );
-      const left = await waitUntilReady(testbed.begin('attach --on labhost'));
+      const left = await waitUntilReady(testbed.startChaos('attach --on labhost'));
       process.kill(-left.child.pid, 'SIGQUIT');
       assertFailed(
         await left.ended,
         130,
         /still on the lab host\. To reconnect: chaos attach \S+ --on labhost/,
       );
-      const lost = await waitUntilReady(testbed.begin('attach --on labhost'));
+      const lost = await waitUntilReady(testbed.startChaos('attach --on labhost'));
       kill('lab', /^sshd/);
       assertFailed(await lost.ended, 69, /lost the connection/, /the job is still on the lab host/);
-      const last = await waitUntilReady(testbed.begin('attach --on labhost --out out'));
+      const last = await waitUntilReady(testbed.startChaos('attach --on labhost --out out'));
       process.kill(-last.child.pid, 'SIGINT');
       assertFailed(await last.ended, 130, /interrupted: clearing faults/);
       assert.equal(readOutcome('out'), 'inconclusive');

@@ -16,13 +16,13 @@ const MAIN = '/mnt/dist/cli/main.js';
 export const PASSWORD = 'correct horse';
 
 /** `labhost` has chaos, kernels and images. `bare` has none of them, and no Node. `old` has a release without --on. */
-export const PORTS = { labhost: 22, jump: 2201, bare: 2202, old: 2203 };
+export const SSH_SERVER_PORTS = { labhost: 22, jump: 2201, bare: 2202, old: 2203 };
 
 const CONFIG = `
 Host behind
   HostName 127.0.0.1
   ProxyJump jump
-${Object.entries(PORTS)
+${Object.entries(SSH_SERVER_PORTS)
   .map(([name, port]) => `Host ${name}\n  HostName 127.0.0.1\n  Port ${port}`)
   .join('\n')}
 Host bare
@@ -72,13 +72,13 @@ export class SshTestbed {
       for user in lab new; do echo "$user:$(perl -e 'print crypt("${PASSWORD}", q($6$salt$))'):20000::::::"; done >shadow
       mount --bind shadow /etc/shadow`,
     );
-    let known = '';
-    for (const [name, port] of Object.entries(PORTS)) {
+    let knownHosts = '';
+    for (const [name, port] of Object.entries(SSH_SERVER_PORTS)) {
       await this.#startDaemon(name, port);
       // Record a key type that clients do not prefer.
-      known += `${port === 22 ? '127.0.0.1' : `[127.0.0.1]:${port}`} ${this.read(`/srv/${name}-ecdsa.pub`)}`;
+      knownHosts += `${port === 22 ? '127.0.0.1' : `[127.0.0.1]:${port}`} ${this.read(`/srv/${name}-ecdsa.pub`)}`;
     }
-    this.write('/srv/laptop/.ssh/known_hosts', known);
+    this.write('/srv/laptop/.ssh/known_hosts', knownHosts);
     await this.sh('laptop', 'ssh-keygen -H');
   }
 
@@ -96,16 +96,16 @@ export class SshTestbed {
       `SetEnv PATH=${programs}:${dirname(process.execPath)}:/usr/bin:/bin`,
     ];
     this.write(`/srv/${name}.conf`, `${config.join('\n')}\n`);
-    const hidden = `for at in /var/cache/chaos /mnt; do mount -t tmpfs none $at; done
+    const hideInstallationScript = `for at in /var/cache/chaos /mnt; do mount -t tmpfs none $at; done
       for node in ${process.execPath} $(which -a node); do mount --bind /dev/null $node; done`;
     const script = `set -e
       for type in ed25519 ecdsa; do ssh-keygen -q -N '' -t $type -f /srv/${name}-$type; done
       mount -t tmpfs -o mode=755 none /run && mkdir -m 755 /run/sshd
-      ${name === 'bare' ? hidden : ''}
+      ${name === 'bare' ? hideInstallationScript : ''}
       # Since version 9.8, sshd blocks an address after repeated failures.
       /usr/sbin/sshd -t -f /srv/${name}.conf -o PerSourcePenalties=no 2>/dev/null && echo PerSourcePenalties no >>/srv/${name}.conf
       exec setpriv --pdeathsig KILL /usr/sbin/sshd -D -e -f /srv/${name}.conf`;
-    this.#daemons[name] = this.#host.begin(ROOT, ['unshare', '--mount', 'sh', '-c', script]);
+    this.#daemons[name] = this.#host.startProcess(ROOT, ['unshare', '--mount', 'sh', '-c', script]);
     await this.#daemons[name].waitForOutput(/listening/);
   }
 
@@ -120,7 +120,7 @@ export class SshTestbed {
   }
 
   /** Runs a script as root in the mount namespace of one SSH server. */
-  onHost(name: keyof typeof PORTS, script: string): Promise<string> {
+  runOnServer(name: keyof typeof SSH_SERVER_PORTS, script: string): Promise<string> {
     return this.sh(
       'root',
       `nsenter --mount --target ${this.#daemons[name].child.pid} sh -ec '${script}'`,
@@ -128,19 +128,19 @@ export class SshTestbed {
   }
 
   /** Starts chaos as the client user. A shell parses the arguments. */
-  begin(commandLine: string, environment = {}): HostProcess {
-    return this.beginProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
+  startChaos(commandLine: string, environment = {}): HostProcess {
+    return this.startProgram(`${process.execPath} ${MAIN} ${commandLine}`, environment);
   }
 
   /** Like `begin`, but in a terminal. Write keystrokes to its standard input. */
-  inTerminal(commandLine: string): HostProcess {
-    return this.beginProgram(
+  startChaosInTerminal(commandLine: string): HostProcess {
+    return this.startProgram(
       `script -qec 'exec ${process.execPath} ${MAIN} ${commandLine}' /dev/null`,
     );
   }
 
-  beginProgram(commandLine: string, environment = {}): HostProcess {
-    return this.#host.begin(
+  startProgram(commandLine: string, environment = {}): HostProcess {
+    return this.#host.startProcess(
       this.#users.laptop,
       ['sh', '-c', `cd ${this.directory} && exec ${commandLine}`],
       environment,
@@ -148,7 +148,7 @@ export class SshTestbed {
   }
 
   chaos(commandLine: string, environment = {}): Promise<HostCommandResult> {
-    return this.begin(commandLine, environment).ended;
+    return this.startChaos(commandLine, environment).ended;
   }
 
   path(path: string): string {
@@ -159,7 +159,7 @@ export class SshTestbed {
     return readFileSync(this.path(path), 'utf8');
   }
 
-  json(path: string) {
+  readJson(path: string) {
     return JSON.parse(this.read(path));
   }
 
@@ -173,7 +173,7 @@ export class SshTestbed {
     chownSync(this.path(path), this.#users.laptop.id, this.#users.laptop.id);
   }
 
-  processes(user: string): { pid: number; line: string }[] {
+  listUserProcesses(user: string): { pid: number; line: string }[] {
     return listProcesses()
       .filter(
         ({ pid }) =>
@@ -189,7 +189,7 @@ export class SshTestbed {
   listLeftovers(user = 'lab'): string[] {
     return [
       ...[user, 'laptop']
-        .flatMap((name) => this.processes(name))
+        .flatMap((name) => this.listUserProcesses(name))
         .map(({ line }) => line)
         .filter((line) => !line.startsWith('sshd')),
       ...[user, 'laptop'].flatMap((name) => this.list(`/srv/${name}/.local/state/chaos/remote`)),
@@ -202,7 +202,7 @@ export class SshTestbed {
   }
 
   /** Silently drops every packet. */
-  cut() {
+  dropAllPackets() {
     return this.sh(
       'root',
       `nft 'table inet cut { chain in { type filter hook input priority 0; policy drop; }; }'`,
@@ -225,7 +225,9 @@ export class SshTestbed {
   }
 
   #endProcesses() {
-    for (const { pid } of ['laptop', 'lab', 'new'].flatMap((user) => this.processes(user))) {
+    for (const { pid } of ['laptop', 'lab', 'new'].flatMap((user) =>
+      this.listUserProcesses(user),
+    )) {
       try {
         process.kill(pid, 'SIGKILL');
       } catch {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   assertPassed,
   PASSWORD,
-  PORTS,
+  SSH_SERVER_PORTS,
   assertFailed,
   retryUntilPassing,
   withSshTestbed,
@@ -40,21 +40,23 @@ describe('SSH connection to a lab host', () => {
       key === undefined ? '' : `${name} ${testbed.read(`/srv/${key}-ed25519.pub`)}`;
     testbed.write(
       'known',
-      line('127.0.0.1', labHostKey) + line(`[127.0.0.1]:${PORTS.jump}`, jumpKey) + more.join(''),
+      line('127.0.0.1', labHostKey) +
+        line(`[127.0.0.1]:${SSH_SERVER_PORTS.jump}`, jumpKey) +
+        more.join(''),
     );
     configure(`UserKnownHostsFile ${testbed.directory}/known`, 'StrictHostKeyChecking no');
   }
 
   it('resolves ports, aliases, jump hosts and hashed names with ssh2 as OpenSSH would', async () => {
     configure('Host far', 'HostName 127.0.0.1', 'ProxyJump behind,%r@%h:2203');
-    for (const host of [`lab@127.0.0.1:${PORTS.jump}`, 'far']) {
+    for (const host of [`lab@127.0.0.1:${SSH_SERVER_PORTS.jump}`, 'far']) {
       assert.equal(assertPassed(await validateWithSsh2(host)).out, 'two-nodes.yml: valid\n');
     }
     assert.deepEqual(testbed.listLeftovers(), []);
   });
 
   it('uses agent keys, and only the configured ones with IdentitiesOnly', async () => {
-    const agent = testbed.beginProgram('ssh-agent -D -a agent.sock');
+    const agent = testbed.startProgram('ssh-agent -D -a agent.sock');
     await agent.waitForOutput(/SSH_AUTH_SOCK/);
     await testbed.sh(
       'laptop',
@@ -91,7 +93,7 @@ describe('SSH connection to a lab host', () => {
 
   it('exits on Ctrl-C at the password prompt', async () => {
     configure('PubkeyAuthentication no');
-    const terminal = testbed.inTerminal(`${COMMAND} labhost`);
+    const terminal = testbed.startChaosInTerminal(`${COMMAND} labhost`);
     await terminal.waitForOutput(/password:/);
     terminal.child.stdin.write('\x03');
     assert.equal((await terminal.ended).code, 130);
@@ -146,13 +148,13 @@ describe('SSH connection to a lab host', () => {
     configure('PubkeyAuthentication no', 'Host jump', 'Port 9');
     assertFailed(await validate('behind'), 69, /cannot reach jump: .*refused/);
     configure('ConnectTimeout 1');
-    await testbed.cut();
+    await testbed.dropAllPackets();
     assertFailed(await validate('labhost'), 69, /cannot reach labhost: no answer within 1 s/);
   });
 
   it('shows the output of a login that is waiting', async () => {
     configure(`ProxyCommand sh -c 'echo open this address >&2; exec cat 3>&1 >/dev/null'`);
-    const waiting = testbed.begin(`${COMMAND} labhost`);
+    const waiting = testbed.startChaos(`${COMMAND} labhost`);
     await waiting.waitForOutput(/^open this address/);
     waiting.child.kill('SIGTERM');
     await testbed.waitUntilClean();
@@ -161,7 +163,7 @@ describe('SSH connection to a lab host', () => {
   it("waits longer for an agent's confirmation than for a host", async () => {
     testbed.write('confirm', '#!/bin/sh\nsleep 4\n', 0o755);
     const asking = { SSH_ASKPASS: `${testbed.directory}/confirm`, SSH_ASKPASS_REQUIRE: 'force' };
-    await testbed.beginProgram('ssh-agent -D -a agent.sock', asking).waitForOutput(/SSH_AUTH_SOCK/);
+    await testbed.startProgram('ssh-agent -D -a agent.sock', asking).waitForOutput(/SSH_AUTH_SOCK/);
     await testbed.sh('laptop', 'SSH_AUTH_SOCK=agent.sock ssh-add -c');
     configure('ConnectTimeout 3');
     assertPassed(await validateWithSsh2('labhost', { SSH_AUTH_SOCK: 'agent.sock' }));
@@ -218,23 +220,23 @@ describe('SSH connection to a lab host', () => {
     });
 
     it('leaves no partial installation on a full disk', async () => {
-      await testbed.onHost('bare', 'mount -t tmpfs -o size=1m none /srv/new');
+      await testbed.runOnServer('bare', 'mount -t tmpfs -o size=1m none /srv/new');
       try {
         assertFailed(
           await testbed.chaos('doctor --on bare --install'),
           69,
           /bare: cannot install chaos in \S+: no space left/,
         );
-        assert.equal(await testbed.onHost('bare', 'ls -A /srv/new/.local/share'), '');
+        assert.equal(await testbed.runOnServer('bare', 'ls -A /srv/new/.local/share'), '');
       } finally {
-        await testbed.onHost('bare', 'umount -l /srv/new');
+        await testbed.runOnServer('bare', 'umount -l /srv/new');
       }
     });
 
     it('leaves no partial installation when the connection is cut', async () => {
-      const installing = testbed.begin('doctor --on bare --install --heartbeat 3s');
+      const installing = testbed.startChaos('doctor --on bare --install --heartbeat 3s');
       await installing.waitForOutput(/installing chaos/);
-      await testbed.cut();
+      await testbed.dropAllPackets();
       installing.child.kill('SIGKILL');
       await retryUntilPassing(() => assert.deepEqual(testbed.list('/srv/new/.local/share'), []));
       await testbed.waitUntilClean('new');

@@ -114,7 +114,9 @@ describe('an ordinary user', function () {
     const [user] = USERS;
     const home = join(base, 'containers');
     const cache = join(home, '.cache', 'chaos', 'containerlab');
-    cpSync(docker.programs, join(cache, basename(docker.programs)), { recursive: true });
+    cpSync(docker.programsDirectory, join(cache, basename(docker.programsDirectory)), {
+      recursive: true,
+    });
     assert.equal(spawnSync('chown', ['-R', String(user), home]).status, 0);
     const argv = ['--driver', 'containerlab', '--kernel', 'embedded', '--out', join(home, 'out')];
     const { status, stdout, stderr } = chaosIn(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { useTempDirectory } from '../../scratch.ts';
 import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
-import { writeRing } from './rings.ts';
+import { writeStpRingScenario } from './rings.ts';
 
 const RINGS = Number(process.env['CHAOS_TEST_RINGS'] ?? 3);
 /** In this ring and the second one after it, both ends of a restored link forward briefly. */
@@ -15,7 +15,7 @@ describe('rings of switches whose links are cut and restored', function () {
   it(`form a loop in some of ${RINGS} rings, and never stall lab time`, async () => {
     const peakRates: number[] = [];
     for (let seed = FIRST; seed < FIRST + RINGS; seed++) {
-      const scenario = writeRing(directory.path(), seed);
+      const scenario = writeStpRingScenario(directory.path(), seed);
       const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
       const report = onlyReport(run);
       assert.equal(report.verdict.outcome, 'pass', `ring ${seed}\n${run.output}`);
@@ -29,7 +29,7 @@ describe('rings of switches whose links are cut and restored', function () {
   });
 
   it('end a loop even when its frames saturate slow links', async () => {
-    const scenario = writeRing(directory.path(), FIRST, '5mbit');
+    const scenario = writeStpRingScenario(directory.path(), FIRST, '5mbit');
     const run = await chaosRun(scenario, '--kernel', 'embedded', '--clock', 'warp');
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);

@@ -8,7 +8,7 @@ import { uniformFloat64 } from './uniform.ts';
  * random. A cut is either a carrier loss or silent. STP treats a silent cut as the loss of a switch, so both ends
  * forward when the link returns. Returns the scenario's path.
  */
-export function writeRing(directory: string, seed: number, rate = '100mbit'): string {
+export function writeStpRingScenario(directory: string, seed: number, rate = '100mbit'): string {
   const generator = xoroshiro128plus(seed);
   // Skip the first numbers, which are similar for consecutive seeds.
   for (let n = 0; n < 20; n++) generator.next();
@@ -19,9 +19,9 @@ export function writeRing(directory: string, seed: number, rate = '100mbit'): st
     randomBelow(2) === 0 ? ([200, 2000, 1500] as const) : ([100, 600, 400] as const);
   const switches = Array.from({ length: size }, (_, i) => `sw${i + 1}`);
   const bridge = `bridge stp_state 1 hello_time ${hello} max_age ${maxAge} forward_delay ${delay}`;
-  const host = [0, 1 + randomBelow(size - 1)];
+  const hostSwitchIndexes = [0, 1 + randomBelow(size - 1)];
   const nodes = switches.map((name, i) => {
-    const ports = ['eth1', 'eth2', ...(host.includes(i) ? ['eth3'] : [])];
+    const ports = ['eth1', 'eth2', ...(hostSwitchIndexes.includes(i) ? ['eth3'] : [])];
     const exec = [
       `ip link add br0 type ${bridge}`,
       ...ports.map((port) => `ip link set ${port} master br0`),
@@ -29,28 +29,30 @@ export function writeRing(directory: string, seed: number, rate = '100mbit'): st
     ];
     return `    ${name}: { exec: ${JSON.stringify(exec)} }`;
   });
-  const hosts = host.map(
+  const hosts = hostSwitchIndexes.map(
     (_, i) => `    h${i + 1}: { exec: [ip address add 10.50.0.${i + 1}/24 dev eth1] }`,
   );
-  const cables = switches.map(
+  const ringLinks = switches.map(
     (name, i) =>
       `    - { endpoints: ['${name}:eth1', '${switches[(i + 1) % size]}:eth2'], vars: { chaos: { rate: ${rate} } } }`,
   );
-  const drops = host.map((at, i) => `    - endpoints: [${switches[at]}:eth3, h${i + 1}:eth1]`);
+  const hostLinks = hostSwitchIndexes.map(
+    (at, i) => `    - endpoints: [${switches[at]}:eth3, h${i + 1}:eth1]`,
+  );
   const lab = ['name: ring', 'topology:', '  defaults: { kind: linux, image: alpine }', '  nodes:'];
   writeFileSync(
     join(directory, 'ring.clab.yml'),
-    `${[...lab, ...nodes, ...hosts, '  links:', ...cables, ...drops].join('\n')}\n`,
+    `${[...lab, ...nodes, ...hosts, '  links:', ...ringLinks, ...hostLinks].join('\n')}\n`,
   );
   const steps = Array.from({ length: 2 + randomBelow(2) }, (_, n) => {
     const fault = randomBelow(4) === 0 ? 'carrier-loss' : 'black-hole';
     const at = n === 0 ? '1s' : `cut${n - 1} + ${1 + randomBelow(40)}s`;
     const timing = n === 0 ? `at: ${at}` : `after: ${at}`;
-    const cable = `${switches[randomBelow(size)]}:eth1`;
+    const linkEndpoint = `${switches[randomBelow(size)]}:eth1`;
     // Half of the cuts are long enough for both ends to start forwarding.
     const forS =
       randomBelow(2) === 0 ? 1 + randomBelow(60) : (maxAge + 2 * delay) / 100 + 1 + randomBelow(10);
-    return `  - { id: cut${n}, ${timing}, for: ${forS}s, ${fault}: { link: '${cable}' } }`;
+    return `  - { id: cut${n}, ${timing}, for: ${forS}s, ${fault}: { link: '${linkEndpoint}' } }`;
   });
   const path = join(directory, 'ring.yml');
   writeFileSync(

@@ -76,7 +76,7 @@ describe('a killed run outside a sandbox', function () {
     machine = await IsolatedMachine.start();
     const file = join(here, '../fault/routing/routing.clab.yml');
     const argv = [process.execPath, main, 'lab', 'up', '--name', 'theirs', file];
-    const [program = '', ...rest] = machine.enter(argv);
+    const [program = '', ...rest] = machine.wrapCommand(argv);
     lab = spawn(program, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
     await waitForOutput(lab.stderr, /ready\./);
     router = findRouterPid(lab.pid ?? 0);
@@ -120,7 +120,7 @@ describe('a killed run outside a sandbox', function () {
   }
 
   async function assertNothingLeft(group: TestCgroup, when: string): Promise<void> {
-    assert.deepEqual(await group.remaining(), [], when);
+    assert.deepEqual(await group.waitUntilEmpty(), [], when);
     assert.equal(registered(), false, `still registered: ${when}: ${hostLog()}`);
     for (let waitedMs = 0; ; waitedMs += 200) {
       const change = difference(before, await state());
@@ -137,7 +137,9 @@ describe('a killed run outside a sandbox', function () {
     mkdirSync(directory, { mode: 0o700 });
     const program = join(here, 'programs/faults-outside.mjs');
     const run = [process.execPath, program, 'runner', distDirectory(), machine.innerPath('run')];
-    const argv = group.enter(machine.enter([...run, registry(), String(router), String(seed)]));
+    const argv = group.wrapCommand(
+      machine.wrapCommand([...run, registry(), String(router), String(seed)]),
+    );
     const [command = '', ...rest] = argv;
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
     let output = '';
@@ -201,7 +203,7 @@ describe('a killed run outside a sandbox', function () {
   it('has a watchdog that survives terminal signals and then cleans up', async () => {
     const run = await startRun(1);
     const watchdog = readProcess(run.pids.watchdog);
-    assert.equal(watchdog?.session, run.pids.watchdog);
+    assert.equal(watchdog?.sessionId, run.pids.watchdog);
     for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
       process.kill(run.pids.watchdog, signal);
     }
@@ -214,7 +216,7 @@ describe('a killed run outside a sandbox', function () {
 
   /** Cleans up after all processes were killed: a dry run, a real run, and a last run that must find nothing. */
   function cleanUp(run: StartedRun, when: string): void {
-    while (run.group.members().some((pid) => Object.values(run.pids).includes(pid)));
+    while (run.group.listPids().some((pid) => Object.values(run.pids).includes(pid)));
     const dryRunOutput = cleanup('--dry-run');
     const steps = dryRunOutput.split('\n').filter((line) => line.startsWith('would undo'));
     const text = cleanup();
@@ -226,7 +228,7 @@ describe('a killed run outside a sandbox', function () {
   }
 
   function cleanup(...options: readonly string[]): string {
-    const argv = machine.enter([process.execPath, main, 'cleanup', ...options]);
+    const argv = machine.wrapCommand([process.execPath, main, 'cleanup', ...options]);
     const [program = '', ...rest] = argv;
     const { status, stdout, stderr } = spawnSync(program, rest, { encoding: 'utf8' });
     assert.equal(status, 0, stdout + stderr);

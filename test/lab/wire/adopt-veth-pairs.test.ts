@@ -14,7 +14,9 @@ describe('the link namespace with externally created veth pairs', function () {
 
   beforeEach(async () => {
     lab = await LinkLab.start();
-    await lab.linkNamespace.addWires(ENDS.map((ends) => createExternalPairs(lab.spec(...ends))));
+    await lab.linkNamespace.addWires(
+      ENDS.map((ends) => createExternalPairs(lab.buildWireSpec(...ends))),
+    );
   });
 
   afterEach(async () => {
@@ -30,7 +32,7 @@ describe('the link namespace with externally created veth pairs', function () {
   function createExternalPairs(spec: WireSpec): WireSpec {
     const end = (side: WireEndSpec): WireEndSpec => {
       const device = `c${side.node}${side.interface}`;
-      const host = `/proc/${String(process.pid)}/fd/${String(lab.node('host'))}`;
+      const host = `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd('host'))}`;
       const nodeEnd = [
         side.interface,
         'index',
@@ -41,7 +43,7 @@ describe('the link namespace with externally created veth pairs', function () {
       const peer = ['peer', 'name', device, 'netns', host];
       lab.ip(side.node, 'link', 'add', ...nodeEnd, 'type', 'veth', ...peer);
       lab.ip(side.node, 'link', 'set', side.interface, 'up');
-      return { ...side, hostEnd: { netnsFd: lab.node('host'), device } };
+      return { ...side, hostEnd: { netnsFd: lab.getNodeNetnsFd('host'), device } };
     };
     return { ...spec, a: end(spec.a), b: end(spec.b) };
   }

@@ -31,7 +31,7 @@ describe('direct wires', function () {
     lab = await LinkLab.start();
     connectNodes('n1', 'n2');
     untouched = snapshot();
-    await lab.linkNamespace.addWires([{ ...lab.spec('l1', 'n1', 'n2'), isDirect: true }]);
+    await lab.linkNamespace.addWires([{ ...lab.buildWireSpec('l1', 'n1', 'n2'), isDirect: true }]);
   });
 
   afterEach(async () => {
@@ -41,7 +41,7 @@ describe('direct wires', function () {
   /** Connects two nodes as containerlab does. Both get nftables rules, and `b` gets a root qdisc. */
   function connectNodes(a: string, b: string): void {
     const fd = (name: string): string =>
-      `/proc/${String(process.pid)}/fd/${String(lab.node(name))}`;
+      `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd(name))}`;
     const peer = ['peer', 'name', 'eth1', 'netns', fd(b)];
     lab.ip(a, 'link', 'add', 'eth1', 'type', 'veth', ...peer);
     for (const [node, address] of [
@@ -132,7 +132,7 @@ print(s.connect_ex(("10.0.0.2", 9)))`;
     const frames = [bpdu(), arp(1, '10.0.0.1', '10.0.0.2'), ipv4(112, Buffer.alloc(20)), ipv4(17, udp(1, 2))]; // prettier-ignore
     const seen = async (stage: 'in' | 'out', count: number, from: number): Promise<Buffer[]> => {
       const found: Buffer[] = [];
-      await lab.until(
+      await lab.waitForReport(
         `${String(count)} frames ${stage}`,
         (report) => {
           if (report.type !== 'frame' || report.stage !== stage) return undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { LinkLab } from './link-lab.ts';
-import { STORM_SOURCE, type DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
+import { STORM_MAC_PREFIX, type DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
 
 const AB = { link: 'l1', direction: 'a>b', fault: 'f' } as const;
 const DESTINATION = '02:00:00:00:00:0b';
@@ -12,7 +12,7 @@ function hex(source: string): string {
 const send = (overrides: Partial<DesiredEffect & { kind: 'send' }> = {}): DesiredEffect => ({
   ...AB,
   kind: 'send',
-  frames: [{ hex: hex(`${STORM_SOURCE}:00:00:01`), bytes: 100 }],
+  frames: [{ hex: hex(`${STORM_MAC_PREFIX}:00:00:01`), bytes: 100 }],
   perSecond: 2000,
   countAt: 14,
   mostAmplified: 10,
@@ -28,8 +28,8 @@ describe('frame injection', function () {
   beforeEach(async () => {
     lab = await LinkLab.start();
     await lab.linkNamespace.addWires([
-      lab.spec('l1', 'n1', 'n2'),
-      lab.spec('l2', 'n1:eth2', 'n2:eth2'),
+      lab.buildWireSpec('l1', 'n1', 'n2'),
+      lab.buildWireSpec('l2', 'n1:eth2', 'n2:eth2'),
     ]);
   });
   afterEach(() => lab.close());
@@ -51,7 +51,11 @@ describe('frame injection', function () {
     const from = lab.reports.length;
     lab.linkNamespace.schedule({ id: 'on', atNs, effects });
     lab.linkNamespace.schedule({ id: 'off', atNs: atNs + forNs, effects: [] });
-    await lab.until('off', (r) => (r.type === 'boundary' && r.id === 'off' ? r : undefined), from);
+    await lab.waitForReport(
+      'off',
+      (r) => (r.type === 'boundary' && r.id === 'off' ? r : undefined),
+      from,
+    );
     const verification = lab.reports
       .slice(from)
       .find((r) => r.type === 'dose' && (r.quantity === 'sent' || r.quantity === 'joined'));
@@ -85,7 +89,7 @@ describe('frame injection', function () {
     const [offered, accepted] = await storm([rate, send({ perSecond: 20_000 })], 200e6);
     assert.equal(offered, 4000);
     assert.ok(accepted < 1000, String(accepted));
-    await lab.until('arrived', () => (received('n2', 'eth1').packets - before === accepted ? true : undefined)); // prettier-ignore
+    await lab.waitForReport('arrived', () => (received('n2', 'eth1').packets - before === accepted ? true : undefined)); // prettier-ignore
   });
 
   it('also delivers frames at a joined port', async () => {
@@ -95,7 +99,7 @@ describe('frame injection', function () {
     for (let k = 0; k < 3; k++) lab.sendFrame('n1', 'eth1', Buffer.from(hex('02:00:00:00:00:0a') + '00'.repeat(46), 'hex')); // prettier-ignore
     const reports = lab.reports.length;
     await lab.applyBoundary('off', []);
-    const verification = await lab.until(
+    const verification = await lab.waitForReport(
       'a verification report',
       (r) => (r.type === 'dose' ? r : undefined),
       reports,
@@ -125,21 +129,21 @@ describe('frame injection', function () {
         link, direction, fault: 'slow', kind: 'impair', match: {}, impairment: { rateBitPerSec: 1e6, limitPackets: 20 },
       })),
     ); // prettier-ignore
-    const frames = [{ hex: hex(`${STORM_SOURCE}:00:00:01`).replace(/^.{12}/, 'f'.repeat(12)), bytes: 100 }]; // prettier-ignore
+    const frames = [{ hex: hex(`${STORM_MAC_PREFIX}:00:00:01`).replace(/^.{12}/, 'f'.repeat(12)), bytes: 100 }]; // prettier-ignore
     lab.linkNamespace.watchTraffic(100e6);
     const from = lab.reports.length;
     await lab.applyBoundary('storm', [...slow, send({ perSecond: 20, frames })]);
-    const aborted = await lab.until('abort', (r) => (r.type === 'storm-aborted' ? r : undefined), from); // prettier-ignore
+    const aborted = await lab.waitForReport('abort', (r) => (r.type === 'storm-aborted' ? r : undefined), from); // prettier-ignore
     assert.deepEqual([aborted.fault, aborted.link, aborted.most], ['f', 'l1', 10]);
     assert.ok(aborted.amplification > 10);
     // No frames are looping anymore.
     const quiet = lab.reports.length;
-    const counts = await lab.until(
+    const counts = await lab.waitForReport(
       'traffic',
       (r) => (r.type === 'traffic' && r.tNs > aborted.tNs + 300e6 ? r : undefined),
       quiet,
     );
-    const later = await lab.until(
+    const later = await lab.waitForReport(
       'traffic',
       (r) => (r.type === 'traffic' && r.tNs > counts.tNs ? r : undefined),
       quiet,

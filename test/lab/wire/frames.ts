@@ -3,16 +3,16 @@
  * verifies them.
  */
 
-const SOURCE = Buffer.from('02000000000a', 'hex');
+const SOURCE_MAC = Buffer.from('02000000000a', 'hex');
 
 function u16(value: number): Buffer {
   return Buffer.of(value >> 8, value & 0xff);
 }
 
-export function ether(destination: string, type: number, payload: Buffer): Buffer {
+export function ethernetFrame(destination: string, type: number, payload: Buffer): Buffer {
   const frame = Buffer.concat([
     Buffer.from(destination.replaceAll(':', ''), 'hex'),
-    SOURCE,
+    SOURCE_MAC,
     u16(type),
     payload,
   ]);
@@ -26,11 +26,11 @@ export function withSourceMac(source: string, frame: Buffer): Buffer {
   return other;
 }
 
-function v4(address: string): Buffer {
+function ipv4Bytes(address: string): Buffer {
   return Buffer.from(address.split('.').map(Number));
 }
 
-function v6(last: number): Buffer {
+function ipv6Bytes(last: number): Buffer {
   const address = Buffer.alloc(16);
   address.writeUInt16BE(0xfd00, 0);
   address.writeUInt8(last, 15);
@@ -41,37 +41,43 @@ export function ipv4(
   protocol: number,
   payload: Buffer,
   source = '10.0.0.1',
-  to = '10.0.0.2',
+  destination = '10.0.0.2',
 ): Buffer {
   const header = Buffer.alloc(20);
   header.writeUInt8(0x45, 0);
   header.writeUInt16BE(20 + payload.length, 2);
   header.writeUInt8(64, 8);
   header.writeUInt8(protocol, 9);
-  v4(source).copy(header, 12);
-  v4(to).copy(header, 16);
-  return ether('02:00:00:00:00:0b', 0x0800, Buffer.concat([header, payload]));
+  ipv4Bytes(source).copy(header, 12);
+  ipv4Bytes(destination).copy(header, 16);
+  return ethernetFrame('02:00:00:00:00:0b', 0x0800, Buffer.concat([header, payload]));
 }
 
-export function ipv6(next: number, payload: Buffer): Buffer {
+export function ipv6(nextHeader: number, payload: Buffer): Buffer {
   const header = Buffer.alloc(40);
   header.writeUInt8(0x60, 0);
   header.writeUInt16BE(payload.length, 4);
-  header.writeUInt8(next, 6);
+  header.writeUInt8(nextHeader, 6);
   header.writeUInt8(64, 7);
-  v6(1).copy(header, 8);
-  v6(2).copy(header, 24);
-  return ether('02:00:00:00:00:0b', 0x86dd, Buffer.concat([header, payload]));
+  ipv6Bytes(1).copy(header, 8);
+  ipv6Bytes(2).copy(header, 24);
+  return ethernetFrame('02:00:00:00:00:0b', 0x86dd, Buffer.concat([header, payload]));
 }
 
-export function udp(sourcePort: number, to: number, bytes = 20): Buffer {
-  return Buffer.concat([u16(sourcePort), u16(to), u16(8 + bytes), u16(0), Buffer.alloc(bytes)]);
+export function udp(sourcePort: number, destinationPort: number, bytes = 20): Buffer {
+  return Buffer.concat([
+    u16(sourcePort),
+    u16(destinationPort),
+    u16(8 + bytes),
+    u16(0),
+    Buffer.alloc(bytes),
+  ]);
 }
 
-export function tcp(sourcePort: number, to: number, flags = 0): Buffer {
+export function tcp(sourcePort: number, destinationPort: number, flags = 0): Buffer {
   const header = Buffer.alloc(20);
   header.writeUInt16BE(sourcePort, 0);
-  header.writeUInt16BE(to, 2);
+  header.writeUInt16BE(destinationPort, 2);
   header.writeUInt8(0x50, 12);
   header.writeUInt8(flags, 13);
   return header;
@@ -81,16 +87,20 @@ export function arp(
   operation: number,
   sender: string,
   target: string,
-  to = 'ff:ff:ff:ff:ff:ff',
+  destinationMac = 'ff:ff:ff:ff:ff:ff',
 ): Buffer {
   const head = Buffer.from('0001080006040000', 'hex');
   head.writeUInt16BE(operation, 6);
-  return ether(to, 0x0806, Buffer.concat([head, SOURCE, v4(sender), Buffer.alloc(6), v4(target)]));
+  return ethernetFrame(
+    destinationMac,
+    0x0806,
+    Buffer.concat([head, SOURCE_MAC, ipv4Bytes(sender), Buffer.alloc(6), ipv4Bytes(target)]),
+  );
 }
 
 /** Builds a BPDU: an 802.2 LLC frame with DSAP and SSAP 0x42. */
 export function bpdu(): Buffer {
-  return ether(
+  return ethernetFrame(
     '01:80:c2:00:00:00',
     38,
     Buffer.concat([Buffer.from('424203', 'hex'), Buffer.alloc(35)]),

@@ -29,8 +29,8 @@ const SO_RCVBUFFORCE = 33;
 
 function newNamespace(): NamespaceFds {
   return createNamespaces({ files: false, pid: false }, () => {
-    for (const which of ['all', 'default']) {
-      writeFileSync(`/proc/sys/net/ipv6/conf/${which}/disable_ipv6`, '1');
+    for (const scope of ['all', 'default']) {
+      writeFileSync(`/proc/sys/net/ipv6/conf/${scope}/disable_ipv6`, '1');
     }
     return undefined;
   });
@@ -64,21 +64,21 @@ export class LinkLab {
     });
   }
 
-  node(name: string): number {
+  getNodeNetnsFd(name: string): number {
     const fds = this.#nodes.get(name) ?? newNamespace();
     this.#nodes.set(name, fds);
     return fds.net;
   }
 
   /** Releases a node's namespace. The kernel removes it when the last reference is gone. */
-  dropNode(name: string): void {
+  releaseNode(name: string): void {
     const fds = this.#nodes.get(name);
     this.#nodes.delete(name);
     if (fds !== undefined) closeNamespaces(fds);
   }
 
   in<T>(name: string, body: () => T): T {
-    return inNetns(this.node(name), body);
+    return inNetns(this.getNodeNetnsFd(name), body);
   }
 
   ip(node: string, ...args: string[]): string {
@@ -92,11 +92,11 @@ export class LinkLab {
   }
 
   /** Builds a link between two endpoints, such as 'n1' and 'n2:eth2'. The default interface is eth1. */
-  spec(link: string, a: string, b: string): WireSpec {
+  buildWireSpec(link: string, a: string, b: string): WireSpec {
     const end = (node: string, octet: string): WireSpec['a'] => {
       const [name = '', iface = 'eth1'] = node.split(':');
       const mac = `aa:c1:ab:00:${octet}:0${link.slice(-1)}`;
-      return { node: name, interface: iface, mac, mtu: 1500, netnsFd: this.node(name) };
+      return { node: name, interface: iface, mac, mtu: 1500, netnsFd: this.getNodeNetnsFd(name) };
     };
     return {
       link,
@@ -108,15 +108,15 @@ export class LinkLab {
   }
 
   /** Waits for the first past or future report for which `select` returns a value. */
-  async until<T>(
+  async waitForReport<T>(
     description: string,
     select: (report: LinkNamespaceReport) => T | undefined,
     from = 0,
   ): Promise<T> {
     const deadline = Date.now() + REPORT_TIMEOUT_MS;
-    for (let at = from; ;) {
-      for (; at < this.reports.length; at++) {
-        const report = this.reports[at];
+    for (let index = from; ;) {
+      for (; index < this.reports.length; index++) {
+        const report = this.reports[index];
         if (report?.type === 'error') throw new Error(report.message);
         const found = report === undefined ? undefined : select(report);
         if (found !== undefined) return found;
@@ -157,7 +157,7 @@ export class LinkLab {
   ): Promise<BoundaryReport> {
     const from = this.reports.length;
     this.linkNamespace.schedule({ id, atNs: 0, effects });
-    return this.until(
+    return this.waitForReport(
       `boundary ${id}`,
       (report) => (report.type === 'boundary' && report.id === id ? report : undefined),
       from,
@@ -170,12 +170,12 @@ export class LinkLab {
       const fd = libc.socket(2, 2 | 0o2004000, 0);
       libc.setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, int32(8 << 20), 4);
       libc.setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, int32(1), 4);
-      libc.bind(fd, inet(address, port), 16);
+      libc.bind(fd, encodeSockaddrIn(address, port), 16);
       return fd;
     });
     const send = this.in(from, () => {
       const fd = libc.socket(2, 2 | 0o2004000, 0);
-      libc.connect(fd, inet(address, port), 16);
+      libc.connect(fd, encodeSockaddrIn(address, port), 16);
       return fd;
     });
     this.#sockets.push(receive, send);
@@ -185,7 +185,7 @@ export class LinkLab {
   /** Stops a stream and waits for its final report. Packets still in flight are missing from it, but are not lost. */
   async stopStream(id: string): Promise<void> {
     this.linkNamespace.stopStream(id);
-    await this.until(`the end of ${id}`, (report) =>
+    await this.waitForReport(`the end of ${id}`, (report) =>
       report.type === 'stream' && report.id === id && report.isLast ? true : undefined,
     );
   }
@@ -215,7 +215,7 @@ export class LinkLab {
   async close(): Promise<void> {
     await this.linkNamespace.close();
     for (const fd of this.#sockets) libc.close(fd);
-    for (const name of [...this.#nodes.keys()]) this.dropNode(name);
+    for (const name of [...this.#nodes.keys()]) this.releaseNode(name);
     closeNamespaces(this.#linkNamespaceFds);
   }
 }
@@ -226,7 +226,7 @@ function int32(value: number): Buffer {
   return out;
 }
 
-function inet(address: string, port: number): Buffer {
+function encodeSockaddrIn(address: string, port: number): Buffer {
   const out = Buffer.alloc(16);
   out.writeUInt16LE(2, 0);
   out.writeUInt16BE(port, 2);

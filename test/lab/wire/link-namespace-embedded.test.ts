@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bernoulli, fourState, gilbertElliott, type LossChain } from './markov.ts';
 import type { VerificationReport } from './link-lab.ts';
 import { runInEmbeddedKernel } from './run-in-embedded-kernel.ts';
-import { assertDelays, assertLosses, JITTERS, JITTERS_NS } from './statistics.ts';
+import { assertDelays, assertLosses, JITTER_QUANTILES, JITTERS_NS } from './statistics.ts';
 
 interface StreamResult {
   readonly sent: number;
@@ -75,9 +75,9 @@ describe('the link namespace with netem in the embedded kernel', function () {
     });
   }
 
-  for (const [name, quantile] of Object.entries(JITTERS)) {
+  for (const [name, quantile] of Object.entries(JITTER_QUANTILES)) {
     it(`matches the theoretical mean and quantiles of the delay within 1% over 10,000 packets: ${name}`, () => {
-      const jitterNs = JITTERS_NS[name as keyof typeof JITTERS];
+      const jitterNs = JITTERS_NS[name as keyof typeof JITTER_QUANTILES];
       const { delaysNs, lost, reordered } = resultFor(name);
       assert.ok(delaysNs.length >= 10_000);
       assert.deepEqual([lost, reordered], [0, 0]);

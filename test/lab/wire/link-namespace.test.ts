@@ -19,7 +19,7 @@ describe('the link namespace', function () {
 
   beforeEach(async () => {
     lab = await LinkLab.start();
-    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
   });
 
   afterEach(async () => {
@@ -50,7 +50,7 @@ describe('the link namespace', function () {
   }
 
   async function streamUntil(id: string, count: number): Promise<void> {
-    await lab.until(`${String(count)} of ${id}`, (report) =>
+    await lab.waitForReport(`${String(count)} of ${id}`, (report) =>
       report.type === 'stream' && report.id === id && report.firstSequence >= count
         ? true
         : undefined,
@@ -128,15 +128,17 @@ describe('the link namespace', function () {
   it('cuts one direction and counts exactly the dropped packets', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
+    await lab.waitForReport('the first stream report', (r) =>
+      r.type === 'stream' ? true : undefined,
+    );
     const closed = await lab.applyBoundary('cut', [CUT]);
     assert.match(closed.readBacks[0]?.readBack ?? '', /^counter name "c_w1a_f"; drop$/);
-    await lab.until('packets sent during the cut', (r) =>
+    await lab.waitForReport('packets sent during the cut', (r) =>
       r.type === 'stream' && r.sentNs.some((ns) => ns > closed.toNs + 50e6) ? true : undefined,
     );
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
-    const verification = await lab.until(
+    const verification = await lab.waitForReport(
       'a verification report',
       (r) => (r.type === 'dose' ? r : undefined),
       from,
@@ -161,7 +163,7 @@ describe('the link namespace', function () {
     const { sent, received } = lab.stream('b');
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
-    const verification = await lab.until(
+    const verification = await lab.waitForReport(
       'a verification report',
       (r) => (r.type === 'dose' ? r : undefined),
       from,
@@ -178,7 +180,9 @@ describe('the link namespace', function () {
   it('applies 200 boundaries without a packet on the wrong side of any', async () => {
     addAddresses();
     startStream('b', 1e6);
-    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
+    await lab.waitForReport('the first stream report', (r) =>
+      r.type === 'stream' ? true : undefined,
+    );
     const t0 = lab.linkNamespace.now() + 20e6;
     for (let k = 0; k < 200; k++) {
       lab.linkNamespace.schedule({
@@ -187,7 +191,7 @@ describe('the link namespace', function () {
         effects: k % 2 === 0 ? [CUT] : [],
       });
     }
-    await lab.until('the last boundary', (r) =>
+    await lab.waitForReport('the last boundary', (r) =>
       r.type === 'boundary' && r.id === 'e199' ? r : undefined,
     );
     const seen = lab.stream('b').sent.length;
@@ -203,12 +207,12 @@ describe('the link namespace', function () {
 
   it('recreates a wire whose end was deleted in the node', async () => {
     lab.ip('n1', 'link', 'del', 'eth1');
-    await lab.until('the deleted interface', (r) =>
+    await lab.waitForReport('the deleted interface', (r) =>
       r.type === 'link' && r.node === 'n1' && r.gone ? true : undefined,
     );
     await lab.carrier('n2', false);
     await lab.applyBoundary('cut', [CUT]);
-    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
     addAddresses();
     // The cut was applied while the wire was missing, and is still active.
@@ -225,12 +229,12 @@ describe('the link namespace', function () {
 
   it('recreates the wires of a restarted node', async () => {
     lab.linkNamespace.setNodeAlive('n2', false);
-    lab.dropNode('n2');
+    lab.releaseNode('n2');
     await lab.carrier('n1', false);
     // The kernel removes a namespace and its veth pair asynchronously.
     await waitUntilGone(() => lab.runInLinkNamespace('ip', '-o', 'link').includes('w1b'));
     lab.linkNamespace.setNodeAlive('n2', true);
-    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
     await lab.carrier('n2', true);
     addAddresses();
     assert.match(
@@ -242,7 +246,7 @@ describe('the link namespace', function () {
   it('captures only control frames, at both ends of the wire', async () => {
     addAddresses();
     lab.in('n1', () => runPing('10.0.0.2'));
-    await lab.until('the reply leaving the wire', (r) =>
+    await lab.waitForReport('the reply leaving the wire', (r) =>
       r.type === 'frame' && r.direction === 'b>a' && r.stage === 'out' ? true : undefined,
     );
     const frames = lab.reports.filter((r) => r.type === 'frame');
@@ -265,27 +269,27 @@ describe('the link namespace', function () {
     lab.ip('n1', 'link', 'add', 'br0', 'type', 'bridge', 'stp_state', '1');
     lab.ip('n1', 'link', 'set', 'eth1', 'master', 'br0');
     lab.ip('n1', 'link', 'set', 'br0', 'up');
-    const port = await lab.until('listening', (r) =>
+    const port = await lab.waitForReport('listening', (r) =>
       r.type === 'link' && r.interface === 'eth1' && r.portState === 1 ? r : undefined,
     );
     assert.equal(port.bridge, 'br0');
     lab.ip('n1', 'link', 'set', 'eth1', 'nomaster');
     const from = lab.reports.length;
-    await lab.until(
+    await lab.waitForReport(
       'no port',
       () => (lab.link('n1')?.bridge === null ? true : undefined),
       from - 1,
     );
     addAddresses();
-    const added = await lab.until('address', (r) => (r.type === 'address' ? r : undefined));
+    const added = await lab.waitForReport('address', (r) => (r.type === 'address' ? r : undefined));
     assert.deepEqual([added.address, added.present], ['10.0.0.1/24', true]);
     lab.ip('n1', 'addr', 'del', '10.0.0.1/24', 'dev', 'eth1');
-    await lab.until('removed', (r) => (r.type === 'address' && !r.present ? r : undefined));
+    await lab.waitForReport('removed', (r) => (r.type === 'address' && !r.present ? r : undefined));
   });
 
   it('reports a failed command and keeps working', async () => {
     await assert.rejects(
-      lab.linkNamespace.addWires([{ ...lab.spec('l2', 'n1:eth1', 'n2:eth2') }]),
+      lab.linkNamespace.addWires([{ ...lab.buildWireSpec('l2', 'n1:eth1', 'n2:eth2') }]),
       /EEXIST/,
     );
     await lab.applyBoundary('after the error', [CUT]);

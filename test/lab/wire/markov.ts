@@ -55,7 +55,7 @@ export function fourState(parameters: {
   };
 }
 
-function step(distribution: readonly number[], { next }: LossChain): number[] {
+function advanceChain(distribution: readonly number[], { next }: LossChain): number[] {
   return distribution.map((_, to) =>
     distribution.reduce((sum, probability, from) => sum + probability * (next[from]?.[to] ?? 0), 0),
   );
@@ -63,9 +63,9 @@ function step(distribution: readonly number[], { next }: LossChain): number[] {
 
 const ITERATIONS = 2000;
 
-function stationary(chain: LossChain): readonly number[] {
+function stationaryDistribution(chain: LossChain): readonly number[] {
   let distribution: readonly number[] = chain.lost.map((_, state) => (state === 0 ? 1 : 0));
-  for (let k = 0; k < ITERATIONS; k++) distribution = step(distribution, chain);
+  for (let k = 0; k < ITERATIONS; k++) distribution = advanceChain(distribution, chain);
   return distribution;
 }
 
@@ -77,34 +77,34 @@ const lossProbability = (distribution: readonly number[], { lost }: LossChain): 
 
 /** Returns the loss ratio, and its standard error over `n` consecutive frames. */
 export function meanAndError(chain: LossChain, n: number): { mean: number; error: number } {
-  const steadyState = stationary(chain);
+  const steadyState = stationaryDistribution(chain);
   const mean = lossProbability(steadyState, chain);
   // Sum the autocovariances by following the lost states for k steps.
-  let now: readonly number[] = steadyState.map((probability, state) =>
+  let lostDistribution: readonly number[] = steadyState.map((probability, state) =>
     chain.lost[state] === true ? probability : 0,
   );
   let variance = mean * (1 - mean);
   for (let k = 1; k < ITERATIONS; k++) {
-    now = step(now, chain);
-    variance += 2 * (lossProbability(now, chain) - mean * mean);
+    lostDistribution = advanceChain(lostDistribution, chain);
+    variance += 2 * (lossProbability(lostDistribution, chain) - mean * mean);
   }
   return { mean, error: Math.sqrt(variance / n) };
 }
 
 /** Returns the probabilities of runs of 1, 2, ... consecutive lost frames, or of passed frames. */
 export function runLengths(chain: LossChain, lost: boolean, maxLength = 400): readonly number[] {
-  const inside = (distribution: readonly number[]): number[] =>
+  const restrictToRunStates = (distribution: readonly number[]): number[] =>
     distribution.map((probability, state) => (chain.lost[state] === lost ? probability : 0));
   const sum = (distribution: readonly number[]): number =>
     distribution.reduce((all, probability) => all + probability, 0);
-  const outside = stationary(chain).map((probability, state) =>
+  const otherStates = stationaryDistribution(chain).map((probability, state) =>
     chain.lost[state] === lost ? 0 : probability,
   );
-  let distribution = inside(step(outside, chain));
+  let distribution = restrictToRunStates(advanceChain(otherStates, chain));
   const starts = sum(distribution);
   const lengths: number[] = [];
   for (let k = 0; k < maxLength; k++) {
-    const continuing = inside(step(distribution, chain));
+    const continuing = restrictToRunStates(advanceChain(distribution, chain));
     lengths.push((sum(distribution) - sum(continuing)) / starts);
     distribution = continuing;
   }

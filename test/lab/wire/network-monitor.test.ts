@@ -38,7 +38,7 @@ describe('NetworkMonitor', function () {
         socket,
         now: () => ++now,
         report: (report) => reports.push(report),
-        onInterface: () => undefined,
+        onInterfaceChange: () => undefined,
         // This holds about a dozen messages.
         bufferBytes: 8192,
       });

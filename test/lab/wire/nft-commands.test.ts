@@ -4,7 +4,7 @@ import { listFaultCounters } from '../../../src/wire/rules/fault-counters.ts';
 import type { WireDevices } from '../../../src/wire/rules/nft-commands.ts';
 import { nodeRuleset } from '../../../src/wire/rules/node-ruleset.ts';
 import { FaultRules } from '../../../src/wire/rules/fault-rules.ts';
-import type { SteeredState } from '../../../src/desired-state/steering.ts';
+import type { LinkDirectionState } from '../../../src/desired-state/steering.ts';
 import { NetnsHandles, type NetnsHandle } from '../../../src/wire/links/netns-handle.ts';
 import { assignClassBits } from '../../../src/desired-state/steering.ts';
 import { PROTOCOL_CLASSES } from '../../../src/desired-state/desired-effect.ts';
@@ -14,12 +14,23 @@ import type {
   ProtocolClass,
   DesiredEffect,
 } from '../../../src/desired-state/desired-effect.ts';
-import { arp, bpdu, ether, withSourceMac, ipv4, ipv6, mld, ospf, tcp, udp } from './frames.ts';
+import {
+  arp,
+  bpdu,
+  ethernetFrame,
+  withSourceMac,
+  ipv4,
+  ipv6,
+  mld,
+  ospf,
+  tcp,
+  udp,
+} from './frames.ts';
 import { SingleWireNamespace } from './single-wire-namespace.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
 
-function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredState> {
+function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
     [...composeStates(effects)].map(([key, state]) => [
       key,
@@ -36,9 +47,9 @@ const llc = (header: string): Buffer =>
 /** Sample frames, each with the protocol classes that it belongs to. */
 const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly ProtocolClass[]])[] = [
   ['BPDU', bpdu(), ['bpdu', 'multicast']],
-  ['provider bridge BPDU', ether('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
-  ['PVST+', ether('01:00:0c:cc:cc:cd', 50, Buffer.from('aaaa0300000c010b', 'hex')), ['bpdu', 'multicast']],
-  ['LLDP for the nearest customer bridge', ether('01:80:c2:00:00:00', 0x88cc, Buffer.alloc(46)), ['multicast']],
+  ['provider bridge BPDU', ethernetFrame('01:80:c2:00:00:08', 38, bpdu().subarray(14)), ['bpdu', 'multicast']],
+  ['PVST+', ethernetFrame('01:00:0c:cc:cc:cd', 50, Buffer.from('aaaa0300000c010b', 'hex')), ['bpdu', 'multicast']],
+  ['LLDP for the nearest customer bridge', ethernetFrame('01:80:c2:00:00:00', 0x88cc, Buffer.alloc(46)), ['multicast']],
   ['VRRP with an authentication header', frame4(Buffer.concat([Buffer.of(112, 4), Buffer.alloc(42)]), 51), ['vrrp', 'ipv4']],
   ['IPsec with an authentication header', frame4(Buffer.concat([Buffer.of(6, 4), Buffer.alloc(42)]), 51), ['ipv4']],
   ['VRRP for IPv4', frame4(Buffer.alloc(20), 112), ['vrrp', 'ipv4']],
@@ -76,12 +87,12 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['DNS response over TCP', frame4(tcp(53, 40000), 6), ['dns', 'tcp', 'ipv4']],
   ['VXLAN', frame4(udp(49152, 4789), 17), ['vxlan', 'udp', 'ipv4']],
   ['VXLAN on the Linux default port', frame4(udp(49152, 8472), 17), ['vxlan', 'udp', 'ipv4']],
-  ['LACP', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(1, 1, ...Buffer.alloc(108))), ['lacp', 'multicast']],
-  ['Ethernet OAM, another slow protocol', ether('01:80:c2:00:00:02', 0x8809, Buffer.of(3, ...Buffer.alloc(45))), ['multicast']],
-  ['IS-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0383')), ['isis', 'multicast']],
-  ['IS-IS in a jumbo LLC frame', ether('01:80:c2:00:00:15', 0x8870, llc('fefe0383')), ['isis', 'multicast']],
-  ['ES-IS', ether('09:00:2b:00:00:05', 46, llc('fefe0382')), ['multicast']],
-  ['IS-IS payload with another EtherType', ether('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
+  ['LACP', ethernetFrame('01:80:c2:00:00:02', 0x8809, Buffer.of(1, 1, ...Buffer.alloc(108))), ['lacp', 'multicast']],
+  ['Ethernet OAM, another slow protocol', ethernetFrame('01:80:c2:00:00:02', 0x8809, Buffer.of(3, ...Buffer.alloc(45))), ['multicast']],
+  ['IS-IS', ethernetFrame('09:00:2b:00:00:05', 46, llc('fefe0383')), ['isis', 'multicast']],
+  ['IS-IS in a jumbo LLC frame', ethernetFrame('01:80:c2:00:00:15', 0x8870, llc('fefe0383')), ['isis', 'multicast']],
+  ['ES-IS', ethernetFrame('09:00:2b:00:00:05', 46, llc('fefe0382')), ['multicast']],
+  ['IS-IS payload with another EtherType', ethernetFrame('02:00:00:00:00:0b', 0x88b5, llc('fefe0383')), []],
   ['ESP', frame4(Buffer.alloc(24, 1), 50), ['esp', 'ipv4']],
   ['ESP over IPv6', ipv6(50, Buffer.alloc(24, 1)), ['esp', 'ipv6']],
   ['ESP behind an authentication header', frame4(Buffer.concat([Buffer.of(50, 4), Buffer.alloc(42)]), 51), ['esp', 'ipv4']],
@@ -94,9 +105,9 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, classes: readonly
   ['DHCPv6 request', ipv6(17, udp(546, 547)), ['dhcp', 'udp', 'ipv6']],
   ['DHCPv6 reply', ipv6(17, udp(547, 546)), ['dhcp', 'udp', 'ipv6']],
   ['ping', frame4(Buffer.alloc(8), 1), ['icmp', 'ipv4']],
-  ['LLDP', ether('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)), ['multicast']],
-  ['unknown broadcast', ether('ff:ff:ff:ff:ff:ff', 0x88b5, Buffer.alloc(46)), ['broadcast']],
-  ['unknown unicast', ether('02:00:00:00:00:0b', 0x88b5, Buffer.alloc(46)), []],
+  ['LLDP', ethernetFrame('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)), ['multicast']],
+  ['unknown broadcast', ethernetFrame('ff:ff:ff:ff:ff:ff', 0x88b5, Buffer.alloc(46)), ['broadcast']],
+  ['unknown unicast', ethernetFrame('02:00:00:00:00:0b', 0x88b5, Buffer.alloc(46)), []],
 ]; // prettier-ignore
 
 /**
@@ -127,7 +138,7 @@ for (const location of ['the link namespace', 'a node'] as const)
     let rules: FaultRules;
     beforeEach(() => {
       namespace = new SingleWireNamespace();
-      namespace.inside(() => {
+      namespace.runInside(() => {
         handles = new NetnsHandles();
       });
       netns = handles.linkNamespace;
@@ -137,7 +148,7 @@ for (const location of ['the link namespace', 'a node'] as const)
           { name: 'w1a', interface: 'n1' },
           { name: 'w1b', interface: 'n2' },
         ];
-        namespace.inside(() => {
+        namespace.runInside(() => {
           netns.nft.run(nodeRuleset(ends));
         });
       }
@@ -151,7 +162,11 @@ for (const location of ['the link namespace', 'a node'] as const)
     function lookUpDevices(_: string, direction: Direction): WireDevices {
       const [enters, leaves] = direction === 'a>b' ? ['w1a', 'w1b'] : ['w1b', 'w1a'];
       const own = direction === 'a>b' ? 'n1' : 'n2';
-      return { enters, leaves: `"${location === 'a node' ? own : leaves}"`, location: netns.rules };
+      return {
+        ingressDevice: enters,
+        egressDevice: `"${location === 'a node' ? own : leaves}"`,
+        location: netns.ruleLocation,
+      };
     }
 
     const drop = location === 'a node' ? 'fwd to 2147483647' : 'drop';
@@ -159,8 +174,8 @@ for (const location of ['the link namespace', 'a node'] as const)
     /** Switches the rules from one set of effects to another. */
     function change(before: readonly DesiredEffect[], after: readonly DesiredEffect[]): void {
       // Device names are resolved in the thread's current namespace.
-      namespace.inside(() => {
-        rules.change(states(before), states(after));
+      namespace.runInside(() => {
+        rules.applyStates(states(before), states(after));
       });
     }
 
@@ -322,7 +337,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       const chains = (): string[] =>
         [
           ...namespace
-            .run('nft', ['list', 'table', 'netdev', netns.rules.table])
+            .run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table])
             .matchAll(/chain (f_w1a\S*)/gu),
         ].map(([, name = '']) => name);
       rules.warmUp(states(effects).values());
@@ -345,7 +360,7 @@ for (const location of ['the link namespace', 'a node'] as const)
         { ...at, kind: 'drop', fault: 'f', match: {}, ratio: k / 1000 },
       ];
       for (let k = 0; k < 300; k++) change(lossEffects(k), lossEffects(k + 1));
-      const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.rules.table]);
+      const listed = namespace.run('nft', ['list', 'table', 'netdev', netns.ruleLocation.table]);
       assert.equal([...listed.matchAll(/chain f_w1a_/gu)].length, 256);
       assert.match(rules.readBack(at).join(), /numgen random mod 1000000 < 300000 /);
       change(lossEffects(300), lossEffects(1));
@@ -356,7 +371,7 @@ for (const location of ['the link namespace', 'a node'] as const)
       const effects: DesiredEffect[] = [{ ...at, kind: 'cut', fault: 'hole' }];
       change([], effects);
       assert.throws(() => {
-        namespace.inside(() => {
+        namespace.runInside(() => {
           netns.switchChains([
             { from: 'f_w1a', to: null },
             { from: 'f_w1b', to: 'nowhere' },

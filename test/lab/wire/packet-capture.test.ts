@@ -12,7 +12,7 @@ describe('control frame capture', () => {
   let capture: PacketCapture;
   before(() => {
     namespace = new SingleWireNamespace();
-    capture = namespace.inside(
+    capture = namespace.runInside(
       () => new PacketCapture(new TimestampConverter(0), CONTROL_TRAFFIC_FILTER, 1 << 20),
     );
   });
@@ -23,8 +23,8 @@ describe('control frame capture', () => {
 
   function drainCapture(): string[] {
     const all: string[] = [];
-    capture.drain(({ outgoing, bytes }) => {
-      all.push(`${outgoing ? 'out' : 'in'} ${Buffer.from(bytes).toString('hex')}`);
+    capture.drain(({ isOutgoing, bytes }) => {
+      all.push(`${isOutgoing ? 'out' : 'in'} ${Buffer.from(bytes).toString('hex')}`);
     });
     return all;
   }

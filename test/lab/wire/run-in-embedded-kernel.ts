@@ -7,7 +7,7 @@ import { build } from 'esbuild';
 import { startSandbox } from '../../../src/kernel/start-sandbox.ts';
 import { SEED } from '../run/chaos-run.ts';
 
-const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const resolvePath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /**
  * Runs a program from test/lab/wire/programs in the embedded kernel with the warp clock. Returns its printed values by
@@ -19,8 +19,8 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
     writeFileSync(join(runDirectory, 'package.json'), '{"type":"module"}');
     await build({
       entryPoints: {
-        program: at(`programs/${program}`),
-        worker: at('../../../src/wire/namespace/worker.ts'),
+        program: resolvePath(`programs/${program}`),
+        worker: resolvePath('../../../src/wire/namespace/worker.ts'),
       },
       outdir: runDirectory,
       bundle: true,
@@ -40,7 +40,7 @@ export async function runInEmbeddedKernel(program: string): Promise<ReadonlyMap<
       results.set(name, value);
     });
     const { code } = await sandbox.exited;
-    assert.equal(code, 0, sandbox.output());
+    assert.equal(code, 0, sandbox.getRecentOutput());
     return results;
   } finally {
     rmSync(runDirectory, { recursive: true });

@@ -16,7 +16,7 @@ describe('the link namespace with io_uring send chains', function () {
 
   async function start(): Promise<void> {
     lab = await LinkLab.start({ sendAhead: true });
-    await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+    await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
     lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
     lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
     // The first packet must not wait for ARP.
@@ -27,12 +27,14 @@ describe('the link namespace with io_uring send chains', function () {
       id: 'b', sendFd: send, receiveFds: [receive], firstAtNs: lab.linkNamespace.now(), intervalNs: 1e6,
       packet: new Uint8Array(64), sendOffset: 4, receiveOffset: 4, drainEveryNs: 50e6,
     }); // prettier-ignore
-    await lab.until('the first stream report', (r) => (r.type === 'stream' ? true : undefined));
+    await lab.waitForReport('the first stream report', (r) =>
+      r.type === 'stream' ? true : undefined,
+    );
   }
 
   it('never reports a reception before the corresponding send', async () => {
     await start();
-    await lab.until('300', (r) =>
+    await lab.waitForReport('300', (r) =>
       r.type === 'stream' && r.firstSequence >= 300 ? true : undefined,
     );
     await lab.stopStream('b');
@@ -53,7 +55,7 @@ describe('the link namespace with io_uring send chains', function () {
     await new Promise((resolve) => setTimeout(resolve, 100));
     const from = lab.reports.length;
     await lab.applyBoundary('heal', []);
-    const verification = await lab.until(
+    const verification = await lab.waitForReport(
       'a verification report',
       (r) => (r.type === 'dose' ? r : undefined),
       from,

@@ -41,12 +41,12 @@ export class SingleWireNamespace {
   }
 
   /** Calls must not be nested, because leaving always returns to the original namespace. */
-  inside<T>(body: () => T): T {
+  runInside<T>(body: () => T): T {
     return inNetns(this.#fds.net, body);
   }
 
   run(command: string, args: readonly string[], input = ''): string {
-    return this.inside(() => execFileSync(command, args, { encoding: 'utf8', input }));
+    return this.runInside(() => execFileSync(command, args, { encoding: 'utf8', input }));
   }
 
   nft(text: string): void {
@@ -67,17 +67,17 @@ export class SingleWireNamespace {
 
   /** Sends frames from a node end. The veth pair delivers them before the call returns, or soon after. */
   send(device: 'n1' | 'n2', frames: readonly Buffer[]): void {
-    const fd = this.#sockets.get(device) ?? this.#socket(device);
+    const fd = this.#sockets.get(device) ?? this.#openSocket(device);
     for (const frame of frames) libc.send(fd, frame, frame.length, 0);
   }
 
-  #socket(device: string): number {
+  #openSocket(device: string): number {
     const listed = this.run('ip', ['-j', 'link', 'show', device]);
     const [link] = JSON.parse(listed) as { ifindex: number }[];
     const address = Buffer.alloc(20);
     address.writeUInt16LE(17, 0);
     address.writeInt32LE(link?.ifindex ?? -1, 4);
-    const fd = this.inside(() => libc.socket(17, 3, 0));
+    const fd = this.runInside(() => libc.socket(17, 3, 0));
     libc.bind(fd, address, address.length);
     this.#sockets.set(device, fd);
     return fd;

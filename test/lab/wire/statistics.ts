@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { meanAndError, runLengths, type LossChain } from './markov.ts';
 
 /** A two-sided significance level of 2 in a million, because each build of the engine or kernel draws a new sample. */
-const Z = 4.75;
+const Z_CRITICAL = 4.75;
 /** The usual minimum for a chi-square test. */
 const MIN_EXPECTED_PER_BIN = 5;
 
@@ -13,8 +13,8 @@ const MIN_EXPECTED_PER_BIN = 5;
 export function assertLosses(outcomes: string, chain: LossChain): void {
   const { mean, error } = meanAndError(chain, outcomes.length);
   const ratio = outcomes.replaceAll('.', '').length / outcomes.length;
-  const text = `${ratio} lost, expected ${mean.toFixed(4)} ± ${(Z * error).toFixed(4)}`;
-  assert.ok(Math.abs(ratio - mean) < Z * error, text);
+  const text = `${ratio} lost, expected ${mean.toFixed(4)} ± ${(Z_CRITICAL * error).toFixed(4)}`;
+  assert.ok(Math.abs(ratio - mean) < Z_CRITICAL * error, text);
   // The first and last runs are incomplete.
   const runs = (outcomes.match(/x+|\.+/g) ?? []).slice(1, -1);
   for (const outcome of ['x', '.']) {
@@ -56,7 +56,7 @@ function assertDistribution(
 /** Returns the chi-square critical value for a significance level of 1 in a million (Wilson and Hilferty 1931). */
 function chiSquareCritical(degreesOfFreedom: number): number {
   const h = 2 / (9 * degreesOfFreedom);
-  return degreesOfFreedom * (1 - h + Z * Math.sqrt(h)) ** 3;
+  return degreesOfFreedom * (1 - h + Z_CRITICAL * Math.sqrt(h)) ** 3;
 }
 
 /** The tolerance relative to the theoretical mean or quantile. */
@@ -68,16 +68,16 @@ export function assertDelays(delays: readonly number[], quantile: (ratio: number
   const n = sorted.length;
   const theory = Array.from(sorted, (_, k) => quantile((k + 0.5) / n));
   const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / n;
-  const near = (actual: number, expected: number, label: string): void => {
+  const assertNear = (actual: number, expected: number, label: string): void => {
     assert.ok(
       Math.abs(actual / expected - 1) < MAX_RELATIVE_ERROR,
       `${label}: ${actual}, expected ${expected}`,
     );
   };
-  near(mean(sorted), mean(theory), 'mean');
+  assertNear(mean(sorted), mean(theory), 'mean');
   for (let percent = 5; percent <= 95; percent += 5) {
     const k = Math.floor((percent / 100) * n);
-    near(sorted[k] ?? NaN, theory[k] ?? NaN, `${percent} %`);
+    assertNear(sorted[k] ?? NaN, theory[k] ?? NaN, `${percent} %`);
   }
   // Find the largest distance between the two distribution functions, which both have steps of 1 / n.
   let below = 0;
@@ -94,13 +94,14 @@ export function assertDelays(delays: readonly number[], quantile: (ratio: number
 const clamp = (x: number): number => Math.max(-4, Math.min(32767 / 8192, x));
 
 /** The quantile functions of tc-netem(8) for a jitter of 1. */
-export const JITTERS = {
+export const JITTER_QUANTILES = {
   uniform: (u: number): number => 2 * u - 1,
   normal: (u: number): number => clamp(normalQuantile(u)),
   // As in iproute2's pareto.c: shape 3, minus its mean, times 4/3.
   pareto: (u: number): number => clamp((4 / 3) * ((1 - u) ** (-1 / 3) - 1.5)),
   // As in paretonormal.c: one quarter normal and three quarters pareto.
-  paretonormal: (u: number): number => JITTERS.normal(u) / 4 + (3 / 4) * JITTERS.pareto(u),
+  paretonormal: (u: number): number =>
+    JITTER_QUANTILES.normal(u) / 4 + (3 / 4) * JITTER_QUANTILES.pareto(u),
   /** The sum of two uniform jitters. */
   triangular: (u: number): number =>
     u < 0.5 ? 2 * Math.sqrt(2 * u) - 2 : 2 - 2 * Math.sqrt(2 - 2 * u),

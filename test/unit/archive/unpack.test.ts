@@ -9,7 +9,7 @@ import { pack } from 'tar-stream';
 import { packArchive } from '../../../src/archive/pack.ts';
 import { unpackArchive } from '../../../src/archive/unpack.ts';
 import { layerDigest } from '../../../src/image/layer-digest.ts';
-import { listMembers } from '../../../src/remote/tar-stream.ts';
+import { listArchiveMembers } from '../../../src/remote/tar-stream.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const METADATA = {
@@ -57,7 +57,7 @@ describe('the archive of an exported run', () => {
     fs.linkSync(at('layer/program'), at('layer/second-name'));
     fs.symlinkSync('/etc/nowhere', at('layer/link'));
     execFileSync('mknod', [at('layer/deleted'), 'c', '0', '0']);
-    const bytes = await packed(listMembers(at('layer'), LAYER));
+    const bytes = await packed(listArchiveMembers(at('layer'), LAYER));
 
     for (const form of [bytes, gunzipSync(bytes)]) {
       assert.deepEqual((await unpack(form)).run, METADATA.run);
@@ -73,7 +73,7 @@ describe('the archive of an exported run', () => {
   it('cannot hold a setuid file', () => {
     fs.writeFileSync(at('su'), '');
     fs.chmodSync(at('su'), 0o4755);
-    assert.throws(() => packArchive(METADATA, listMembers(at('su'), 'run/su')), /is setuid/);
+    assert.throws(() => packArchive(METADATA, listArchiveMembers(at('su'), 'run/su')), /is setuid/);
   });
 
   it('is rejected wherever it is truncated', async () => {

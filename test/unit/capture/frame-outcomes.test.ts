@@ -18,7 +18,7 @@ function comments(events, frames, mtu = 1500) {
     const [stage, ms, text] = frame.split(' ');
     const tNs = Number(ms) * MS;
     if (stage === 'lost') outcomes.addGap(tNs);
-    else outcomes.add({ ...at, tNs, leaves: stage === 'out', bytes: Buffer.from(text) });
+    else outcomes.add({ ...at, tNs, isLeaving: stage === 'out', bytes: Buffer.from(text) });
   }
   outcomes.end();
   return frames

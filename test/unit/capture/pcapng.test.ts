@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import {
-  frameBlock,
-  interfaceBlock,
-  namesBlock,
-  sectionBlock,
+  encodeFrameBlock,
+  encodeInterfaceBlock,
+  encodeNameResolutionBlock,
+  encodeSectionBlock,
 } from '../../../src/capture/pcapng.ts';
 
 /** Parses the type and body of each block, following the specification. */
@@ -35,9 +35,9 @@ function parseOptions(bytes) {
 describe('pcapng', () => {
   it('starts with a section and its interfaces', () => {
     const file = Buffer.concat([
-      sectionBlock({ program: 'chaos', comment: 'a run' }),
-      interfaceBlock({ name: 'fw-a:eth1', description: 'dci' }),
-      namesBlock(new Map([['10.0.0.1', 'fw-a']])),
+      encodeSectionBlock({ program: 'chaos', comment: 'a run' }),
+      encodeInterfaceBlock({ name: 'fw-a:eth1', description: 'dci' }),
+      encodeNameResolutionBlock(new Map([['10.0.0.1', 'fw-a']])),
     ]);
     const [section, interfaceDescription, names] = parseBlocks(file);
     assert.equal(section.type, 0x0a0d0d0a);
@@ -62,14 +62,14 @@ describe('pcapng', () => {
       it(`encodes a frame of ${bytes} bytes, ${comment ?? 'without a comment'}`, () => {
         const content = Buffer.alloc(bytes, 7);
         const info = { interface: 3, tNs: 1.5e9, direction: 'sent', comment };
-        const [{ type, body }] = parseBlocks(frameBlock(info, content));
+        const [{ type, body }] = parseBlocks(encodeFrameBlock(info, content));
         assert.equal(type, 6);
         assert.equal(body.readUInt32LE(0), 3);
         const stamp = (BigInt(body.readUInt32LE(4)) << 32n) + BigInt(body.readUInt32LE(8));
         const offset = BigInt(
           new Map(
             parseOptions(
-              parseBlocks(interfaceBlock({ name: '', description: '' }))[0].body.subarray(8),
+              parseBlocks(encodeInterfaceBlock({ name: '', description: '' }))[0].body.subarray(8),
             ),
           )
             .get(14)

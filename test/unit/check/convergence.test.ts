@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createCheckContext, evaluateRun } from '../../../src/check/evaluate-run.ts';
-import { PacketOrder } from '../../../src/probe/packets/packet-order.ts';
-import { convergenceNotes, convergenceRows } from '../../../src/report/format-convergence.ts';
+import { PacketOrderTracker } from '../../../src/probe/packets/packet-order.ts';
+import { getConvergenceNotes, getConvergenceRows } from '../../../src/report/format-convergence.ts';
 import { buildConvergenceReport } from '../../../src/report/convergence.ts';
 import { makeConvergingRun, routeChange, routingStep } from './converging-run.ts';
 import { healthyHostEvents, S } from './make-run.ts';
@@ -20,7 +20,7 @@ describe('convergence', () => {
   it("reports loss and convergence time separately, for the failure and for the healing", () => {
     const { convergence, values } = analyze();
     assert.deepEqual(values, [4, 2, 3.75, 1.5]);
-    assert.deepEqual(convergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
+    assert.deepEqual(getConvergenceRows({ convergence }).filter(([, of]) => of === 'users'), [
       ['cut starts at 10 s', 'users', '4 s', '4 s', '4 s ± 10 ms', 'detected 3 s, computed +250 ms, in the forwarding table +500 ms, traffic restored +250 ms'],
       ['cut is cleared at 30 s', 'users', 'none', '2 s', '2 s ± 10 ms', 'in the forwarding table 1.5 s, traffic restored +500 ms'],
     ]);
@@ -34,7 +34,7 @@ describe('convergence', () => {
 
   it("counts duplicated and reordered packets as impaired, not as lost", () => {
     const batch = { receivedSequence: [0, 2, 1, 3, 3, 4], receivedNs: [14, 15, 16, 17, 18, 19].map((s) => s * S) };
-    const disorder = new PacketOrder().add(batch);
+    const disorder = new PacketOrderTracker().add(batch);
     assert.deepEqual(disorder, { count: 2, from: 16 * S, to: 18 * S });
     const { flow } = analyze({ more: [{ t: 19 * S, type: 'flow-disordered', probe: 'users', ...disorder }] });
     assert.deepEqual([flow.fullMs, flow.loss.totalMs], [8000, 4000]);
@@ -66,7 +66,7 @@ describe('convergence', () => {
 
     it("reports \"no reroute\" for scattered loss, with no first route and no convergence time", () => {
       const { convergence, values } = lossy(scattered);
-      assert.deepEqual(convergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
+      assert.deepEqual(getConvergenceRows({ convergence })[0].slice(3), ['-', 'no reroute', '']);
       assert.equal(values[0], null);
       for (const periods of [scattered.slice(0, 2), [[28, 28.01]], [...scattered, [29.98, 30]], [[12, 14], [26, 28]]]) {
         assert.equal(lossy(periods).flow.outcome, 'no-reroute', JSON.stringify(periods));
@@ -102,14 +102,14 @@ describe('convergence', () => {
 
   it("reports that the run ended too early, and how to fix that", () => {
     const { convergence } = analyze({ endS: 34 });
-    assert.deepEqual(convergenceRows({ convergence }).slice(2).map((row) => row[4]), Array(2).fill('the run ended too early'));
-    assert.match(convergenceNotes(convergence).join(), /^The run ended too early.*Extend "recovery"/);
-    assert.deepEqual(convergenceNotes(analyze({ endS: 34, reason: 'interrupted' }).convergence), []);
+    assert.deepEqual(getConvergenceRows({ convergence }).slice(2).map((row) => row[4]), Array(2).fill('the run ended too early'));
+    assert.match(getConvergenceNotes(convergence).join(), /^The run ended too early.*Extend "recovery"/);
+    assert.deepEqual(getConvergenceNotes(analyze({ endS: 34, reason: 'interrupted' }).convergence), []);
   });
 
   it("reports that the next event came too early", () => {
     const { convergence } = analyze({ steps: { cut: [10, 30], other: [18, 20] } });
-    assert.deepEqual(convergenceRows({ convergence }).slice(0, 2).map((row) => row[4]), Array(2).fill('the next event came too early'));
+    assert.deepEqual(getConvergenceRows({ convergence }).slice(0, 2).map((row) => row[4]), Array(2).fill('the next event came too early'));
   });
 
   it('does not blame the end of the run for a network that is broken or oscillates', () => {
@@ -155,7 +155,7 @@ describe('convergence', () => {
   });
 
   it("detects no reordering when several receivers got their packets in order", () => {
-    assert.equal(new PacketOrder().add({ receivedSequence: [2, 3, 0, 1], receivedNs: [12, 13, 10, 11] }), undefined);
+    assert.equal(new PacketOrderTracker().add({ receivedSequence: [2, 3, 0, 1], receivedNs: [12, 13, 10, 11] }), undefined);
   });
 
   it("does not report 0 s for a flow that has not returned to its path", () => {
@@ -185,13 +185,13 @@ describe('convergence', () => {
   });
 
   it("gives a lower bound for a flow whose path is not visible", () => {
-    assert.equal(convergenceRows(analyze({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
+    assert.equal(getConvergenceRows(analyze({ signals: { 'users.way': undefined } }))[0][4], 'at least 4 s');
   });
 
   it("lists the active timers, and the nodes on which they differ", () => {
     const dead = (atS, node, s) => ({ t: atS * S, type: 'routing-timers', node, protocol: 'ospf', timers: [{ name: 'dead', valueNs: s * S }] });
     const { convergence } = analyze({ more: [dead(-1, 'r1', 40), dead(-0.5, 'r1', 4), dead(-1, 'r2', 8)] });
-    assert.deepEqual(convergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);
+    assert.deepEqual(getConvergenceNotes(convergence), ['OSPF timers: dead 4 s (r1), dead 8 s (r2)']);
   });
 
   it('keeps the longest events of a flap, and counts the rest', () => {

@@ -24,7 +24,7 @@ export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ..
       };
     }),
   );
-  const all = {
+  const allSignals = {
     'users.answered': [[-1, true], [10, false], [14, true]],
     'users.way': [[-1, 'core'], [14, 'spare'], [32, 'core']],
     'fib.black-holes': [[-1, 0]],
@@ -35,7 +35,9 @@ export function makeConvergingRun({ signals = {}, more = [], reroutes = true, ..
   }; // prettier-ignore
   return makeRun({
     ...{ steps: { cut: [10, 30] }, endS: 50, resolutionMs: 10, measures, ...rest },
-    signals: Object.fromEntries(Object.entries(all).filter(([, values]) => values !== undefined)),
+    signals: Object.fromEntries(
+      Object.entries(allSignals).filter(([, values]) => values !== undefined),
+    ),
     plan: {
       topology: lab,
       observers: [{ id: 'fib', kind: 'routes', params: {} }],

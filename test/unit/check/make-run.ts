@@ -82,7 +82,7 @@ export function during(of: string, offsetS = 0): PlannedWindow {
   return { text: of, from: edge(of, 'start'), to: edge(of, 'end', offsetS) };
 }
 
-const base = (text: string, known: string | null = null) => ({
+const baseCheck = (text: string, known: string | null = null) => ({
   name: 'it',
   text,
   expression: parseExpression(text),
@@ -97,7 +97,7 @@ export function always(
   known: string | null = null,
 ): PlannedCheck {
   return {
-    ...base(text, known),
+    ...baseCheck(text, known),
     form: 'always',
     during: window,
     budget: {
@@ -109,7 +109,7 @@ export function always(
 }
 
 export function never(text: string, window: PlannedWindow = during('run')): PlannedCheck {
-  return { ...base(text), form: 'never', during: window };
+  return { ...baseCheck(text), form: 'never', during: window };
 }
 
 export function eventually(
@@ -118,15 +118,15 @@ export function eventually(
   withinS: number,
   holdS = 0,
 ): PlannedCheck {
-  return { ...base(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
+  return { ...baseCheck(text), form: 'eventually', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
 export function back(text: string, of: WindowBoundary, withinS: number, holdS = 1): PlannedCheck {
-  return { ...base(text), form: 'back', of, withinNs: withinS * S, holdNs: holdS * S };
+  return { ...baseCheck(text), form: 'back', of, withinNs: withinS * S, holdNs: holdS * S };
 }
 
 export function that(text: string, at: WindowBoundary): PlannedCheck {
-  return { ...base(text), form: 'that', at };
+  return { ...baseCheck(text), form: 'that', at };
 }
 
 export function makeMeasure(

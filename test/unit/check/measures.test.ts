@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { evaluateMeasure, WARP_NOTE } from '../../../src/check/measures.ts';
+import { evaluateMeasure, WARP_CLOCK_NOTE } from '../../../src/check/measures.ts';
 import type { MeasureResult } from '../../../src/check/result.ts';
 import type { PlannedMeasure } from '../../../src/plan/plan.ts';
 import { during, edge, makeRun, makeMeasure, type RunSpec } from './make-run.ts';
@@ -80,7 +80,7 @@ describe('evaluateMeasure', () => {
 
   it('adds the warp clock note only to latencies', () => {
     assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'warp').notes, [
-      WARP_NOTE,
+      WARP_CLOCK_NOTE,
     ]);
     assert.deepEqual(runMeasure(makeMeasure('max', 'd', during('run', -1)), rtt, 'real').notes, []);
     assert.deepEqual(runMeasure(makeMeasure('time', 'x > 1'), masters, 'warp').notes, []);

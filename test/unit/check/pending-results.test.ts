@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../src/check/evaluate-run.ts';
-import { valueAt } from '../../../src/check/signal-history.ts';
+import { getSignalValueAt } from '../../../src/check/signal-history.ts';
 
 describe('probe signals at the end of a run', () => {
   const probes = [{ id: 'ping', kind: 'icmp', params: { timeout: 1e9 }, ok: { windowNs: 5e8 } }];
@@ -11,7 +11,7 @@ describe('probe signals at the end of a run', () => {
   ];
   const getValues = (...end: any[]) => {
     const history = createCheckContext(run, [...start, ...end]).histories.get('ping.answered');
-    return [2.9e9, 3e9, 5e9].map((atNs) => valueAt(history, atNs));
+    return [2.9e9, 3e9, 5e9].map((atNs) => getSignalValueAt(history, atNs));
   };
   const interrupted = { t: 5e9, type: 'run-ended', reason: 'interrupted' };
 

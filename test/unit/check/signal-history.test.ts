@@ -3,7 +3,7 @@ import {
   wasEverKnown,
   buildSignalHistories,
   formatUnknownSignals,
-  valueAt,
+  getSignalValueAt,
 } from '../../../src/check/signal-history.ts';
 import type { RunEvent } from '../../../src/events/events.ts';
 import type { SignalValue } from '../../../src/scenario/expression/ast.ts';
@@ -70,7 +70,7 @@ describe('valueAt and wasEverKnown', () => {
 
   for (const [at, value] of [[0, null], [2, 7], [4.9, 7], [5, null], [8, 9], [99, 9]] as const) {
     it(`is ${String(value)} at ${String(at)}`, () => {
-      assert.equal(valueAt(history, at), value);
+      assert.equal(getSignalValueAt(history, at), value);
     });
   } // prettier-ignore
 
@@ -81,7 +81,7 @@ describe('valueAt and wasEverKnown', () => {
   } // prettier-ignore
 
   it('treats a missing signal as unknown', () => {
-    assert.equal(valueAt(undefined, 1), null);
+    assert.equal(getSignalValueAt(undefined, 1), null);
     assert.equal(wasEverKnown(undefined, 0, 9), false);
   });
 });

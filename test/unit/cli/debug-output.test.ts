@@ -9,15 +9,15 @@ const target = (moment, stored = {}) => ({
 });
 const replay = (changes) => ({
   isReady: true,
-  steps: [],
+  unfinishedSteps: [],
   run: built,
-  comparison: { equal: 3 },
+  comparison: { equalCount: 3 },
   ...changes,
 });
 const at4s = { atNs: 4e9, description: '' };
 const beforeReady = { atNs: 0, description: 'the ready timeout', isBeforeReady: true };
 const comparison = {
-  equal: 3,
+  equalCount: 3,
   difference: { atNs: 2e9, stored: { t: 2e9, type: 'ready' }, replayed: undefined },
 };
 
@@ -55,7 +55,10 @@ describe('the messages of chaos debug', () => {
     );
     const plan = { steps: [{ id: 'lte', describe: 'delay 40ms to 100ms', active: [{}] }] };
     assert.equal(
-      formatDebugSummary(target(at4s), replay({ steps, run: { ...built, plan } }))[1],
+      formatDebugSummary(
+        target(at4s),
+        replay({ unfinishedSteps: steps, run: { ...built, plan } }),
+      )[1],
       'Active fault "lte": delay 40ms to 100ms (the trace has stopped at row 3)',
     );
   });

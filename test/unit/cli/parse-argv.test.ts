@@ -4,7 +4,7 @@ import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { runOptions } from '../../../src/cli/run/run-settings.ts';
 import { command as labUp } from '../../../src/cli/command/lab-up.ts';
 import { command as pcap } from '../../../src/cli/command/pcap.ts';
-import { completionScript } from '../../../src/cli/completion/script.ts';
+import { generateCompletionScript } from '../../../src/cli/completion/script.ts';
 import { formatCommandHelp } from '../../../src/cli/help.ts';
 
 const run = {
@@ -125,7 +125,7 @@ describe('one-letter options', () => {
   it('shows both spellings in the help and in completion scripts', async () => {
     const table = [{ name: 'pcap', about: '', load: () => Promise.resolve(pcap) }];
     assert.match(formatCommandHelp('pcap', pcap), /^ {2}-o, --out FILE /mu);
-    assert.match(await completionScript('bash', table), /words="-o --out /u);
-    assert.match(await completionScript('fish', table), / -s o -l out -r /u);
+    assert.match(await generateCompletionScript('bash', table), /words="-o --out /u);
+    assert.match(await generateCompletionScript('fish', table), / -s o -l out -r /u);
   });
 });

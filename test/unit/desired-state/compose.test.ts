@@ -4,7 +4,7 @@ import { composeStates, composeNetem } from '../../../src/desired-state/compose.
 import { NEUTRAL_NETEM, neutralState } from '../../../src/desired-state/direction-state.ts';
 import type { DirectionState } from '../../../src/desired-state/direction-state.ts';
 import type { Impairment, DesiredEffect } from '../../../src/desired-state/desired-effect.ts';
-import { anyEffect, anyEffects } from '../wire/arbitrary-effects.ts';
+import { arbitraryEffect, arbitraryEffects } from '../wire/arbitrary-effects.ts';
 
 const at = { link: 'dci', direction: 'a>b' } as const;
 const impair = (fault: string, impairment: Impairment): DesiredEffect => ({
@@ -29,7 +29,7 @@ describe('composeStates', () => {
   it('does not depend on the order of the effects', () => {
     fc.assert(
       fc.property(
-        anyEffects.chain((effects) =>
+        arbitraryEffects.chain((effects) =>
           fc.tuple(
             fc.constant(effects),
             fc.shuffledSubarray(effects, { minLength: effects.length }),
@@ -45,7 +45,7 @@ describe('composeStates', () => {
 
   it('keeps directions independent of each other', () => {
     fc.assert(
-      fc.property(anyEffects, anyEffects, (some, others) => {
+      fc.property(arbitraryEffects, arbitraryEffects, (some, others) => {
         const here = some.map((effect) => ({ ...effect, link: 'here' }));
         const there = others.map((effect) => ({ ...effect, link: 'there' }));
         const both = composeStates([...here, ...there]);
@@ -57,7 +57,7 @@ describe('composeStates', () => {
 
   it('restores the previous state when an effect is removed', () => {
     fc.assert(
-      fc.property(anyEffects, anyEffect, (effects, extra) => {
+      fc.property(arbitraryEffects, arbitraryEffect, (effects, extra) => {
         const before = composeStates(effects);
         const after = composeStates([...effects, extra].filter((effect) => effect !== extra));
         assert.deepEqual([...after], [...before]);

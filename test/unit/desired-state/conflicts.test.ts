@@ -6,7 +6,7 @@ import type {
   Impairment,
   DesiredEffect,
 } from '../../../src/desired-state/desired-effect.ts';
-import { anyEffects } from '../wire/arbitrary-effects.ts';
+import { arbitraryEffects } from '../wire/arbitrary-effects.ts';
 
 const gemodel = { p: 0.01, r: 0.2, lossBad: 1, lossGood: 0 };
 const fourState = { p13: 0.1, p31: 0.5, p32: 0, p23: 0, p14: 0 };
@@ -52,7 +52,7 @@ describe('findFaultConflict', () => {
 
   it('finds a conflict regardless of the order of the effects', () => {
     fc.assert(
-      fc.property(anyEffects, (effects) => {
+      fc.property(arbitraryEffects, (effects) => {
         const forward = findFaultConflict(effects) === undefined;
         const back = findFaultConflict([...effects].reverse()) === undefined;
         assert.equal(forward, back);

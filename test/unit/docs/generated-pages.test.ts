@@ -4,9 +4,9 @@ import { format, resolveConfig } from 'prettier';
 import { renderFaultDocs } from '../../../src/fault/docs.ts';
 import { faultKinds } from '../../../src/fault/registry.ts';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
-import { observerDocs } from '../../../src/observe/docs.ts';
+import { generateObserverDocs } from '../../../src/observe/docs.ts';
 import { observerKinds } from '../../../src/observe/registry.ts';
-import { probeDocs } from '../../../src/probe/docs.ts';
+import { formatProbeDocs } from '../../../src/probe/docs.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
 
 const root = new URL('../../../', import.meta.url);
@@ -17,8 +17,8 @@ const lab = readTopology(readFileSync(new URL(labFile, root), 'utf8'), labFile, 
 
 const pages = [
   { file: 'docs/reference/faults.md', text: renderFaultDocs(), kinds: faultKinds },
-  { file: 'docs/reference/observers.md', text: observerDocs(lab), kinds: observerKinds },
-  { file: 'docs/reference/probes.md', text: probeDocs(lab), kinds: probeKinds },
+  { file: 'docs/reference/observers.md', text: generateObserverDocs(lab), kinds: observerKinds },
+  { file: 'docs/reference/probes.md', text: formatProbeDocs(lab), kinds: probeKinds },
 ];
 
 for (const { file, text, kinds } of pages) {
@@ -51,7 +51,7 @@ for (const { file, text, kinds } of pages) {
 
 describe('nested parameters', () => {
   it('are listed as a map if the user chooses their keys', () => {
-    assert.match(probeDocs(lab), /^\| `addresses` \| map \|/m);
+    assert.match(formatProbeDocs(lab), /^\| `addresses` \| map \|/m);
   });
 
   it('are named by their path', () => {

@@ -25,10 +25,10 @@ function startWaiting(withinNs = 60e9) {
     conditions: [{ text: 'ping.ok', expression: parseExpression('ping.ok') }],
     board,
     holdNs: 0,
-    withinNs,
+    timeoutNs: withinNs,
     now: () => nowNs,
     signal: new AbortController().signal,
-    confirm: () =>
+    waitForPendingValues: () =>
       new Promise((resolve, reject) => Object.assign(confirmation, { resolve, reject })),
   });
   const state = () => Promise.race([result, wait(5, 'waiting')]);

@@ -30,14 +30,14 @@ describe('EventLog', () => {
     log.add(1e9, { type: 'phase', phase: 'set-up' });
     log.flush(50e9);
     assert.deepEqual(lines(), []);
-    log.startAt(40e9);
+    log.setOrigin(40e9);
     log.flush(50e9);
     assert.deepEqual(lines(), [{ t: -39e9, type: 'phase', phase: 'set-up' }]);
     log.close(50e9);
   });
 
   it('also converts the timestamp fields of an event', () => {
-    log.startAt(10e9);
+    log.setOrigin(10e9);
     log.add(12e9, { type: 'signal', signal: 'u.ok', value: false, since: 11e9 });
     log.add(13e9, {
       type: 'edge',
@@ -55,7 +55,7 @@ describe('EventLog', () => {
   });
 
   it('sorts late events by time, and keeps the arrival order for equal times', () => {
-    log.startAt(0);
+    log.setOrigin(0);
     log.add(3e9, { type: 'ready' });
     log.add(2e9, { type: 'phase', phase: 'timeline' });
     log.add(3e9, { type: 'phase', phase: 'recovery' });
@@ -71,7 +71,7 @@ describe('EventLog', () => {
   });
 
   it('buffers the last half second for late reports', () => {
-    log.startAt(0);
+    log.setOrigin(0);
     log.add(9.4e9, { type: 'ready' });
     log.add(9.8e9, { type: 'ready' });
     log.flush(10e9);
@@ -81,7 +81,7 @@ describe('EventLog', () => {
   });
 
   it('returns the checksum of the file, and reports each written event', () => {
-    log.startAt(0);
+    log.setOrigin(0);
     log.add(1, { type: 'ready' });
     log.add(2, { type: 'run-ended', reason: 'completed' });
     const digest = log.close(3);

@@ -22,7 +22,7 @@ describe('PaceMonitor', () => {
       send: (message) => messages.push(message),
     });
   });
-  afterEach(() => pace.end());
+  afterEach(() => pace.stop());
 
   it('reports the length and the end of a stall', () => {
     pace.startAt(5e9);
@@ -50,7 +50,7 @@ describe('PaceMonitor', () => {
 
   it('sends a final report even if nothing was late', () => {
     pace.startAt(5e9);
-    pace.end();
+    pace.stop();
     assert.deepEqual(messages, [{ type: 'late', count: 0, maxMs: 0 }]);
   });
 });

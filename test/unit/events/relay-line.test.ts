@@ -11,12 +11,12 @@ describe('relay lines', () => {
     const lines = encodeRelayLines(7, data);
     assert.ok(lines.every((line) => line.length < 2048 && /^[ -~]+$/.test(line)));
     const chunks = lines.map((line) => parseRelayLine(line));
-    assert.ok(chunks.every((chunk) => chunk?.conversation === 7));
+    assert.ok(chunks.every((chunk) => chunk?.connectionId === 7));
     assert.deepEqual(Buffer.concat(chunks.map((chunk) => chunk?.data ?? Buffer.of())), data);
   });
 
   it('parses the end of a connection, and ignores other lines', () => {
-    assert.deepEqual(parseRelayLine(`${encodeRelayEnd(3)}`), { conversation: 3, data: null });
+    assert.deepEqual(parseRelayLine(`${encodeRelayEnd(3)}`), { connectionId: 3, data: null });
     assert.equal(parseRelayLine('interrupt'), undefined);
   });
 });

@@ -8,10 +8,10 @@ const octet = (n: number): string => n.toString(16).padStart(2, '0');
  * `a~b`. Port n (from 1) of node m (from 0) has the address 02:00:00:00:<m>:<n>.
  */
 export function createFaultTopology(names: readonly string[], links: readonly string[]): Topology {
-  const used = new Map<string, number>();
-  const end = (node: string): { node: string; interface: string; mac: string } => {
-    const port = (used.get(node) ?? 0) + 1;
-    used.set(node, port);
+  const portCountByNode = new Map<string, number>();
+  const createEndpoint = (node: string): { node: string; interface: string; mac: string } => {
+    const port = (portCountByNode.get(node) ?? 0) + 1;
+    portCountByNode.set(node, port);
     const mac = `02:00:00:00:${octet(names.indexOf(node))}:${octet(port)}`;
     return { node, interface: `eth${String(port)}`, mac };
   };
@@ -34,8 +34,8 @@ export function createFaultTopology(names: readonly string[], links: readonly st
       const [a = '', b = ''] = text.split(' ');
       return {
         id: `${a}~${b}`,
-        a: end(a),
-        b: end(b),
+        a: createEndpoint(a),
+        b: createEndpoint(b),
         mtu: 1500,
         rateBitPerSec: 2e6,
         queueLimitPackets: 100,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { compareMeans } from '../../../src/history/compare-means.ts';
-import { chernoffBound, smallestPValue } from '../../../src/history/p-value.ts';
+import { chernoffBound, computeMinPValue } from '../../../src/history/p-value.ts';
 import { benjaminiHochberg } from '../../../src/history/benjamini-hochberg.ts';
 import { createNoiseSources } from './noise-sources.ts';
 
@@ -108,9 +108,9 @@ describe('compareMeans', () => {
   });
 
   it('has a minimum p-value that depends on the sample sizes', () => {
-    assertNear(smallestPValue(3, 3), 0.1, 1e-12);
-    assertNear(smallestPValue(10, 10), 2 / 184756, 1e-12);
-    assert.equal(smallestPValue(1, 1), 1);
+    assertNear(computeMinPValue(3, 3), 0.1, 1e-12);
+    assertNear(computeMinPValue(10, 10), 2 / 184756, 1e-12);
+    assert.equal(computeMinPValue(1, 1), 1);
   });
 });
 

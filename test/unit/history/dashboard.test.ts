@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildBoard, getRowStatus } from '../../../src/history/board.ts';
+import { buildDashboardGrid, getRowStatus } from '../../../src/history/board.ts';
 import { renderDashboardHtml } from '../../../src/history/dashboard-html.ts';
 import { groupIntoBatches } from '../../../src/history/batches.ts';
 import { encodePathAsUrl, packHistory, unpackRuns } from '../../../src/history/packed-history.ts';
@@ -18,7 +18,8 @@ describe('batches', () => {
   const run = (scenario, invokedAt, seed = 1) => {
     return { ...entry, scenario, seed, invokedAt, startedAt: invokedAt, wallMs: 60_000 };
   };
-  const commandsPerBatch = (runs) => groupIntoBatches(runs).map(({ commands }) => commands.length);
+  const commandsPerBatch = (runs) =>
+    groupIntoBatches(runs).map(({ commandStartTimes }) => commandStartTimes.length);
 
   it('join commands that divided the scenarios among them', () => {
     const matrix = [run('a', '2026-12-01T01:00:00Z'), run('b', '2026-12-01T01:05:00Z')];
@@ -87,7 +88,7 @@ describe('findUnrepeatableRuns', () => {
 describe('the dashboard', () => {
   const packed = packHistory(sampleHistory);
   const runs = unpackRuns(packed);
-  const board = buildBoard(runs, packed);
+  const board = buildDashboardGrid(runs, packed);
   const last = packed.batches.length - 1;
 
   it('contains every run with its values, batch and link', () => {
@@ -104,8 +105,8 @@ describe('the dashboard', () => {
 
   it('classifies rows as new failures, still failing, fixed or unknown', () => {
     const statuses = [...board].map(([row, cells]) => {
-      const { kind, since } = getRowStatus(cells, last);
-      return [packed.rows[row].scenario, kind, last - since];
+      const { kind, sinceBatch } = getRowStatus(cells, last);
+      return [packed.rows[row].scenario, kind, last - sinceBatch];
     });
     assert.deepEqual(Object.fromEntries(statuses.map(([name, ...status]) => [name, status])), {
       'flaky-wan': ['good', 0],
@@ -123,7 +124,7 @@ describe('the dashboard', () => {
     const cells = (...states) => states.map((state, batch) => ({ row: 0, batch, state }));
     assert.equal(getRowStatus(cells('fail', 'unfinished'), 1).kind, 'unknown');
     const still = getRowStatus(cells('pass', 'fail', 'not-run', 'fail'), 3);
-    assert.deepEqual([still.kind, still.since], ['still', 1]);
+    assert.deepEqual([still.kind, still.sinceBatch], ['still', 1]);
     assert.equal(getRowStatus(cells('pass', 'inconclusive', 'fail'), 2).kind, 'new');
     assert.equal(getRowStatus(cells('pass'), 1), undefined);
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { buildDashboardData, latestCells } from '../../../src/history/dashboard-data.ts';
+import { buildDashboardData, getLatestCells } from '../../../src/history/dashboard-data.ts';
 import { buildDashboardHeadline } from '../../../src/history/headline.ts';
 import { selectLatestResults } from '../../../src/history/latest-results.ts';
 import { MAX_DASHBOARD_RUNS, unpackRuns } from '../../../src/history/packed-history.ts';
@@ -138,7 +138,7 @@ describe('the dashboard headline', () => {
     );
     const history = { runs: [run(1, 'a', 'fail'), ...passes], notRun: [rejected(3, 'c')] };
     const data = buildDashboardData(history, selectLatestResults(history));
-    const cells = [...latestCells(data, unpackRuns(data)).values()];
+    const cells = [...getLatestCells(data, unpackRuns(data)).values()];
     assert.deepEqual(
       cells.map(({ row, batch, state, notRun }) => [data.rows[row].scenario, batch, state, notRun]),
       [

@@ -15,11 +15,11 @@ export function makeRunEntry(overrides = {}) {
 }
 
 /** Returns `count` runs with one measure each. `next(seed)` returns its value, or its fields including a status. */
-export function makeBatchEntries(batch, count, next, overrides = {}) {
+export function makeBatchEntries(batch, count, getValueForSeed, overrides = {}) {
   return Array.from({ length: count }, (_, i) => {
     const seed = i + 1;
     const { better = 'lower', ...others } = overrides;
-    const result = next(seed);
+    const result = getValueForSeed(seed);
     const fields = result === null ? { value: null, status: 'unknown' } : { value: result };
     const measure = { name: 'outage', unit: 's', better, ...(result?.status ? result : fields) };
     return makeRunEntry({ batch, seed, measures: [measure], ...others });

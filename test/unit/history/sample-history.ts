@@ -78,52 +78,52 @@ export function makeSampleHistory({
 } = {}) {
   const random = createRandom(1);
   const runs = [];
-  const last = batches - 1;
+  const lastBatch = batches - 1;
   for (let batch = 0; batch < batches; batch++) {
-    const at = Date.UTC(2026, 11, 21 - last + batch, 1, 0);
-    const invokedAt = new Date(at).toISOString();
+    const batchStartMs = Date.UTC(2026, 11, 21 - lastBatch + batch, 1, 0);
+    const invokedAt = new Date(batchStartMs).toISOString();
     for (const [i, name] of scenarios.entries()) {
       const { about, measures, answer } = SCENARIOS[name] ?? SCENARIOS['stp-silent-cut'];
       for (let seed = 1; seed <= seeds * (name === 'flaky-wan' ? 3 : 1); seed++) {
-        if (name === 'floating-ip' && batch === last) continue;
+        if (name === 'floating-ip' && batch === lastBatch) continue;
         const entry = toRunEntry(
           report,
           `${invokedAt.slice(0, 10)}/${name}-${String(seed)}`,
           'report.html',
         );
-        const isNewer = batch >= batches * 0.6;
-        const found = Object.entries(measures).map(([measure, [level, noise]]) => {
-          const shift = isNewer && measure === 'dual-master[deaf]' ? 0.29 : 1;
+        const isAfterUpgrade = batch >= batches * 0.6;
+        const measureEntries = Object.entries(measures).map(([measure, [level, noise]]) => {
+          const shift = isAfterUpgrade && measure === 'dual-master[deaf]' ? 0.29 : 1;
           const value = level * shift + (random() + random() - 1) * noise;
           return { name: measure, unit: UNITS[measure] ?? 's', value: Number(value.toFixed(3)) };
         });
         const isFailing =
-          (name === 'stp-silent-cut' && batch === last && seed === 1) ||
-          (name === 'redis-two-masters' && batch > last - 5) ||
-          (name === 'vrrp-silent-cut' && batch > last - 3 && batch < last) ||
+          (name === 'stp-silent-cut' && batch === lastBatch && seed === 1) ||
+          (name === 'redis-two-masters' && batch > lastBatch - 5) ||
+          (name === 'vrrp-silent-cut' && batch > lastBatch - 3 && batch < lastBatch) ||
           (name === 'vxlan-storm' && random() < 0.06);
-        const isKilled = name === 'postgres-two-primaries' && batch === last && seed === 2;
+        const isKilled = name === 'postgres-two-primaries' && batch === lastBatch && seed === 2;
         const outcome = isKilled ? 'unfinished' : isFailing ? 'fail' : 'pass';
-        const answerText = answer(found.map(({ value }) => value));
+        const answerText = answer(measureEntries.map(({ value }) => value));
         const judgement = isFailing
           ? 'Failed: "users are served within 20 s". Recovered after 21.9 s (limit 20 s).'
           : 'All 4 checks passed';
         runs.push({
           ...entry,
           ...{ id: `${String(batch)}-${name}-${String(seed)}`, scenario: name, about, seed, invokedAt },
-          startedAt: new Date(at + i * 40_000 + seed * 9_000).toISOString(),
+          startedAt: new Date(batchStartMs + i * 40_000 + seed * 9_000).toISOString(),
           ...{ outcome, isAsAsked: !isKilled, wallMs: 19_000, durationMs: 450_000 },
           ...(isKilled
             ? { report: null, reason: 'the run was killed', answer: undefined }
             : { answer: answerText, reason: `${answerText}. ${judgement}` }),
           checks: [{ name: 'users are served within 20 s', outcome: isFailing ? 'fail' : 'pass' }],
-          measures: isKilled ? [] : found,
-          digest: name === 'stp-carrier-cut' && batch === last && seed === 1 ? 'another' : name,
+          measures: isKilled ? [] : measureEntries,
+          digest: name === 'stp-carrier-cut' && batch === lastBatch && seed === 1 ? 'another' : name,
           plan: `${name} ${String(seed)}`,
           madeOf: {
             ...{ scenario: '1f', lab: '2a', 'files of the lab': '3b', chaos: '0.2.0', engine: '4c' },
-            ...{ 'kernel build': '5d', images: isNewer ? '7f' : '6e', kernel: '7.3.4', node: 'v20.20.2' },
-            ...{ driver: 'netns', clock: 'warp', keepalived: isNewer ? '2.2.8' : '2.2.7', frr: '8.4.4' },
+            ...{ 'kernel build': '5d', images: isAfterUpgrade ? '7f' : '6e', kernel: '7.3.4', node: 'v20.20.2' },
+            ...{ driver: 'netns', clock: 'warp', keepalived: isAfterUpgrade ? '2.2.8' : '2.2.7', frr: '8.4.4' },
           },
         }); // prettier-ignore
       }

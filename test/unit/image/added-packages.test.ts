@@ -4,7 +4,7 @@ import {
   matchesAddedPackages,
   extendedImageName,
   packagesNotInImage,
-  extendedImageRecipe,
+  extendedImageRecipeDigest,
 } from '../../../src/image/added-packages.ts';
 
 const haproxy = { version: '2.6.12-1', sha256: 'a'.repeat(64) };
@@ -18,7 +18,7 @@ const below = {
 };
 const request = { below, packages: ['haproxy'] };
 const added = { haproxy, lua };
-const manifest = { ...below, name: 'x', recipe: extendedImageRecipe(request, added), added };
+const manifest = { ...below, name: 'x', recipe: extendedImageRecipeDigest(request, added), added };
 
 describe('images with added packages', () => {
   it('omits packages that the image or the base already has', () => {
@@ -55,11 +55,11 @@ describe('images with added packages', () => {
     const newer = { ...haproxy, version: '2.6.12-2' };
     assert.ok(!matchesAddedPackages(manifest, request, { haproxy: newer }));
     assert.deepEqual(findLockDifferences(added, { haproxy: newer, lua }), [
-      { name: 'haproxy', locked: newer, found: haproxy },
+      { name: 'haproxy', locked: newer, actual: haproxy },
     ]);
     const tampered = { ...lua, sha256: 'c'.repeat(64) };
     assert.deepEqual(findLockDifferences(added, { lua: tampered }), [
-      { name: 'lua', locked: tampered, found: lua },
+      { name: 'lua', locked: tampered, actual: lua },
     ]);
   });
 });

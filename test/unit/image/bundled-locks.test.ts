@@ -10,7 +10,7 @@ import {
   getLockedPackages,
   readLabLock,
   addToLabLock,
-  withGuessedTimes,
+  withEstimatedLockTimes,
   writeLabLock,
 } from '../../../src/image/lab-lock.ts';
 import { resolveBuiltInImage } from '../../../src/image/resolve.ts';
@@ -61,7 +61,7 @@ describe('user lab locks', () => {
     );
     writeLabLock(lock, () => undefined);
     utimesSync(lock.file, 86_400, 86_400);
-    assert.deepEqual(getLockedPackages(withGuessedTimes(readLabLock(lab)), 'bookworm'), {
+    assert.deepEqual(getLockedPackages(withEstimatedLockTimes(readLabLock(lab)), 'bookworm'), {
       old: { ...one, lockedAt: '19700102T000000Z' },
       fresh: { ...one, lockedAt: '20240102T000000Z' },
     });

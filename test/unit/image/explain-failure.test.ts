@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { failureOutput, explainImageFailure } from '../../../src/image/explain-failure.ts';
+import { getFailureOutput, explainImageFailure } from '../../../src/image/explain-failure.ts';
 
 describe('explainImageFailure', () => {
   it("extracts the message from skopeo's log", () => {
@@ -52,7 +52,9 @@ describe('explainImageFailure', () => {
       'Processing triggers for libc-bin (2.36-9) ...',
     ];
     const stderr = 'E: Sub-process /usr/bin/dpkg returned an error code (1)\n';
-    const { reason } = explainImageFailure(failureOutput({ stdout: stdout.join('\r\n'), stderr }));
+    const { reason } = explainImageFailure(
+      getFailureOutput({ stdout: stdout.join('\r\n'), stderr }),
+    );
     assert.deepEqual(reason.split('\n  '), [stderr.trimEnd(), ...stdout.slice(2, 5)]);
   });
 

@@ -12,6 +12,6 @@ describe('ImageMap', () => {
     const images = new ImageMap({ 'frr-shh': 'frr' });
     images.map('frr-ssh');
     const expected = { code: 'usage', message: /uses the image 'frr-shh'/, hint: /frr-ssh/ };
-    assert.throws(() => images.requireUsed('a.clab.yml'), expected);
+    assert.throws(() => images.assertAllMappingsUsed('a.clab.yml'), expected);
   });
 });

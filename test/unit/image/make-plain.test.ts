@@ -12,7 +12,7 @@ import {
   walkDirectory,
   type FileAttributes,
 } from '../../../src/image/layer-files.ts';
-import { makePlain } from '../../../src/image/make-plain.ts';
+import { convertToPlainLayer } from '../../../src/image/make-plain.ts';
 import { findLegacyLayers } from '../../../src/image/convert-layers.ts';
 import { arbitraryFileTree, writeFileTree } from '../../layer-tree.ts';
 import { useTempDirectory } from '../../scratch.ts';
@@ -43,9 +43,9 @@ describe('plain layers', () => {
         const root = join(work.path(), String(counter++));
         writeFileTree(root, files);
         const digest = layerDigest(root);
-        makePlain(root, isRoot);
+        convertToPlainLayer(root, isRoot);
         assert.equal(layerDigest(root), digest);
-        makePlain(root, isRoot);
+        convertToPlainLayer(root, isRoot);
         assert.equal(layerDigest(root), digest);
         for (const [path, stats] of walkDirectory(root)) assertPlain(path, stats);
       }),
@@ -67,7 +67,7 @@ describe('plain layers', () => {
     const layers = work.path();
     for (const name of ['old', 'open', 'plain']) {
       mkdirSync(join(layers, name));
-      if (name !== 'old') makePlain(join(layers, name), isRoot);
+      if (name !== 'old') convertToPlainLayer(join(layers, name), isRoot);
     }
     chmodSync(join(layers, 'open'), 0o777);
     writeFileSync(join(layers, 'no directory'), '');

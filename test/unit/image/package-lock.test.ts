@@ -17,24 +17,27 @@ const file = 'keepalived_1%3a2.2.7-1+b2_amd64.deb';
 describe('package lock', () => {
   it('accepts the locked file', () => {
     assert.deepEqual(compareWithLock([{ file, sha256: 'aa' }], lock), {
-      otherVersions: [],
+      versionMismatches: [],
       checksumMismatches: [],
     });
   });
 
   it('rejects a different file with the locked version', () => {
-    const { otherVersions, checksumMismatches } = compareWithLock([{ file, sha256: 'bb' }], lock);
-    assert.deepEqual(otherVersions, []);
+    const { versionMismatches, checksumMismatches } = compareWithLock(
+      [{ file, sha256: 'bb' }],
+      lock,
+    );
+    assert.deepEqual(versionMismatches, []);
     assert.deepEqual(checksumMismatches, ['keepalived 1:2.2.7-1+b2: sha256 bb, locked aa']);
   });
 
   it('reports different versions and unlocked packages', () => {
     const files = ['keepalived_1%3a2.2.8-1_amd64.deb', 'constructor_1_all.deb'];
-    const { otherVersions, checksumMismatches } = compareWithLock(
+    const { versionMismatches, checksumMismatches } = compareWithLock(
       files.map((name) => ({ file: name, sha256: 'aa' })),
       lock,
     );
-    assert.deepEqual(otherVersions, [
+    assert.deepEqual(versionMismatches, [
       'keepalived 1:2.2.8-1 instead of 1:2.2.7-1+b2',
       'constructor 1',
     ]);

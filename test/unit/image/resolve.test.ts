@@ -4,7 +4,7 @@ import {
   resolveBuiltInImage,
   resolveContainerImage,
   upstreamVersion,
-  versionNotices,
+  getImageVersionNotices,
 } from '../../../src/image/resolve.ts';
 import type { Topology } from '../../../src/lab/topology.ts';
 
@@ -62,7 +62,7 @@ describe('built-in image resolution', () => {
     ];
     const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;
     assert.deepEqual(
-      versionNotices(topology, lookUpVersion).map(({ message }) => message),
+      getImageVersionNotices(topology, lookUpVersion).map(({ message }) => message),
       [
         'frrouting/frr:10.2.1: using the built-in image "frr" 10.3 from Debian trixie instead of 10.2.1',
         'frrouting/frr:8.40: using the built-in image "frr" 8.4.4 from Debian bookworm instead of 8.40',
@@ -79,7 +79,7 @@ describe('built-in image resolution', () => {
       ['bookworm', 'trixie'],
     );
     const topology = { name: 'l', file: 'l', nodes, links: [], notHonoured: [] } as Topology;
-    const notices = versionNotices(topology, lookUpVersion, 'containerlab');
+    const notices = getImageVersionNotices(topology, lookUpVersion, 'containerlab');
     assert.deepEqual(
       notices.map(({ driver, message }) => [driver, message]),
       [

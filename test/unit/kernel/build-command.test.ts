@@ -8,7 +8,7 @@ describe('runBuildCommand', () => {
   let cwd = '';
   let lock = -1;
   const run = (script: string): Promise<void> =>
-    runBuildCommand(['sh', '-c', script], { cwd, lock, log: join(cwd, 'log') });
+    runBuildCommand(['sh', '-c', script], { cwd, lockFd: lock, log: join(cwd, 'log') });
 
   beforeEach(() => {
     cwd = mkdtempSync(join(tmpdir(), 'build-command-'));

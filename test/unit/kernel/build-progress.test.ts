@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  awaitBuild,
+  waitForBuild,
   readBuildProgress,
   BuildReporter,
   type BuildListener,
 } from '../../../src/kernel/build-progress.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
-const silentListener: BuildListener = { progress: () => undefined };
+const silentListener: BuildListener = { onStep: () => undefined };
 
 describe('kernel build progress file', () => {
   const directory = useTempDirectory();
@@ -22,9 +22,9 @@ describe('kernel build progress file', () => {
     const umask = process.umask(0o077);
     try {
       using build = new BuildReporter(directory.path(), 'r', {
-        progress: (line) => reported.push(line),
+        onStep: (line) => reported.push(line),
       });
-      build.progress('compiling');
+      build.onStep('compiling');
       const progress = readBuildProgress(directory.path());
       assert.deepEqual(
         [progress?.doing, progress?.recipe, progress?.pid],
@@ -55,7 +55,7 @@ describe('kernel build progress file', () => {
     writeFileSync(file(), JSON.stringify(leftover));
     assert.equal(readBuildProgress(directory.path())?.beat, 7);
     const lines: string[] = [];
-    const waited = awaitBuild(directory.path(), { progress: (line) => lines.push(line) });
+    const waited = waitForBuild(directory.path(), { onStep: (line) => lines.push(line) });
     build.kill('SIGKILL');
     await once(build, 'exit');
     assert.equal(await waited, 'ended');
@@ -63,6 +63,6 @@ describe('kernel build progress file', () => {
     // Another process has reused the PID.
     writeFileSync(file(), JSON.stringify({ ...leftover, pid: process.pid }));
     assert.equal(readBuildProgress(directory.path()), undefined);
-    assert.equal(await awaitBuild(directory.path(), silentListener), 'ended');
+    assert.equal(await waitForBuild(directory.path(), silentListener), 'ended');
   });
 });

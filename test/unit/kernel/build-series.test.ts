@@ -3,7 +3,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
-import { buildFirstSeries, type SeriesWorkspace } from '../../../src/kernel/build-series.ts';
+import { buildFirstWorkingSeries, type SeriesWorkspace } from '../../../src/kernel/build-series.ts';
 import { summarizeSeriesFailure, type BuildStage } from '../../../src/kernel/series-failure.ts';
 import { KERNEL_SERIES, requireSeries, seriesToBuild } from '../../../src/kernel/series.ts';
 
@@ -31,13 +31,14 @@ describe('the kernel build over several series', () => {
     const step = (stage: BuildStage) => (work: SeriesWorkspace) => {
       const name = `${stage} ${work.series.name}`;
       steps.push(name);
-      for (const path of [work.log, join(work.out, 'object')]) appendFileSync(path, `${name}\n`);
+      for (const path of [work.logPath, join(work.out, 'object')])
+        appendFileSync(path, `${name}\n`);
       return name in errors ? Promise.reject(errors[name] as Error) : Promise.resolve();
     };
-    return buildFirstSeries(
+    return buildFirstWorkingSeries(
       {
         ...{ cache, recipe: 'recipe', candidates },
-        progress: (line) => progress.push(line),
+        onStep: (line) => progress.push(line),
         steps: {
           download: (work) => step('download')(work).then(() => `${work.series.name}.1-1`),
           patch: step('patch'),

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { findConfinementProblem } from '../../../src/kernel/boot-check.ts';
-import { fixCommands, type DoctorCheck } from '../../../src/kernel/doctor.ts';
+import { collectFixCommands, type DoctorCheck } from '../../../src/kernel/doctor.ts';
 import { checkConfinement } from '../../../src/kernel/doctor-checks.ts';
 import { findProgram } from '../../../src/kernel/find-program.ts';
 import { requireMemoryDirectory } from '../../../src/kernel/memory-directory.ts';
@@ -15,7 +15,7 @@ describe('doctor', () => {
       fix,
     });
     const install = ['apt-get', 'install', '-y'];
-    const commands = fixCommands({
+    const commands = collectFixCommands({
       ok: false,
       checks: [
         check(false, ...install, 'nftables', 'frr'),
@@ -49,11 +49,11 @@ describe('fixCommands', () => {
   ];
 
   it('omits fixes that ordinary runs do not need', () => {
-    assert.deepEqual(fixCommands({ ok: true, checks }), [['chaos', 'kernel', 'build']]);
+    assert.deepEqual(collectFixCommands({ ok: true, checks }), [['chaos', 'kernel', 'build']]);
   });
 
   it('returns the fixes for an option when that option is given', () => {
-    const commands = fixCommands({ ok: true, checks }, '--driver containerlab');
+    const commands = collectFixCommands({ ok: true, checks }, '--driver containerlab');
     assert.deepEqual(commands, [['chaos', 'lab', 'containerlab']]);
   });
 });

@@ -10,7 +10,7 @@ import {
   findKernelByDigest,
 } from '../../../src/kernel/find-kernel.ts';
 import type { EmbeddedKernel, KernelInfo } from '../../../src/kernel/find-kernel.ts';
-import { kernelCache } from '../../../src/kernel/package-paths.ts';
+import { kernelCacheDirectory } from '../../../src/kernel/package-paths.ts';
 import { kernelRecipeDigest } from '../../../src/kernel/recipe.ts';
 
 describe('kernels in the cache', () => {
@@ -43,7 +43,7 @@ describe('kernels in the cache', () => {
       buildSeconds: 300,
       ...info,
     };
-    const directory = join(kernelCache(), info.digest);
+    const directory = join(kernelCacheDirectory(), info.digest);
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, 'info.json'), JSON.stringify(complete));
   }
@@ -90,8 +90,8 @@ describe('kernels in the cache', () => {
   });
 
   it('ignores unfinished builds', () => {
-    mkdirSync(join(kernelCache(), 'build'), { recursive: true });
-    mkdirSync(join(kernelCache(), 'abc.new'), { recursive: true });
+    mkdirSync(join(kernelCacheDirectory(), 'build'), { recursive: true });
+    mkdirSync(join(kernelCacheDirectory(), 'abc.new'), { recursive: true });
     assert.deepEqual(builtHere(), []);
   });
 });

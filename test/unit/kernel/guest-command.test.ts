@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import type { EmbeddedKernel } from '../../../src/kernel/find-kernel.ts';
-import { guestArguments, guestEnvironment } from '../../../src/kernel/guest-command.ts';
+import { buildKernelArguments, buildKernelEnvironment } from '../../../src/kernel/guest-command.ts';
 
 const kernel: EmbeddedKernel = {
   path: '/home/somebody/.cache/chaos/kernel/0123/linux',
@@ -15,12 +15,12 @@ const engine = ['/chaos/dist/engine/engine-main.js', '/run-dir'];
 
 describe('the command line of the embedded kernel', () => {
   it("makes the machine's mount use the old system call, before the first mount", () => {
-    const argv = guestArguments({ kernel, clock: 'real', memoryMb: 64, engine });
+    const argv = buildKernelArguments({ kernel, clock: 'real', memoryMb: 64, engine });
     assert.ok(argv.slice(0, argv.indexOf('--')).includes('LIBMOUNT_FORCE_MOUNT2=always'));
   });
 
   it('contains no machine-specific paths', () => {
-    const line = guestArguments({ kernel, clock: 'warp', memoryMb: 2048, engine }).join(' ');
+    const line = buildKernelArguments({ kernel, clock: 'warp', memoryMb: 2048, engine }).join(' ');
     const paths = line.match(/\/[\w./-]+/g) ?? [];
     const known =
       /^\/(dev\/root|proc\/self\/fd\/\d\/\.|bin\/sh|mnt|mnt\/guest-init\.sh|node\/node)$/;
@@ -29,15 +29,15 @@ describe('the command line of the embedded kernel', () => {
   });
 
   it('skips idle time only with the warp clock', () => {
-    const warp = guestArguments({ kernel, clock: 'warp', memoryMb: 64, engine });
-    const real = guestArguments({ kernel, clock: 'real', memoryMb: 64, engine });
+    const warp = buildKernelArguments({ kernel, clock: 'warp', memoryMb: 64, engine });
+    const real = buildKernelArguments({ kernel, clock: 'real', memoryMb: 64, engine });
     assert.ok(warp.includes('time-travel=inf-cpu'));
     assert.ok(!real.some((word) => word.startsWith('time-travel')));
   });
 
   it('passes no unsupported options to an unpatched kernel', () => {
     const packaged = { ...kernel, source: 'packaged', warp: false, seccomp: false } as const;
-    const words = guestArguments({ kernel: packaged, clock: 'real', memoryMb: 64, engine });
+    const words = buildKernelArguments({ kernel: packaged, clock: 'real', memoryMb: 64, engine });
     assert.ok(words.includes('uml_dir=/dev/null'));
     assert.ok(!words.includes('seccomp=on'));
   });
@@ -45,7 +45,7 @@ describe('the command line of the embedded kernel', () => {
   it('rejects arguments that the kernel would split', () => {
     for (const word of ['a b', 'a"b', '', 'a\nb', "it's"])
       assert.throws(
-        () => guestArguments({ kernel, clock: 'warp', memoryMb: 64, engine: [word] }),
+        () => buildKernelArguments({ kernel, clock: 'warp', memoryMb: 64, engine: [word] }),
         assert.AssertionError,
       );
   });
@@ -54,15 +54,15 @@ describe('the command line of the embedded kernel', () => {
 describe('the seed of the embedded kernel', () => {
   it('is hashed, so that consecutive seeds are unrelated', () => {
     const [one, two] = [1, 2].map((seed) =>
-      BigInt(guestEnvironment('warp', seed)['UML_SEED'] ?? 0),
+      BigInt(buildKernelEnvironment('warp', seed)['UML_SEED'] ?? 0),
     );
     assert.ok(one !== undefined && two !== undefined);
     const difference = (one ^ two).toString(2).replaceAll('0', '').length;
     assert.ok(difference > 10, `only ${difference} bits differ`);
-    assert.equal(guestEnvironment('warp', 1)['UML_SEED'], one.toString());
+    assert.equal(buildKernelEnvironment('warp', 1)['UML_SEED'], one.toString());
   });
 
   it('is not set in real time, where runs do not repeat anyway', () => {
-    assert.equal(guestEnvironment('real', 1)['UML_SEED'], undefined);
+    assert.equal(buildKernelEnvironment('real', 1)['UML_SEED'], undefined);
   });
 });

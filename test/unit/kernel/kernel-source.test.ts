@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveDebianMirror } from '../../../src/linux/debian/debian-mirror.ts';
-import { findSource, SeriesNotOffered } from '../../../src/kernel/kernel-source.ts';
+import { findKernelSource, SeriesUnavailableError } from '../../../src/kernel/kernel-source.ts';
 import type { KernelSource } from '../../../src/kernel/kernel-source.ts';
 
 /** A signed index of the suite trixie that expired in January 2025. It has Linux 6.12 (twice), 7.4 and a release candidate of 7.5. */
@@ -35,8 +35,12 @@ describe('finding the kernel source with apt', () => {
     name = '6.12',
     suite = 'trixie',
   ): Promise<KernelSource> {
-    const command = { cwd: directory, log: join(directory, 'log'), lock };
-    return findSource({ name, suite, snapshot: TIME }, resolveDebianMirror(environment), command);
+    const command = { cwd: directory, log: join(directory, 'log'), lockFd: lock };
+    return findKernelSource(
+      { name, suite, snapshot: TIME },
+      resolveDebianMirror(environment),
+      command,
+    );
   }
 
   beforeEach(() => {
@@ -79,7 +83,7 @@ describe('finding the kernel source with apt', () => {
   it('uses the snapshot server after the mirror has failed, if the user has opted in', async () => {
     trustFixture();
     const environment = { CHAOS_DEBIAN_MIRROR: `file:${directory}/empty` };
-    await assert.rejects(find(environment), SeriesNotOffered);
+    await assert.rejects(find(environment), SeriesUnavailableError);
     const source = await find({
       ...environment,
       CHAOS_DEBIAN_SNAPSHOT: `file:${directory}/server`,
@@ -99,7 +103,7 @@ describe('finding the kernel source with apt', () => {
         await assert.rejects(
           find({ CHAOS_DEBIAN_MIRROR: url }, '7.3', 'trixie-backports'),
           (error: Error) => {
-            assert.equal(error instanceof SeriesNotOffered, isMissing);
+            assert.equal(error instanceof SeriesUnavailableError, isMissing);
             assert.match(error.message, isMissing ? /has no suite trixie-backports/ : /403/);
             return true;
           },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/limits.ts';
+import { findResourceShortages, DEFAULT_LAB_SIZE } from '../../../src/kernel/limits.ts';
 
 const unlimited = {
   addressSpaceMb: Infinity,
@@ -16,7 +16,7 @@ describe('findShortages', () => {
   it('returns none without limits', () => {
     for (const kernel of ['host', 'embedded'])
       for (const size of [DEFAULT_LAB_SIZE, large])
-        assert.deepEqual(findShortages(size, kernel, unlimited), []);
+        assert.deepEqual(findResourceShortages(size, kernel, unlimited), []);
   });
 
   const cases = [
@@ -30,7 +30,7 @@ describe('findShortages', () => {
   ]; // prettier-ignore
   for (const [limit, message, fix] of cases)
     it(`reports the required amount and the fix for ${Object.keys(limit).join()}`, () => {
-      const [found, ...others] = findShortages(DEFAULT_LAB_SIZE, 'embedded', {
+      const [found, ...others] = findResourceShortages(DEFAULT_LAB_SIZE, 'embedded', {
         ...unlimited,
         ...limit,
       });
@@ -47,12 +47,12 @@ describe('findShortages', () => {
       openFiles: 164,
       processes: 32,
     };
-    assert.deepEqual(findShortages(DEFAULT_LAB_SIZE, 'embedded', exact), []);
+    assert.deepEqual(findResourceShortages(DEFAULT_LAB_SIZE, 'embedded', exact), []);
   });
 
   it("needs no memory file on the host kernel, but needs the engine's open files", () => {
-    assert.deepEqual(findShortages(large, 'host', { ...unlimited, fileMb: 1 }), []);
-    const [found] = findShortages(large, 'host', { ...unlimited, openFiles: 1024 });
+    assert.deepEqual(findResourceShortages(large, 'host', { ...unlimited, fileMb: 1 }), []);
+    const [found] = findResourceShortages(large, 'host', { ...unlimited, openFiles: 1024 });
     assert.match(found.message, /1864 open files, but ulimit -Hn allows only 1024/);
   });
 });

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import {
-  buildDigest,
+  kernelBuildDigest,
   readRecipeConfig,
   kernelRecipeDigest,
   recipeDirectory,
@@ -64,7 +64,7 @@ describe('the kernel recipe', () => {
       ['a', '7.3.4-1'],
       ['a', '7.3.4-2'],
       ['b', '7.3.4-1'],
-    ].map(([recipe, version]) => buildDigest(recipe ?? '', version ?? ''));
+    ].map(([recipe, version]) => kernelBuildDigest(recipe ?? '', version ?? ''));
     assert.equal(new Set(digests).size, 3);
   });
 });

@@ -36,7 +36,7 @@ describe('reserveCpu', function () {
     try {
       // Wait until taskset has set the affinity.
       while (readArgv(child.pid)[0] !== 'sleep') await sleep(5);
-      late.started(child.pid);
+      late.onKernelStarted(child.pid);
       free.release();
       const currentCpu = () =>
         /^Cpus_allowed_list:\s*(\S+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))[1];
@@ -58,11 +58,11 @@ describe('reserveCpu', function () {
     const owner = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(owner.stdout, 'data');
     const shared = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
-    assert.deepEqual(new Set(shared.map(({ others }) => others)), new Set([1]));
+    assert.deepEqual(new Set(shared.map(({ otherRunCount }) => otherRunCount)), new Set([1]));
     owner.kill('SIGKILL');
     await once(owner, 'exit');
     const exclusive = await Promise.all(Array.from({ length: CPUS }, () => reserveCpu(name)));
-    assert.deepEqual(new Set(exclusive.map(({ others }) => others)), new Set([0]));
+    assert.deepEqual(new Set(exclusive.map(({ otherRunCount }) => otherRunCount)), new Set([0]));
     for (const { release } of [...shared, ...exclusive]) release();
   });
 });

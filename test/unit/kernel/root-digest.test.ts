@@ -1,10 +1,10 @@
 import { strict as assert } from 'node:assert';
-import { rootDigest } from '../../../src/kernel/root-digest.ts';
+import { computeRootFilesystemDigest } from '../../../src/kernel/root-digest.ts';
 
 describe('rootDigest', () => {
   it('returns the same digest on a second call', () => {
-    const digest = rootDigest();
+    const digest = computeRootFilesystemDigest();
     assert.match(digest, /^[0-9a-f]{16}$/);
-    assert.equal(rootDigest(), digest);
+    assert.equal(computeRootFilesystemDigest(), digest);
   });
 });

@@ -28,7 +28,7 @@ describe('SandboxProcess', () => {
     const lines: string[] = [];
     sandbox.onLine((line) => lines.push(line));
     assert.deepEqual(lines, ['{"n":1}', '{"n":2}']);
-    assert.deepEqual(sandbox.output().trim().split('\n').sort(), ['oops', 'words']);
+    assert.deepEqual(sandbox.getRecentOutput().trim().split('\n').sort(), ['oops', 'words']);
     assert.deepEqual(exit, { code: 3, signal: null, stall: null });
   });
 
@@ -58,7 +58,7 @@ describe('SandboxProcess', () => {
   it('keeps only the end of long output', async () => {
     const sandbox = shell('yes 0123456789 | head -n 20000 >&2; echo the end >&2');
     await sandbox.exited;
-    assert.ok(sandbox.output().length <= 64 * 1024);
-    assert.ok(sandbox.output().endsWith('the end\n'));
+    assert.ok(sandbox.getRecentOutput().length <= 64 * 1024);
+    assert.ok(sandbox.getRecentOutput().endsWith('the end\n'));
   });
 });

@@ -6,7 +6,7 @@ import {
   type KernelRequest,
   type KernelAvailability,
 } from '../../../src/kernel/choose-kernel.ts';
-import { isWorthWaiting } from '../../../src/kernel/worth-waiting.ts';
+import { shouldWaitForKernelBuild } from '../../../src/kernel/worth-waiting.ts';
 
 const SECOND_MS = 1000;
 const capableHost: HostFeatures = {
@@ -17,13 +17,17 @@ const building: BuildProgress = {
   ...{ schema: 'chaos.kernel-progress/1', recipe: 'r', pid: 1, startTicks: '1', beat: 1 },
   ...{ doing: 'compiling', share: 0.42, leftMs: 420 * SECOND_MS },
 };
-const availability: KernelAvailability = { host: capableHost, embedded: undefined, building };
+const availability: KernelAvailability = {
+  host: capableHost,
+  embedded: undefined,
+  buildProgress: building,
+};
 const plain = { netem: false };
 const auto: KernelRequest = { kernel: 'auto', clock: 'auto' };
 
 function withoutEstimate(labMs: number): Promise<boolean> {
   const { leftMs: _, ...starting } = building;
-  return isWorthWaiting(plain, auto, labMs, { ...availability, building: starting });
+  return shouldWaitForKernelBuild(plain, auto, labMs, { ...availability, buildProgress: starting });
 }
 
 describe('a run while the embedded kernel is being built', () => {
@@ -31,12 +35,12 @@ describe('a run while the embedded kernel is being built', () => {
     [
       'does not wait if it would finish before the build',
       false,
-      isWorthWaiting(plain, auto, 400 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(plain, auto, 400 * SECOND_MS, availability),
     ],
     [
       'waits if it would take longer than the build',
       true,
-      isWorthWaiting(plain, auto, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(plain, auto, 440 * SECOND_MS, availability),
     ],
     [
       'does not wait if it is short and the build has no estimate',
@@ -47,22 +51,37 @@ describe('a run while the embedded kernel is being built', () => {
     [
       'waits if the host kernel lacks a required feature',
       true,
-      isWorthWaiting({ netem: true }, auto, 10 * SECOND_MS, availability),
+      shouldWaitForKernelBuild({ netem: true }, auto, 10 * SECOND_MS, availability),
     ],
     [
       'waits if the embedded kernel was requested',
       true,
-      isWorthWaiting(plain, { kernel: 'embedded', clock: 'auto' }, 10 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(
+        plain,
+        { kernel: 'embedded', clock: 'auto' },
+        10 * SECOND_MS,
+        availability,
+      ),
     ],
     [
       'does not wait if the host kernel was requested',
       false,
-      isWorthWaiting(plain, { kernel: 'host', clock: 'auto' }, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(
+        plain,
+        { kernel: 'host', clock: 'auto' },
+        440 * SECOND_MS,
+        availability,
+      ),
     ],
     [
       'does not wait in real time, which uses the host kernel anyway',
       false,
-      isWorthWaiting(plain, { kernel: 'auto', clock: 'real' }, 440 * SECOND_MS, availability),
+      shouldWaitForKernelBuild(
+        plain,
+        { kernel: 'auto', clock: 'real' },
+        440 * SECOND_MS,
+        availability,
+      ),
     ],
   ];
   for (const [title, waits, worth] of cases)
@@ -74,7 +93,10 @@ describe('a run while the embedded kernel is being built', () => {
     const shortage = { message: 'no space for 2048 MB', fix: 'mount' };
     const requested: KernelRequest = { kernel: 'embedded', clock: 'auto' };
     await assert.rejects(
-      isWorthWaiting(plain, requested, 0, { ...availability, guestMemoryShortage: shortage }),
+      shouldWaitForKernelBuild(plain, requested, 0, {
+        ...availability,
+        guestMemoryShortage: shortage,
+      }),
       {
         message: 'no space for 2048 MB',
       },

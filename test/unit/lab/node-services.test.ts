@@ -63,11 +63,13 @@ describe('node services', () => {
     const service = { name, argv: [name], readyPath: null };
     const start = { services: [service], setUp: [], configure: [] };
     await startServices(node, start, { runDirectory, signal, onEvent: () => undefined });
-    assert.deepEqual(node.services[0].warnings(), [], 'a running service has no warnings');
+    assert.deepEqual(node.services[0].getWarnings(), [], 'a running service has no warnings');
     notifyExit(end);
-    const warnings = node.services[0].warnings();
+    const warnings = node.services[0].getWarnings();
     closeSync(netns);
-    return warnings.map(({ message, changesLab }) => `${changesLab ? 'x' : '-'} ${message}`);
+    return warnings.map(
+      ({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`,
+    );
   }
 
   for (const [name, end, log, expected] of [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { LabStages, startNodeInStages } from '../../../src/lab/start-node.ts';
+import { StartupStageTracker, startNodeInStages } from '../../../src/lab/start-node.ts';
 
 describe('startNodeInStages', () => {
   /** Returns the order in which nodes without daemons run their exec lines. Each line takes `takesMs`. */
   async function execOrder(nodes) {
-    const stages = new LabStages();
+    const stages = new StartupStageTracker();
     const order = [];
     const signal = new AbortController().signal;
     const context = { signal, runDirectory: '/nowhere', onEvent: () => undefined };

@@ -73,50 +73,50 @@ function searchOrder(
   budget: { steps: number },
 ): Linearizability {
   const list = new HistoryPointList(operations);
-  const taken = new Uint32Array(Math.ceil(operations.length / 32));
-  const tried = new Set<string>();
+  const linearizedBits = new Uint32Array(Math.ceil(operations.length / 32));
+  const visitedStates = new Set<string>();
   const order: { readonly operation: number; readonly before: RegisterValue }[] = [];
   let value: RegisterValue = null;
-  let at = list.next(HEAD);
-  while (list.openEnds > 0) {
+  let position = list.next(HEAD);
+  while (list.remainingCompletedCount > 0) {
     if ((budget.steps -= 1) < 0) return 'not-decided';
-    const point = list.moment(at);
+    const point = list.getPoint(position);
     if (point !== undefined && !point.isEnd) {
       const index = point.operation;
       const after = applyOperation(operations[index]!, value);
-      if (after !== undefined && markIfUntried(tried, taken, index, after.value)) {
+      if (after !== undefined && markIfUntried(visitedStates, linearizedBits, index, after.value)) {
         order.push({ operation: index, before: value });
         value = after.value;
-        list.take(index);
-        at = list.next(HEAD);
-      } else at = list.next(at);
+        list.remove(index);
+        position = list.next(HEAD);
+      } else position = list.next(position);
       continue;
     }
     // An operation ended before any remaining candidate began, so backtrack.
     const last = order.pop();
     if (last === undefined) return 'no';
-    taken[last.operation >>> 5]! &= ~(1 << (last.operation & 31));
+    linearizedBits[last.operation >>> 5]! &= ~(1 << (last.operation & 31));
     value = last.before;
-    list.putBack(last.operation);
-    at = list.next(list.beginOf(last.operation));
+    list.restore(last.operation);
+    position = list.next(list.getStartPosition(last.operation));
   }
   return 'yes';
 }
 
 /** Marks the operation as taken, unless the same set of operations has already been tried with the same value. */
 function markIfUntried(
-  tried: Set<string>,
-  taken: Uint32Array,
+  visitedStates: Set<string>,
+  linearizedBits: Uint32Array,
   index: number,
   value: RegisterValue,
 ): boolean {
-  taken[index >>> 5]! |= 1 << (index & 31);
-  const key = `${typeof value} ${String(value)} ${taken.join()}`;
-  if (!tried.has(key)) {
-    tried.add(key);
+  linearizedBits[index >>> 5]! |= 1 << (index & 31);
+  const key = `${typeof value} ${String(value)} ${linearizedBits.join()}`;
+  if (!visitedStates.has(key)) {
+    visitedStates.add(key);
     return true;
   }
-  taken[index >>> 5]! &= ~(1 << (index & 31));
+  linearizedBits[index >>> 5]! &= ~(1 << (index & 31));
   return false;
 }
 
@@ -141,13 +141,13 @@ function applyOperation(
 }
 
 class HistoryPointList {
-  readonly #moments: readonly (HistoryPoint | undefined)[];
+  readonly #points: readonly (HistoryPoint | undefined)[];
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #begins: Int32Array;
   readonly #ends: Int32Array;
   /** The number of completed operations that have not been taken. */
-  openEnds = 0;
+  remainingCompletedCount = 0;
 
   constructor(operations: readonly HistoryOperation[]) {
     const points = operations.flatMap(({ invokedNs, completedNs }, operation): HistoryPoint[] => {
@@ -158,7 +158,7 @@ class HistoryPointList {
     });
     // At equal times, starts come before ends, so operations that touch are concurrent.
     points.sort((a, b) => a.atNs - b.atNs || Number(a.isEnd) - Number(b.isEnd));
-    this.#moments = [undefined, ...points];
+    this.#points = [undefined, ...points];
     const length = points.length + 1;
     this.#next = Int32Array.from({ length }, (_, i) => (i + 1 < length ? i + 1 : END));
     this.#previous = Int32Array.from({ length }, (_, i) => i - 1);
@@ -166,49 +166,49 @@ class HistoryPointList {
     this.#ends = new Int32Array(operations.length).fill(END);
     points.forEach(({ operation, isEnd }, i) => {
       (isEnd ? this.#ends : this.#begins)[operation] = i + 1;
-      if (isEnd) this.openEnds += 1;
+      if (isEnd) this.remainingCompletedCount += 1;
     });
   }
 
-  moment(at: number): HistoryPoint | undefined {
-    return at === END ? undefined : this.#moments[at];
+  getPoint(position: number): HistoryPoint | undefined {
+    return position === END ? undefined : this.#points[position];
   }
 
-  next(at: number): number {
-    return this.#next[at] ?? END;
+  next(position: number): number {
+    return this.#next[position] ?? END;
   }
 
-  beginOf(operation: number): number {
+  getStartPosition(operation: number): number {
     return this.#begins[operation] ?? END;
   }
 
-  take(operation: number): void {
+  remove(operation: number): void {
     const end = this.#ends[operation] ?? END;
-    this.#unlink(this.beginOf(operation));
+    this.#unlink(this.getStartPosition(operation));
     if (end === END) return;
     this.#unlink(end);
-    this.openEnds -= 1;
+    this.remainingCompletedCount -= 1;
   }
 
   /** Operations must be put back in the reverse order of `take`. */
-  putBack(operation: number): void {
+  restore(operation: number): void {
     const end = this.#ends[operation] ?? END;
     if (end !== END) {
       this.#link(end);
-      this.openEnds += 1;
+      this.remainingCompletedCount += 1;
     }
-    this.#link(this.beginOf(operation));
+    this.#link(this.getStartPosition(operation));
   }
 
-  #unlink(at: number): void {
-    const [previous, next] = [this.#previous[at]!, this.#next[at]!];
+  #unlink(position: number): void {
+    const [previous, next] = [this.#previous[position]!, this.#next[position]!];
     this.#next[previous] = next;
     if (next !== END) this.#previous[next] = previous;
   }
 
-  #link(at: number): void {
-    const [previous, next] = [this.#previous[at]!, this.#next[at]!];
-    this.#next[previous] = at;
-    if (next !== END) this.#previous[next] = at;
+  #link(position: number): void {
+    const [previous, next] = [this.#previous[position]!, this.#next[position]!];
+    this.#next[previous] = position;
+    if (next !== END) this.#previous[next] = position;
   }
 }

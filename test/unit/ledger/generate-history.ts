@@ -69,8 +69,8 @@ export function generateHistory(
     requests[at] = { ...requests[at]!, does: 'read', register, value };
   }
   stored.sort((a, b) => a.atNs - b.atNs);
-  let planted = 0;
-  if (anomaly === 'stale') planted = plantStale(requests, randomBelow);
+  let anomalyCount = 0;
+  if (anomaly === 'stale') anomalyCount = injectStaleRead(requests, randomBelow);
   const order = new Map(['a', 'b', 'c'].map((client) => [client, stored.filter((k) => k.client === client).map((k) => k.record)])); // prettier-ignore
   const acked = (client: string, record: number): boolean =>
     requests.some((r) => r.does === 'append' && r.client === client && r.record === record && r.told === 'acked'); // prettier-ignore
@@ -78,11 +78,11 @@ export function generateHistory(
   const clientRecords = order.get(client)!;
   const ackedRecords = clientRecords.filter((record) => acked(client, record));
   if (anomaly === 'lost') {
-    planted = 1 + randomBelow(3);
-    const lostRecords = ackedRecords.slice(-planted);
+    anomalyCount = 1 + randomBelow(3);
+    const lostRecords = ackedRecords.slice(-anomalyCount);
     order.set(client, clientRecords.filter((record) => !lostRecords.includes(record))); // prettier-ignore
   } else if (anomaly === 'duplicated') {
-    planted = 1;
+    anomalyCount = 1;
     clientRecords.splice(
       randomBelow(clientRecords.length),
       0,
@@ -90,7 +90,7 @@ export function generateHistory(
     );
     clientRecords.sort((a, b) => a - b);
   } else if (anomaly === 'reordered') {
-    planted = 1;
+    anomalyCount = 1;
     const [first, second] = [ackedRecords[2]!, ackedRecords[3]!];
     clientRecords.splice(clientRecords.indexOf(first), 1);
     clientRecords.splice(clientRecords.indexOf(second) + 1, 0, first);
@@ -101,7 +101,7 @@ export function generateHistory(
   const endNs = Math.max(...requests.map(({ t }) => t));
   const content = { type: 'store-content', ledger: 'l', since: endNs, t: endNs } as const;
   return {
-    planted,
+    planted: anomalyCount,
     log: {
       ledger: 'l',
       requests: requests.sort((a, b) => a.t - b.t),
@@ -112,7 +112,10 @@ export function generateHistory(
 }
 
 /** Makes one read return a value that was overwritten before it began. Returns the number of changed reads, 0 or 1. */
-function plantStale(requests: LedgerRequestEvent[], randomBelow: (n: number) => number): number {
+function injectStaleRead(
+  requests: LedgerRequestEvent[],
+  randomBelow: (n: number) => number,
+): number {
   const written = requests.filter((r) => r.does === 'write' && r.told === 'acked');
   const candidates = requests.flatMap((read, at) => {
     if (read.does !== 'read' || read.told !== 'acked') return [];

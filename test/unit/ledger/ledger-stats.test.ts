@@ -69,8 +69,8 @@ describe('computeLedgerStats', () => {
     const requests = [append(1, 1), append(2, 5), append(3, 6), append(4, 40, 'unknown')];
     const getOutage = (closedNs: number) =>
       computeStats({ ledger: 'l', requests, contents: [], closedNs }).clients[0]?.outage;
-    assert.deepEqual(getOutage(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOpen: true });
-    assert.deepEqual(getOutage(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOpen: false });
+    assert.deepEqual(getOutage(60 * S), { fromNs: 6 * S + 1, toNs: 60 * S, isOngoing: true });
+    assert.deepEqual(getOutage(7 * S), { fromNs: 1 * S + 1, toNs: 5 * S + 1, isOngoing: false });
   });
 
   it('names the member that kept acknowledging after another had taken over', () => {

@@ -1,6 +1,6 @@
 /** Creates a request of the ledger `orders`. It begins at the given second and is acknowledged 100 ms later. */
-function request(client: string, second: number, operation: object, revision?: number) {
-  const since = Math.round(second * 1e9);
+function request(client: string, startS: number, operation: object, revision?: number) {
+  const since = Math.round(startS * 1e9);
   return {
     ...{ type: 'store-request', ledger: 'orders', client, member: 'db', told: 'acked' },
     ...{ since, t: since + 1e8, ...operation },
@@ -8,16 +8,16 @@ function request(client: string, second: number, operation: object, revision?: n
   };
 }
 
-export function append(record: number, second: number) {
-  return request('writer', second, { does: 'append', record });
+export function append(record: number, startS: number) {
+  return request('writer', startS, { does: 'append', record });
 }
 
-export function write(value: string, second: number, revision?: number) {
-  return request('writer', second, { does: 'write', register: 'r0', value }, revision);
+export function write(value: string, startS: number, revision?: number) {
+  return request('writer', startS, { does: 'write', register: 'r0', value }, revision);
 }
 
-export function read(value: string | null, second: number, revision?: number) {
-  return request('reader', second, { does: 'read', register: 'r0', value }, revision);
+export function read(value: string | null, startS: number, revision?: number) {
+  return request('reader', startS, { does: 'read', register: 'r0', value }, revision);
 }
 
 export function timedOut({ revision: _, ...rest }) {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { observerKinds } from '../../../src/observe/registry.ts';
 import { probeKinds } from '../../../src/probe/registry.ts';
-import { lab, node } from './two-site-lab.ts';
+import { lab, createNode } from './two-site-lab.ts';
 
 const withDatabases = {
   ...lab,
-  nodes: [...lab.nodes, node('db-1', 'etcd'), node('pg-a', 'postgres')],
+  nodes: [...lab.nodes, createNode('db-1', 'etcd'), createNode('pg-a', 'postgres')],
 };
 
 /** Returns the diagram label of each lab element for these signal values. */

@@ -12,7 +12,7 @@ export const S = 1_000_000_000;
 
 const position = { file: 'lab.clab.yml', line: 1, column: 1 };
 
-export function node(
+export function createNode(
   name: string,
   mappedImage: string,
   exec: TopologyNode['exec'] = [],
@@ -31,15 +31,15 @@ export function node(
   };
 }
 
-function link(id: string, a: string, b: string, index: number): TopologyLink {
-  const end = (text: string, side: number): TopologyLink['a'] => {
+function createLink(id: string, a: string, b: string, index: number): TopologyLink {
+  const toEndpoint = (text: string, side: number): TopologyLink['a'] => {
     const [name = '', port = ''] = text.split(':');
     return { node: name, interface: port, mac: `aa:c1:ab:00:0${side}:0${index}` };
   };
   return {
     id,
-    a: end(a, 0),
-    b: end(b, 1),
+    a: toEndpoint(a, 0),
+    b: toEndpoint(b, 1),
     mtu: 1500,
     rateBitPerSec: 100e6,
     queueLimitPackets: 1000,
@@ -63,15 +63,15 @@ export const lab: Topology = {
   name: 'two-site',
   file: 'lab.clab.yml',
   nodes: [
-    node('sw-a', 'bridge'),
-    node('sw-b', 'linux', [['ip', 'link', 'add', 'br0', 'type', 'bridge']]),
-    node('fw-a', 'keepalived'),
-    node('fw-b', 'keepalived'),
-    node('r1', 'frr'),
-    node('r2', 'frr'),
-    node('client-a', 'linux'),
+    createNode('sw-a', 'bridge'),
+    createNode('sw-b', 'linux', [['ip', 'link', 'add', 'br0', 'type', 'bridge']]),
+    createNode('fw-a', 'keepalived'),
+    createNode('fw-b', 'keepalived'),
+    createNode('r1', 'frr'),
+    createNode('r2', 'frr'),
+    createNode('client-a', 'linux'),
   ],
-  links: LINKS.map(([id, a, b], i) => link(id, a, b, i)),
+  links: LINKS.map(([id, a, b], i) => createLink(id, a, b, i)),
   notHonoured: [],
 };
 
@@ -114,7 +114,7 @@ function checkType(spec: SignalSpec, value: SignalValue): void {
   }
 }
 
-export function linkObservation(
+export function createLinkObservation(
   tS: number,
   end: string,
   overrides: Partial<LinkObservation> = {},
@@ -133,7 +133,7 @@ export function linkObservation(
   };
 }
 
-export function addressObservation(
+export function createAddressObservation(
   tS: number,
   end: string,
   address: string,
@@ -143,7 +143,7 @@ export function addressObservation(
   return { tNs: Math.round(tS * S), node: name, interface: port, address, present };
 }
 
-export function frame(
+export function createFrame(
   tS: number,
   wire: readonly [link: string, direction: 'a>b' | 'b>a', stage: 'in' | 'out'],
   body: FrameBody,
@@ -155,7 +155,7 @@ export function frame(
 }
 
 /** Returns a BPDU that sw-b sends into the link `fw-b~sw-b`. */
-export function bpdu(tS: number, overrides: object = {}): ControlFrame {
+export function createBpduFrame(tS: number, overrides: object = {}): ControlFrame {
   const defaults = { rootId: '8000.aac1ab000001', helloTimeMs: 1000, topologyChangeAck: false };
   const body = {
     protocol: 'bpdu',
@@ -163,5 +163,5 @@ export function bpdu(tS: number, overrides: object = {}): ControlFrame {
     ...defaults,
     ...overrides,
   } as unknown as FrameBody;
-  return frame(tS, ['fw-b~sw-b', 'b>a', 'in'], body);
+  return createFrame(tS, ['fw-b~sw-b', 'b>a', 'in'], body);
 }

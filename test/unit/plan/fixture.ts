@@ -211,7 +211,7 @@ export const kinds: PluginKinds = {
   probes: { udp },
 };
 
-export const base = `name: fw-pair
+export const baseScenario = `name: fw-pair
 lab: { file: lab.clab.yml, env: { ADVERT: $advert in s } }
 params:
   loss: { default: 30%, min: 0%, max: 100% }
@@ -245,11 +245,11 @@ export function plan(text: string, { topology: lab = topology, ...options }: Opt
 /** Returns the base scenario with one substring replaced. */
 export function replaceInBase(from: string, to: string): string {
   assert.equal(
-    base.split(from).length,
+    baseScenario.split(from).length,
     2,
     `'${from}' does not occur exactly once in the base scenario`,
   );
-  return base.replace(from, to);
+  return baseScenario.replace(from, to);
 }
 
 /** Plans an invalid scenario, and returns the problem that is reported at the position of its ¶ marker. */
@@ -261,18 +261,19 @@ export function getProblemAtMark(
   const offset = marked.indexOf('¶');
   assert.ok(offset >= 0, 'no ¶');
   const before = marked.slice(0, offset).split('\n');
-  const where = { line: before.length, column: (before.at(-1) ?? '').length + 1 };
+  const markPosition = { line: before.length, column: (before.at(-1) ?? '').length + 1 };
   const error = getPlanError(marked.replace('¶', ''), options);
   assert.equal(error.code, code, error.message);
   const found = error.problems.map(({ position, message }) => {
     return `${String(position.line)}:${String(position.column)} ${message}`;
   });
   const problem = error.problems.find(
-    ({ position }) => position.line === where.line && position.column === where.column,
+    ({ position }) =>
+      position.line === markPosition.line && position.column === markPosition.column,
   );
   assert.ok(
     problem,
-    `expected ${String(where.line)}:${String(where.column)}, got\n${found.join('\n')}`,
+    `expected ${String(markPosition.line)}:${String(markPosition.column)}, got\n${found.join('\n')}`,
   );
   return problem;
 }

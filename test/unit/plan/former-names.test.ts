@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { serializeEngineFile } from '../../../src/events/engine-file.ts';
 import type { RunFile } from '../../../src/events/run-file.ts';
-import { base, plan, getProblemAtMark } from './fixture.ts';
+import { baseScenario, plan, getProblemAtMark } from './fixture.ts';
 
 function withChecks(...entries: string[]): string {
-  return base + entries.map((entry) => `  - { always: users-a.ok, ${entry} }\n`).join('');
+  return baseScenario + entries.map((entry) => `  - { always: users-a.ok, ${entry} }\n`).join('');
 }
 
 function formerNames(...entries: string[]): unknown[] {
@@ -21,7 +21,7 @@ describe('formerly', () => {
   });
 
   it('is absent from the plan of a check that was not renamed', () => {
-    assert.ok(!('formerly' in plan(base).checks[0]));
+    assert.ok(!('formerly' in plan(baseScenario).checks[0]));
   });
 
   it('adds the step to the former name of a check for each step', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ChaosError } from '../../../src/errors/chaos-error.ts';
-import { base, plan } from './fixture.ts';
+import { baseScenario, plan } from './fixture.ts';
 
 const fragments = [
   '{', '}', '[', ']', ',', ': ', ' ', '\n', ' #', '"', "'", '$', '*x', '&x ', '<<: ', '- ', '0', '-1', '1e9', '~',
@@ -12,13 +12,13 @@ const fragments = [
 describe('planning a randomly edited scenario', () => {
   it('succeeds or reports valid positions, and never crashes', () => {
     const edit = fc.record({
-      at: fc.nat({ max: base.length }),
+      at: fc.nat({ max: baseScenario.length }),
       removed: fc.nat({ max: 12 }),
       put: fc.constantFrom('', ...fragments),
     });
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), (edits) => {
-        let text = base;
+        let text = baseScenario;
         for (const { at, removed, put } of edits) {
           text = text.slice(0, at) + put + text.slice(at + removed);
         }

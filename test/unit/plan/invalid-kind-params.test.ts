@@ -1,27 +1,27 @@
 import assert from 'node:assert/strict';
 import type { Topology } from '../../../src/lab/topology.ts';
 import { allKinds } from '../../../src/plan/kinds.ts';
-import { lab as twoSites, node } from '../observe/two-site-lab.ts';
+import { lab as twoSites, createNode } from '../observe/two-site-lab.ts';
 import { getProblemAtMark } from './fixture.ts';
 
 const etcd = (name: string) => ({
-  ...node(name, 'etcd'),
+  ...createNode(name, 'etcd'),
   env: { ETCD_INITIAL_CLUSTER: `${name}=http://${name}:2380` },
 });
 
 const lab: Topology = {
   ...twoSites,
-  nodes: [...twoSites.nodes, etcd('db-1'), node('pg-a', 'postgres')],
+  nodes: [...twoSites.nodes, etcd('db-1'), createNode('pg-a', 'postgres')],
 };
 /** A lab with one plain node. */
-const minimalLab: Topology = { ...lab, nodes: [node('client-a', 'linux')], links: [] };
+const minimalLab: Topology = { ...lab, nodes: [createNode('client-a', 'linux')], links: [] };
 const twoClusters: Topology = {
   ...lab,
-  nodes: [...lab.nodes, etcd('db-2'), node('cache', 'redis')],
+  nodes: [...lab.nodes, etcd('db-2'), createNode('cache', 'redis')],
 };
 const ringLab: Topology = {
   ...lab,
-  nodes: [...lab.nodes, node('sw-c', 'bridge')],
+  nodes: [...lab.nodes, createNode('sw-c', 'bridge')],
   links: ['sw-a sw-b', 'sw-b sw-c', 'sw-c sw-a'].map((text, i) => {
     const [a = '', b = ''] = text.split(' ');
     const end = (name: string, port: number) => ({
@@ -42,7 +42,7 @@ const observers: readonly Case[] = [
   ['vrrp', '{ group: 51, on: ¶dcj }', /no link 'dcj'/],
   ['vrrp', '{ group: 51, on: ¶r1~r2 }', /'r1~r2' is ambiguous: it matches 2 links/],
   ['vrrp', '{ group: 51, family: ipv6, address: ¶10.0.0.1 }', /10\.0\.0\.1 is not an ipv6 address/],
-  ['vrrp', '¶{ group: 51 }', /no node in the lab can be a VRRP router/, { ...minimalLab, nodes: [node('sw', 'bridge')] }],
+  ['vrrp', '¶{ group: 51 }', /no node in the lab can be a VRRP router/, { ...minimalLab, nodes: [createNode('sw', 'bridge')] }],
   ['stp', '{ bridges: [sw-a, ¶sw-z] }', /no node 'sw-z'/],
   ['stp', '{ bridges: [sw-a, ¶r1] }', /'r1' is not a bridge \(bridges: sw-a, sw-b\)/],
   ['stp', '¶{}', /the lab has no bridge/, minimalLab],

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { base, replaceInBase, getPlanError, getProblemAtMark } from './fixture.ts';
+import { baseScenario, replaceInBase, getPlanError, getProblemAtMark } from './fixture.ts';
 
 /**
  * The test name, the text to replace in the base scenario, its replacement (¶ marks the expected position), the
@@ -207,7 +207,9 @@ describe('invalid scenarios', () => {
   });
 
   it('reports all problems at once, in file order', () => {
-    const text = base.replace('dci, delay', 'dcii, delay').replace('group: 51', 'gruop: 51');
+    const text = baseScenario
+      .replace('dci, delay', 'dcii, delay')
+      .replace('group: 51', 'gruop: 51');
     const lines = getPlanError(text).problems.map(({ position }) => position.line);
     assert.deepEqual(lines, [9, 9, 14]);
   });
@@ -223,7 +225,7 @@ describe('invalid scenarios', () => {
   ];
   for (const [name, given, message] of options) {
     it(`rejects ${name}`, () => {
-      const error = getPlanError(base, given);
+      const error = getPlanError(baseScenario, given);
       assert.equal(error.code, 'usage');
       assert.match(error.message, message);
     });

@@ -3,13 +3,13 @@ import { ChaosError } from '../../../src/errors/chaos-error.ts';
 import { expandSweep } from '../../../src/scenario/sweep.ts';
 import { labEnvironment } from '../../../src/scenario/lab-environment.ts';
 import { readScenario } from '../../../src/scenario/read-scenario.ts';
-import { base, replaceInBase, plan } from './fixture.ts';
+import { baseScenario, replaceInBase, plan } from './fixture.ts';
 
 const S = 1e9;
 
 describe('makePlan', () => {
   it('resolves the timeline, in ns since ready', () => {
-    const { steps, longestNs, needs } = plan(base);
+    const { steps, longestNs, needs } = plan(baseScenario);
     assert.deepEqual(
       steps.map(({ id, startNs, endNs }) => [id, startNs / S, endNs / S]),
       [
@@ -23,20 +23,24 @@ describe('makePlan', () => {
   });
 
   it('computes how long the run must be observed for its checks', () => {
-    assert.equal(plan(base).watchUntilNs, 475 * S, 'ends with the window of the last measure');
-    const text = `${base}  - { eventually: users-a.ok, of: deaf.end, within: 80s, hold: 20s }\n`;
+    assert.equal(
+      plan(baseScenario).watchUntilNs,
+      475 * S,
+      'ends with the window of the last measure',
+    );
+    const text = `${baseScenario}  - { eventually: users-a.ok, of: deaf.end, within: 80s, hold: 20s }\n`;
     const result = plan(text);
     assert.equal(result.watchUntilNs, 575 * S);
     assert.equal(result.longestNs, 575 * S);
   });
 
   it('returns plain JSON', () => {
-    const result = plan(base);
+    const result = plan(baseScenario);
     assert.deepEqual(JSON.parse(JSON.stringify(result)), result);
   });
 
   it('substitutes parameters, with --set overriding the defaults', () => {
-    const result = plan(base, { set: { loss: '50%', advert: '2s' }, seed: 7 });
+    const result = plan(baseScenario, { set: { loss: '50%', advert: '2s' }, seed: 7 });
     assert.deepEqual(result.steps[0]?.faults[0]?.params, { delay: 20e6, loss: 0.5 });
     const [check] = result.checks;
     assert.ok(check?.form === 'always');
@@ -47,7 +51,7 @@ describe('makePlan', () => {
   });
 
   it('returns the same plan for the same input', () => {
-    assert.equal(JSON.stringify(plan(base)), JSON.stringify(plan(base)));
+    assert.equal(JSON.stringify(plan(baseScenario)), JSON.stringify(plan(baseScenario)));
   });
 
   it('alternates a flap between on and off, and clears it at the end of the window', () => {
@@ -118,7 +122,7 @@ describe('makePlan', () => {
     }
 
     it('resolves fault when there is exactly one step', () => {
-      const one = base
+      const one = baseScenario
         .replace(/ {2}- \{ id: flapping.*\n.*\n/, '')
         .replace('during: bursts + 10s', 'during: fault');
       const [check] = plan(one).checks;
@@ -200,7 +204,7 @@ describe('makePlan', () => {
 
   describe('ready, recovery, settled', () => {
     it('uses the configured values', () => {
-      const { ready, recovery, settled } = plan(base);
+      const { ready, recovery, settled } = plan(baseScenario);
       assert.deepEqual([ready.withinNs, ready.holdNs], [60 * S, 5 * S]);
       assert.deepEqual(settled, ready.that);
       assert.ok(recovery.type === 'until');
@@ -209,7 +213,7 @@ describe('makePlan', () => {
     });
 
     it('applies the defaults', () => {
-      const text = base
+      const text = baseScenario
         .replace(/ready: .*\n/, 'ready: { that: users-a.ok }\n')
         .replace(/recovery: .*\n/, '');
       const { ready, recovery } = plan(text);
@@ -223,7 +227,7 @@ describe('makePlan', () => {
     });
 
     it('uses a fixed recovery time when there are no ready conditions', () => {
-      const text = base.replace(/ready: .*\n/, '').replace(/recovery: .*\n/, '');
+      const text = baseScenario.replace(/ready: .*\n/, '').replace(/recovery: .*\n/, '');
       const { ready, recovery, settled } = plan(text);
       assert.deepEqual([ready.holdNs, ready.that, settled], [0, [], []]);
       assert.deepEqual(recovery, { type: 'time', forNs: 10 * S });
@@ -244,7 +248,7 @@ describe('makePlan', () => {
   });
 
   it('parses the ok condition of a probe', () => {
-    assert.deepEqual(plan(base).probes[0], {
+    assert.deepEqual(plan(baseScenario).probes[0], {
       id: 'users-a',
       kind: 'udp',
       params: { from: 'client-a', to: 'server', rate: 100 },
@@ -268,7 +272,11 @@ describe('makePlan', () => {
   });
 
   it('records the source position of a step', () => {
-    assert.deepEqual(plan(base).steps[1]?.position, { file: 's.yml', line: 15, column: 11 });
+    assert.deepEqual(plan(baseScenario).steps[1]?.position, {
+      file: 's.yml',
+      line: 15,
+      column: 11,
+    });
   });
 
   it('plans several faults in one step', () => {
@@ -322,7 +330,7 @@ describe('labEnvironment', () => {
 describe('expandSweep', () => {
   const expand = (sweep: string, options: Parameters<typeof expandSweep>[1] = {}): unknown =>
     expandSweep(
-      readScenario(sweep === '' ? base : `${base}sweep: ${sweep}\n`, 's.yml'),
+      readScenario(sweep === '' ? baseScenario : `${baseScenario}sweep: ${sweep}\n`, 's.yml'),
       options,
     ).map(({ params, seed }) => [...Object.values(params), seed].join(' '));
 
@@ -376,7 +384,7 @@ describe('expandSweep', () => {
   ];
   for (const [marked, message] of invalidCases) {
     it(`rejects ${marked}`, () => {
-      const line = base.split('\n').length;
+      const line = baseScenario.split('\n').length;
       const column = 'sweep: '.length + marked.indexOf('¶') + 1;
       assert.throws(
         () => expand(marked.replace('¶', '')),

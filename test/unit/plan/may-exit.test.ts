@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { base, getPlanError, plan } from './fixture.ts';
+import { baseScenario, getPlanError, plan } from './fixture.ts';
 
-const withEntry = (entry: string): string => `${base}\nmay-exit: [{ ${entry} }]\n`;
+const withEntry = (entry: string): string => `${baseScenario}\nmay-exit: [{ ${entry} }]\n`;
 
 describe('may-exit', () => {
   it('resolves selectors, signals and windows', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { findPitfalls } from '../../../src/plan/pitfalls.ts';
-import { base, replaceInBase, plan } from './fixture.ts';
+import { baseScenario, replaceInBase, plan } from './fixture.ts';
 
 const getPitfallMessages = (text) => findPitfalls(plan(text)).map(({ message }) => message);
-const expecting = (check) => `${base}  - { name: it, ${check} }\n`;
+const expecting = (check) => `${baseScenario}  - { name: it, ${check} }\n`;
 
 describe('conditions that ready already makes true', () => {
   const cases = [
@@ -33,7 +33,7 @@ describe('conditions that ready already makes true', () => {
   });
 
   it('does not warn after the fault, for a new condition, or with back', () => {
-    assert.deepEqual(getPitfallMessages(base), []);
+    assert.deepEqual(getPitfallMessages(baseScenario), []);
     assert.deepEqual(
       getPitfallMessages(expecting('eventually: users-a.ok, of: deaf.end, within: 5s')),
       [],

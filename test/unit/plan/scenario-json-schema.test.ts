@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { scenarioJsonSchema } from '../../../src/plan/scenario-json-schema.ts';
 import { readYaml } from '../../../src/scenario/yaml.ts';
-import { base, replaceInBase, kinds } from './fixture.ts';
+import { baseScenario, replaceInBase, kinds } from './fixture.ts';
 
 describe('scenarioJsonSchema', () => {
   const validate = new Ajv2020({ strict: false }).compile(scenarioJsonSchema(kinds));
@@ -11,7 +11,7 @@ describe('scenarioJsonSchema', () => {
     return (validate.errors ?? []).map(({ instancePath, keyword }) => `${instancePath} ${keyword}`);
   };
 
-  it('accepts a valid scenario', () => assert.deepEqual(getErrors(base), []));
+  it('accepts a valid scenario', () => assert.deepEqual(getErrors(baseScenario), []));
 
   const invalidCases: readonly (readonly [string, string, string])[] = [
     ['delay: 20ms', 'delay: 20', '/timeline/0/impair/delay type'],

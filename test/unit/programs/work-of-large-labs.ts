@@ -19,7 +19,8 @@ const { describePlan } = await import('../../../src/plan/describe/describe-plan.
 const { makePlan } = await import('../../../src/plan/make-plan.ts');
 const { readScenario } = await import('../../../src/scenario/read-scenario.ts');
 const { LinkReducer } = await import('../../../src/observe/link/link-reducer.ts');
-const { reportRenderers, evaluateLogs } = await import('../../../src/report/render-reports.ts');
+const { createReportRenderers: reportRenderers, evaluateLogs } =
+  await import('../../../src/report/render-reports.ts');
 const { layoutLab } = await import('../../../src/report/html/layout/layout-lab.ts');
 const { flakyWanRun } = await import('../../golden/flaky-wan-run.ts');
 

@@ -7,8 +7,8 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import {
-  listMembers,
-  packMembers,
+  listArchiveMembers,
+  packArchiveMembers,
   receiveArchive,
   sendArchive,
 } from '../../../src/remote/tar-stream.ts';
@@ -34,18 +34,18 @@ describe('file transfer to and from a lab host', () => {
     symlinkSync('é'.repeat(60), at('from', 'other'));
     const { client, server } = await createChannelPair();
     await Promise.all([
-      sendArchive(client, listMembers(at('from'), 'x')),
+      sendArchive(client, listArchiveMembers(at('from'), 'x')),
       receiveArchive(server, at('to')),
     ]);
     execFileSync('diff', ['-r', '--no-dereference', at('from'), at('to', 'x')]);
     const modes = (root) =>
-      [...listMembers(root, '')].map(({ name, status }) => [name, status.mode]);
+      [...listArchiveMembers(root, '')].map(({ name, stats }) => [name, stats.mode]);
     assert.deepEqual(modes(at('to', 'x')), modes(at('from')));
   });
 
   it('rejects a truncated or modified archive', async () => {
     writeFileSync(at('from', 'a'), randomBytes(100_000));
-    const archive = (name) => buffer(packMembers(listMembers(at('from'), name)));
+    const archive = (name) => buffer(packArchiveMembers(listArchiveMembers(at('from'), name)));
     await assert.rejects(receive((await archive('x')).subarray(0, 50_000)), /damaged/);
     const changed = await archive('y');
     changed[50_000] ^= 1;
@@ -54,9 +54,9 @@ describe('file transfer to and from a lab host', () => {
 
   it('fails when a file shrinks during the transfer', async () => {
     writeFileSync(at('from', 'a'), 'long');
-    const members = [...listMembers(at('from'), 'x')];
+    const members = [...listArchiveMembers(at('from'), 'x')];
     writeFileSync(at('from', 'a'), 'l');
-    await assert.rejects(buffer(packMembers(members)), /a changed while it was being read/);
+    await assert.rejects(buffer(packArchiveMembers(members)), /a changed while it was being read/);
   });
 
   for (const [description, headers] of Object.entries({

@@ -26,7 +26,7 @@ describe('buildMeasureGrid', () => {
         ['e', 'e[a]', 'e[b]'],
       ],
     );
-    assert.deepEqual(grid.others.map(({ name }) => name), ['f']); // prettier-ignore
+    assert.deepEqual(grid.ungroupedMeasures.map(({ name }) => name), ['f']); // prettier-ignore
   });
 
   it('leaves a cell empty for a step without that measure', () => {
@@ -37,7 +37,7 @@ describe('buildMeasureGrid', () => {
   it('does not create a row for a single value', () => {
     const grid = buildMeasureGrid([measure('d[a]'), measure('x')]);
     assert.deepEqual(grid.rows, []);
-    assert.equal(grid.others.length, 2);
+    assert.equal(grid.ungroupedMeasures.length, 2);
   });
 
   it('keeps the number of a repeated step', () => {

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { readBoundNodeFiles, writeNodeFiles } from '../../../src/lab/node-files.ts';
-import { boundFileNotices } from '../../../src/runner/bound/bound-files.ts';
+import { getBoundFileNotices } from '../../../src/runner/bound/bound-files.ts';
 import { matchesPlan, fillRunDirectory } from '../../../src/runner/fill-run-directory.ts';
 import { asUser } from '../../as-user.ts';
 import { useTempDirectory } from '../../scratch.ts';
@@ -50,7 +50,7 @@ describe('copying bound files into a run directory', () => {
     execFileSync('mkfifo', [join(lab, 'conf/pipe')]);
     const topology = createTopology(join(lab, 'conf'), join(lab, 'conf/pipe'));
 
-    const notices = boundFileNotices(topology).map(({ message }) => message);
+    const notices = getBoundFileNotices(topology).map(({ message }) => message);
     assert.equal(notices.length, 1);
     assert.match(notices[0], /conf\/pipe is a socket, pipe or device, so it is not available/);
 
@@ -137,9 +137,9 @@ describe('copying bound files into a run directory', () => {
     const path = join(scratchDirectory.path(), 'disk.qcow2');
     writeFileSync(path, '');
     truncateSync(path, 2 ** 31 - 1);
-    assert.deepEqual(boundFileNotices(createTopology(scratchDirectory.path())), []);
+    assert.deepEqual(getBoundFileNotices(createTopology(scratchDirectory.path())), []);
     truncateSync(path, 2 ** 31);
-    assert.throws(() => boundFileNotices(createTopology(scratchDirectory.path())), {
+    assert.throws(() => getBoundFileNotices(createTopology(scratchDirectory.path())), {
       code: 'invalid',
       problems: [
         {
@@ -159,7 +159,7 @@ describe('copying bound files into a run directory', () => {
     writeFileSync(join(secret, 'key'), 'k');
     for (const path of [join(secret, 'key'), secret]) {
       chmodSync(path, 0);
-      const check = () => boundFileNotices(createTopology(secret));
+      const check = () => getBoundFileNotices(createTopology(secret));
       try {
         // Root can read everything, so switch to another user.
         assert.throws(process.geteuid() === 0 ? () => asUser(65534, check) : check, {

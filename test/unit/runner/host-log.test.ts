@@ -19,7 +19,7 @@ describe('HostLog', () => {
     log.add({ type: 'interrupt', signal: 'SIGINT', second: false });
     log.end('abc');
     const text = readFileSync(join(directory, 'host.ndjson'), 'utf8');
-    assert.equal(text, log.text());
+    assert.equal(text, log.readText());
     assert.deepEqual(readdirSync(directory), ['host.ndjson']);
     const getState = (changed) =>
       getHostFileState({ records: ['seal'] }, changed, readHostEvents(changed));

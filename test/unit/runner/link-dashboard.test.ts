@@ -7,7 +7,7 @@ import { HISTORY_FILE } from '../../../src/runner/history-file.ts';
 import { addDashboardLink } from '../../../src/runner/link-dashboard.ts';
 
 describe('addDashboardLink', () => {
-  const html = renderHtmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
+  const html = renderHtmlPage({ title: '', data: {}, noscriptHtml: '' }, { script: '', style: '' });
   let root: string;
   let run: string;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { allKinds } from '../../../src/plan/kinds.ts';
-import { PLAIN_MESSAGES } from '../../../src/scenario/issue-messages.ts';
+import { USER_ERROR_MESSAGES } from '../../../src/scenario/issue-messages.ts';
 import { replaceInBase, kinds, getProblemAtMark } from '../plan/fixture.ts';
 
 describe('messages for values that a schema rejects', () => {
@@ -23,7 +23,7 @@ describe('messages for values that a schema rejects', () => {
   ];
   for (const [schema, input, message] of cases) {
     it(`reports: ${message}`, () => {
-      assert.equal(schema.safeParse(input, PLAIN_MESSAGES).error?.issues[0]?.message, message);
+      assert.equal(schema.safeParse(input, USER_ERROR_MESSAGES).error?.issues[0]?.message, message);
     });
   }
 

@@ -2,27 +2,27 @@ import assert from 'node:assert/strict';
 import { renderHtmlPage } from '../../../src/report/html/html-page.ts';
 import { extractEmbeddedData } from '../../../src/serve/embedded-data.ts';
 import {
-  storedPagePolicy,
-  renderedPagePolicy,
+  buildStoredPagePolicy,
+  buildRenderedPagePolicy,
 } from '../../../src/serve/content-security-policy.ts';
-import { servedContentType } from '../../../src/serve/served-files.ts';
+import { getServedContentType } from '../../../src/serve/served-files.ts';
 
 const assets = { script: 'let a = "</script>";', style: 'p{}' };
 const data = { text: '</script><script>alert(1)</script>' };
-const html = renderHtmlPage({ title: 'a', data, plain: '' }, assets);
+const html = renderHtmlPage({ title: 'a', data, noscriptHtml: '' }, assets);
 const findHash = (directive: string, policy: string): string | undefined =>
   new RegExp(`${directive} ('sha256-[^']+');`).exec(policy)?.[1];
 
 describe('the content security policy', () => {
   it('lets a stored page run its script in a sandbox without an origin', () => {
-    const policy = storedPagePolicy(html);
+    const policy = buildStoredPagePolicy(html);
     assert.equal(findHash('script-src', policy), findHash('script-src', html));
     assert.match(policy, /default-src 'none'.*frame-ancestors 'none'.*sandbox allow-scripts$/);
     assert.doesNotMatch(policy, /connect-src|allow-same-origin|unsafe/);
   });
 
   it('lets a rendered page connect to the server', () => {
-    assert.match(renderedPagePolicy(html), /connect-src 'self'$/);
+    assert.match(buildRenderedPagePolicy(html), /connect-src 'self'$/);
   });
 
   it('takes only hashes from the policy that a page declares', () => {
@@ -32,8 +32,8 @@ describe('the content security policy', () => {
       '',
     ]) {
       const head = `<meta http-equiv="Content-Security-Policy" content="${declared}">`;
-      assert.match(storedPagePolicy(head), /^script-src 'none'; style-src 'unsafe-inline'; img-src data:; default-src 'none'/); // prettier-ignore
-      assert.doesNotMatch(storedPagePolicy(head), /evil|same-origin|eval|\*/);
+      assert.match(buildStoredPagePolicy(head), /^script-src 'none'; style-src 'unsafe-inline'; img-src data:; default-src 'none'/); // prettier-ignore
+      assert.doesNotMatch(buildStoredPagePolicy(head), /evil|same-origin|eval|\*/);
     }
   });
 
@@ -52,7 +52,7 @@ describe('served files', () => {
       'junit.xml',
       'table-a b.html',
     ]) {
-      assert.notEqual(servedContentType(name), undefined, name);
+      assert.notEqual(getServedContentType(name), undefined, name);
     }
     for (const name of [
       'run.json',
@@ -67,12 +67,12 @@ describe('served files', () => {
       'xreport.html',
       'table-.html.bak',
     ]) {
-      assert.equal(servedContentType(name), undefined, name);
+      assert.equal(getServedContentType(name), undefined, name);
     }
   });
 
   it('are sent as plain text unless they are HTML or JSON', () => {
-    assert.match(servedContentType('junit.xml') ?? '', /^text\/plain/);
-    assert.match(servedContentType('summary.md') ?? '', /^text\/plain/);
+    assert.match(getServedContentType('junit.xml') ?? '', /^text\/plain/);
+    assert.match(getServedContentType('summary.md') ?? '', /^text\/plain/);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { toUrlPath, reportUrlPath, parseRequestTarget } from '../../../src/serve/run-url.ts';
+import { toUrlPath, getReportUrlPath, parseRequestTarget } from '../../../src/serve/run-url.ts';
 
 describe('run URLs', () => {
   it('are split into names that are decoded once', () => {
@@ -38,7 +38,7 @@ describe('run URLs', () => {
     for (const name of ['a b', 'a#b', 'a?live', '100%', '%2e%2e', 'é☃', '"<&>\'', '...', 'a\nb']) {
       assert.deepEqual(parseRequestTarget(toUrlPath([name, 'report.html']))?.directory, [name]);
     }
-    assert.equal(reportUrlPath('night 1/run#2'), '/night%201/run%232/report.html');
-    assert.equal(reportUrlPath(''), '/report.html');
+    assert.equal(getReportUrlPath('night 1/run#2'), '/night%201/run%232/report.html');
+    assert.equal(getReportUrlPath(''), '/report.html');
   });
 });

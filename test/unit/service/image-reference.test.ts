@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import {
-  canonicalReference,
+  normalizeImageReference,
   isLoopbackRegistry,
   isImageReference,
   dropTagIfDigest,
@@ -16,8 +16,8 @@ describe('image references', () => {
   ] as const;
   for (const [written, canonical] of spellings) {
     it(`normalizes ${written} to ${canonical}`, () => {
-      assert.equal(canonicalReference(written), canonical);
-      assert.equal(canonicalReference(canonical), canonical);
+      assert.equal(normalizeImageReference(written), canonical);
+      assert.equal(normalizeImageReference(canonical), canonical);
     });
   }
 

@@ -16,7 +16,7 @@ function classifyLog(image: string, service: string, log: string, files = {}): r
   const spec = services.find(({ name }) => name === service);
   assert.ok(spec?.complaints, service);
   return findLogWarnings(log, spec.complaints).map(
-    ({ message, changesLab }) => `${changesLab ? 'x' : '-'} ${message}`,
+    ({ message, makesRunInconclusive }) => `${makesRunInconclusive ? 'x' : '-'} ${message}`,
   );
 }
 
@@ -59,7 +59,7 @@ Tue Nov 14 22:13:20 2023: NOTICE: setting config option max_auto_priority should
   it('treats unknown FRR commands as inconclusive, except for logging and management', () => {
     const { configureSays } = images['frr']?.start(node, [], () => undefined) ?? {};
     const isInconclusive = (line: string): boolean =>
-      findLogWarnings(line, configureSays).some(({ changesLab }) => changesLab);
+      findLogWarnings(line, configureSays).some(({ makesRunInconclusive }) => makesRunInconclusive);
     assert.ok(isInconclusive('line 13: % Unknown command[17]:  ip ospf nonsense'));
     assert.ok(!isInconclusive('line 3: % Unknown command[17]: log commands'));
     assert.ok(

@@ -21,14 +21,14 @@ describe('built-in image registry', () => {
 
   it('matches built-in images exactly, with or without namespace and tag', () => {
     for (const name of ['frr', 'chaos/frr', 'chaos/frr:1']) {
-      assert.deepEqual(findBuiltInImage(name), { image: images['frr'], exact: true });
+      assert.deepEqual(findBuiltInImage(name), { image: images['frr'], isExact: true });
     }
   });
 
   it('maps a public image to a built-in image as an inexact match', () => {
     const found = findBuiltInImage('quay.io/frrouting/frr:10.5.1');
     assert.equal(found?.image.name, 'frr');
-    assert.equal(found.exact, false);
+    assert.equal(found.isExact, false);
     assert.equal(findBuiltInImage('ghcr.io/srl-labs/network-multitool')?.image.name, 'multitool');
   });
 

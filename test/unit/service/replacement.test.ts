@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { readTopology } from '../../../src/lab/clab/read-topology.ts';
 import { images } from '../../../src/service/registry.ts';
-import { findIgnoredByBuiltIn, missingCommandNotice } from '../../../src/service/replacement.ts';
+import {
+  findImageReplacementNotices,
+  missingCommandNotice,
+} from '../../../src/service/replacement.ts';
 
 function createNode(definition, mapImage = (image) => image) {
   const lab = { name: 'lab', topology: { nodes: { a: { kind: 'linux', ...definition } } } };
@@ -12,7 +15,7 @@ function createNode(definition, mapImage = (image) => image) {
 function ignored(definition, files = {}, mapImage?) {
   const binds = Object.keys(files).map((path) => `file:${path}`);
   const node = createNode({ ...definition, binds }, mapImage);
-  return findIgnoredByBuiltIn(node, () => new Map(Object.entries(files)));
+  return findImageReplacementNotices(node, () => new Map(Object.entries(files)));
 }
 
 /** Returns the messages that make a run inconclusive. */
@@ -53,7 +56,10 @@ describe('variables of a replaced image', () => {
       const names = Object.keys(environment).filter((variable) => !variable.includes('<'));
       const env = Object.fromEntries([...names, 'TZ'].map((variable) => [variable, '1']));
       for (const image of standsFor) {
-        const found = findIgnoredByBuiltIn({ ...createNode({ image }), env }, () => new Map());
+        const found = findImageReplacementNotices(
+          { ...createNode({ image }), env },
+          () => new Map(),
+        );
         assert.deepEqual(
           found.filter(({ key }) => key === 'env'),
           [],

@@ -150,10 +150,10 @@ describe('replayJournal', () => {
         const argv = ['sleep', '60'];
         await createDirectoryStep(scope, 'chaos-b', { do: 'run', node, argv, rc: 0 });
       });
-      const { failures } = await replayJournal(path, { stepBudgetMs: 100 });
+      const { failures } = await replayJournal(path, { stepTimeoutMs: 100 });
       assert.deepEqual(failures, ['remove chaos-b: the undo timed out after 0.1 s']);
       assert.deepEqual(listCreated(), ['chaos-b']);
-      const none = await replayJournal(path, { budgetMs: 0 });
+      const none = await replayJournal(path, { totalTimeoutMs: 0 });
       assert.deepEqual(none.failures, [
         'remove chaos-b: skipped because the cleanup ran out of time',
       ]);
@@ -175,7 +175,7 @@ describe('replayJournal', () => {
     const file = createJournalFile(path);
     const journal = new UndoJournal(file, () => Promise.resolve(''));
     await createDirectoryStep(journal.scope('cut', neverAborted), 'chaos-a');
-    await assert.rejects(replayJournal(path, { budgetMs: 100 }), JournalBusyError);
+    await assert.rejects(replayJournal(path, { totalTimeoutMs: 100 }), JournalBusyError);
     assert.deepEqual(listCreated(), ['chaos-a']);
     file.close();
     await replayJournal(path);
@@ -349,7 +349,7 @@ describe('replayJournal', () => {
     await endEngineSession({ ...leader, startTicks: `${leader.startTicks}0` });
     const countRemaining = (): number =>
       listProcesses().filter(
-        ({ session, state }) => session === leader.pid && !['Z', 'X'].includes(state),
+        ({ sessionId, state }) => sessionId === leader.pid && !['Z', 'X'].includes(state),
       ).length;
     assert.equal(countRemaining(), 2);
     await endEngineSession(leader);

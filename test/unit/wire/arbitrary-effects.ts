@@ -40,7 +40,7 @@ const target = fc.record({
 });
 
 /** Generates effects of the kinds that can be combined freely. */
-export const anyEffect: fc.Arbitrary<DesiredEffect> = fc
+export const arbitraryEffect: fc.Arbitrary<DesiredEffect> = fc
   .tuple(
     target,
     fc.oneof(
@@ -66,4 +66,6 @@ export const anyEffect: fc.Arbitrary<DesiredEffect> = fc
   )
   .map(([at, effect]): DesiredEffect => ({ ...at, ...effect }));
 
-export const anyEffects: fc.Arbitrary<DesiredEffect[]> = fc.array(anyEffect, { maxLength: 12 });
+export const arbitraryEffects: fc.Arbitrary<DesiredEffect[]> = fc.array(arbitraryEffect, {
+  maxLength: 12,
+});

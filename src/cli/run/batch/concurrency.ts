@@ -1,7 +1,7 @@
 import { estimateLabSize, maxLabSize } from '../../../runner/lab-size.ts';
 import type { PlannedRun } from '../../../runner/read/planned-runs.ts';
-import { HEADROOM_MB, type MachineCapacity } from '../../../runner/scheduler.ts';
-import { mayHold, type HoldSettings } from '../hold-options.ts';
+import { MEMORY_HEADROOM_MB, type MachineCapacity } from '../../../runner/scheduler.ts';
+import { mayPauseOrKeepLab, type HoldSettings } from '../hold-options.ts';
 import type { RunSettings } from '../run-settings.ts';
 
 /** Returns the number of parallel runs: `--jobs`, or one per core as far as memory allows. */
@@ -11,12 +11,15 @@ export function chooseConcurrency(
   machine: MachineCapacity,
 ): number {
   // Runs cannot share an existing lab or an interactive prompt.
-  const isShared =
-    mayHold(settings) ||
+  const mustRunSerially =
+    mayPauseOrKeepLab(settings) ||
     plannedRuns.some(({ inputs }) => inputs.plan.topology.attached !== undefined);
   const { memoryMb } = maxLabSize(plannedRuns.map(({ inputs }) => estimateLabSize(inputs.plan)));
-  const capacity = Math.min(machine.cores, Math.floor(machine.freeMb / (memoryMb + HEADROOM_MB)));
-  const jobs = settings.jobs ?? (isShared ? 1 : Math.max(1, capacity));
+  const capacity = Math.min(
+    machine.cores,
+    Math.floor(machine.freeMb / (memoryMb + MEMORY_HEADROOM_MB)),
+  );
+  const jobs = settings.jobs ?? (mustRunSerially ? 1 : Math.max(1, capacity));
   return Math.min(jobs, plannedRuns.length);
 }
 
@@ -30,8 +33,8 @@ export function chooseStartOrder(
 ): number[] {
   const indexes = plannedRuns.map((_, index) => index);
   if (jobs === 1) return indexes;
-  const sizes = plannedRuns.map(({ inputs: { plan } }) => {
+  const estimatedCosts = plannedRuns.map(({ inputs: { plan } }) => {
     return (plan.ready.holdNs + plan.longestNs) * plan.topology.nodes.length;
   });
-  return indexes.sort((a, b) => (sizes[b] ?? 0) - (sizes[a] ?? 0));
+  return indexes.sort((a, b) => (estimatedCosts[b] ?? 0) - (estimatedCosts[a] ?? 0));
 }

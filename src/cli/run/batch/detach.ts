@@ -29,14 +29,14 @@ export const RESULT_OPTIONS = [
 ] as const;
 
 /** The fields of a planned run that its run request does not contain. */
-export type PlannedRunNote = Pick<PlannedRun, 'label' | 'set' | 'images'>;
+export type PlannedRunMetadata = Pick<PlannedRun, 'label' | 'set' | 'images'>;
 
 /** A rejected scenario in the format of the job file on the lab host. `said` is its error output. */
-export type RejectedScenarioNote = Omit<RejectedScenario, 'errorOutput'> & {
+export type StoredRejectedScenario = Omit<RejectedScenario, 'errorOutput'> & {
   readonly said: string;
 };
 
-export function checkDetach(settings: RunSettings): void {
+export function checkDetachOptions(settings: RunSettings): void {
   if (settings['pause-at'] !== undefined) {
     throw new ChaosError('usage', '--detach and --pause-at cannot be used together');
   }
@@ -54,7 +54,11 @@ export function checkDetach(settings: RunSettings): void {
 }
 
 /** Submits the runs to the lab host, and prints the job ID for `chaos attach`. */
-export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promise<number> {
+export async function submitDetachedJob(
+  batch: BatchRequest,
+  host: LabHost,
+  io: Io,
+): Promise<number> {
   const { settings } = batch;
   using signals = new ProcessSignals();
   const caller = createCaller(io, signals);
@@ -63,7 +67,7 @@ export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promis
   if (plannedRuns.length === 0) return code;
   const { connection, reports } = host;
   const now = new Date();
-  const concurrency = chooseConcurrency(plannedRuns, settings, host.machine());
+  const concurrency = chooseConcurrency(plannedRuns, settings, host.getMachineCapacity());
   using channel = connection.open('detach', {
     id: [
       formatDirectoryTimestamp(now),
@@ -73,19 +77,19 @@ export async function detach(batch: BatchRequest, host: LabHost, io: Io): Promis
     order: chooseStartOrder(plannedRuns, concurrency),
     atOnce: concurrency,
     retries: settings['retry-stalled'],
-    note: rejected.map(({ errorOutput, ...rest }): RejectedScenarioNote => ({
+    note: rejected.map(({ errorOutput, ...rest }): StoredRejectedScenario => ({
       ...rest,
       said: errorOutput,
     })),
   });
   for (const plannedRun of plannedRuns) {
     const { label, set, images } = plannedRun;
-    const run = await host.sendRun(
+    const run = await host.uploadRunFiles(
       { ...toRunRequest(plannedRun, settings), invokedAt: now.toISOString() },
       caller,
     );
     signals.signal.throwIfAborted();
-    channel.send({ asked: run, note: { label, set, images } satisfies PlannedRunNote });
+    channel.send({ asked: run, note: { label, set, images } satisfies PlannedRunMetadata });
     await channel.drained();
   }
   const id = await channel.next();
@@ -111,14 +115,15 @@ async function filterRunnable(
     batch.plannedRuns,
     ({ inputs }) => inputs.scenario.file,
   )) {
-    const first = toRunRequest(scenarioRuns[0]!, batch.settings);
+    const firstRequest = toRunRequest(scenarioRuns[0]!, batch.settings);
     try {
-      await host.connection.call('placement', await host.sendRun(first, caller));
+      await host.connection.call('placement', await host.uploadRunFiles(firstRequest, caller));
       plannedRuns.push(...scenarioRuns);
     } catch (error) {
-      if (host.lost.aborted || caller.interrupts.received !== undefined) throw error;
+      if (host.connectionLost.aborted || caller.interrupts.receivedSignal !== undefined)
+        throw error;
       io.err(`${file}:\n`);
-      rejected.push({ scenario: first.plan.name, file, ...printAndCaptureError(error, io) });
+      rejected.push({ scenario: firstRequest.plan.name, file, ...printAndCaptureError(error, io) });
     }
   }
   return { plannedRuns: withUniqueNames(plannedRuns), rejected };

@@ -43,12 +43,12 @@ export function findScenarios(
 function expandPath(path: string, io: Io): readonly string[] {
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (!isDirectory) return [path];
-  const { scenarios, others } = findScenariosUnder(path);
-  if (others.length > 0) {
-    const more = others.length - MAX_LISTED_FILES;
-    const names = others.slice(0, MAX_LISTED_FILES).join(', ');
+  const { scenarios, otherFiles } = findScenariosUnder(path);
+  if (otherFiles.length > 0) {
+    const omittedCount = otherFiles.length - MAX_LISTED_FILES;
+    const names = otherFiles.slice(0, MAX_LISTED_FILES).join(', ');
     io.err(
-      `skipped files that are not scenarios: ${names}${more > 0 ? ` and ${String(more)} more` : ''}\n`,
+      `skipped files that are not scenarios: ${names}${omittedCount > 0 ? ` and ${String(omittedCount)} more` : ''}\n`,
     );
   }
   if (scenarios.length === 0) {

@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { formatCount } from '../../../check/format.ts';
 import { ChaosError } from '../../../errors/chaos-error.ts';
-import { selectLatestResults, seedKey } from '../../../history/latest-results.ts';
+import { selectLatestResults, getSeedKey } from '../../../history/latest-results.ts';
 import type { RunEntry } from '../../../history/run-entry.ts';
 import { exists } from '../../../linux/fs/read-or-default.ts';
 import type { RunFile } from '../../../events/run-file.ts';
@@ -53,11 +53,11 @@ export async function planLastFailed(
     });
   }
   const notPassed = runs.filter(({ outcome }) => outcome !== 'pass');
-  const notPassedSeeds = new Set(notPassed.map(seedKey));
+  const notPassedSeeds = new Set(notPassed.map(getSeedKey));
   const reruns: readonly Rerun[] = [
     ...notPassed.map((run) => toRerun(run, root, settings)),
     ...notRun
-      .filter((entry) => !notPassedSeeds.has(seedKey(entry)))
+      .filter((entry) => !notPassedSeeds.has(getSeedKey(entry)))
       .map(({ file, scenario, seed, variant }) => {
         return { scenario, file: file ?? scenario, seed, set: variant, images: [] };
       }),
@@ -70,18 +70,18 @@ export async function planLastFailed(
         : `Rerunning ${formatCount(selectedReruns.length, 'run')} that did not pass.\n`,
     );
   }
-  const found = await planReruns(selectedReruns, settings, io, host);
-  const [only, ...more] = found.plannedRuns;
+  const planned = await planReruns(selectedReruns, settings, io, host);
+  const [firstRun, ...otherRuns] = planned.plannedRuns;
   // A single run would otherwise use the batch directory as its run directory.
   const out =
-    only === undefined ||
-    more.length > 0 ||
+    firstRun === undefined ||
+    otherRuns.length > 0 ||
     settings.out === undefined ||
     isRunDirectory(settings.out)
       ? settings.out
-      : join(settings.out, only.name);
-  const rejected = [...unreadable, ...found.rejected];
-  return { plannedRuns: found.plannedRuns, rejected, settings: { ...settings, out } };
+      : join(settings.out, firstRun.name);
+  const rejected = [...unreadable, ...planned.rejected];
+  return { plannedRuns: planned.plannedRuns, rejected, settings: { ...settings, out } };
 }
 
 function toRerun(entry: RunEntry, root: string, settings: RunSettings): Rerun {
@@ -122,11 +122,11 @@ function selectReruns(reruns: readonly Rerun[], settings: RunSettings, io: Io): 
   const { scenarios, rejected } = findScenarios(settings.file, settings.tag, io);
   const selectedReruns = reruns.flatMap((entry) => {
     const path = resolve(io.cwd, entry.file);
-    const named = scenarios.find(({ file }) => resolve(io.cwd, file) === path);
-    const moved = exists(path)
+    const matchByPath = scenarios.find(({ file }) => resolve(io.cwd, file) === path);
+    const matchByName = exists(path)
       ? undefined
       : scenarios.find(({ data }) => data.name === entry.scenario);
-    const file = (named ?? moved)?.file;
+    const file = (matchByPath ?? matchByName)?.file;
     return file === undefined ? [] : [{ ...entry, file }];
   });
   return { reruns: selectedReruns, unreadable: rejected };
@@ -172,12 +172,12 @@ async function planReruns(
       image: images,
       driver,
     };
-    const found = await planBatch({ ...settings, ...overrides }, io, host);
+    const planned = await planBatch({ ...settings, ...overrides }, io, host);
     // A scenario that could not run is planned in full, which may include a seed that failed earlier.
     const existingKeys = new Set(plannedRuns.map(plannedRunKey));
-    const added = found.plannedRuns.map((plannedRun) => ({ ...plannedRun, originalSettings }));
+    const added = planned.plannedRuns.map((plannedRun) => ({ ...plannedRun, originalSettings }));
     plannedRuns.push(...added.filter((plannedRun) => !existingKeys.has(plannedRunKey(plannedRun))));
-    rejected.push(...found.rejected);
+    rejected.push(...planned.rejected);
   }
   return { plannedRuns, rejected };
 }

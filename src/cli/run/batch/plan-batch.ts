@@ -4,7 +4,7 @@ import type { TargetMachine } from '../../../runner/read/read-lab.ts';
 import { parseAssignments } from '../../common-arguments.ts';
 import type { Io } from '../../io.ts';
 import { findScenarios } from './find-scenarios.ts';
-import { checkHold } from '../hold-options.ts';
+import { checkPlanSupportsHold } from '../hold-options.ts';
 import { printAndCaptureError, type RejectedScenario } from './rejected-scenario.ts';
 import type { RunSettings } from '../run-settings.ts';
 
@@ -37,7 +37,7 @@ export async function planBatch(
         // An explicit seed replaces the seeds of the scenario's sweep.
         seeds: settings.seeds ?? settings.seed?.toString(),
       });
-      for (const { inputs } of scenarioRuns) checkHold(inputs.plan, settings);
+      for (const { inputs } of scenarioRuns) checkPlanSupportsHold(inputs.plan, settings);
       plannedRuns.push(...scenarioRuns);
     } catch (error) {
       const { name } = scenario.data;

@@ -59,13 +59,13 @@ export async function findResumableRun(
   if (!exists(join(directory, UNFINISHED_BATCH_MARKER)) || !isRunDirectory(directory))
     return undefined;
   const run = readRunFile(directory);
-  const isSame =
+  const hasSameInputs =
     run.scenarioText === plannedRun.inputs.scenario.text &&
     run.labText === plannedRun.inputs.labText &&
     matchesPlan(directory, run, plannedRun.inputs.plan) &&
     run.noFaults === context.settings['no-faults'] &&
     (await usesSameComponents(run, plannedRun, context));
-  if (!isSame) return undefined;
+  if (!hasSameInputs) return undefined;
   const evaluated = evaluateRunDirectory(directory);
   const { report, result } = evaluated;
   if (!ranToCompletion(result)) return undefined;
@@ -89,9 +89,9 @@ async function usesSameComponents(
   );
   if (current === undefined || current.driver === 'attach' || current.docker?.place === 'host')
     return false;
-  const parts = ({ driver, kernel, clock, docker, build, versions }: RunSetup): unknown =>
+  const pickComponents = ({ driver, kernel, clock, docker, build, versions }: RunSetup): unknown =>
     Object.entries({ driver, kernel, clock, docker: docker?.place, build, versions });
-  return isDeepStrictEqual(parts(current), parts(run));
+  return isDeepStrictEqual(pickComponents(current), pickComponents(run));
 }
 
 /**
@@ -100,13 +100,13 @@ async function usesSameComponents(
  */
 export function movePreviousBatch(
   plannedRuns: readonly PlannedRun[],
-  parent: string,
+  batchDirectory: string,
   io: Io,
 ): string | undefined {
   const activeDirectories = listPendingUndoDirectories(io.env);
   let previousDirectory: string | undefined;
   for (const plannedRun of plannedRuns) {
-    const directory = resolve(io.cwd, parent, plannedRun.name);
+    const directory = resolve(io.cwd, batchDirectory, plannedRun.name);
     // A directory that is in use or has pending undo actions causes an error later, when its run starts.
     if (
       !isRunDirectory(directory) ||
@@ -114,20 +114,20 @@ export function movePreviousBatch(
       isRunDirectoryLocked(directory)
     )
       continue;
-    const to = previousPath(directory);
-    if (exists(to)) {
+    const destination = previousPath(directory);
+    if (exists(destination)) {
       // Do not replace a complete previous run with an incomplete one.
       const isIncomplete = !exists(join(directory, UNFINISHED_BATCH_MARKER));
-      if (isIncomplete || !isRunDirectory(to)) continue;
+      if (isIncomplete || !isRunDirectory(destination)) continue;
     }
-    if (tryMove(directory, to)) previousDirectory = dirname(to);
+    if (tryMove(directory, destination)) previousDirectory = dirname(destination);
   }
   for (const plannedRun of plannedRuns) {
     for (const name of tableFileNames(plannedRun.inputs.plan.name)) {
-      const to = join(parent, PREVIOUS_DIRECTORY, name);
-      if (previousDirectory !== undefined && !exists(to))
-        readOrDefault(false, () => renameSync(join(parent, name), to));
-      else rmSync(join(parent, name), { force: true });
+      const destination = join(batchDirectory, PREVIOUS_DIRECTORY, name);
+      if (previousDirectory !== undefined && !exists(destination))
+        readOrDefault(false, () => renameSync(join(batchDirectory, name), destination));
+      else rmSync(join(batchDirectory, name), { force: true });
     }
   }
   return previousDirectory;
@@ -140,13 +140,13 @@ function previousPath(directory: string): string {
 /** Directories that are on a read-only layer, are mount points or belong to another user stay in place. */
 const UNMOVABLE_ERRORS: readonly unknown[] = ['EXDEV', 'EBUSY', 'EACCES', 'EPERM'];
 
-function tryMove(directory: string, to: string): boolean {
+function tryMove(directory: string, destination: string): boolean {
   try {
     // A CI job that collects all junit.xml files would treat this one as current. `chaos report` can regenerate it.
     rmSync(join(directory, 'junit.xml'), { force: true });
-    mkdirSync(dirname(to), { recursive: true });
-    removeTree(to);
-    renameSync(directory, to);
+    mkdirSync(dirname(destination), { recursive: true });
+    removeTree(destination);
+    renameSync(directory, destination);
     return true;
   } catch (error) {
     if (!UNMOVABLE_ERRORS.includes((error as NodeJS.ErrnoException).code)) throw error;

@@ -15,7 +15,7 @@ import { combineExitCodes, EXIT } from '../../exit-code.ts';
 import type { Io } from '../../io.ts';
 import { ProcessSignals } from '../../process-signals.ts';
 import type { BatchRequest } from './plan-batch.ts';
-import { awaitKernel } from './await-kernel.ts';
+import { waitForKernelBuild } from './await-kernel.ts';
 import { updateDashboardAfterBatch, findReportsRoot } from '../output/update-dashboard.ts';
 import { runQueue, type PlannedRunOutcome } from './run-queue.ts';
 import { chooseConcurrency } from './concurrency.ts';
@@ -43,9 +43,9 @@ export async function runBatch(
   const dashboard = updateDashboardAfterBatch({ outcomes, rejected }, settings, io);
   if (dashboard !== undefined && !settings.json)
     io.out(`${formatLabeledLine('dashboard', dashboard)}\n`);
-  const codes = [...rejected, ...outcomes].map(({ code }) => code);
+  const exitCodes = [...rejected, ...outcomes].map(({ code }) => code);
   // `--last-failed` found nothing to rerun.
-  return codes.length === 0 ? EXIT.pass : combineExitCodes(codes);
+  return exitCodes.length === 0 ? EXIT.pass : combineExitCodes(exitCodes);
 }
 
 async function runAll(
@@ -54,25 +54,33 @@ async function runAll(
   io: Io,
 ): Promise<PlannedRunOutcome[]> {
   const { out } = settings;
-  const jobs = chooseConcurrency(plannedRuns, settings, runner.machine());
-  if (runner === localRunner) await awaitKernel(plannedRuns, settings, jobs, io);
+  const jobs = chooseConcurrency(plannedRuns, settings, runner.getMachineCapacity());
+  if (runner === localRunner) await waitForKernelBuild(plannedRuns, settings, jobs, io);
   using interrupts = new ProcessSignals();
-  const common = { settings, runner, io, interrupts, invokedAt: new Date().toISOString(), jobs };
+  const baseContext = {
+    settings,
+    runner,
+    io,
+    interrupts,
+    invokedAt: new Date().toISOString(),
+    jobs,
+  };
   if (plannedRuns.length === 1) {
     if (out !== undefined) removeStaleJunit(out);
-    const outcomes = await runQueue(plannedRuns, { ...common, parent: undefined });
+    const outcomes = await runQueue(plannedRuns, { ...baseContext, batchDirectory: undefined });
     reportOutcomes({ outcomes, rejected }, settings, undefined, io);
     return outcomes;
   }
-  const parent = out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
+  const batchDirectory =
+    out ?? createUniqueDirectory('reports', formatDirectoryTimestamp(new Date()));
   try {
-    if (!settings.quiet && runner.isDetached !== true && runner.lost?.aborted !== true)
-      printBatchHeader(plannedRuns, jobs, parent, io);
-    const outcomes = await runQueue(plannedRuns, { ...common, parent });
-    reportOutcomes({ outcomes, rejected }, settings, parent, io);
+    if (!settings.quiet && runner.isDetached !== true && runner.connectionLost?.aborted !== true)
+      printBatchHeader(plannedRuns, jobs, batchDirectory, io);
+    const outcomes = await runQueue(plannedRuns, { ...baseContext, batchDirectory });
+    reportOutcomes({ outcomes, rejected }, settings, batchDirectory, io);
     return outcomes;
   } finally {
-    if (out === undefined) removeIfEmpty(parent);
+    if (out === undefined) removeIfEmpty(batchDirectory);
   }
 }
 
@@ -85,14 +93,14 @@ export function removeStaleJunit(directory: string): void {
 function printBatchHeader(
   plannedRuns: readonly PlannedRun[],
   jobs: number,
-  parent: string,
+  batchDirectory: string,
   io: Io,
 ): void {
   const minutes = plannedRuns.reduce((sum, { inputs }) => sum + inputs.plan.longestNs, 0) / 60e9;
   io.err(
     `${plannedRuns.length.toString()} runs, ${jobs.toString()} at a time, at most ${minutes.toFixed(1)} minutes of lab time in total, ` +
-      `in ${parent}\n` +
-      `(to resume after an interrupt, repeat the command with --out ${parent})\n`,
+      `in ${batchDirectory}\n` +
+      `(to resume after an interrupt, repeat the command with --out ${batchDirectory})\n`,
   );
 }
 

@@ -13,7 +13,7 @@ import {
   markAsResumable,
   movePreviousBatch,
 } from './previous-batch.ts';
-import { mayHold } from '../hold-options.ts';
+import { mayPauseOrKeepLab } from '../hold-options.ts';
 import { printAndCaptureError } from './rejected-scenario.ts';
 import type { ProcessSignals } from '../../process-signals.ts';
 import { runWithRetries, type PlannedRunContext } from './run-with-retries.ts';
@@ -50,7 +50,7 @@ export interface BatchContext {
   /** The number of parallel runs. */
   readonly jobs: number;
   /** The parent of the run directories, if there are several runs. */
-  readonly parent: string | undefined;
+  readonly batchDirectory: string | undefined;
 }
 
 /** Marks runs lost with the connection. The cause is printed once. */
@@ -62,14 +62,14 @@ export async function runQueue(
   initialContext: BatchContext,
 ): Promise<PlannedRunOutcome[]> {
   const outcomes: PlannedRunOutcome[] = [];
-  const { settings, parent } = initialContext;
+  const { settings, batchDirectory } = initialContext;
   // A directory that the user named may contain runs from an earlier batch.
-  const isRestart = parent !== undefined && settings.out !== undefined;
-  const kept = isRestart
-    ? await prepareBatchDirectory(plannedRuns, parent, initialContext)
+  const isRestart = batchDirectory !== undefined && settings.out !== undefined;
+  const reusableRuns = isRestart
+    ? await prepareBatchDirectory(plannedRuns, batchDirectory, initialContext)
     : undefined;
   // A resumed batch keeps its original start time.
-  const invokedAt = [...(kept?.values() ?? [])][0]?.report.run.invokedAt;
+  const invokedAt = [...(reusableRuns?.values() ?? [])][0]?.report.run.invokedAt;
   const context = { ...initialContext, invokedAt: invokedAt ?? initialContext.invokedAt };
   using batchProgress = await openProgressIfNeeded(plannedRuns, context);
   const runContext = { ...context, batchProgress, io: batchProgress?.io ?? context.io };
@@ -79,16 +79,20 @@ export async function runQueue(
     for (const index of queue) {
       const plannedRun = plannedRuns[index];
       if (plannedRun !== undefined)
-        outcomes[index] = await runOrReuse(plannedRun, kept?.get(plannedRun), runContext);
+        outcomes[index] = await runOrReuse(plannedRun, reusableRuns?.get(plannedRun), runContext);
     }
   };
   await Promise.all(Array.from({ length: context.jobs }, worker));
-  const { lost, isDetached } = context.runner;
+  const { connectionLost, isDetached } = context.runner;
   // A detached run that was not downloaded has not failed.
-  if (isDetached === true) lost?.throwIfAborted();
+  if (isDetached === true) connectionLost?.throwIfAborted();
   else if (outcomes.some(({ note }) => note === CONNECTION_LOST_NOTE))
-    printError(lost?.reason, runContext.io);
-  if (parent !== undefined && context.interrupts.received === undefined && lost?.aborted !== true) {
+    printError(connectionLost?.reason, runContext.io);
+  if (
+    batchDirectory !== undefined &&
+    context.interrupts.receivedSignal === undefined &&
+    connectionLost?.aborted !== true
+  ) {
     finishBatch(outcomes.flatMap(({ finished }) => finished ?? []));
   }
   return outcomes;
@@ -97,10 +101,12 @@ export async function runQueue(
 /** Several runs get one line each, unless a run may be held and needs its prompt. */
 async function openProgressIfNeeded(
   plannedRuns: readonly PlannedRun[],
-  { parent, settings, io }: BatchContext,
+  { batchDirectory, settings, io }: BatchContext,
 ): Promise<BatchProgress | undefined> {
-  const isAlone = parent === undefined || mayHold(settings);
-  return isAlone ? undefined : await openBatchProgress(plannedRuns.length, io, settings.quiet);
+  const usesSingleRunDisplay = batchDirectory === undefined || mayPauseOrKeepLab(settings);
+  return usesSingleRunDisplay
+    ? undefined
+    : await openBatchProgress(plannedRuns.length, io, settings.quiet);
 }
 
 /** Returns the reusable runs of an interrupted batch, and moves all other earlier runs aside. */
@@ -110,31 +116,32 @@ async function prepareBatchDirectory(
   context: BatchContext,
 ): Promise<ReadonlyMap<PlannedRun, FinishedRun>> {
   const { settings, io, interrupts } = context;
-  const kept = new Map<PlannedRun, FinishedRun>();
+  const reusableRuns = new Map<PlannedRun, FinishedRun>();
   for (const plannedRun of plannedRuns) {
     const run = await findResumableRun(plannedRun, join(parent, plannedRun.name), context).catch(
       ignoreChaosError,
     );
-    if (run !== undefined) kept.set(plannedRun, run);
-    if (interrupts.received !== undefined) return kept;
+    if (run !== undefined) reusableRuns.set(plannedRun, run);
+    if (interrupts.receivedSignal !== undefined) return reusableRuns;
   }
   // Only the lab host can confirm that these runs are reusable, so they stay while it is unreachable.
   const needsLabHost = ({ name }: PlannedRun): boolean =>
-    context.runner.lost?.aborted === true && exists(join(parent, name, UNFINISHED_BATCH_MARKER));
-  const replaced = plannedRuns.filter(
-    (plannedRun) => !kept.has(plannedRun) && !needsLabHost(plannedRun),
+    context.runner.connectionLost?.aborted === true &&
+    exists(join(parent, name, UNFINISHED_BATCH_MARKER));
+  const runsToReplace = plannedRuns.filter(
+    (plannedRun) => !reusableRuns.has(plannedRun) && !needsLabHost(plannedRun),
   );
-  const previousDirectory = movePreviousBatch(replaced, parent, io);
-  if (settings.quiet) return kept;
-  if (kept.size > 0) {
+  const previousDirectory = movePreviousBatch(runsToReplace, parent, io);
+  if (settings.quiet) return reusableRuns;
+  if (reusableRuns.size > 0) {
     io.err(
-      `resuming an interrupted batch: ${String(kept.size)} of ${String(plannedRuns.length)} runs already finished\n`,
+      `resuming an interrupted batch: ${String(reusableRuns.size)} of ${String(plannedRuns.length)} runs already finished\n`,
     );
   }
   if (previousDirectory !== undefined) {
     io.err(`moved the previous batch to ${previousDirectory} until the new runs finish\n`);
   }
-  return kept;
+  return reusableRuns;
 }
 
 /** An error from evaluating or preparing a run is reported later, when the run starts. */
@@ -144,13 +151,13 @@ function ignoreChaosError(error: unknown): undefined {
 
 async function runOrReuse(
   plannedRun: PlannedRun,
-  kept: FinishedRun | undefined,
+  reusableRun: FinishedRun | undefined,
   context: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
 ): Promise<PlannedRunOutcome> {
-  const { settings, runner, io, interrupts, invokedAt, parent, batchProgress } = context;
-  const isBatch = parent !== undefined;
-  const out = isBatch ? join(parent, plannedRun.name) : settings.out;
-  const interrupted = (): PlannedRunOutcome | undefined =>
+  const { settings, runner, io, interrupts, invokedAt, batchDirectory, batchProgress } = context;
+  const isBatch = batchDirectory !== undefined;
+  const out = isBatch ? join(batchDirectory, plannedRun.name) : settings.out;
+  const getInterruptedOutcome = (): PlannedRunOutcome | undefined =>
     interrupts.exitCode === undefined
       ? undefined
       : {
@@ -160,17 +167,17 @@ async function runOrReuse(
           note: 'not started: interrupted',
         };
   // A detached run may have finished already.
-  const interruptedBefore = runner.isDetached === true ? undefined : interrupted();
+  const interruptedBefore = runner.isDetached === true ? undefined : getInterruptedOutcome();
   if (interruptedBefore !== undefined) return interruptedBefore;
-  if (kept !== undefined) {
-    const note = `kept from an interrupted batch (started ${kept.report.run.startedAt})`;
+  if (reusableRun !== undefined) {
+    const note = `kept from an interrupted batch (started ${reusableRun.report.run.startedAt})`;
     batchProgress?.reportFinished(
-      `${formatOutcomeWord(kept.report)}  ${plannedRun.label}  ${note}`,
+      `${formatOutcomeWord(reusableRun.report)}  ${plannedRun.label}  ${note}`,
     );
     return {
       plannedRun,
-      code: exitCodeForRun(kept, context),
-      finished: kept,
+      code: exitCodeForRun(reusableRun, context),
+      finished: reusableRun,
       note,
       reuseNote: note,
     };
@@ -198,10 +205,10 @@ async function runOrReuse(
       note: 'reports not written',
     };
   } catch (error) {
-    const interruptedDuring = interrupted();
+    const interruptedDuring = getInterruptedOutcome();
     if (interruptedDuring !== undefined) return interruptedDuring;
-    if (runner.lost?.aborted === true) {
-      const errorOutput = errorMessage(runner.lost.reason);
+    if (runner.connectionLost?.aborted === true) {
+      const errorOutput = errorMessage(runner.connectionLost.reason);
       return {
         plannedRun,
         code: EXIT.cannotRunHere,
@@ -225,8 +232,9 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
   const { exitCode } = interrupts;
   const { endReason } = finished.result;
   // Ctrl-C on a kept lab only ends the lab.
-  const wasKept = settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
-  if (endReason !== 'completed' && !wasKept && exitCode !== undefined) return exitCode;
+  const wasLabKept =
+    settings['keep-on-failure'] && ['never-ready', 'lab-failed'].includes(endReason);
+  if (endReason !== 'completed' && !wasLabKept && exitCode !== undefined) return exitCode;
   const allowInconclusive = settings['allow-inconclusive'];
   return exitCodeForOutcome(finished.result.outcome, { allowInconclusive });
 }
@@ -237,7 +245,12 @@ function exitCodeForRun(finished: FinishedRun, { settings, interrupts }: BatchCo
 function printFinishedRun(
   finished: FinishedRun,
   plannedRun: PlannedRun,
-  { settings, io, parent, batchProgress }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
+  {
+    settings,
+    io,
+    batchDirectory,
+    batchProgress,
+  }: BatchContext & Pick<PlannedRunContext, 'batchProgress'>,
 ): void {
   const { directory, report, bug } = finished;
   if (bug !== null) io.err(`chaos: internal error in the engine\n  details: ${bug}\n`);
@@ -245,7 +258,7 @@ function printFinishedRun(
     `${formatOutcomeWord(report)}  ${plannedRun.label}  ${formatRunHeadline(sanitizeStrings(report))}`,
   );
   if (settings.json) return;
-  const isShownInFull = parent === undefined || mayHold(settings);
+  const isShownInFull = batchDirectory === undefined || mayPauseOrKeepLab(settings);
   const needsDetails = settings.verbose && report.verdict.outcome !== 'pass';
   if (!isShownInFull && !needsDetails) return;
   const reportPath = shortenPath(findReportPath(directory), io.cwd);

@@ -36,18 +36,18 @@ export async function runWithRetries(
 ): Promise<FinishedRun> {
   const { settings, runner, io, interrupts, invokedAt, batchProgress } = context;
   let { out } = context;
-  const follow: ProgressFactory = (prepared, nowMs) =>
+  const createProgress: ProgressFactory = (runFile, nowMs) =>
     batchProgress === undefined
-      ? startProgress(prepared, io, settings, nowMs)
-      : Promise.resolve(batchProgress.follow(plannedRun.label, prepared));
+      ? startProgress(runFile, io, settings, nowMs)
+      : Promise.resolve(batchProgress.trackRun(plannedRun.label, runFile));
   for (let retry = 1; ; retry++) {
     const request = { ...toRunRequest(plannedRun, settings), invokedAt };
-    const finished = await runner.run(request, createCaller(io, interrupts), out, follow);
+    const finished = await runner.run(request, createCaller(io, interrupts), out, createProgress);
     const { host } = finished.result;
     if (
       !isInvalidatedByHost(finished) ||
       retry > settings['retry-stalled'] ||
-      interrupts.received !== undefined
+      interrupts.receivedSignal !== undefined
     ) {
       return finished;
     }

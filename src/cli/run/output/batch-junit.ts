@@ -15,10 +15,10 @@ export function formatBatchJunit(
 ): string {
   const variantName = ({ plannedRun }: PlannedRunOutcome): string =>
     [plannedRun.inputs.plan.name, ...formatAssignments(plannedRun)].join('\n');
-  const counts = new Map<string, number>();
+  const runCountsByVariant = new Map<string, number>();
   for (const outcome of outcomes) {
     const name = variantName(outcome);
-    counts.set(name, (counts.get(name) ?? 0) + 1);
+    runCountsByVariant.set(name, (runCountsByVariant.get(name) ?? 0) + 1);
   }
   return renderJunit([
     ...rejected.map(({ scenario, file, errorOutput }): JunitEntry => ({
@@ -27,21 +27,27 @@ export function formatBatchJunit(
     })),
     ...outcomes.map((outcome): JunitEntry => {
       const { plannedRun, finished, note, errorOutput = '' } = outcome;
-      const namesSeed = (counts.get(variantName(outcome)) ?? 0) > 1;
+      const includeSeedInName = (runCountsByVariant.get(variantName(outcome)) ?? 0) > 1;
       if (finished !== undefined) {
         const { report, directory } = finished;
         const path = shortenPath(findReportPath(directory), cwd);
-        const isBelow = !isAbsolute(path) && !path.startsWith('..');
+        const isInsideCwd = !isAbsolute(path) && !path.startsWith('..');
         const location = {
           directory: shortenPath(directory, cwd),
           report: path,
-          artifact: isBelow ? path : undefined,
+          artifact: isInsideCwd ? path : undefined,
         };
-        return { report, namesSeed, location, kept: outcome.reuseNote };
+        return { report, namesSeed: includeSeedInName, location, kept: outcome.reuseNote };
       }
       const { name: scenario, file, seed } = plannedRun.inputs.plan;
       return {
-        ...{ scenario, file, variant: formatAssignments(plannedRun), seed, namesSeed },
+        ...{
+          scenario,
+          file,
+          variant: formatAssignments(plannedRun),
+          seed,
+          namesSeed: includeSeedInName,
+        },
         type: errorOutput === '' ? 'not started' : 'did not run',
         reason: errorOutput === '' ? note : firstErrorLine(errorOutput),
         details: errorOutput,

@@ -24,16 +24,16 @@ const MAX_LISTED_CHECKS = 3;
  * paths.
  */
 export function formatProblemRuns({ outcomes, rejected }: BatchResults, io: Io): string {
-  const problems = outcomes.filter((outcome) => !isPass(outcome));
-  const notRun = problems.filter(({ finished }) => finished === undefined);
-  const ran = problems.flatMap((outcome) =>
+  const problemOutcomes = outcomes.filter((outcome) => !isPass(outcome));
+  const notRun = problemOutcomes.filter(({ finished }) => finished === undefined);
+  const finishedProblems = problemOutcomes.flatMap((outcome) =>
     outcome.finished === undefined ? [] : [{ ...outcome, ran: outcome.finished }],
   );
-  const isShort = ran.length > MAX_DETAILED_RUNS;
+  const isShort = finishedProblems.length > MAX_DETAILED_RUNS;
   return [
     ...rejected.map(({ file, errorOutput }) => `NOT RUN  ${file}  ${firstErrorLine(errorOutput)}`),
     ...formatNotRun(notRun),
-    ...ran.flatMap(({ plannedRun, ran: run, note }) =>
+    ...finishedProblems.flatMap(({ plannedRun, ran: run, note }) =>
       formatRun(plannedRun.label, run, note, { isShort, io }),
     ),
   ].join('\n');
@@ -69,13 +69,15 @@ function formatRun(
 ): readonly string[] {
   const report = sanitizeStrings(rawReport);
   const failed = report.checks.filter(({ outcome }) => outcome === 'fail');
-  const more = failed.length - MAX_LISTED_CHECKS;
+  const omittedCount = failed.length - MAX_LISTED_CHECKS;
   return [
     `${formatOutcomeWord(report)}  ${label}  ${formatRunHeadline(report)}${formatNote(note)}`,
     ...(isShort ? [] : failed.slice(0, MAX_LISTED_CHECKS)).map(
       ({ name, observed }) => `      ✗  ${name}: ${observed}`,
     ),
-    ...(isShort || more <= 0 ? [] : [`      and ${formatCount(more, 'more check')}`]),
+    ...(isShort || omittedCount <= 0
+      ? []
+      : [`      and ${formatCount(omittedCount, 'more check')}`]),
     `      ${shortenPath(findReportPath(directory), io.cwd)}`,
   ];
 }
@@ -83,16 +85,16 @@ function formatRun(
 /** Formats the number of passed runs, and lists the runs that were kept from an interrupted batch. */
 export function formatPassedSummary({ outcomes, rejected }: BatchResults): string {
   const passed = outcomes.filter(isPass);
-  const kept = outcomes.filter((outcome) => outcome.reuseNote !== undefined);
-  const isAll = passed.length === outcomes.length + rejected.length;
+  const reused = outcomes.filter((outcome) => outcome.reuseNote !== undefined);
+  const allPassed = passed.length === outcomes.length + rejected.length;
   const count = String(passed.length);
   return [
     passed.length === 0
       ? ''
-      : isAll
+      : allPassed
         ? `${passed.length === 2 ? 'Both' : `All ${count}`} runs passed.`
         : `${count} of ${formatCount(outcomes.length + rejected.length, 'run')} passed.`,
-    ...kept.map(({ plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
+    ...reused.map(({ plannedRun, reuseNote: reason = '' }) => `${plannedRun.label}  ${reason}`),
   ]
     .filter((line) => line !== '')
     .join('\n');

@@ -12,7 +12,7 @@ export function printReport(
   io: Io,
 ): void {
   const format = verbose ? renderTerminalDetails : renderTerminalSummary;
-  (io.raw ?? io.out)(format(report, { color: supportsColor(io), reportPath }));
+  (io.writeRaw ?? io.out)(format(report, { color: supportsColor(io), reportPath }));
 }
 
 function supportsColor({ outIsTty, env }: Io): boolean {

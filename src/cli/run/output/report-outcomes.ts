@@ -42,7 +42,7 @@ export function prepareJunit(path: string): void {
 export function reportOutcomes(
   { outcomes, rejected }: BatchResults,
   settings: RunSettings,
-  parent: string | undefined,
+  batchDirectory: string | undefined,
   io: Io,
 ): void {
   const finished = outcomes.flatMap((outcome) => outcome.finished ?? []);
@@ -53,8 +53,8 @@ export function reportOutcomes(
   if (settings.junit !== undefined) {
     writeFileSync(settings.junit, formatBatchJunit(outcomes, rejected, io.cwd));
   }
-  const tables = parent === undefined ? [] : buildTables(finished, parent);
-  if (parent !== undefined) writeTables(parent, tables);
+  const tables = batchDirectory === undefined ? [] : buildTables(finished, batchDirectory);
+  if (batchDirectory !== undefined) writeTables(batchDirectory, tables);
   if (settings.json) return;
   if (outcomes.length + rejected.length < 2) {
     printOpenHint(finished[0], io);
@@ -65,7 +65,7 @@ export function reportOutcomes(
     formatProblemRuns({ outcomes, rejected }, io),
     ...tables.map((item) => renderRunTableText(item, columns).trimEnd()),
     formatPassedSummary({ outcomes, rejected }),
-    parent === undefined ? '' : formatLabeledLine('runs', parent),
+    batchDirectory === undefined ? '' : formatLabeledLine('runs', batchDirectory),
   ];
   io.out(`${blocks.filter((block) => block !== '').join('\n\n')}\n`);
 }
@@ -78,14 +78,19 @@ function printOpenHint(run: FinishedRun | undefined, io: Io): void {
 }
 
 /** Builds a table for each scenario that ran more than once. */
-function buildTables(finished: readonly FinishedRun[], parent: string): readonly RunTable[] {
+function buildTables(
+  finished: readonly FinishedRun[],
+  batchDirectory: string,
+): readonly RunTable[] {
   return [...groupBy(finished, ({ report }) => report.run.scenario).values()]
     .filter((group) => group.length > 1)
-    .map((group) => buildTable(group, parent));
+    .map((group) => buildTable(group, batchDirectory));
 }
 
-function buildTable(runs: readonly FinishedRun[], parent: string): RunTable {
-  const links = runs.map(({ directory }) => relative(parent, join(directory, 'report.html')));
+function buildTable(runs: readonly FinishedRun[], batchDirectory: string): RunTable {
+  const links = runs.map(({ directory }) =>
+    relative(batchDirectory, join(directory, 'report.html')),
+  );
   return buildRunTable(
     runs.map(({ report }) => report),
     links,
@@ -93,12 +98,12 @@ function buildTable(runs: readonly FinishedRun[], parent: string): RunTable {
 }
 
 /** Writes the tables next to the run directories. */
-function writeTables(parent: string, tables: readonly RunTable[]): void {
+function writeTables(batchDirectory: string, tables: readonly RunTable[]): void {
   const style = readPageAssets()?.style ?? '';
   for (const table of tables) {
     const [json, md, html] = tableFileNames(table.scenario);
-    writeFileSync(join(parent, json), toSafeJson(table));
-    writeFileSync(join(parent, md), renderRunTableMarkdown(table));
-    writeFileSync(join(parent, html), renderRunTableHtml(table, style));
+    writeFileSync(join(batchDirectory, json), toSafeJson(table));
+    writeFileSync(join(batchDirectory, md), renderRunTableMarkdown(table));
+    writeFileSync(join(batchDirectory, html), renderRunTableHtml(table, style));
   }
 }

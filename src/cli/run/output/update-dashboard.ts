@@ -26,27 +26,29 @@ export function updateDashboardAfterBatch(
   io: Io,
 ): string | undefined {
   const isBatch = results.outcomes.length > 1;
-  const hasRun = results.outcomes.some(({ finished }) => finished !== undefined);
-  const wasStopped = !hasRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
+  const hasFinishedRun = results.outcomes.some(({ finished }) => finished !== undefined);
+  const wasStoppedBeforeAnyRun =
+    !hasFinishedRun && results.outcomes.some(({ errorOutput = '' }) => errorOutput === '');
   // A typing error in a single new scenario is not recorded, nor is a command that was stopped immediately. But if a
   // scenario has run before, its old result must not count as the latest.
-  const hasSeveralEntries = results.outcomes.length + results.rejected.length > 1 && !wasStopped;
-  const requested = listNotRun(results);
+  const hasSeveralEntries =
+    results.outcomes.length + results.rejected.length > 1 && !wasStoppedBeforeAnyRun;
+  const notRunEntries = listNotRun(results);
   const notRun =
-    hasSeveralEntries || hasRunBefore(requested, findReportsRoot(settings.out, true, io.cwd))
-      ? requested
+    hasSeveralEntries || hasRunBefore(notRunEntries, findReportsRoot(settings.out, true, io.cwd))
+      ? notRunEntries
       : [];
-  if (!hasRun && notRun.length === 0) return undefined;
-  const index = updateDashboard(
-    { out: settings.out, isBatch: isBatch || (!hasRun && hasHistory(settings, io)) },
+  if (!hasFinishedRun && notRun.length === 0) return undefined;
+  const dashboardPath = updateDashboard(
+    { out: settings.out, isBatch: isBatch || (!hasFinishedRun && hasHistory(settings, io)) },
     notRun,
     io,
   );
   // The first reports in a directory are written before its dashboard exists.
   for (const { finished } of results.outcomes) {
-    if (index !== undefined && finished !== undefined) addDashboardLink(finished.directory);
+    if (dashboardPath !== undefined && finished !== undefined) addDashboardLink(finished.directory);
   }
-  return index;
+  return dashboardPath;
 }
 
 function hasRunBefore(notRun: readonly NotRun[], root: string | undefined): boolean {

@@ -15,42 +15,46 @@ export interface BatchProgress extends Disposable {
   /** Use this for all output while runs are active. */
   readonly io: Io;
   /** Returns the progress listener for a run. */
-  follow(label: string, run: RunFile): RunProgress;
+  trackRun(label: string, run: RunFile): RunProgress;
   /** Reports a run that has finished or will not start. */
   reportFinished(line: string): void;
 }
 
 export async function openBatchProgress(
-  count: number,
+  totalRuns: number,
   io: Io,
   quiet: boolean,
 ): Promise<BatchProgress> {
   if (quiet) {
     return {
-      ...{ io, follow: () => silentProgress, reportFinished: () => undefined },
+      ...{ io, trackRun: () => silentProgress, reportFinished: () => undefined },
       [Symbol.dispose]: () => undefined,
     };
   }
-  return createBatchProgress(count, await openScreen(io), io);
+  return createBatchProgress(totalRuns, await openScreen(io), io);
 }
 
-function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgress {
-  const started = performance.now();
+function createBatchProgress(totalRuns: number, screen: Screen, io: Io): BatchProgress {
+  const startMs = performance.now();
   const activeRuns = new Map<string, RunTracker>();
-  const kernels = new Set<string>();
-  let done = 0;
+  const printedKernelChoices = new Set<string>();
+  let finishedCount = 0;
   const formatTotals = (): string => {
-    const elapsedMs = performance.now() - started;
+    const elapsedMs = performance.now() - startMs;
     const remaining =
-      done === 0 ? '' : `, about ${formatClockDuration((elapsedMs / done) * (count - done))} left`;
-    return `${String(done)} of ${String(count)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+      finishedCount === 0
+        ? ''
+        : `, about ${formatClockDuration((elapsedMs / finishedCount) * (totalRuns - finishedCount))} left`;
+    return `${String(finishedCount)} of ${String(totalRuns)} runs done; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
   };
   const formatRunLine = ([label, tracker]: readonly [string, RunTracker]): string => {
-    const running = tracker.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
-    const steps = running.map(({ name }) => name).join(', ');
-    const position = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedNs / 1e6)}`;
+    const activeSteps = tracker.steps.filter(
+      ({ startedNs, endedNs }) => startedNs !== null && endedNs === null,
+    );
+    const steps = activeSteps.map(({ name }) => name).join(', ');
+    const labTimeProgress = `${formatClockDuration(tracker.nowNs / 1e6)} of about ${formatClockDuration(tracker.estimatedDurationNs / 1e6)}`;
     return tracker.isReady
-      ? `${label}  ${position}  ${steps}`.trimEnd()
+      ? `${label}  ${labTimeProgress}  ${steps}`.trimEnd()
       : `${label}  ${tracker.phase}`;
   };
   const draw = (): void => {
@@ -68,28 +72,28 @@ function createBatchProgress(count: number, screen: Screen, io: Io): BatchProgre
   timer.unref();
   return {
     io: createScreenIo(screen, io),
-    follow(label, run) {
+    trackRun(label, run) {
       const tracker = new RunTracker(run.plan);
       activeRuns.set(label, tracker);
       const kernel = formatKernelChoice(run);
       // Nearly all runs use the same kernel, so print each choice once.
-      if (!kernels.has(kernel)) screen.print(kernel);
-      kernels.add(kernel);
+      if (!printedKernelChoices.has(kernel)) screen.print(kernel);
+      printedKernelChoices.add(kernel);
       return {
         ...silentProgress,
-        message(message) {
+        handleMessage(message) {
           tracker.update(message);
           // Discard the finished steps. They are not shown here and would accumulate.
           tracker.takeFinishedSteps();
-          const urgent = formatUrgentMessage(message);
-          if (urgent !== undefined) screen.print(`!  ${label}: ${urgent}`);
+          const urgentMessage = formatUrgentMessage(message);
+          if (urgentMessage !== undefined) screen.print(`!  ${label}: ${urgentMessage}`);
         },
         print: (text) => screen.print(`${label}: ${text}`),
         [Symbol.dispose]: () => void activeRuns.delete(label),
       };
     },
     reportFinished(line) {
-      done += 1;
+      finishedCount += 1;
       // A log file gets the full line.
       screen.print(screen.isLive ? truncateLine(line, screen.columns) : line);
       if (!screen.isLive) timer.refresh();

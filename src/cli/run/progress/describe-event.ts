@@ -42,7 +42,7 @@ export function describeEvent(event: RunEvent, formattedValue?: string): string 
     case 'program-exited':
       return formatProgramExit(event);
     case 'node-down':
-      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${formatNodeEnd(event.end)})`}`;
+      return `${event.node}: ${event.end === undefined ? 'stopped' : `died (${formatNodeExit(event.end)})`}`;
     case 'not-back':
       return event.what.join('; ');
     case 'not-undone':
@@ -85,11 +85,11 @@ export function describeStall(ms: number): string | undefined {
 
 /** Some changes are detected late: a packet only counts as lost after its timeout. Results use the time of the change. */
 function formatSince({ t, since = t }: SignalEvent): string {
-  const changed = formatLabTimestamp(since / 1e6);
-  return changed === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changed})`;
+  const changeTime = formatLabTimestamp(since / 1e6);
+  return changeTime === formatLabTimestamp(t / 1e6) ? '' : ` (since ${changeTime})`;
 }
 
-function formatNodeEnd({ code, signal, outOfMemory }: NodeInitExit): string {
+function formatNodeExit({ code, signal, outOfMemory }: NodeInitExit): string {
   const status = signal ?? `exit code ${code?.toString() ?? '?'}`;
   return outOfMemory ? `${status}, out of memory` : status;
 }
@@ -118,9 +118,9 @@ function describeStep(event: StepEvent): string | undefined {
     case 'target':
       return `step ${event.step} selected ${event.names.join(', ')} (${event.by})`;
     case 'skipped': {
-      const waited =
+      const unmetConditions =
         event.conditions === undefined ? '' : `: ${formatUnmetConditions(event.conditions)}`;
-      return `step ${event.step} was skipped: ${event.reason}${waited}`;
+      return `step ${event.step} was skipped: ${event.reason}${unmetConditions}`;
     }
     case 'node-fault':
       return event.problems.length > 0

@@ -28,58 +28,64 @@ export function formatFinishedStep(
   step: TrackedStep,
   columns: number,
 ): string {
-  const { name, fromNs, toNs, skipped } = step;
+  const { name, startedNs, endedNs, skipped } = step;
   if (skipped !== undefined) return `-  ${padStepName(tracker, name)}  skipped: ${skipped}`;
-  if (fromNs === null || toNs === null) return `-  ${padStepName(tracker, name)}  did not finish`;
-  const head = `•  ${padStepName(tracker, name)}  ${formatClockDuration((toNs - fromNs) / 1e6).padStart(6)}`;
-  return appendWhileFitting(head, tracker.signals.describePeriod(fromNs, toNs), columns);
+  if (startedNs === null || endedNs === null)
+    return `-  ${padStepName(tracker, name)}  did not finish`;
+  const head = `•  ${padStepName(tracker, name)}  ${formatClockDuration((endedNs - startedNs) / 1e6).padStart(6)}`;
+  return appendWhileFitting(head, tracker.signals.describePeriod(startedNs, endedNs), columns);
 }
 
 /** Formats the live block: active steps, upcoming steps and overall progress. */
 export function formatLiveLines(
   tracker: RunTracker,
-  wallMs: WallTimes,
+  wallTimes: WallTimes,
   columns: number,
 ): readonly string[] {
-  if (tracker.isHeld) return [truncateLine(`▸  ${formatTimeProgress(tracker, wallMs)}`, columns)];
+  if (tracker.isHeld)
+    return [truncateLine(`▸  ${formatTimeProgress(tracker, wallTimes)}`, columns)];
   const now = tracker.nowNs;
   if (!tracker.isReady) {
-    const pending = tracker.pendingConditions();
+    const pending = tracker.getPendingConditions();
     const isWaiting = tracker.phase === 'waiting until the lab is ready' && pending.length > 0;
     const activity = isWaiting ? `waiting for ${pending.join(', ')}` : tracker.phase;
     return [
       truncateLine(`▸  ${activity}`, columns),
-      `   ${formatClockDuration(wallMs.elapsedMs)} elapsed`,
+      `   ${formatClockDuration(wallTimes.elapsedMs)} elapsed`,
     ];
   }
-  const running = tracker.steps.filter(({ fromNs, toNs }) => fromNs !== null && toNs === null);
-  const upcoming = tracker.steps.filter(
-    ({ fromNs, toNs, skipped }) => fromNs === null && toNs === null && skipped === undefined,
+  const activeSteps = tracker.steps.filter(
+    ({ startedNs, endedNs }) => startedNs !== null && endedNs === null,
   );
-  const unusual = tracker.signals.describeCurrent();
-  const lines = running.map(({ name, fromNs, maxDurationNs }, i) => {
-    const progress = `${formatClockDuration((now - (fromNs ?? now)) / 1e6).padStart(6)} of ${formatClockDuration(maxDurationNs / 1e6)}`;
+  const upcoming = tracker.steps.filter(
+    ({ startedNs, endedNs, skipped }) =>
+      startedNs === null && endedNs === null && skipped === undefined,
+  );
+  const changedSignals = tracker.signals.describeCurrent();
+  const lines = activeSteps.map(({ name, startedNs, maxDurationNs }, i) => {
+    const progress = `${formatClockDuration((now - (startedNs ?? now)) / 1e6).padStart(6)} of ${formatClockDuration(maxDurationNs / 1e6)}`;
     return appendWhileFitting(
       `▸  ${padStepName(tracker, name)}  ${progress}`,
-      i === 0 ? unusual : [],
+      i === 0 ? changedSignals : [],
       columns,
     );
   });
-  if (running.length === 0) {
-    const pending = tracker.pendingConditions();
-    const activity = pending.length > 0 ? `waiting for ${pending.join(', ')}` : unusual.join('  ');
+  if (activeSteps.length === 0) {
+    const pending = tracker.getPendingConditions();
+    const activity =
+      pending.length > 0 ? `waiting for ${pending.join(', ')}` : changedSignals.join('  ');
     const name = tracker.isRecovering ? 'recovery' : 'no fault';
     lines.push(truncateLine(`▸  ${padStepName(tracker, name)}  ${activity}`.trimEnd(), columns));
   }
-  const next = upcoming.slice(0, MAX_UPCOMING_STEPS).map(({ name, maxDurationNs }) => {
+  const upcomingLines = upcoming.slice(0, MAX_UPCOMING_STEPS).map(({ name, maxDurationNs }) => {
     return `   ${padStepName(tracker, name)}  ${formatClockDuration(maxDurationNs / 1e6).padStart(6)}`;
   });
-  const more = upcoming.length - next.length;
+  const omittedCount = upcoming.length - upcomingLines.length;
   return [
     ...lines,
-    ...next,
-    ...(more > 0 ? [`   and ${formatCount(more, 'more step')}`] : []),
-    truncateLine(`   ${formatTimeProgress(tracker, wallMs)}`, columns),
+    ...upcomingLines,
+    ...(omittedCount > 0 ? [`   and ${formatCount(omittedCount, 'more step')}`] : []),
+    truncateLine(`   ${formatTimeProgress(tracker, wallTimes)}`, columns),
   ];
 }
 
@@ -94,15 +100,15 @@ export function formatTimeProgress(
   tracker: RunTracker,
   { elapsedMs, sinceReadyMs }: WallTimes,
 ): string {
-  const { nowNs, estimatedNs, isReady } = tracker;
+  const { nowNs, estimatedDurationNs, isReady } = tracker;
   if (tracker.isHeld) return 'paused; the lab is still running';
   if (!isReady) return `${tracker.phase}; ${formatClockDuration(elapsedMs)} elapsed`;
-  const left = estimatedNs - nowNs;
-  const isKnown = sinceReadyMs !== null && nowNs > 0 && left > 0;
-  const remaining = isKnown
-    ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * left)} left`
+  const remainingNs = estimatedDurationNs - nowNs;
+  const canEstimate = sinceReadyMs !== null && nowNs > 0 && remainingNs > 0;
+  const remaining = canEstimate
+    ? `, about ${formatClockDuration((sinceReadyMs / nowNs) * remainingNs)} left`
     : '';
-  return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
+  return `${formatClockDuration(nowNs / 1e6)} of about ${formatClockDuration(estimatedDurationNs / 1e6)}; ${formatClockDuration(elapsedMs)} elapsed${remaining}`;
 }
 
 function padStepName({ steps }: RunTracker, name: string): string {
@@ -115,12 +121,13 @@ function padStepName({ steps }: RunTracker, name: string): string {
 function appendWhileFitting(head: string, texts: readonly string[], columns: number): string {
   let line = head;
   for (const [i, text] of texts.entries()) {
-    const left = texts.length - i - 1;
-    const longer = `${line}${i === 0 ? '  ' : '; '}${text}`;
-    const available = columns - (left > 0 ? `; ${formatCount(left, 'more signal')}`.length : 0);
-    if (longer.length > available && i > 0)
-      return `${line}; ${formatCount(left + 1, 'more signal')}`;
-    line = longer;
+    const remainingCount = texts.length - i - 1;
+    const extendedLine = `${line}${i === 0 ? '  ' : '; '}${text}`;
+    const available =
+      columns - (remainingCount > 0 ? `; ${formatCount(remainingCount, 'more signal')}`.length : 0);
+    if (extendedLine.length > available && i > 0)
+      return `${line}; ${formatCount(remainingCount + 1, 'more signal')}`;
+    line = extendedLine;
   }
   return line;
 }
@@ -139,7 +146,7 @@ function formatKernelLine({ kernel, clock, why }: RunFile): string {
 }
 
 /** Formats the `--verbose` header of a run: its timeline, where it runs and why, and its expected duration. */
-export function formatIntroduction(run: RunFile): string {
+export function formatVerboseHeader(run: RunFile): string {
   const { plan, clock, docker, noFaults } = run;
   const labTime = formatElapsedMs((plan.ready.holdNs + plan.longestNs) / 1e6);
   const expectedDuration =

@@ -9,7 +9,7 @@ import { openScreen, type Screen } from './screen.ts';
 import {
   formatClockDuration,
   formatFinishedStep,
-  formatIntroduction,
+  formatVerboseHeader,
   formatLiveLines,
   formatRunHeader,
   formatTimeProgress,
@@ -32,22 +32,22 @@ export async function startProgress(
   { quiet, verbose }: ProgressOptions,
   nowMs: () => number = () => performance.now(),
 ): Promise<RunProgress> {
-  const enter = waitForEnter(run);
+  const enterListener = listenForEnter(run);
   if (quiet) {
     const message = (engineMessage: EngineMessage): void => {
       if (engineMessage.type === 'lab-open') io.err(`${formatHoldMessage(engineMessage)}\n`);
     };
-    return { ...silentProgress, ...enter, message };
+    return { ...silentProgress, ...enterListener, handleMessage: message };
   }
   const screen = await openScreen(io);
-  if (verbose) screen.print(formatIntroduction(run));
+  if (verbose) screen.print(formatVerboseHeader(run));
   else screen.print(`${formatRunHeader(run).join('\n')}\n`);
   const view = verbose ? createVerboseProgress(screen) : createStepProgress(run, screen, nowMs);
   return {
     ...view,
-    offerResume: enter.offerResume,
+    offerResume: enterListener.offerResume,
     [Symbol.dispose]() {
-      enter[Symbol.dispose]();
+      enterListener[Symbol.dispose]();
       view[Symbol.dispose]();
       screen[Symbol.dispose]();
     },
@@ -55,7 +55,7 @@ export async function startProgress(
 }
 
 /** A line on standard input ends a hold. Lines that are typed before the hold are discarded. */
-function waitForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
+function listenForEnter({ pauseAt }: RunFile): Pick<RunProgress, 'offerResume'> & Disposable {
   const input = process.stdin;
   if (!input.isTTY) {
     // A replay of a paused run continues immediately. A kept lab waits for a signal or for `chaos lab down`.
@@ -97,19 +97,19 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
     screen.print(line);
     if (!screen.isLive) timer.refresh();
   };
-  const printFinishedSteps = (all = false): void => {
-    for (const step of tracker.takeFinishedSteps(all))
+  const printFinishedSteps = (includeAll = false): void => {
+    for (const step of tracker.takeFinishedSteps(includeAll))
       print(formatFinishedStep(tracker, step, screen.columns));
   };
   return {
-    message(message) {
+    handleMessage(message) {
       const wasReady = tracker.isReady;
       tracker.update(message);
       if (tracker.isReady && !wasReady)
         print(`•  ready after ${formatClockDuration(getWallTimes().elapsedMs)}`);
-      const urgent = formatUrgentMessage(message);
+      const urgentMessage = formatUrgentMessage(message);
       if (message.type === 'lab-open') printFinishedSteps(message.cause === 'end');
-      if (urgent !== undefined) print(`!  ${urgent}`);
+      if (urgentMessage !== undefined) print(`!  ${urgentMessage}`);
       printFinishedSteps(message.type === 'event' && message.event.type === 'run-ended');
     },
     print,
@@ -124,12 +124,12 @@ function createStepProgress(run: RunFile, screen: Screen, nowMs: () => number): 
 }
 
 function createWallClock(tracker: RunTracker, nowMs: () => number): () => WallTimes {
-  const started = nowMs();
-  let ready: number | null = null;
+  const startMs = nowMs();
+  let readyMs: number | null = null;
   return () => {
     const now = nowMs();
-    if (tracker.isReady) ready ??= now;
-    return { elapsedMs: now - started, sinceReadyMs: ready === null ? null : now - ready };
+    if (tracker.isReady) readyMs ??= now;
+    return { elapsedMs: now - startMs, sinceReadyMs: readyMs === null ? null : now - readyMs };
   };
 }
 

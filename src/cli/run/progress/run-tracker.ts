@@ -2,15 +2,15 @@ import type { Plan, PlannedCondition } from '../../../plan/plan.ts';
 import type { EngineMessage } from '../../../events/engine-message.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import { evaluate, getSignalPaths } from '../../../scenario/expression/evaluate.ts';
-import { UnusualSignals } from './unusual-signals.ts';
+import { SignalDeviationTracker } from './unusual-signals.ts';
 
 /** The progress of one step. Times are in nanoseconds since ready. */
 export interface TrackedStep {
   readonly name: string;
   /** The longest planned duration. */
   readonly maxDurationNs: number;
-  fromNs: number | null;
-  toNs: number | null;
+  startedNs: number | null;
+  endedNs: number | null;
   /** The reason why the step was skipped. */
   skipped?: string;
 }
@@ -22,13 +22,13 @@ const REPORT_DELAY_NS = 3e9;
 export class RunTracker {
   readonly #plan: Plan;
   readonly #steps: readonly TrackedStep[];
-  readonly #unreported = new Set<TrackedStep>();
-  readonly signals: UnusualSignals;
+  readonly #unreportedSteps = new Set<TrackedStep>();
+  readonly signals: SignalDeviationTracker;
   /** The estimated duration, including the observation at the end. */
-  readonly estimatedNs: number;
+  readonly estimatedDurationNs: number;
   phase = 'starting';
   /** The time since the engine started or, once the lab is ready, the time since ready. */
-  labMs: number | null = null;
+  labTimeMs: number | null = null;
   isReady = false;
   isRecovering = false;
   isHeld = false;
@@ -36,15 +36,18 @@ export class RunTracker {
   constructor(plan: Plan) {
     this.#plan = plan;
     this.#steps = plan.steps.map(({ id, startNs, endNs }) => {
-      return { name: id, maxDurationNs: endNs - startNs, fromNs: null, toNs: null };
+      return { name: id, maxDurationNs: endNs - startNs, startedNs: null, endedNs: null };
     });
-    this.signals = new UnusualSignals([
+    this.signals = new SignalDeviationTracker([
       ...new Set(plan.checks.flatMap(({ expression }) => getSignalPaths(expression))),
     ]);
     const { recovery } = plan;
-    const lastNs = Math.max(0, ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs));
-    const watchedNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
-    this.estimatedNs = Math.max(lastNs + watchedNs, plan.watchUntilNs ?? 0);
+    const lastStepEndNs = Math.max(
+      0,
+      ...plan.steps.map(({ endNs, latest }) => latest?.endNs ?? endNs),
+    );
+    const recoveryNs = recovery.type === 'time' ? recovery.forNs : recovery.holdNs;
+    this.estimatedDurationNs = Math.max(lastStepEndNs + recoveryNs, plan.watchUntilNs ?? 0);
   }
 
   get steps(): readonly TrackedStep[] {
@@ -52,41 +55,43 @@ export class RunTracker {
   }
 
   get nowNs(): number {
-    return (this.labMs ?? 0) * 1e6;
+    return (this.labTimeMs ?? 0) * 1e6;
   }
 
   update(message: EngineMessage): void {
     if (message.type === 'progress') this.phase = message.text;
-    if (message.type === 'beat') this.labMs = message.labMs;
+    if (message.type === 'beat') this.labTimeMs = message.labMs;
     if (message.type === 'lab-open') this.isHeld = true;
     if (message.type === 'lab-closed') this.isHeld = false;
     if (message.type !== 'event') return;
     const { event, shown } = message;
     if (event.type === 'signal') this.signals.recordChange(event, shown);
     else this.#applyEvent(event);
-    if (this.isReady) this.labMs = event.t / 1e6;
+    if (this.isReady) this.labTimeMs = event.t / 1e6;
   }
 
   /**
    * Returns the finished steps that are due to be reported, each only once. Set `all` when no more events will arrive.
    */
   takeFinishedSteps(all = false): readonly TrackedStep[] {
-    if (this.#unreported.size === 0) {
-      const runningNs = this.#steps.flatMap(({ fromNs, toNs }) =>
-        fromNs !== null && toNs === null ? [fromNs] : [],
+    if (this.#unreportedSteps.size === 0) {
+      const activeStepStartsNs = this.#steps.flatMap(({ startedNs, endedNs }) =>
+        startedNs !== null && endedNs === null ? [startedNs] : [],
       );
-      this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, ...runningNs));
+      this.signals.discardBefore(Math.min(this.nowNs - REPORT_DELAY_NS, ...activeStepStartsNs));
     }
-    const due = [...this.#unreported].filter(
-      ({ toNs, skipped }) =>
-        all || skipped !== undefined || (toNs !== null && this.nowNs >= toNs + REPORT_DELAY_NS),
+    const dueSteps = [...this.#unreportedSteps].filter(
+      ({ endedNs, skipped }) =>
+        all ||
+        skipped !== undefined ||
+        (endedNs !== null && this.nowNs >= endedNs + REPORT_DELAY_NS),
     );
-    for (const step of due) this.#unreported.delete(step);
-    return due;
+    for (const step of dueSteps) this.#unreportedSteps.delete(step);
+    return dueSteps;
   }
 
   /** Returns the ready or recovery conditions that are not met yet. */
-  pendingConditions(): readonly string[] {
+  getPendingConditions(): readonly string[] {
     const { ready, recovery } = this.#plan;
     const conditions: readonly PlannedCondition[] = !this.isReady
       ? ready.that
@@ -94,7 +99,9 @@ export class RunTracker {
         ? recovery.conditions
         : [];
     return conditions
-      .filter(({ expression }) => evaluate(expression, (path) => this.signals.value(path)) !== true)
+      .filter(
+        ({ expression }) => evaluate(expression, (path) => this.signals.getValue(path)) !== true,
+      )
       .map(({ text }) => text);
   }
 
@@ -111,9 +118,9 @@ export class RunTracker {
     const step = this.#steps.find(({ name }) => name === event.step);
     if (step === undefined) return;
     if (event.type === 'skipped') step.skipped = event.reason;
-    else if (event.edge === 'start') step.fromNs = event.t;
-    else if (event.edge === 'end') step.toNs = event.t;
+    else if (event.edge === 'start') step.startedNs = event.t;
+    else if (event.edge === 'end') step.endedNs = event.t;
     else return;
-    if (step.toNs !== null || step.skipped !== undefined) this.#unreported.add(step);
+    if (step.endedNs !== null || step.skipped !== undefined) this.#unreportedSteps.add(step);
   }
 }

@@ -30,29 +30,29 @@ function createPlainScreen(io: Io): Screen {
 async function createLiveScreen(io: Io): Promise<Screen> {
   const { createLogUpdate } = await import('log-update');
   const terminal = io.terminal ?? process.stderr;
-  const block = createLogUpdate(terminal, { showCursor: true });
-  let drawn: readonly string[] = [];
+  const logUpdate = createLogUpdate(terminal, { showCursor: true });
+  let drawnLines: readonly string[] = [];
   const columns = (): number => (terminal.columns > 0 ? terminal.columns : DEFAULT_COLUMNS);
   /** Clears the block. If the terminal became narrower, lines have wrapped, and the extra rows must be erased too. */
   const clear = (): void => {
-    const rows = drawn.map((line) => Math.max(1, Math.ceil(line.length / columns())));
-    block.clear();
+    const rows = drawnLines.map((line) => Math.max(1, Math.ceil(line.length / columns())));
+    logUpdate.clear();
     const extraRows = rows.reduce((sum, rowCount) => sum + rowCount - 1, 0);
     if (extraRows > 0) terminal.write('\u001b[1A\u001b[2K'.repeat(extraRows));
-    drawn = [];
+    drawnLines = [];
   };
   const draw = (lines: readonly string[]): void => {
-    if (drawn.some((line) => line.length > columns())) clear();
+    if (drawnLines.some((line) => line.length > columns())) clear();
     if (lines.length === 0) {
       clear();
       return;
     }
     // Lines must not wrap, and the block must not be taller than the terminal.
     const maxRows = terminal.rows > 1 ? terminal.rows - 1 : 1;
-    drawn = lines
+    drawnLines = lines
       .slice(-maxRows)
       .map((line) => truncateLine(replaceControlCharacters(line), columns() - 1));
-    block(drawn.join('\n'));
+    logUpdate(drawnLines.join('\n'));
   };
   return {
     isLive: true,
@@ -60,7 +60,7 @@ async function createLiveScreen(io: Io): Promise<Screen> {
       return columns();
     },
     print(text) {
-      const liveBlock = drawn;
+      const liveBlock = drawnLines;
       clear();
       io.err(`${text}\n`);
       draw(liveBlock);
@@ -73,16 +73,16 @@ async function createLiveScreen(io: Io): Promise<Screen> {
 /** Truncates a long line at a word boundary and appends '…'. */
 export function truncateLine(line: string, columns: number): string {
   if (line.length <= columns) return line;
-  const cut = line.slice(0, Math.max(0, columns - 1));
-  const end = cut.lastIndexOf(' ');
-  return `${(end * 2 > columns ? cut.slice(0, end) : cut).trimEnd()}…`;
+  const truncated = line.slice(0, Math.max(0, columns - 1));
+  const end = truncated.lastIndexOf(' ');
+  return `${(end * 2 > columns ? truncated.slice(0, end) : truncated).trimEnd()}…`;
 }
 
 /** Returns an `Io` whose `err` prints above the redrawn block. */
 export function createScreenIo(screen: Screen, io: Io): Io {
   return {
     ...{ out: io.out, outIsTty: io.outIsTty, errIsTty: io.errIsTty, env: io.env },
-    ...(io.raw !== undefined && { raw: io.raw }),
+    ...(io.writeRaw !== undefined && { writeRaw: io.writeRaw }),
     err: (text) => screen.print(text.replace(/\n$/u, '')),
     get cwd() {
       return io.cwd;

@@ -10,12 +10,12 @@ const QUIET_PERIOD_NS = 10e9;
 
 interface SignalChanges {
   /** The times of the last `MAX_CHANGES` changes. */
-  recentNs: readonly number[];
+  recentTimesNs: readonly number[];
   /** The number of changes that were not printed. */
   suppressedCount: number;
-  firstNs: number;
-  lastNs: number;
-  text: string;
+  firstSuppressedNs: number;
+  lastChangeNs: number;
+  lastLine: string;
 }
 
 /** Limits how many changes of a signal are printed. events.ndjson still has all of them. */
@@ -26,14 +26,20 @@ export class SignalThrottle {
    * Records a change, and returns true if it should not be printed.
    * @param text the line that describes the change
    */
-  suppress({ signal, t }: SignalEvent, text: string): boolean {
+  shouldSuppress({ signal, t }: SignalEvent, text: string): boolean {
     const previous = this.#signals.get(signal);
-    const recent = (previous?.recentNs ?? []).filter((ns) => t - ns < QUIET_PERIOD_NS);
+    const recent = (previous?.recentTimesNs ?? []).filter((ns) => t - ns < QUIET_PERIOD_NS);
     const recentNs = [...recent, t].slice(-MAX_CHANGES);
     const isSuppressed = (previous?.suppressedCount ?? 0) > 0 || recent.length === MAX_CHANGES;
     const suppressedCount = isSuppressed ? (previous?.suppressedCount ?? 0) + 1 : 0;
-    const firstNs = suppressedCount > 1 ? (previous?.firstNs ?? t) : t;
-    this.#signals.set(signal, { recentNs, suppressedCount, firstNs, lastNs: t, text });
+    const firstNs = suppressedCount > 1 ? (previous?.firstSuppressedNs ?? t) : t;
+    this.#signals.set(signal, {
+      recentTimesNs: recentNs,
+      suppressedCount,
+      firstSuppressedNs: firstNs,
+      lastChangeNs: t,
+      lastLine: text,
+    });
     return isSuppressed;
   }
 
@@ -44,11 +50,11 @@ export class SignalThrottle {
   takeSummaries(nowNs: number = Infinity): readonly string[] {
     const lines: string[] = [];
     for (const [signal, changes] of this.#signals) {
-      const { suppressedCount, firstNs, lastNs, text } = changes;
-      if (suppressedCount === 0 || nowNs - lastNs < QUIET_PERIOD_NS) continue;
+      const { suppressedCount, firstSuppressedNs, lastChangeNs, lastLine } = changes;
+      if (suppressedCount === 0 || nowNs - lastChangeNs < QUIET_PERIOD_NS) continue;
       changes.suppressedCount = 0;
-      const count = `${String(suppressedCount)} more changes in ${formatNs(lastNs - firstNs)}`;
-      lines.push(suppressedCount === 1 ? text : `${signal}: ${count}, then ${text}`);
+      const count = `${String(suppressedCount)} more changes in ${formatNs(lastChangeNs - firstSuppressedNs)}`;
+      lines.push(suppressedCount === 1 ? lastLine : `${signal}: ${count}, then ${lastLine}`);
     }
     return lines;
   }

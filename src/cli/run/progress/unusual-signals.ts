@@ -6,20 +6,20 @@ export type SignalEvent = Extract<RunEvent, { type: 'signal' }>;
 
 interface DisplayedValue {
   readonly value: SignalValue;
-  readonly shown: string;
+  readonly formatted: string;
 }
 
-interface UnusualPeriod extends DisplayedValue {
+interface DeviationPeriod extends DisplayedValue {
   readonly fromNs: number;
   toNs: number;
 }
 
 /** Records the baseline value of each signal at ready, and the periods in which the signal differed from it. */
-export class UnusualSignals {
+export class SignalDeviationTracker {
   readonly #paths: readonly string[];
-  readonly #describeCurrent = new Map<string, DisplayedValue>();
+  readonly #currentValues = new Map<string, DisplayedValue>();
   readonly #baseline = new Map<string, DisplayedValue>();
-  readonly #periods = new Map<string, UnusualPeriod[]>();
+  readonly #periods = new Map<string, DeviationPeriod[]>();
 
   /** @param paths the signals to describe, in output order */
   constructor(paths: readonly string[]) {
@@ -30,28 +30,28 @@ export class UnusualSignals {
     const atNs = since ?? t;
     const last = this.#periods.get(signal)?.at(-1);
     if (last?.toNs === Infinity) last.toNs = atNs;
-    this.#describeCurrent.set(signal, { value, shown });
+    this.#currentValues.set(signal, { value, formatted: shown });
     const baseline = this.#baseline.get(signal);
     if (baseline === undefined || value === null || value === baseline.value) return;
     const periods = this.#periods.get(signal) ?? [];
-    periods.push({ value, shown, fromNs: atNs, toNs: Infinity });
+    periods.push({ value, formatted: shown, fromNs: atNs, toNs: Infinity });
     this.#periods.set(signal, periods);
   }
 
   /** Uses the current values as the baseline. */
   setBaseline(): void {
-    for (const [path, value] of this.#describeCurrent)
+    for (const [path, value] of this.#currentValues)
       if (value.value !== null) this.#baseline.set(path, value);
   }
 
-  value(path: string): SignalValue {
-    return this.#describeCurrent.get(path)?.value ?? null;
+  getValue(path: string): SignalValue {
+    return this.#currentValues.get(path)?.value ?? null;
   }
 
   /** Describes the signals that currently differ from the baseline: 'gw.masters = 2', 'ping-b.ok = false'. */
   describeCurrent(): readonly string[] {
     return this.#paths.flatMap((path) => {
-      const [value, baseline] = [this.#describeCurrent.get(path), this.#baseline.get(path)];
+      const [value, baseline] = [this.#currentValues.get(path), this.#baseline.get(path)];
       if (value === undefined || baseline === undefined) return [];
       if (value.value === null || value.value === baseline.value) return [];
       return [formatState(path, [value])];
@@ -69,8 +69,10 @@ export class UnusualSignals {
         return sum + Math.min(toNs, period.toNs) - Math.max(fromNs, period.fromNs);
       }, 0);
       const episodes = periods.filter((item, i) => periods[i - 1]?.toNs !== item.fromNs).length;
-      const times = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
-      return [`${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${times}`];
+      const episodeSuffix = episodes === 1 ? '' : ` in ${String(episodes)} episodes`;
+      return [
+        `${formatState(path, periods)} for ${formatNs(roundDuration(totalNs))}${episodeSuffix}`,
+      ];
     });
   }
 
@@ -88,11 +90,11 @@ function formatState(path: string, values: readonly DisplayedValue[]): string {
   const [first] = values;
   if (first === undefined) return path;
   if (typeof first.value === 'boolean') return `${path} = ${String(first.value)}`;
-  const shown = new Set(values.map((item) => item.shown));
-  if (shown.size === 1) return `${path} = ${first.shown}`;
+  const shown = new Set(values.map((item) => item.formatted));
+  if (shown.size === 1) return `${path} = ${first.formatted}`;
   if (typeof first.value !== 'number') return `${path} = ${[...shown].slice(0, 3).join(', ')}`;
   const sorted = [...values].sort((a, b) => Number(a.value) - Number(b.value));
-  return `${path} = ${sorted[0]?.shown ?? ''} to ${sorted.at(-1)?.shown ?? ''}`;
+  return `${path} = ${sorted[0]?.formatted ?? ''} to ${sorted.at(-1)?.formatted ?? ''}`;
 }
 
 /** Rounds to about two digits. The reports have the exact values and their resolution. */

@@ -20,16 +20,16 @@ interface StatusLineState {
 
 /** Prints each state change with its lab time and elapsed time. A terminal also shows a status line below. */
 export function createVerboseProgress(screen: Screen): ProgressView {
-  const started = performance.now();
-  const elapsed = (): string => formatElapsedMs(performance.now() - started);
-  const status = newStatus();
+  const startMs = performance.now();
+  const elapsed = (): string => formatElapsedMs(performance.now() - startMs);
+  const status = createStatus();
   const draw = (): void => screen.draw([`  ${formatStatus(status, elapsed())}`]);
   const timer = screen.isLive
     ? setInterval(draw, REDRAW_MS)
     : setInterval(() => screen.print(`  ... ${formatStatus(status, elapsed())}`), HEARTBEAT_MS);
   timer.unref();
   return {
-    message(message) {
+    handleMessage(message) {
       const lines = formatMessage(status, message, elapsed());
       for (const line of lines) screen.print(line);
       if (lines.length > 0 && !screen.isLive) timer.refresh();
@@ -39,7 +39,7 @@ export function createVerboseProgress(screen: Screen): ProgressView {
   };
 }
 
-function newStatus(): StatusLineState {
+function createStatus(): StatusLineState {
   return {
     labMs: null,
     phase: 'starting',
@@ -92,7 +92,7 @@ function formatMessage(
   const { throttle } = status;
   const event = message.type === 'event' ? message.event : undefined;
   const isSuppressed =
-    event?.type === 'signal' && text !== undefined && throttle.suppress(event, text);
+    event?.type === 'signal' && text !== undefined && throttle.shouldSuppress(event, text);
   // Print all pending summaries before a step starts or ends.
   const isBoundary =
     event?.type === 'run-ended' ||

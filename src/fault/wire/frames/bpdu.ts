@@ -29,19 +29,19 @@ const RST_DESIGNATED = 0b0111_1100;
 export function buildConfigBpdu(bpdu: ConfigBpdu): CraftedFrame {
   const { mac, priority, version } = bpdu;
   const bridgeId = Buffer.concat([encodeU16BE(priority), macToBytes(mac)]);
-  const rapid = version === 'rstp';
+  const isRstp = version === 'rstp';
   return buildBpduFrame(
     mac,
     Buffer.concat([
       encodeU16BE(0),
-      Buffer.of(rapid ? 2 : 0, rapid ? 0x02 : 0x00, rapid ? RST_DESIGNATED : 0),
+      Buffer.of(isRstp ? 2 : 0, isRstp ? 0x02 : 0x00, isRstp ? RST_DESIGNATED : 0),
       bridgeId,
       Buffer.alloc(4),
       bridgeId,
       encodeU16BE(PORT_ID),
       ...[0, bpdu.maxAgeNs, bpdu.helloNs, bpdu.forwardDelayNs].map(encodeTimer),
       // RSTP adds the Version 1 Length field, which is 0.
-      ...(rapid ? [Buffer.of(0)] : []),
+      ...(isRstp ? [Buffer.of(0)] : []),
     ]),
   );
 }

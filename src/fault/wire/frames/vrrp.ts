@@ -5,8 +5,8 @@ import { internetChecksum, ETHER_TYPE, buildEthernetFrame, encodeU16BE } from '.
 
 /** The IANA protocol number, followed by the multicast addresses of RFC 5798 5.1.1.2, 5.1.2.2 and 7.3. */
 const VRRP = 112;
-const GROUP = { ipv4: '224.0.0.18', ipv6: 'ff02::12' } as const;
-const GROUP_MAC = { ipv4: '01:00:5e:00:00:12', ipv6: '33:33:00:00:00:12' } as const;
+const MULTICAST_IP = { ipv4: '224.0.0.18', ipv6: 'ff02::12' } as const;
+const MULTICAST_MAC = { ipv4: '01:00:5e:00:00:12', ipv6: '33:33:00:00:00:12' } as const;
 /** Routers must discard packets with any other TTL (RFC 5798 5.1.1.3). */
 const TTL = 255;
 const ADVERTISEMENT = 1;
@@ -41,23 +41,23 @@ export function buildVrrpAdvert(advert: VrrpAdvert, sequence = 0): CraftedFrame 
   const family = getIpFamily(advert.source);
   const mac = `00:00:5e:00:0${family === 'ipv6' ? '2' : '1'}:${hexByte(advert.group)}`;
   const ip = family === 'ipv6' ? buildIpv6Packet(advert) : buildIpv4Packet(advert, sequence);
-  return buildEthernetFrame(GROUP_MAC[family], mac, ETHER_TYPE[family], ip);
+  return buildEthernetFrame(MULTICAST_MAC[family], mac, ETHER_TYPE[family], ip);
 }
 
 function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
-  const [source, group] = [addressBytes(advert.source), addressBytes(GROUP.ipv4)];
+  const [source, group] = [addressBytes(advert.source), addressBytes(MULTICAST_IP.ipv4)];
   const length = encodeVrrp(advert, 0).length;
   // The version 2 checksum has no pseudo-header.
   const pseudoHeader =
     advert.version === 2 ? [] : [source, group, Buffer.of(0, VRRP), encodeU16BE(length)];
   const payload = encodeVrrp(advert, internetChecksum(...pseudoHeader, encodeVrrp(advert, 0)));
   const isSigned = advert.isSigned === true;
-  const header = (sum: number, precedence = INTERNETWORK_CONTROL): Buffer =>
+  const header = (checksum: number, precedence = INTERNETWORK_CONTROL): Buffer =>
     Buffer.concat([
       Buffer.of(0x45, precedence),
       encodeU16BE(20 + length + (isSigned ? AH_BYTES : 0)),
       Buffer.of(0, 0, 0, 0, TTL, isSigned ? AH : VRRP),
-      encodeU16BE(sum),
+      encodeU16BE(checksum),
       source,
       group,
     ]);
@@ -76,13 +76,13 @@ function buildIpv4Packet(advert: VrrpAdvert, sequence: number): Buffer {
 
 /** Follows RFC 4302 2, with HMAC-MD5-96 (RFC 2403). keepalived uses the sender's address as the SPI. */
 function buildAuthenticationHeader(source: Buffer, sequence: number, icv: Buffer): Buffer {
-  const number = Buffer.alloc(4);
-  number.writeUInt32BE(sequence);
-  return Buffer.concat([Buffer.of(VRRP, AH_BYTES / 4 - 2, 0, 0), source, number, icv]);
+  const sequenceBytes = Buffer.alloc(4);
+  sequenceBytes.writeUInt32BE(sequence);
+  return Buffer.concat([Buffer.of(VRRP, AH_BYTES / 4 - 2, 0, 0), source, sequenceBytes, icv]);
 }
 
 function buildIpv6Packet(advert: VrrpAdvert): Buffer {
-  const [source, group] = [addressBytes(advert.source), addressBytes(GROUP.ipv6)];
+  const [source, group] = [addressBytes(advert.source), addressBytes(MULTICAST_IP.ipv6)];
   const length = encodeVrrp(advert, 0).length;
   // RFC 8200 8.1
   const pseudoHeader = [
@@ -105,7 +105,7 @@ function buildIpv6Packet(advert: VrrpAdvert): Buffer {
 
 function encodeVrrp(
   { version, group, priority, intervalNs, addresses, password, isSigned }: VrrpAdvert,
-  sum: number,
+  checksum: number,
 ): Buffer {
   const interval =
     version === 2
@@ -117,7 +117,7 @@ function encodeVrrp(
   return Buffer.concat([
     Buffer.of((version << 4) | ADVERTISEMENT, group, priority, addresses.length),
     interval,
-    encodeU16BE(sum),
+    encodeU16BE(checksum),
     ...addresses.map(addressBytes),
     ...(version === 2 ? [encodePassword(isSigned ? '' : password)] : []),
   ]);

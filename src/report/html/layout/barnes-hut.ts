@@ -8,7 +8,7 @@ interface PointCluster {
   /** The longer side of the bounding box. */
   readonly width: number;
   /** Undefined for a leaf. */
-  readonly halves: readonly [PointCluster, PointCluster] | undefined;
+  readonly children: readonly [PointCluster, PointCluster] | undefined;
   readonly points: readonly NodePosition[];
 }
 
@@ -29,34 +29,39 @@ export class BarnesHutTree {
   }
 
   /** Returns the total inverse-square repulsion that the other points exert on this one. */
-  repulsionAt(at: NodePosition): NodePosition {
-    const sum = { x: 0, y: 0 };
-    addClusterForce(this.#root, at, sum);
-    return sum;
+  repulsionAt(target: NodePosition): NodePosition {
+    const totalForce = { x: 0, y: 0 };
+    addClusterForce(this.#root, target, totalForce);
+    return totalForce;
   }
 }
 
-function addClusterForce(cluster: PointCluster, at: NodePosition, sum: NodePosition): void {
-  const [dx, dy] = [at.x - cluster.x, at.y - cluster.y];
-  const square = dx * dx + dy * dy;
-  if (cluster.width * cluster.width < FAR_DISTANCE_RATIO * FAR_DISTANCE_RATIO * square) {
-    const force = cluster.count / (square * Math.sqrt(square));
-    sum.x += dx * force;
-    sum.y += dy * force;
-  } else if (cluster.halves !== undefined) {
-    addClusterForce(cluster.halves[0], at, sum);
-    addClusterForce(cluster.halves[1], at, sum);
+function addClusterForce(
+  cluster: PointCluster,
+  target: NodePosition,
+  totalForce: NodePosition,
+): void {
+  const [dx, dy] = [target.x - cluster.x, target.y - cluster.y];
+  const distanceSquared = dx * dx + dy * dy;
+  if (cluster.width * cluster.width < FAR_DISTANCE_RATIO * FAR_DISTANCE_RATIO * distanceSquared) {
+    const force = cluster.count / (distanceSquared * Math.sqrt(distanceSquared));
+    totalForce.x += dx * force;
+    totalForce.y += dy * force;
+  } else if (cluster.children !== undefined) {
+    addClusterForce(cluster.children[0], target, totalForce);
+    addClusterForce(cluster.children[1], target, totalForce);
   } else {
-    for (const point of cluster.points) if (point !== at) addPointForce(point, at, sum);
+    for (const point of cluster.points)
+      if (point !== target) addPointForce(point, target, totalForce);
   }
 }
 
-function addPointForce(from: NodePosition, at: NodePosition, sum: NodePosition): void {
-  const [dx, dy] = [at.x - from.x, at.y - from.y];
-  const square = Math.max(1e-6, dx * dx + dy * dy);
-  const force = 1 / (square * Math.sqrt(square));
-  sum.x += dx * force;
-  sum.y += dy * force;
+function addPointForce(from: NodePosition, target: NodePosition, totalForce: NodePosition): void {
+  const [dx, dy] = [target.x - from.x, target.y - from.y];
+  const distanceSquared = Math.max(1e-6, dx * dx + dy * dy);
+  const force = 1 / (distanceSquared * Math.sqrt(distanceSquared));
+  totalForce.x += dx * force;
+  totalForce.y += dy * force;
 }
 
 function buildCluster(points: readonly NodePosition[]): PointCluster {
@@ -71,20 +76,20 @@ function buildCluster(points: readonly NodePosition[]): PointCluster {
   }
   const width = Math.max(right - left, bottom - top);
   const count = points.length;
-  const isFirst =
+  const isInFirstHalf =
     right - left >= bottom - top
       ? (point: NodePosition) => point.x < (left + right) / 2
       : (point: NodePosition) => point.y < (top + bottom) / 2;
   const halves =
-    count <= MAX_LEAF_POINTS || width === 0 ? undefined : splitCluster(points, isFirst);
-  return { x: x / count, y: y / count, count, width, halves, points };
+    count <= MAX_LEAF_POINTS || width === 0 ? undefined : splitCluster(points, isInFirstHalf);
+  return { x: x / count, y: y / count, count, width, children: halves, points };
 }
 
 function splitCluster(
   points: readonly NodePosition[],
-  isFirst: (point: NodePosition) => boolean,
+  isInFirstHalf: (point: NodePosition) => boolean,
 ): [PointCluster, PointCluster] {
   const [first, second]: [NodePosition[], NodePosition[]] = [[], []];
-  for (const point of points) (isFirst(point) ? first : second).push(point);
+  for (const point of points) (isInFirstHalf(point) ? first : second).push(point);
   return [buildCluster(first), buildCluster(second)];
 }

@@ -8,7 +8,7 @@ export interface NodeBox {
 /** Sideways offsets in px for the middle of a link, smallest first. */
 const CANDIDATE_BENDS = [0, 26, -26, 44, -44, 64, -64, 90, -90, 120, -120];
 /** The distance between links that join the same pair of nodes. */
-const PARALLEL_PX = 22;
+const PARALLEL_LINK_GAP_PX = 22;
 const SAMPLE_POINTS = 16;
 
 /**
@@ -20,26 +20,26 @@ export function computeBends(
   boxes: readonly NodeBox[],
   edges: Graph['edges'],
 ): readonly number[] {
-  const taken = new Map<string, number[]>();
+  const bendsByNodePair = new Map<string, number[]>();
   return edges.map(([a, b]) => {
     const [from, to] = [positions[a], positions[b]];
     if (from === undefined || to === undefined) return 0;
     const pair = [a, b].sort((x, y) => x - y).join(' ');
-    const others = taken.get(pair) ?? [];
-    taken.set(pair, others);
+    const usedBends = bendsByNodePair.get(pair) ?? [];
+    bendsByNodePair.set(pair, usedBends);
     // The offset changes its sign if the link's ends are in reverse order.
     const sign = a < b ? 1 : -1;
     const isFree = (bend: number): boolean =>
-      others.every((other) => Math.abs(other - bend * sign) >= PARALLEL_PX) &&
+      usedBends.every((other) => Math.abs(other - bend * sign) >= PARALLEL_LINK_GAP_PX) &&
       !positions.some((position, i) => {
         const box = boxes[i];
         return (
           i !== a && i !== b && box !== undefined && crossesNode(from, to, bend, position, box)
         );
       });
-    const found = CANDIDATE_BENDS.find(isFree) ?? 0;
-    others.push(found * sign);
-    return found;
+    const chosenBend = CANDIDATE_BENDS.find(isFree) ?? 0;
+    usedBends.push(chosenBend * sign);
+    return chosenBend;
   });
 }
 
@@ -69,8 +69,11 @@ function crossesNode(
   { width, height }: NodeBox,
 ): boolean {
   // Fast path: most nodes are far from the link.
-  const reach = Math.abs(bend) + width / 2;
-  if (position.x < Math.min(from.x, to.x) - reach || position.x > Math.max(from.x, to.x) + reach) {
+  const maxDistance = Math.abs(bend) + width / 2;
+  if (
+    position.x < Math.min(from.x, to.x) - maxDistance ||
+    position.x > Math.max(from.x, to.x) + maxDistance
+  ) {
     return false;
   }
   for (let i = 1; i < SAMPLE_POINTS; i += 1) {

@@ -1,6 +1,6 @@
 /** A graph whose nodes are numbered from 0. */
 export interface Graph {
-  readonly size: number;
+  readonly nodeCount: number;
   /** Pairs of nodes, without self-loops. */
   readonly edges: readonly (readonly [number, number])[];
 }
@@ -17,8 +17,8 @@ export interface GraphLayout {
   readonly positions: readonly Readonly<NodePosition>[];
 }
 
-export function adjacencyLists({ size, edges }: Graph): readonly (readonly number[])[] {
-  const neighbors = Array.from({ length: size }, (): number[] => []);
+export function buildAdjacencyLists({ nodeCount, edges }: Graph): readonly (readonly number[])[] {
+  const neighbors = Array.from({ length: nodeCount }, (): number[] => []);
   for (const [a, b] of edges) {
     neighbors[a]?.push(b);
     neighbors[b]?.push(a);

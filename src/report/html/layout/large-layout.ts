@@ -1,34 +1,37 @@
-import { adjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
+import { buildAdjacencyLists, type GraphLayout, type Graph, type NodePosition } from './graph.ts';
 import { layoutConnectedGraph } from './force-layout.ts';
 
 /** The width of the page, and a height that fits on one screen. */
 const FRAME = { width: 1180, height: 760, margin: 24 };
 
 /** The gap between unconnected components, in link lengths. */
-const GAP = 1;
+const COMPONENT_GAP = 1;
 
 /** Lays out a large lab in close to linear time. */
 export function layoutLargeGraph(graph: Graph): GraphLayout {
-  const parts = findComponents(graph).map((part) => ({
-    part,
-    box: rotateToHorizontal(layoutConnectedGraph(part.graph)),
+  const components = findComponents(graph).map((component) => ({
+    part: component,
+    box: rotateToHorizontal(layoutConnectedGraph(component.graph)),
   }));
-  const area = parts.reduce((sum, { box }) => sum + (box.width + GAP) * (box.height + GAP), 0);
-  const widest = parts.reduce((max, { box }) => Math.max(max, box.width), 0);
-  const rowWidth = Math.max(widest, Math.sqrt((area * FRAME.width) / FRAME.height));
-  const positions = Array.from({ length: graph.size }, (): NodePosition => ({ x: 0, y: 0 }));
+  const area = components.reduce(
+    (sum, { box }) => sum + (box.width + COMPONENT_GAP) * (box.height + COMPONENT_GAP),
+    0,
+  );
+  const maxWidth = components.reduce((max, { box }) => Math.max(max, box.width), 0);
+  const rowWidth = Math.max(maxWidth, Math.sqrt((area * FRAME.width) / FRAME.height));
+  const positions = Array.from({ length: graph.nodeCount }, (): NodePosition => ({ x: 0, y: 0 }));
   // Pack the components in rows, tallest first.
   let [left, top, rowHeight, width] = [0, 0, 0, 0];
-  for (const { part, box } of parts.sort((a, b) => b.box.height - a.box.height)) {
+  for (const { part: component, box } of components.sort((a, b) => b.box.height - a.box.height)) {
     if (left > 0 && left + box.width > rowWidth)
-      [left, top, rowHeight] = [0, top + rowHeight + GAP, 0];
-    for (const [i, node] of part.nodes.entries()) {
+      [left, top, rowHeight] = [0, top + rowHeight + COMPONENT_GAP, 0];
+    for (const [i, node] of component.nodes.entries()) {
       const { x = 0, y = 0 } = box.positions[i] ?? {};
       positions[node] = { x: left + x, y: top + y };
     }
     width = Math.max(width, left + box.width);
     rowHeight = Math.max(rowHeight, box.height);
-    left += box.width + GAP;
+    left += box.width + COMPONENT_GAP;
   }
   return scaleToFrame({ width, height: top + rowHeight, positions });
 }
@@ -41,28 +44,31 @@ interface GraphComponent {
 
 /** Returns the connected components. */
 function findComponents(graph: Graph): readonly GraphComponent[] {
-  const neighbors = adjacencyLists(graph);
-  const at = new Map<number, { readonly part: number; readonly number: number }>();
-  const parts: { nodes: number[]; edges: (readonly [number, number])[] }[] = [];
+  const neighbors = buildAdjacencyLists(graph);
+  const locationByNode = new Map<number, { readonly part: number; readonly number: number }>();
+  const components: { nodes: number[]; edges: (readonly [number, number])[] }[] = [];
   for (const first of neighbors.keys()) {
-    if (at.has(first)) continue;
+    if (locationByNode.has(first)) continue;
     const nodes = [first];
-    at.set(first, { part: parts.length, number: 0 });
+    locationByNode.set(first, { part: components.length, number: 0 });
     for (const node of nodes) {
       for (const next of neighbors[node] ?? []) {
-        if (at.has(next)) continue;
-        at.set(next, { part: parts.length, number: nodes.length });
+        if (locationByNode.has(next)) continue;
+        locationByNode.set(next, { part: components.length, number: nodes.length });
         nodes.push(next);
       }
     }
-    parts.push({ nodes, edges: [] });
+    components.push({ nodes, edges: [] });
   }
   for (const [a, b] of graph.edges) {
-    const [from, to] = [at.get(a), at.get(b)];
+    const [from, to] = [locationByNode.get(a), locationByNode.get(b)];
     if (from !== undefined && to !== undefined)
-      parts[from.part]?.edges.push([from.number, to.number]);
+      components[from.part]?.edges.push([from.number, to.number]);
   }
-  return parts.map(({ nodes, edges }) => ({ nodes, graph: { size: nodes.length, edges } }));
+  return components.map(({ nodes, edges }) => ({
+    nodes,
+    graph: { nodeCount: nodes.length, edges },
+  }));
 }
 
 /** Rotates a layout so that its longest axis is horizontal, and moves it to the origin. */

@@ -1,6 +1,6 @@
 import type { Topology, TopologyNode } from '../../../lab/topology.ts';
 import { computeBends, type NodeBox } from './bends.ts';
-import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
+import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
 import { layoutInTiers } from './tiered-layout.ts';
 import { layoutLargeGraph } from './large-layout.ts';
 import { assignTiers } from './tiers.ts';
@@ -18,8 +18,8 @@ function findManualPositions(
   graph: Graph,
 ): NodePosition[] | undefined {
   const positions = nodes.map(({ name, labels }): NodePosition | undefined => {
-    const annotated = drawing?.places ?? {};
-    if (Object.hasOwn(annotated, name)) return annotated[name];
+    const annotatedPositions = drawing?.places ?? {};
+    if (Object.hasOwn(annotatedPositions, name)) return annotatedPositions[name];
     const [x, y] = [labels['graph-posX'], labels['graph-posY']].map((text) =>
       text === undefined || text.trim() === '' ? NaN : Number(text),
     );
@@ -28,15 +28,15 @@ function findManualPositions(
   const known = positions.filter((position) => position !== undefined);
   const distinct = new Set(known.map(({ x, y }) => `${String(x)} ${String(y)}`));
   if (distinct.size < known.length || 2 * known.length <= nodes.length) return undefined;
-  const below = known.reduce((max, { y }) => Math.max(max, y), -Infinity) + SPACING_PX;
-  const neighbors = adjacencyLists(graph);
-  let last = -Infinity;
+  const bottomRowY = known.reduce((max, { y }) => Math.max(max, y), -Infinity) + SPACING_PX;
+  const neighbors = buildAdjacencyLists(graph);
+  let previousX = -Infinity;
   return positions.map((position, i) => {
     if (position !== undefined) return position;
     const neighborXs = (neighbors[i] ?? []).flatMap((other) => positions[other]?.x ?? []);
     const mean = neighborXs.reduce((sum, x) => sum + x, 0) / Math.max(1, neighborXs.length);
-    last = Math.max(last + SPACING_PX, mean);
-    return { x: last, y: below };
+    previousX = Math.max(previousX + SPACING_PX, mean);
+    return { x: previousX, y: bottomRowY };
   });
 }
 
@@ -55,12 +55,12 @@ export interface LabLayout {
 
 /** Labs up to this size show all node names. */
 const MAX_NAMED_NODES = 40;
-const DOT: NodeBox = { width: 9, height: 9 };
+const DOT_SIZE: NodeBox = { width: 9, height: 9 };
 const CARD_HEIGHT = 38;
 const MIN_CARD_WIDTH = 62;
 const MAX_CARD_CHARACTERS = 24;
 /** The minimum distance between two cards, in px. */
-const GAP = { x: 18, y: 34 };
+const CARD_GAP_PX = { x: 18, y: 34 };
 const ROW_PX = 80;
 const MARGIN = 16;
 /** The distance in px between linked nodes in a row. It leaves space for the fault marker on the link. */
@@ -72,34 +72,37 @@ const MAX_ROWS = 8;
 
 interface LabLayoutOptions {
   /** The nodes to treat as users if no role identifies any. */
-  readonly users?: ReadonlySet<string>;
+  readonly clientNodes?: ReadonlySet<string>;
   /** Returns the length of the longest text below a node's name, in characters. */
-  readonly textBelow?: (node: string) => number;
+  readonly getLabelLength?: (node: string) => number;
 }
 
 export function layoutLab(topology: Topology, options: LabLayoutOptions = {}): LabLayout {
-  const { users = new Set<string>(), textBelow = () => 0 } = options;
+  const { clientNodes = new Set<string>(), getLabelLength = () => 0 } = options;
   const { nodes, links } = topology;
   const index = new Map(nodes.map((node, i) => [node.name, i]));
   const edges = links.map(({ a, b }): readonly [number, number] => [
     index.get(a.node) ?? 0,
     index.get(b.node) ?? 0,
   ]);
-  const graph = { size: nodes.length, edges: edges.filter(([a, b]) => a !== b) };
+  const graph = { nodeCount: nodes.length, edges: edges.filter(([a, b]) => a !== b) };
   const isLarge = nodes.length > MAX_NAMED_NODES;
-  const boxes = nodes.map((node) => (isLarge ? DOT : cardSize(node, textBelow(node.name))));
-  const manual = findManualPositions(topology, graph);
+  const boxes = nodes.map((node) =>
+    isLarge ? DOT_SIZE : getCardSize(node, getLabelLength(node.name)),
+  );
+  const manualPositions = findManualPositions(topology, graph);
   const separate = (found: readonly Readonly<NodePosition>[]): readonly Readonly<NodePosition>[] =>
     isLarge ? found : scaleToSeparate(found, boxes);
   const positions =
-    manual === undefined
-      ? (tryTieredLayout(nodes, users, graph, boxes) ?? separate(layoutLargeGraph(graph).positions))
-      : separate(manual);
+    manualPositions === undefined
+      ? (tryTieredLayout(nodes, clientNodes, graph, boxes) ??
+        separate(layoutLargeGraph(graph).positions))
+      : separate(manualPositions);
   const bends = isLarge ? edges.map(() => 0) : computeBends(positions, boxes, edges);
   return { ...fitFrame(positions, boxes, bends), isLarge, boxes, bends };
 }
 
-function cardSize({ name }: TopologyNode, textBelow: number): NodeBox {
+function getCardSize({ name }: TopologyNode, textBelow: number): NodeBox {
   // The page truncates longer texts.
   const text = Math.max(
     Math.min(MAX_CARD_CHARACTERS, name.length) * 7,
@@ -116,7 +119,7 @@ function tryTieredLayout(
   graph: Graph,
   boxes: readonly NodeBox[],
 ): readonly NodePosition[] | undefined {
-  const isLarge = boxes[0] === DOT;
+  const isLarge = boxes[0] === DOT_SIZE;
   const tiers = assignTiers(
     nodes.map(({ name, labels, image }) => {
       const level = Number.parseFloat(labels['graph-level'] ?? '');
@@ -129,29 +132,30 @@ function tryTieredLayout(
     }),
     graph,
   );
-  const sizes: number[] = [];
-  for (const tier of tiers) sizes[tier] = (sizes[tier] ?? 0) + 1;
-  const within = sizes.map(() => 0);
+  const nodeCountByTier: number[] = [];
+  for (const tier of tiers) nodeCountByTier[tier] = (nodeCountByTier[tier] ?? 0) + 1;
+  const linkCountByTier = nodeCountByTier.map(() => 0);
   for (const [a, b] of graph.edges) {
     const tier = tiers[a] ?? 0;
-    if (tier === tiers[b]) within[tier] = (within[tier] ?? 0) + 1;
+    if (tier === tiers[b]) linkCountByTier[tier] = (linkCountByTier[tier] ?? 0) + 1;
   }
-  const isTangled = sizes.some(
-    (size, tier) => size > MAX_RING_NODES_IN_ROW && (within[tier] ?? 0) >= size,
+  const hasLargeRing = nodeCountByTier.some(
+    (size, tier) => size > MAX_RING_NODES_IN_ROW && (linkCountByTier[tier] ?? 0) >= size,
   );
-  const longest = Math.max(...sizes);
-  if (isTangled || longest > MAX_ROW_NODES || sizes.length > MAX_ROWS) return undefined;
+  const maxRowSize = Math.max(...nodeCountByTier);
+  if (hasLargeRing || maxRowSize > MAX_ROW_NODES || nodeCountByTier.length > MAX_ROWS)
+    return undefined;
   const rows = nodes.map(({ labels }, i) => {
     const tier = tiers[i] ?? 0;
-    const nodeWidth = (boxes[i]?.width ?? 0) + (isLarge ? 4 : GAP.x);
+    const nodeWidth = (boxes[i]?.width ?? 0) + (isLarge ? 4 : CARD_GAP_PX.x);
     // Spread out a short row next to a long one, so that its links can be distinguished.
     const width = isLarge
-      ? Math.max(nodeWidth, (0.6 * nodeWidth * longest) / (sizes[tier] ?? 1))
+      ? Math.max(nodeWidth, (0.6 * nodeWidth * maxRowSize) / (nodeCountByTier[tier] ?? 1))
       : nodeWidth;
     return { site: labels['site'] ?? labels['graph-group'] ?? '', tier, width };
   });
   // The links from a wide row to the next row need space to fan out.
-  const rowHeight = isLarge ? Math.max(ROW_PX, longest * 2.5) : ROW_PX;
+  const rowHeight = isLarge ? Math.max(ROW_PX, maxRowSize * 2.5) : ROW_PX;
   return layoutInTiers(rows, graph, rowHeight, isLarge ? 0 : LINK_GAP);
 }
 
@@ -168,11 +172,13 @@ function scaleToSeparate(
     for (const j of order.slice(at + 1)) {
       const [one, other, box, next] = [positions[i], positions[j], boxes[i], boxes[j]];
       if (one === undefined || other === undefined || !box || !next) continue;
-      const wide = ((box.width + next.width) / 2 + GAP.x) / Math.abs(other.x - one.x);
+      const horizontalScale =
+        ((box.width + next.width) / 2 + CARD_GAP_PX.x) / Math.abs(other.x - one.x);
       // The remaining nodes are even farther away.
-      if (wide <= scale) break;
-      const high = ((box.height + next.height) / 2 + GAP.y) / Math.abs(other.y - one.y);
-      scale = Math.max(scale, Math.min(wide, high));
+      if (horizontalScale <= scale) break;
+      const verticalScale =
+        ((box.height + next.height) / 2 + CARD_GAP_PX.y) / Math.abs(other.y - one.y);
+      scale = Math.max(scale, Math.min(horizontalScale, verticalScale));
     }
   }
   const factor = scale === 0 || !Number.isFinite(scale) ? 1 : scale;
@@ -188,12 +194,12 @@ function fitFrame(
   const min = { x: Infinity, y: Infinity };
   const max = { x: -Infinity, y: -Infinity };
   for (const [i, { x, y }] of positions.entries()) {
-    const { width, height } = boxes[i] ?? DOT;
+    const { width, height } = boxes[i] ?? DOT_SIZE;
     [min.x, min.y] = [Math.min(min.x, x - width / 2), Math.min(min.y, y - height / 2)];
     [max.x, max.y] = [Math.max(max.x, x + width / 2), Math.max(max.y, y + height / 2)];
   }
-  const bent = bends.reduce((widest, bend) => Math.max(widest, Math.abs(bend)), 0);
-  const margin = MARGIN + bent / 2;
+  const maxBend = bends.reduce((widest, bend) => Math.max(widest, Math.abs(bend)), 0);
+  const margin = MARGIN + maxBend / 2;
   const round = (value: number): number => Math.round(value * 10) / 10;
   return {
     width: Math.ceil(max.x - min.x + 2 * margin),

@@ -1,4 +1,4 @@
-import { adjacencyLists, type Graph, type NodePosition } from './graph.ts';
+import { buildAdjacencyLists, type Graph, type NodePosition } from './graph.ts';
 
 export interface RowNode {
   /** An empty string if the node belongs to no site. */
@@ -8,7 +8,7 @@ export interface RowNode {
   readonly width: number;
 }
 
-const SWEEPS = 12;
+const LAYOUT_PASSES = 12;
 
 /**
  * Lays out tiers as rows, with sites side by side. Each node is aligned with its neighbors in other rows as closely as
@@ -21,14 +21,14 @@ export function layoutInTiers(
   rowHeight: number,
   extraGap: number,
 ): readonly NodePosition[] {
-  const neighbors = adjacencyLists(graph);
-  const sides = computeSiteOrder(nodes, neighbors);
+  const neighbors = buildAdjacencyLists(graph);
+  const siteOrder = computeSiteOrder(nodes, neighbors);
   const rows: number[][] = [];
   for (const [i, { tier }] of nodes.entries()) (rows[tier] ??= []).push(i);
   // Holds the index in the row at first, and px after the first sweep.
   const x = nodes.map(() => 0);
   for (const row of rows) {
-    row.sort((a, b) => (sides[a] ?? 0) - (sides[b] ?? 0) || a - b);
+    row.sort((a, b) => (siteOrder[a] ?? 0) - (siteOrder[b] ?? 0) || a - b);
     for (const [at, node] of row.entries()) x[node] = at - (row.length - 1) / 2;
   }
   const meanNeighborX = (node: number): number => {
@@ -37,14 +37,16 @@ export function layoutInTiers(
     const sum = others.reduce((total, other) => total + (x[other] ?? 0), 0);
     return others.length === 0 ? (x[node] ?? 0) : sum / others.length;
   };
-  for (let sweep = 0; sweep < SWEEPS; sweep += 1) {
-    for (const row of sweep % 2 === 0 ? rows : [...rows].reverse()) {
+  for (let pass = 0; pass < LAYOUT_PASSES; pass += 1) {
+    for (const row of pass % 2 === 0 ? rows : [...rows].reverse()) {
       // Reduce crossings first: the order must settle before the distances can.
-      if (sweep < SWEEPS / 2) {
+      if (pass < LAYOUT_PASSES / 2) {
         const means = new Map(row.map((node) => [node, meanNeighborX(node)]));
         row.sort(
           (a, b) =>
-            (sides[a] ?? 0) - (sides[b] ?? 0) || (means.get(a) ?? 0) - (means.get(b) ?? 0) || a - b,
+            (siteOrder[a] ?? 0) - (siteOrder[b] ?? 0) ||
+            (means.get(a) ?? 0) - (means.get(b) ?? 0) ||
+            a - b,
         );
       }
       const distances = row.map((node, i) => {
@@ -73,8 +75,8 @@ function computeSiteOrder(
   const names = [...sizes].filter(([name, size]) => name !== '' && size > 1).map(([name]) => name);
   names.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const siteIndexes = nodes.map(({ site }) => names.indexOf(site));
-  return siteIndexes.map((side, node) => {
-    if (side >= 0) return side;
+  return siteIndexes.map((siteIndex, node) => {
+    if (siteIndex >= 0) return siteIndex;
     const neighborSites = (neighbors[node] ?? [])
       .map((other) => siteIndexes[other] ?? -1)
       .filter((s) => s >= 0);
@@ -104,6 +106,8 @@ function enforceSpacing(
     }
     pools.push(pool);
   }
-  const level = pools.flatMap(({ sum, count }) => new Array<number>(count).fill(sum / count));
-  return level.map((at, i) => at + (offsets[i] ?? 0));
+  const pooledPositions = pools.flatMap(({ sum, count }) =>
+    new Array<number>(count).fill(sum / count),
+  );
+  return pooledPositions.map((at, i) => at + (offsets[i] ?? 0));
 }

@@ -1,7 +1,7 @@
-import { adjacencyLists, type Graph } from './graph.ts';
+import { buildAdjacencyLists, type Graph } from './graph.ts';
 
 /** Matches the roles of nodes at the edge of a network, where its users are. */
-const USER_ROLES = /client|user|host|desktop|phone/iu;
+const CLIENT_ROLE_PATTERN = /client|user|host|desktop|phone/iu;
 
 export interface TieredNode {
   readonly role: string;
@@ -20,9 +20,9 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   if (nodes.every(({ tier }) => tier !== undefined)) {
     return toRanks(nodes.map(({ tier = 0 }) => tier));
   }
-  const neighbors = adjacencyLists(graph);
+  const neighbors = buildAdjacencyLists(graph);
   const tiers = nodes.map((): number | undefined => undefined);
-  const spread = (from: readonly number[]): void => {
+  const assignByDistance = (from: readonly number[]): void => {
     let frontier = from;
     for (let tier = 0; frontier.length > 0; tier += 1) {
       for (const node of frontier) tiers[node] = tier;
@@ -30,27 +30,27 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
       frontier = [...next].filter((node) => tiers[node] === undefined);
     }
   };
-  const byRole = nodes.flatMap(({ role }, i) => (USER_ROLES.test(role) ? [i] : []));
+  const clientsByRole = nodes.flatMap(({ role }, i) => (CLIENT_ROLE_PATTERN.test(role) ? [i] : []));
   // Single-link nodes with the same image as a served node also count as users.
-  const images = new Set(
-    nodes.flatMap(({ isProbeSource: isServed, image }) => (isServed ? image : [])),
+  const probeSourceImages = new Set(
+    nodes.flatMap(({ isProbeSource, image }) => (isProbeSource ? image : [])),
   );
-  const served = nodes.flatMap(({ isProbeSource: isServed, image }, i) =>
-    isServed || (images.has(image) && neighbors[i]?.length === 1) ? [i] : [],
+  const clientsByProbe = nodes.flatMap(({ isProbeSource, image }, i) =>
+    isProbeSource || (probeSourceImages.has(image) && neighbors[i]?.length === 1) ? [i] : [],
   );
-  const users = byRole.length > 0 ? byRole : served;
-  spread(users);
+  const clients = clientsByRole.length > 0 ? clientsByRole : clientsByProbe;
+  assignByDistance(clients);
   // Handle the components that have no users.
   for (const start of nodes.keys()) {
     if (tiers[start] !== undefined) continue;
     const component = findReachable(start, neighbors);
     const degree = (node: number): number => neighbors[node]?.length ?? 0;
     const minDegree = component.reduce((min, node) => Math.min(min, degree(node)), Infinity);
-    spread(component.filter((node) => degree(node) === minDegree));
+    assignByDistance(component.filter((node) => degree(node) === minDegree));
   }
-  const found = tiers.map((tier) => tier ?? 0);
-  const last = found.reduce((max, tier) => Math.max(max, tier), 0);
-  return users.length > 0 ? found : found.map((tier) => last - tier);
+  const assignedTiers = tiers.map((tier) => tier ?? 0);
+  const lastTier = assignedTiers.reduce((max, tier) => Math.max(max, tier), 0);
+  return clients.length > 0 ? assignedTiers : assignedTiers.map((tier) => lastTier - tier);
 }
 
 /** Converts levels to ranks, for example 10, 30, 30 to 0, 1, 1. */
@@ -64,7 +64,7 @@ function findReachable(
   start: number,
   neighbors: readonly (readonly number[])[],
 ): readonly number[] {
-  const found = new Set([start]);
-  for (const node of found) for (const next of neighbors[node] ?? []) found.add(next);
-  return [...found];
+  const reachable = new Set([start]);
+  for (const node of reachable) for (const next of neighbors[node] ?? []) reachable.add(next);
+  return [...reachable];
 }

@@ -1,6 +1,6 @@
 import type { RunTimes } from '../../../check/run-times.ts';
 import type { SignalHistories } from '../../../check/signal-history.ts';
-import type { Span } from '../../../check/value-intervals.ts';
+import type { TimeSpan } from '../../../check/value-intervals.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import type { RunEvent } from '../../../events/events.ts';
@@ -16,7 +16,7 @@ interface NetworkSource {
   readonly events: readonly RunEvent[];
   readonly histories: SignalHistories;
   readonly times: RunTimes;
-  readonly span: Span;
+  readonly span: TimeSpan;
   /** The lanes of the page. Their steps are not stored a second time. */
   readonly lanes: readonly PageLane[];
 }
@@ -27,12 +27,12 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
   const { topology } = plan;
   const indexByKey = new Map<string, number>();
   const states: Readonly<Record<string, DiagramSignalState>>[] = [];
-  const internStates = (as: Readonly<Record<string, DiagramSignalState>>): number => {
-    const key = JSON.stringify(as);
+  const internStates = (stateTable: Readonly<Record<string, DiagramSignalState>>): number => {
+    const key = JSON.stringify(stateTable);
     const index = indexByKey.get(key);
     if (index !== undefined) return index;
     indexByKey.set(key, states.length);
-    return states.push(as) - 1;
+    return states.push(stateTable) - 1;
   };
   const definitions = collectOverlayDefinitions(plan);
   const faults = buildFaultOverlays(plan, events, times, internStates);
@@ -49,15 +49,18 @@ export function buildPageNetwork(source: NetworkSource): PageNetwork {
     ...buildSignalOverlays(definitions, source, internStates),
   ];
   // Reserve space for labels that can appear together, such as being the leader and owning the address.
-  const longest = new Map<string, number>();
-  for (const { at, as } of overlays) {
+  const labelLengthByNode = new Map<string, number>();
+  for (const { at, as: stateTable } of overlays) {
     if (at.type !== 'node') continue;
-    const labelLengths = Object.values(states[as] ?? {}).map(({ say }) => say.length + 2);
-    longest.set(at.node, (longest.get(at.node) ?? -2) + Math.max(0, ...labelLengths));
+    const labelLengths = Object.values(states[stateTable] ?? {}).map(({ say }) => say.length + 2);
+    labelLengthByNode.set(
+      at.node,
+      (labelLengthByNode.get(at.node) ?? -2) + Math.max(0, ...labelLengths),
+    );
   }
   const { positions, boxes, bends, ...frame } = layoutLab(topology, {
-    users: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
-    textBelow: (node) => longest.get(node) ?? 0,
+    clientNodes: new Set(definitions.flatMap(({ at }) => (at.type === 'flow' ? at.from : []))),
+    getLabelLength: (node) => labelLengthByNode.get(node) ?? 0,
   });
   return {
     ...frame,

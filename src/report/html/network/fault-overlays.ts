@@ -12,7 +12,7 @@ import type { ExpectedEffect } from '../../../desired-state/desired-effect.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
 
 /** A longer description appears only in the tooltip, and the diagram shows the fault kind instead. */
-const MAX_CHARACTERS = 24;
+const MAX_LABEL_LENGTH = 24;
 
 /**
  * Returns a label that fits in the middle of a link, such as 'cut' or 'loss 30%, delay 20 ms'.
@@ -32,7 +32,7 @@ function toFaultLabel(
     const labels = effects.flatMap((effect) => formatEffect(effect, isTotalOutage));
     if (labels.length > 0) return { say: labels.join(', '), look };
   }
-  const isShort = description.length <= MAX_CHARACTERS;
+  const isShort = description.length <= MAX_LABEL_LENGTH;
   return { say: isShort ? description : kind.name.replaceAll('-', ' '), look };
 }
 
@@ -60,10 +60,10 @@ export function buildFaultOverlays(
   plan: Plan,
   events: readonly RunEvent[],
   times: RunTimes,
-  internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
+  internStates: (stateTableIndex: Readonly<Record<string, DiagramSignalState>>) => number,
 ): readonly PageOverlay[] {
-  const selected = collectSelectedTargets(events);
-  const traces = new Set(
+  const selectedTargets = collectSelectedTargets(events);
+  const traceFaultKeys = new Set(
     events.flatMap((event) =>
       event.type === 'edge' && event.edge === 'row' ? [`${event.step}#${String(event.fault)}`] : [],
     ),
@@ -83,13 +83,21 @@ export function buildFaultOverlays(
     return faults.flatMap(({ kind: name, params, target }, fault): readonly PageOverlay[] => {
       const kind = Object.hasOwn(faultKinds, name) ? faultKinds[name] : undefined;
       if (kind === undefined) return [];
-      const about = describeEach?.[fault] ?? describe;
+      const description = describeEach?.[fault] ?? describe;
       const key = `${id}#${String(fault)}`;
-      const { say, look } = toFaultLabel(kind, params, about);
+      const { say, look } = toFaultLabel(kind, params, description);
       // The values of a trace are averages over all its rows.
-      const as = internStates({ true: { say: traces.has(key) ? `${say} on average` : say, look } });
-      const targets = toOverlayTargets(selected.get(key) ?? target, endpointsByName);
-      return targets.map((at) => ({ at, by: id, as, steps, about }));
+      const stateTableIndex = internStates({
+        true: { say: traceFaultKeys.has(key) ? `${say} on average` : say, look },
+      });
+      const targets = toOverlayTargets(selectedTargets.get(key) ?? target, endpointsByName);
+      return targets.map((overlayTarget) => ({
+        at: overlayTarget,
+        by: id,
+        as: stateTableIndex,
+        steps,
+        about: description,
+      }));
     });
   });
 }

@@ -1,4 +1,4 @@
-import type { Span } from '../../../check/value-intervals.ts';
+import type { TimeSpan } from '../../../check/value-intervals.ts';
 import type { DiagramSignalState } from '../../../observe/diagram-signals.ts';
 import type { RunEvent } from '../../../events/events.ts';
 import type { PageOverlay } from './network-data.ts';
@@ -12,7 +12,7 @@ const FENCED = 'fenced';
  */
 export function buildLifecycleOverlays(
   events: readonly RunEvent[],
-  span: Span,
+  span: TimeSpan,
   hasNodeFault: (node: string, atNs: number) => boolean,
   internStates: (as: Readonly<Record<string, DiagramSignalState>>) => number,
 ): readonly PageOverlay[] {
@@ -20,7 +20,7 @@ export function buildLifecycleOverlays(
     string,
     { readonly node: string; readonly steps: (number | string | null)[] }
   >();
-  const set = (node: string, service: string, t: number, value: string | null): void => {
+  const recordChange = (node: string, service: string, t: number, value: string | null): void => {
     const key = JSON.stringify([node, service]);
     const history = histories.get(key) ?? { node, steps: [] };
     if (history.steps.length === 0 && value === null) return;
@@ -33,16 +33,17 @@ export function buildLifecycleOverlays(
     if (event.type === 'node-down') {
       const reason =
         event.end !== undefined ? 'exited' : hasNodeFault(event.node, event.t) ? 'off' : FENCED;
-      set(event.node, '', event.t, reason);
-    } else if (event.type === 'node-up') set(event.node, '', event.t, null);
+      recordChange(event.node, '', event.t, reason);
+    } else if (event.type === 'node-up') recordChange(event.node, '', event.t, null);
     else if (event.type === 'service-exited') {
-      set(event.node, event.service, event.t, `${event.service} exited`);
-    } else if (event.type === 'service-started') set(event.node, event.service, event.t, null);
+      recordChange(event.node, event.service, event.t, `${event.service} exited`);
+    } else if (event.type === 'service-started')
+      recordChange(event.node, event.service, event.t, null);
   }
   return [...histories.values()].map(({ node, steps }) => {
     const labels = [...new Set(steps.filter((value) => typeof value === 'string'))];
     const as = Object.fromEntries(
-      labels.map((say): [string, DiagramSignalState] => [say, { say, look: 'bad' }]),
+      labels.map((label): [string, DiagramSignalState] => [label, { say: label, look: 'bad' }]),
     );
     return { at: { type: 'node', node }, by: '', as: internStates(as), steps };
   });

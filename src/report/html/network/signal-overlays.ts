@@ -1,20 +1,20 @@
 import type { SignalHistories } from '../../../check/signal-history.ts';
-import type { Span } from '../../../check/value-intervals.ts';
-import { observerKind } from '../../../observe/registry.ts';
+import type { TimeSpan } from '../../../check/value-intervals.ts';
+import { findObserverKind } from '../../../observe/registry.ts';
 import type { DiagramSignal } from '../../../observe/diagram-signals.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { findProbeKind } from '../../../probe/registry.ts';
-import { limitSteps, laneSteps } from '../lanes.ts';
+import { limitSteps, getLaneSteps } from '../lanes.ts';
 import type { PageLane } from '../page-data.ts';
 import { tolerateOldParams } from './tolerate-old-params.ts';
 import type { PageOverlay } from './network-data.ts';
 
 /** The limit for a signal without a lane, whose individual changes cannot be inspected. */
-const MAX_STEPS = 400;
+const MAX_OVERLAY_STEPS = 400;
 
 interface SignalOverlaySource {
   readonly histories: SignalHistories;
-  readonly span: Span;
+  readonly span: TimeSpan;
   readonly lanes: readonly PageLane[];
 }
 
@@ -28,7 +28,7 @@ export function buildSignalOverlays(
   return definitions.flatMap(({ signal, at, as, sole }): readonly PageOverlay[] => {
     const history = histories.get(signal);
     if (history === undefined) return [];
-    const values = laneSteps(history, span).filter((_, i) => i % 2 === 1);
+    const values = getLaneSteps(history, span).filter((_, i) => i % 2 === 1);
     const states = values.flatMap((value) =>
       Object.hasOwn(as, String(value)) ? as[String(value)] : [],
     );
@@ -38,7 +38,7 @@ export function buildSignalOverlays(
     if (!isRelevant) return [];
     const steps = laneNames.has(signal)
       ? undefined
-      : limitSteps(laneSteps(history, span), span, MAX_STEPS);
+      : limitSteps(getLaneSteps(history, span), span, MAX_OVERLAY_STEPS);
     return [
       {
         at,
@@ -62,12 +62,12 @@ export function collectOverlayDefinitions({
 }: Plan): readonly DiagramSignal[] {
   const nodes = new Set(topology.nodes.map(({ name }) => name));
   return [
-    ...observers.map((each) => ({ ...each, found: observerKind(each.kind) })),
+    ...observers.map((each) => ({ ...each, found: findObserverKind(each.kind) })),
     ...probes.map((each) => ({ ...each, found: findProbeKind(each.kind) })),
   ]
     .flatMap(
-      ({ id, params, found }) =>
-        tolerateOldParams(() => found?.shows?.(id, params, topology)) ?? [],
+      ({ id, params, found: watchKind }) =>
+        tolerateOldParams(() => watchKind?.shows?.(id, params, topology)) ?? [],
     )
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
 }

@@ -9,7 +9,7 @@ import { describeViolation } from './violations.ts';
 import { withNonBreakingUnits } from './labels.ts';
 
 /** Further violations appear only in the strip. */
-const MAX_BUTTONS = 5;
+const MAX_VIOLATION_BUTTONS = 5;
 
 type ReportCheckOutcome = ReportCheck['outcome'];
 
@@ -31,9 +31,13 @@ const LIMIT_LABELS: Readonly<Record<ReportCheck['budget'][number]['of'], string>
 export function FailedChecks() {
   return (
     <>
-      <OpenChecks id="checks" title="Failed checks" outcome="fail" />
+      <ExpandedChecks id="checks" title="Failed checks" outcome="fail" />
       {data.isInProgress !== true && (
-        <OpenChecks id="inconclusive-checks" title="Inconclusive checks" outcome="inconclusive" />
+        <ExpandedChecks
+          id="inconclusive-checks"
+          title="Inconclusive checks"
+          outcome="inconclusive"
+        />
       )}
     </>
   );
@@ -58,8 +62,8 @@ interface CheckGroupProps {
   readonly outcome: ReportCheckOutcome;
 }
 
-function OpenChecks({ id, title, outcome }: CheckGroupProps) {
-  const checks = checksWith(outcome);
+function ExpandedChecks({ id, title, outcome }: CheckGroupProps) {
+  const checks = getChecksWithOutcome(outcome);
   if (checks.length === 0) return null;
   return (
     <section aria-labelledby={id}>
@@ -70,7 +74,7 @@ function OpenChecks({ id, title, outcome }: CheckGroupProps) {
 }
 
 function CollapsedChecks({ id, title, outcome }: CheckGroupProps) {
-  const checks = checksWith(outcome);
+  const checks = getChecksWithOutcome(outcome);
   if (checks.length === 0) return null;
   const summary = `${String(checks.length)} of ${formatCount(data.report.checks.length, 'check')}`;
   return (
@@ -80,7 +84,7 @@ function CollapsedChecks({ id, title, outcome }: CheckGroupProps) {
   );
 }
 
-function checksWith(outcome: ReportCheckOutcome): readonly ReportCheck[] {
+function getChecksWithOutcome(outcome: ReportCheckOutcome): readonly ReportCheck[] {
   return data.report.checks.filter((check) => check.outcome === outcome);
 }
 
@@ -123,7 +127,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
         {check.budget
           .filter(({ allowed }) => allowed > 0)
           .map((use) => (
-            <BudgetMeter key={use.of} use={use} outcome={check.outcome} />
+            <BudgetMeter key={use.of} budgetUse={use} outcome={check.outcome} />
           ))}
         <WindowStrip check={check} />
         <ViolationButtons check={check} />
@@ -136,7 +140,7 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
           <summary>Packets and signals around the first violation</summary>
           <pre tabIndex={0}>
             {check.excerpt.map((line) => (
-              <span key={line} class={lineClass(line)}>
+              <span key={line} class={getExcerptLineClass(line)}>
                 {`${line}\n`}
               </span>
             ))}
@@ -147,49 +151,53 @@ function CheckCard({ check }: { readonly check: ReportCheck }) {
   );
 }
 
-function lineClass(line: string): string {
+function getExcerptLineClass(line: string): string {
   if (line.includes(' ------ ')) return 'begins';
   return line.includes('  LOST') ? 'lost' : '';
 }
 
 interface BudgetMeterProps {
-  readonly use: ReportCheck['budget'][number];
+  readonly budgetUse: ReportCheck['budget'][number];
   readonly outcome: string;
 }
 
 /** Shows how much of a budget was used. The line marks the limit. */
-function BudgetMeter({ use, outcome }: BudgetMeterProps) {
-  const observed = use.observed ?? Infinity;
-  const over = observed > use.allowed;
-  const full =
-    Math.max(use.allowed, Number.isFinite(observed) ? observed : use.allowed * 1.25) * 1.12;
-  const percent = Math.min(1, observed / full) * 100;
+function BudgetMeter({ budgetUse, outcome }: BudgetMeterProps) {
+  const observed = budgetUse.observed ?? Infinity;
+  const isOverLimit = observed > budgetUse.allowed;
+  const scaleMax =
+    Math.max(budgetUse.allowed, Number.isFinite(observed) ? observed : budgetUse.allowed * 1.25) *
+    1.12;
+  const percent = Math.min(1, observed / scaleMax) * 100;
   return (
-    <div class={`meter ${over ? 'over' : 'within'} ${outcome}`}>
-      <span class="meter-name">{LIMIT_LABELS[use.of]}</span>
+    <div class={`meter ${isOverLimit ? 'over' : 'within'} ${outcome}`}>
+      <span class="meter-name">{LIMIT_LABELS[budgetUse.of]}</span>
       <span class="meter-bar" aria-hidden="true">
         <span class="meter-fill" style={{ width: `${String(percent)}%` }} />
-        <span class="meter-limit" style={{ left: `${String((use.allowed / full) * 100)}%` }} />
+        <span
+          class="meter-limit"
+          style={{ left: `${String((budgetUse.allowed / scaleMax) * 100)}%` }}
+        />
       </span>
-      <span class="meter-text">{formatBudgetUse(use)}</span>
+      <span class="meter-text">{formatBudgetUse(budgetUse)}</span>
     </div>
   );
 }
 
 function formatBudgetUse(use: ReportCheck['budget'][number]): string {
   if (use.unit === 'episodes') return `${String(use.observed ?? 0)} (limit ${String(use.allowed)})`;
-  const missing = data.isInProgress === true ? 'pending' : 'never';
-  return `${use.observed === null ? missing : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
+  const missingLabel = data.isInProgress === true ? 'pending' : 'never';
+  return `${use.observed === null ? missingLabel : formatMs(use.observed)} (limit ${formatMs(use.allowed)})`;
 }
 
 /** Shows the whole run as a strip, with the check's window and its violations. */
 function WindowStrip({ check }: { readonly check: ReportCheck }) {
   const { window } = check;
   const violations = [...check.violations, ...getOmittedViolations(check).spans];
-  const whole = data.span;
+  const runSpan = data.span;
   if (window === null) return null;
-  const width = whole.toMs - whole.fromMs;
-  const x = (ms: number): number => ((ms - whole.fromMs) / width) * 400;
+  const width = runSpan.toMs - runSpan.fromMs;
+  const x = (ms: number): number => ((ms - runSpan.fromMs) / width) * 400;
   const path = violations
     .map(
       ({ fromMs, toMs }) =>
@@ -234,11 +242,12 @@ function formatPx(px: number): string {
 function ViolationButtons({ check }: { readonly check: ReportCheck }) {
   const { violations } = check;
   if (violations.length === 0) return null;
-  const more = violations.length + getOmittedViolations(check).count - MAX_BUTTONS;
+  const omittedCount =
+    violations.length + getOmittedViolations(check).count - MAX_VIOLATION_BUTTONS;
   return (
     <p class="when">
       <span>{`${violations.length === 1 ? 'Violation' : 'Violations'}${check.outcome === 'pass' ? ' within the limits,' : ''} at`}</span>
-      {violations.slice(0, MAX_BUTTONS).map((violation) => (
+      {violations.slice(0, MAX_VIOLATION_BUTTONS).map((violation) => (
         <button
           type="button"
           key={violation.fromMs}
@@ -250,7 +259,7 @@ function ViolationButtons({ check }: { readonly check: ReportCheck }) {
           {formatSpanMs({ fromMs: violation.fromMs, toMs: violation.fromMs })}
         </button>
       ))}
-      {more > 0 && <span>and {more} more</span>}
+      {omittedCount > 0 && <span>and {omittedCount} more</span>}
     </p>
   );
 }

@@ -1,13 +1,13 @@
 import { useSignal } from '@preact/signals';
 import { formatCount } from '../../../check/format.ts';
 import {
-  convergenceNotes,
+  getConvergenceNotes,
   formatConvergenceEvent,
   formatFirstRouteTime,
   formatFullConvergence,
   formatRoutingImpact,
   formatFlowLoss,
-  phaseDurations,
+  getPhaseDurations,
   formatPhases,
   STAGE_LABELS,
 } from '../../format-convergence.ts';
@@ -57,7 +57,7 @@ export function Convergence() {
           Show all {events.length} events
         </button>
       )}
-      {convergenceNotes(convergence).map((note) => (
+      {getConvergenceNotes(convergence).map((note) => (
         <p key={note} class="hint">
           {withNonBreakingUnits(note)}
         </p>
@@ -89,8 +89,13 @@ function EventTable(event: ReportConvergenceEvent) {
           {flows.map((flow) => (
             <FlowRow key={flow.name} flow={flow} event={event} scaleMs={scaleMs} />
           ))}
-          {tables.map((all) => (
-            <TableRows key={all.name} tables={all} event={event} scaleMs={scaleMs} />
+          {tables.map((routeTables) => (
+            <ForwardingTableRows
+              key={routeTables.name}
+              tables={routeTables}
+              event={event}
+              scaleMs={scaleMs}
+            />
           ))}
         </tbody>
       </table>
@@ -104,16 +109,16 @@ interface ConvergenceRowProps {
 }
 
 function FullConvergenceCell({
-  of,
+  of: convergence,
   event,
 }: {
   of: ReportFlow | ReportTables;
   event: ReportConvergenceEvent;
 }) {
-  const isRemark = of.outcome === 'no-reroute' || of.outcome === 'too-early';
+  const isExplanation = convergence.outcome === 'no-reroute' || convergence.outcome === 'too-early';
   return (
-    <td class={isRemark ? 'remark' : 'value'} data-label="Full convergence">
-      {formatFullConvergence(of, event)}
+    <td class={isExplanation ? 'remark' : 'value'} data-label="Full convergence">
+      {formatFullConvergence(convergence, event)}
     </td>
   );
 }
@@ -143,7 +148,11 @@ function FlowRow({ flow, event, scaleMs }: ConvergenceRowProps & { flow: ReportF
   );
 }
 
-function TableRows({ tables, event, scaleMs }: ConvergenceRowProps & { tables: ReportTables }) {
+function ForwardingTableRows({
+  tables,
+  event,
+  scaleMs,
+}: ConvergenceRowProps & { tables: ReportTables }) {
   const isExpanded = useSignal(false);
   const { name, nodes } = tables;
   const shown = isExpanded.value ? nodes : nodes.slice(0, INITIAL_NODES);
@@ -195,7 +204,7 @@ function PhaseBar({ phases, endMs, scaleMs }: PhaseBarProps) {
   return (
     <>
       <div class="phase-bar" aria-hidden="true">
-        {phaseDurations(phases, endMs).map(({ stage, lengthMs }) => (
+        {getPhaseDurations(phases, endMs).map(({ stage, lengthMs }) => (
           <i
             key={stage}
             class={`phase-${stage}`}

@@ -4,7 +4,7 @@ import { currentViewUrl } from './url-sync.ts';
 /** The result message of the last copy. It is reset to '' after a few seconds. */
 export const copyStatus: Signal<string> = signal('');
 
-const SHOWN_MS = 4000;
+const STATUS_DURATION_MS = 4000;
 let timer = 0;
 
 /** Copies a link to the current view to the clipboard. */
@@ -14,7 +14,7 @@ export function copyViewLink(): void {
     window.clearTimeout(timer);
     timer = window.setTimeout(() => {
       copyStatus.value = '';
-    }, SHOWN_MS);
+    }, STATUS_DURATION_MS);
   };
   // A page that was loaded over plain HTTP has no clipboard.
   const clipboard = navigator.clipboard as Clipboard | undefined;

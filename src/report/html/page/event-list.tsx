@@ -18,7 +18,7 @@ import { withNonBreakingUnits } from './labels.ts';
 /** The number of rows that are rendered on each side of the cursor. */
 const MAX_ROWS = 80;
 
-const KINDS: readonly (readonly [PageLine['kind'], string])[] = [
+const KIND_FILTERS: readonly (readonly [PageLine['kind'], string])[] = [
   ['fault', 'steps'],
   ['signal', 'signals'],
   ['run', 'run'],
@@ -40,25 +40,29 @@ const KIND_LABELS: Readonly<Record<PageLine['kind'], string>> = {
 
 /** Lists the events around the cursor. Without a cursor, lists the events in the visible span of the timeline. */
 export function EventList() {
-  const at = cursorMs.value;
+  const cursorTimeMs = cursorMs.value;
   const [search, setSearch] = useState('');
   const [node, setNode] = useState('');
-  const [chosen, setChosen] = useState<Partial<Record<PageLine['kind'], boolean>>>({});
-  const view = { hasCursor: at !== null, isFiltered: search !== '' || node !== '' };
+  const [kindOverrides, setKindOverrides] = useState<Partial<Record<PageLine['kind'], boolean>>>(
+    {},
+  );
+  const view = { hasCursor: cursorTimeMs !== null, isFiltered: search !== '' || node !== '' };
   const isHidden = (kind: PageLine['kind']): boolean =>
-    !(chosen[kind] ?? isShownByDefault(kind, view));
+    !(kindOverrides[kind] ?? isShownByDefault(kind, view));
   const { log } = data;
-  const kinds = KINDS.filter(([kind]) => log.some((line) => line.kind === kind));
+  const kinds = KIND_FILTERS.filter(([kind]) => log.some((line) => line.kind === kind));
   const shownKinds = kinds.map(([kind]) => kind).filter((kind) => !isHidden(kind));
-  const found = useMemo(
+  const matchingLines = useMemo(
     () => filterEventLines(log, { kinds: new Set(shownKinds), node, search }),
     [log, shownKinds.join(), node, search],
   );
-  const isOpen = isEventPanelOpen.value && at !== null;
+  const isOpen = isEventPanelOpen.value && cursorTimeMs !== null;
   return (
     <section aria-labelledby="log" class={isOpen ? 'events open' : 'events'}>
       <div class="events-head">
-        <h2 id="log">Events{at !== null && <span> around {formatTime(at)}</span>}</h2>
+        <h2 id="log">
+          Events{cursorTimeMs !== null && <span> around {formatTime(cursorTimeMs)}</span>}
+        </h2>
         {isOpen && (
           <button
             type="button"
@@ -80,7 +84,7 @@ export function EventList() {
               type="checkbox"
               checked={!isHidden(kind)}
               onChange={({ currentTarget }) => {
-                setChosen({ ...chosen, [kind]: currentTarget.checked });
+                setKindOverrides({ ...kindOverrides, [kind]: currentTarget.checked });
               }}
             />{' '}
             {name}
@@ -98,7 +102,11 @@ export function EventList() {
           />
         </label>
       </div>
-      {at === null ? <EventsInView lines={found} /> : <EventsAroundCursor lines={found} at={at} />}
+      {cursorTimeMs === null ? (
+        <EventsInView lines={matchingLines} />
+      ) : (
+        <EventsAroundCursor lines={matchingLines} cursorTimeMs={cursorTimeMs} />
+      )}
       {data.logLeftOut > 0 && (
         <p class="note">
           This report omits {formatCount(data.logLeftOut, 'event')} far from any fault or violation.
@@ -139,15 +147,15 @@ function NodeFilter({
 function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
   const { fromMs, toMs } = visibleSpan.value;
   const first = findLineIndex(lines, fromMs);
-  const found = findLineIndex(lines, toMs + 1e-3) - first;
-  const shown = lines.slice(first, first + Math.min(found, 2 * MAX_ROWS));
+  const matchCount = findLineIndex(lines, toMs + 1e-3) - first;
+  const shown = lines.slice(first, first + Math.min(matchCount, 2 * MAX_ROWS));
   return (
     <>
       <EventRows before={shown} after={[]} />
       <p class="note" role="status">
-        {found === 0 && 'No events match the filters in this time range.'}
-        {found > shown.length &&
-          `Showing the first ${String(shown.length)} of ${String(found)} events. Zoom in or click the timeline to see others.`}
+        {matchCount === 0 && 'No events match the filters in this time range.'}
+        {matchCount > shown.length &&
+          `Showing the first ${String(shown.length)} of ${String(matchCount)} events. Zoom in or click the timeline to see others.`}
       </p>
     </>
   );
@@ -155,23 +163,23 @@ function EventsInView({ lines }: { readonly lines: readonly PageLine[] }) {
 
 interface EventsAroundCursorProps {
   readonly lines: readonly PageLine[];
-  readonly at: number;
+  readonly cursorTimeMs: number;
 }
 
-function EventsAroundCursor({ lines, at }: EventsAroundCursorProps) {
-  const next = findLineIndex(lines, at);
+function EventsAroundCursor({ lines, cursorTimeMs }: EventsAroundCursorProps) {
+  const next = findLineIndex(lines, cursorTimeMs);
   const before = lines.slice(Math.max(0, next - MAX_ROWS), next);
   const after = lines.slice(next, next + MAX_ROWS);
-  return <EventRows before={before} after={after} at={at} />;
+  return <EventRows before={before} after={after} cursorTimeMs={cursorTimeMs} />;
 }
 
 interface EventRowsProps {
   readonly before: readonly PageLine[];
   readonly after: readonly PageLine[];
-  readonly at?: number;
+  readonly cursorTimeMs?: number;
 }
 
-function EventRows({ before, after, at }: EventRowsProps) {
+function EventRows({ before, after, cursorTimeMs }: EventRowsProps) {
   const cursorRow = useRef<HTMLTableRowElement>(null);
   const item = pickedItem.value;
   useLayoutEffect(() => {
@@ -179,7 +187,7 @@ function EventRows({ before, after, at }: EventRowsProps) {
     const list = row?.closest('.scroll');
     if (row == null || list == null) return;
     list.scrollTop = row.offsetTop - list.clientHeight / 3;
-  }, [at, before.length]);
+  }, [cursorTimeMs, before.length]);
   return (
     <div class="scroll log" tabIndex={0} role="group" aria-label="Event list">
       <table>
@@ -194,12 +202,12 @@ function EventRows({ before, after, at }: EventRowsProps) {
           {before.map((line, i) => (
             <EventRow key={`${String(line.t)} ${String(i - before.length)}`} line={line} />
           ))}
-          {at !== undefined && (
+          {cursorTimeMs !== undefined && (
             <tr class="here" ref={cursorRow}>
-              <td class="num">{formatTime(at)}</td>
+              <td class="num">{formatTime(cursorTimeMs)}</td>
               <td colSpan={2}>
                 {item === null ? 'cursor' : withNonBreakingUnits(item.text)}
-                {item !== null && item.toMs > at && <GoToEndButton ms={item.toMs} />}
+                {item !== null && item.toMs > cursorTimeMs && <GoToEndButton ms={item.toMs} />}
               </td>
             </tr>
           )}
@@ -228,7 +236,7 @@ function GoToEndButton({ ms }: { readonly ms: number }) {
 }
 
 function EventRow({ line }: { readonly line: PageLine }) {
-  const at = cursorMs.value;
+  const cursorTimeMs = cursorMs.value;
   return (
     <tr
       class={line.kind}
@@ -243,7 +251,7 @@ function EventRow({ line }: { readonly line: PageLine }) {
         <button
           type="button"
           class="link"
-          title={at === null ? '' : formatCursorDistance(line.t - at)}
+          title={cursorTimeMs === null ? '' : formatCursorDistance(line.t - cursorTimeMs)}
           onClick={() => {
             pickTime(line.t);
           }}

@@ -1,8 +1,8 @@
 import { formatVerificationValue } from '../../../check/format-verification.ts';
 import { formatCount } from '../../../check/format.ts';
 import {
-  relevantMeasurements,
-  sampleFrameCount,
+  getRelevantMeasurements,
+  getSampleFrameCount,
   formatMeasuredEffect,
 } from '../../fault-measurements.ts';
 import { formatSpanMs } from '../../format-values.ts';
@@ -56,54 +56,54 @@ export function FaultVerificationSection() {
 }
 
 function renderFaultRows(fault: ReportFault) {
-  const counted = relevantMeasurements(fault);
-  const doses = counted.length === 0 ? [undefined] : counted;
-  return doses.map((dose, i) => (
+  const measurements = getRelevantMeasurements(fault);
+  const rows = measurements.length === 0 ? [undefined] : measurements;
+  return rows.map((measurement, i) => (
     <tr key={`${fault.id} ${String(i)}`} class={i === 0 ? 'first' : ''}>
       {i === 0 && (
         <>
-          <th scope="rowgroup" rowSpan={doses.length}>
+          <th scope="rowgroup" rowSpan={rows.length}>
             <span class="fault-id">{fault.id}</span>
             <span class="fault-kind">
               {fault.asked.startsWith(fault.kind) ? fault.asked : `${fault.kind}: ${fault.asked}`}
             </span>
           </th>
-          <td rowSpan={doses.length} data-label="When">
+          <td rowSpan={rows.length} data-label="When">
             <FaultTime fault={fault} />
           </td>
         </>
       )}
-      {dose === undefined ? (
+      {measurement === undefined ? (
         <td colSpan={6}>
           {/* The measured text of a node fault already names the node. */}
           {fault.measured.startsWith('not ') ? `${fault.target}: ` : ''}
           {fault.measured}
         </td>
       ) : (
-        <MeasurementCells dose={dose} />
+        <MeasurementCells dose={measurement} />
       )}
     </tr>
   ));
 }
 
-function MeasurementCells({ dose }: { readonly dose: ReportDose }) {
+function MeasurementCells({ dose: measurement }: { readonly dose: ReportDose }) {
   return (
     <>
       <td class="direction" data-label="Direction">
-        {dose.way}
+        {measurement.way}
       </td>
-      <td data-label="Effect">{formatEffectName(dose)}</td>
+      <td data-label="Effect">{formatEffectName(measurement)}</td>
       <td class="num" data-label="Configured">
-        {formatVerificationValue(dose.quantity, dose.asked)}
+        {formatVerificationValue(measurement.quantity, measurement.asked)}
       </td>
       <td class="num" data-label="Measured">
-        {formatMeasuredEffect(dose)}
+        {formatMeasuredEffect(measurement)}
       </td>
       <td class="num" data-label="Packets">
-        {sampleFrameCount(dose)}
+        {getSampleFrameCount(measurement)}
       </td>
-      <td class={`result ${dose.judged}`} data-label="Result">
-        {formatVerificationResult(dose)}
+      <td class={`result ${measurement.judged}`} data-label="Result">
+        {formatVerificationResult(measurement)}
       </td>
     </>
   );

@@ -35,14 +35,14 @@ export function HelpDialog() {
     >
       <h2 id="keys">Keyboard shortcuts</h2>
       <dl>
-        {KEYBOARD_SHORTCUTS.map(({ label, about }) => (
-          <div key={about}>
+        {KEYBOARD_SHORTCUTS.map(({ label, description }) => (
+          <div key={description}>
             <dt>
               {label.split(' ').map((key) => (
                 <kbd key={key}>{key}</kbd>
               ))}
             </dt>
-            <dd>{about}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
         <div>

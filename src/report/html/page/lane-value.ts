@@ -12,7 +12,7 @@ export interface LaneEpisode extends ReportSpan {
 }
 
 /** Returns the episodes of a lane, clipped to a span. */
-export function episodesInSpan(
+export function getEpisodesInSpan(
   { steps }: PageLane,
   { fromMs, toMs }: ReportSpan,
 ): readonly LaneEpisode[] {
@@ -22,7 +22,7 @@ export function episodesInSpan(
     if (start > toMs) break;
     episodes.push({
       fromMs: Math.max(start, fromMs),
-      toMs: Math.min(stepEndMs(steps, i), toMs),
+      toMs: Math.min(getStepEndMs(steps, i), toMs),
       value: steps[i + 1] ?? null,
     });
   }
@@ -40,7 +40,7 @@ export function mergeThinEpisodes(
 ): readonly LaneEpisode[] {
   const drawn: LaneEpisode[] = [];
   let isThin = false;
-  for (const episode of episodesInSpan(lane, span)) {
+  for (const episode of getEpisodesInSpan(lane, span)) {
     const last = drawn.at(-1);
     const wasThin = isThin;
     isThin = episode.toMs - episode.fromMs < columnMs;
@@ -69,20 +69,24 @@ export function isBadEpisode(
 
 /** Returns the complete episode that contains a time. */
 export function episodeAt({ steps }: Pick<PageLane, 'steps'>, ms: number): LaneEpisode | undefined {
-  const at = findStepIndex(steps, ms);
-  if (at < 0) return undefined;
-  return { fromMs: Number(steps[at]), toMs: stepEndMs(steps, at), value: steps[at + 1] ?? null };
+  const stepIndex = findStepIndex(steps, ms);
+  if (stepIndex < 0) return undefined;
+  return {
+    fromMs: Number(steps[stepIndex]),
+    toMs: getStepEndMs(steps, stepIndex),
+    value: steps[stepIndex + 1] ?? null,
+  };
 }
 
 const distinctValuesCache = new WeakMap<PageLane, readonly LaneValue[]>();
 
 /** Returns the distinct values of a lane, in order of first appearance. */
-export function distinctLaneValues(lane: PageLane): readonly LaneValue[] {
-  const known = distinctValuesCache.get(lane) ?? [
+export function getDistinctLaneValues(lane: PageLane): readonly LaneValue[] {
+  const values = distinctValuesCache.get(lane) ?? [
     ...new Set(lane.steps.filter((_, i) => i % 2 === 1)),
   ];
-  distinctValuesCache.set(lane, known);
-  return known;
+  distinctValuesCache.set(lane, values);
+  return values;
 }
 
 /** Formats a value, for example 'true', '2', 'unknown' or 'changing'. */
@@ -90,8 +94,8 @@ export function formatLaneValue(value: LaneValue): string {
   return value === null ? 'unknown' : value === MIXED_VALUE ? 'changing' : String(value);
 }
 
-function stepEndMs(steps: PageLane['steps'], at: number): number {
-  return at + 2 < steps.length ? Number(steps[at + 2]) : data.span.toMs;
+function getStepEndMs(steps: PageLane['steps'], stepIndex: number): number {
+  return stepIndex + 2 < steps.length ? Number(steps[stepIndex + 2]) : data.span.toMs;
 }
 
 /** Returns the index of the last step at or before a time, or -2 if there is none. */

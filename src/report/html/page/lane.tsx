@@ -5,7 +5,7 @@ import {
   mergeThinEpisodes,
   episodeAt,
   isBadEpisode,
-  distinctLaneValues,
+  getDistinctLaneValues,
   formatLaneValue,
   type LaneEpisode,
   type LaneValue,
@@ -17,7 +17,7 @@ import { formatTickLabel, YAxis } from './y-axis.tsx';
 import { isPrinting } from './printing.ts';
 
 /** The distance above and below the viewport, large enough that scrolling never reveals an undrawn element. */
-const MARGIN = '900px';
+const VIEWPORT_MARGIN = '900px';
 
 /**
  * Returns true once an element has been in or near the viewport.
@@ -31,7 +31,7 @@ function useNearViewport(ref: { readonly current: Element | null }, always: bool
       (entries) => {
         if (entries.some(({ isIntersecting }) => isIntersecting)) setNear(true);
       },
-      { rootMargin: MARGIN },
+      { rootMargin: VIEWPORT_MARGIN },
     );
     observer.observe(ref.current);
     return () => {
@@ -45,7 +45,7 @@ interface SignalLaneProps {
   readonly lane: PageLane;
   readonly width: number;
   /** True for the first lane of an observer or probe. */
-  readonly first: boolean;
+  readonly isFirstOfOwner: boolean;
 }
 
 /** With more lanes, each is drawn only when it comes near the viewport. */
@@ -60,12 +60,12 @@ const MAX_LABELS = 80;
 const MIN_OUTAGE_PX = 2;
 
 /** Shows one signal over time. */
-export function SignalLane({ lane, width, first }: SignalLaneProps) {
+export function SignalLane({ lane, width, isFirstOfOwner }: SignalLaneProps) {
   const height = { boolean: BOOLEAN_PX, state: STATE_PX, count: COUNT_PX }[lane.type];
   const chart = useRef<SVGSVGElement>(null);
   const isNear = useNearViewport(chart, data.lanes.length <= MAX_EAGER_LANES);
   return (
-    <div class={`tl-row lane ${first ? 'owner' : ''}`} data-row={`lane ${lane.name}`}>
+    <div class={`tl-row lane ${isFirstOfOwner ? 'owner' : ''}`} data-row={`lane ${lane.name}`}>
       <div class="tl-label" title={`${lane.name}: ${lane.about}`}>
         <LaneName lane={lane} />
         <ValueAtCursor lane={lane} />
@@ -97,7 +97,7 @@ function LaneChart({ lane, width, height }: LaneChartProps) {
   const episodes = mergeThinEpisodes(lane, span, (span.toMs - span.fromMs) / Math.max(1, width));
   return (
     <>
-      <path class="unknown" d={spansToPath(withValue(episodes, null), x, height / 2 - 4, 8)} />
+      <path class="unknown" d={spansToPath(filterByValue(episodes, null), x, height / 2 - 4, 8)} />
       {lane.type === 'boolean' && <BooleanEpisodes lane={lane} episodes={episodes} x={x} />}
       {lane.type === 'count' && <CountEpisodes lane={lane} episodes={episodes} x={x} />}
       {lane.type === 'state' && <StateEpisodes lane={lane} episodes={episodes} x={x} />}
@@ -154,14 +154,16 @@ interface EpisodesProps {
 }
 
 function BooleanEpisodes({ lane, episodes, x }: EpisodesProps) {
-  const [bad] = lane.badValues ?? [];
-  if (bad !== undefined) {
-    return <path class="healthy" d={spansToPath(withValue(episodes, bad === false), x, 9, 4)} />;
+  const [badValue] = lane.badValues ?? [];
+  if (badValue !== undefined) {
+    return (
+      <path class="healthy" d={spansToPath(filterByValue(episodes, badValue === false), x, 9, 4)} />
+    );
   }
   return (
     <>
-      <path class="off" d={spansToPath(withValue(episodes, false), x, 10, 1.5)} />
-      <path class="on" d={spansToPath(withValue(episodes, true), x, 4, 14)} />
+      <path class="off" d={spansToPath(filterByValue(episodes, false), x, 10, 1.5)} />
+      <path class="on" d={spansToPath(filterByValue(episodes, true), x, 4, 14)} />
     </>
   );
 }
@@ -198,8 +200,8 @@ function Outages({ lane, episodes, x, height }: EpisodesProps & { readonly heigh
  * Writes the value into each episode that is wide enough. A boolean value that is drawn as a thin line has no label.
  */
 function ValueLabels({ lane, episodes, x }: EpisodesProps) {
-  const labeled = lane.badValues?.[0] ?? true;
-  const shown = lane.type === 'boolean' ? withValue(episodes, labeled) : episodes;
+  const labeledValue = lane.badValues?.[0] ?? true;
+  const shown = lane.type === 'boolean' ? filterByValue(episodes, labeledValue) : episodes;
   const y = { boolean: 15, state: 16, count: 19 }[lane.type];
   return (
     <>
@@ -217,18 +219,18 @@ function ValueLabels({ lane, episodes, x }: EpisodesProps) {
   );
 }
 
-function highestCount(lane: PageLane): number {
-  return Math.max(1, ...distinctLaneValues(lane).filter((value) => typeof value === 'number'));
+function getMaxCount(lane: PageLane): number {
+  return Math.max(1, ...getDistinctLaneValues(lane).filter((value) => typeof value === 'number'));
 }
 
-function countY(value: number, highest: number): number {
-  return COUNT_PX - 8 - (value / highest) * (COUNT_PX - 16);
+function countToY(value: number, maxCount: number): number {
+  return COUNT_PX - 8 - (value / maxCount) * (COUNT_PX - 16);
 }
 
 function CountAxis({ lane }: { readonly lane: PageLane }) {
-  const highest = highestCount(lane);
-  const ticks = [0, highest].map((value) => ({
-    y: countY(value, highest),
+  const maxCount = getMaxCount(lane);
+  const ticks = [0, maxCount].map((value) => ({
+    y: countToY(value, maxCount),
     label: formatTickLabel(value),
   }));
   return <YAxis height={COUNT_PX} ticks={ticks} />;
@@ -236,8 +238,8 @@ function CountAxis({ lane }: { readonly lane: PageLane }) {
 
 /** Draws a count as a step function. */
 function CountEpisodes({ lane, episodes, x }: EpisodesProps) {
-  const highest = highestCount(lane);
-  const y = (value: number): number => countY(value, highest);
+  const maxCount = getMaxCount(lane);
+  const y = (value: number): number => countToY(value, maxCount);
   let line = '';
   let area = '';
   for (const { value, fromMs, toMs } of episodes) {
@@ -259,7 +261,7 @@ function CountEpisodes({ lane, episodes, x }: EpisodesProps) {
 }
 
 function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
-  const states = distinctLaneValues(lane).filter(
+  const states = getDistinctLaneValues(lane).filter(
     (value) => value !== null && value !== MIXED_VALUE,
   );
   return (
@@ -268,7 +270,7 @@ function StateEpisodes({ lane, episodes, x }: EpisodesProps) {
         <path
           key={String(state)}
           class={`state ${lane.isLedger === true ? `write-${String(state)}` : `state-${String(i % 6)}`}`}
-          d={spansToPath(withValue(episodes, state), x, 3, STATE_PX - 8)}
+          d={spansToPath(filterByValue(episodes, state), x, 3, STATE_PX - 8)}
         />
       ))}
     </>
@@ -285,18 +287,22 @@ function ViolationMarks({
   readonly x: TimeScale;
   readonly height: number;
 }) {
-  const bad = data.report.checks
+  const blamingChecks = data.report.checks
     .map(({ outcome, violations }, i) => ({
       outcome,
       spans: [...violations, ...(data.omittedViolations[i]?.spans ?? [])],
     }))
     .filter((_, i) => data.blamed[i]?.includes(lane.name));
-  const failed = bad.filter(({ outcome }) => outcome === 'fail').flatMap(({ spans }) => spans);
-  const allowed = bad.filter(({ outcome }) => outcome !== 'fail').flatMap(({ spans }) => spans);
+  const failedSpans = blamingChecks
+    .filter(({ outcome }) => outcome === 'fail')
+    .flatMap(({ spans }) => spans);
+  const toleratedSpans = blamingChecks
+    .filter(({ outcome }) => outcome !== 'fail')
+    .flatMap(({ spans }) => spans);
   return (
     <>
-      <path class="tolerated" d={spansToPath(allowed, x, height - 3, 2)} />
-      <path class="bad" d={spansToPath(failed, x, height - 4, 3)} />
+      <path class="tolerated" d={spansToPath(toleratedSpans, x, height - 3, 2)} />
+      <path class="bad" d={spansToPath(failedSpans, x, height - 4, 3)} />
     </>
   );
 }
@@ -318,7 +324,7 @@ function episodesWithLabelSpace(
     .slice(0, MAX_LABELS);
 }
 
-function withValue(episodes: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
+function filterByValue(episodes: readonly LaneEpisode[], value: LaneValue): readonly LaneEpisode[] {
   return episodes.filter((episode) => episode.value === value);
 }
 

@@ -11,13 +11,13 @@ function LegendList({
   readonly label: string;
   readonly entries: readonly LegendEntry[];
 }) {
-  const used = entries.filter(([, , isUsed]) => isUsed);
-  if (used.length === 0) return null;
+  const usedEntries = entries.filter(([, , isUsed]) => isUsed);
+  if (usedEntries.length === 0) return null;
   return (
     <ul class="key" aria-label={label}>
-      {used.map(([sample, text]) => (
-        <li key={sample}>
-          <i class={`key-${sample}`} aria-hidden="true" />
+      {usedEntries.map(([swatchClass, text]) => (
+        <li key={swatchClass}>
+          <i class={`key-${swatchClass}`} aria-hidden="true" />
           {text}
         </li>
       ))}
@@ -27,10 +27,10 @@ function LegendList({
 
 export function TimelineLegend() {
   const { lanes, tracks, steps, plots, report, blamed, recoveryFromMs } = data;
-  const hasBad = ({ badValues = [] }: PageLane): boolean => badValues.length > 0;
+  const hasBadValues = ({ badValues = [] }: PageLane): boolean => badValues.length > 0;
   const booleans = lanes.filter(({ type }) => type === 'boolean');
-  const hasNeutral = !booleans.every(hasBad);
-  const marked = report.checks.filter(
+  const hasNeutral = !booleans.every(hasBadValues);
+  const underlinedChecks = report.checks.filter(
     ({ violations }, i) =>
       violations.length > 0 && lanes.some(({ name }) => blamed[i]?.includes(name)),
   );
@@ -39,17 +39,17 @@ export function TimelineLegend() {
       label="Timeline legend"
       entries={[
         ['fault', 'fault active', steps.some(({ active }) => active.length > 0)],
-        ['outage', 'outage or bad state', lanes.some(hasBad)],
-        ['healthy', 'healthy', booleans.some(hasBad)],
+        ['outage', 'outage or bad state', lanes.some(hasBadValues)],
+        ['healthy', 'healthy', booleans.some(hasBadValues)],
         ['true', 'true (neutral signal)', hasNeutral],
         ['false', 'false (neutral signal)', hasNeutral],
         ['many', 'rapid changes (zoom in)', lanes.length > 0],
         ['unknown', 'no data', lanes.length > 0],
-        ['failed', 'check failed', marked.some(({ outcome }) => outcome === 'fail')],
+        ['failed', 'check failed', underlinedChecks.some(({ outcome }) => outcome === 'fail')],
         [
           'tolerated',
           'violation that did not fail the run',
-          marked.some(({ outcome }) => outcome !== 'fail'),
+          underlinedChecks.some(({ outcome }) => outcome !== 'fail'),
         ],
         ['delivered', 'control packet delivered', tracks.length > 0],
         ['dropped', 'control packet dropped', tracks.some(({ lostMs }) => lostMs.length > 0)],
@@ -63,25 +63,25 @@ export function TimelineLegend() {
 
 export function TopologyLegend() {
   const { overlays, states } = data.network;
-  const has = (types: readonly string[], ...looks: readonly string[]): boolean =>
+  const hasOverlay = (types: readonly string[], ...styles: readonly string[]): boolean =>
     overlays.some(
       ({ at, as }) =>
         types.includes(at.type) &&
-        Object.values(states[as] ?? {}).some(({ look }) => looks.includes(look)),
+        Object.values(states[as] ?? {}).some(({ look }) => styles.includes(look)),
     );
   return (
     <LegendList
       label="Topology legend"
       entries={[
-        ['leader', 'master, leader or root', has(['node'], 'lead')],
-        ['node-down', 'node with a failure', has(['node'], 'bad')],
-        ['link-impaired', 'link impaired', has(['direction', 'link'], 'wait')],
-        ['link-down', 'link cut', has(['direction', 'link'], 'bad')],
-        ['neighbors', 'routing neighbors', has(['neighbours'], 'good')],
-        ['neighbors-down', 'neighbors down', has(['neighbours'], 'bad', 'wait')],
-        ['port-blocked', 'port blocked', has(['port'], 'off')],
-        ['probes-ok', 'probes succeed', has(['flow'], 'good')],
-        ['probes-failed', 'a probe fails', has(['flow'], 'bad')],
+        ['leader', 'master, leader or root', hasOverlay(['node'], 'lead')],
+        ['node-down', 'node with a failure', hasOverlay(['node'], 'bad')],
+        ['link-impaired', 'link impaired', hasOverlay(['direction', 'link'], 'wait')],
+        ['link-down', 'link cut', hasOverlay(['direction', 'link'], 'bad')],
+        ['neighbors', 'routing neighbors', hasOverlay(['neighbours'], 'good')],
+        ['neighbors-down', 'neighbors down', hasOverlay(['neighbours'], 'bad', 'wait')],
+        ['port-blocked', 'port blocked', hasOverlay(['port'], 'off')],
+        ['probes-ok', 'probes succeed', hasOverlay(['flow'], 'good')],
+        ['probes-failed', 'a probe fails', hasOverlay(['flow'], 'bad')],
       ]}
     />
   );

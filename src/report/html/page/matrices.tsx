@@ -33,13 +33,13 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
     receivers.has(node),
   );
   const isDense = columns.length > MAX_WIDE_COLUMNS;
-  const cut = pairs.filter(({ cutMs }) => cutMs > 0).length;
+  const outagePairCount = pairs.filter(({ cutMs }) => cutMs > 0).length;
   return (
     <CollapsedSection
       id={id}
       class={isDense ? 'matrix dense' : 'matrix'}
       title={`Reachability: ${probe}`}
-      summary={`${String(cut)} of ${formatCount(pairs.length, 'pair')} had an outage`}
+      summary={`${String(outagePairCount)} of ${formatCount(pairs.length, 'pair')} had an outage`}
     >
       <DiagramTimeLabel />
       <div class="scroll" tabIndex={0} role="group" aria-label={`Reachability matrix of ${probe}`}>
@@ -77,22 +77,26 @@ function MatrixSection({ probe, pairs }: PageMatrix) {
 
 function MatrixCell({ pair, ms }: { readonly pair: PagePair | undefined; readonly ms: number }) {
   if (pair === undefined) return <td />;
-  const { look, mark, say } = cellAppearance(episodeAt(pair, ms)?.value ?? null);
+  const {
+    look: className,
+    mark: symbol,
+    say: label,
+  } = getCellAppearance(episodeAt(pair, ms)?.value ?? null);
   const outage = pair.cutMs > 0 ? withNonBreakingUnits(formatMs(pair.cutMs)) : '';
   return (
     <td
-      class={look}
-      title={`${pair.from} to ${pair.to}: ${say}${outage && `; total outage ${outage}`}`}
+      class={className}
+      title={`${pair.from} to ${pair.to}: ${label}${outage && `; total outage ${outage}`}`}
     >
-      <span role="img" aria-label={say}>
-        {mark}
+      <span role="img" aria-label={label}>
+        {symbol}
       </span>
       {outage && <small>{outage}</small>}
     </td>
   );
 }
 
-function cellAppearance(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
+function getCellAppearance(value: LaneValue): Readonly<Record<'look' | 'mark' | 'say', string>> {
   if (value === true) return { look: 'reached', mark: '✓', say: 'reachable' };
   if (value === false) return { look: 'unreached', mark: '✕', say: 'unreachable' };
   if (value === MIXED_VALUE) return { look: 'undecided', mark: '~', say: 'changing rapidly' };

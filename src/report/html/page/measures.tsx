@@ -26,7 +26,7 @@ export function MeasuresSection() {
         Below each value: its resolution (±) and the number of samples or episodes (n).
       </p>
       {grid.rows.length > 0 && <MeasuresByStep grid={grid} />}
-      {grid.others.length > 0 && <OtherMeasures measures={grid.others} />}
+      {grid.ungroupedMeasures.length > 0 && <OtherMeasures measures={grid.ungroupedMeasures} />}
       {notes.length > 0 && (
         <ol class="footnotes">
           {notes.map((note) => (

@@ -19,9 +19,9 @@ interface OverlayTrack {
   readonly states: readonly (DiagramSignalState | undefined)[];
 }
 
-const CHANGING: DiagramSignalState = { say: 'changing rapidly', look: 'wait' };
+const RAPIDLY_CHANGING_STATE: DiagramSignalState = { say: 'changing rapidly', look: 'wait' };
 
-const tracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
+const overlayTracks: ReadonlySignal<readonly OverlayTrack[]> = computed(() => {
   const { network, lanes } = data;
   // Steps are unpacked on first access, so read only the lanes that the diagram shows.
   const lanesByName = new Map(lanes.map((lane) => [lane.name, lane]));
@@ -46,7 +46,7 @@ function buildTrack(
     const value = String(steps[i + 1]);
     const state =
       value === MIXED_VALUE
-        ? CHANGING
+        ? RAPIDLY_CHANGING_STATE
         : Object.hasOwn(stateTable, value)
           ? stateTable[value]
           : undefined;
@@ -60,7 +60,7 @@ function buildTrack(
 /** The sorted times at which the diagram changes. */
 export const changeTimesMs: ReadonlySignal<readonly number[]> = computed(() => {
   const { fromMs, toMs } = data.span;
-  const all = new Set(tracks.value.flatMap((track) => track.fromMs));
+  const all = new Set(overlayTracks.value.flatMap((track) => track.fromMs));
   return [...all].filter((ms) => ms > fromMs && ms <= toMs).sort((a, b) => a - b);
 });
 
@@ -72,8 +72,8 @@ interface DiagramTime {
 
 /** The time that the diagram shows: the cursor's time, or else an interesting default. */
 export const diagramTime: ReadonlySignal<DiagramTime> = computed(() => {
-  const at = readoutMs.value;
-  return at === null ? defaultTime.value : { ms: at, reason: '' };
+  const timeMs = readoutMs.value;
+  return timeMs === null ? defaultTime.value : { ms: timeMs, reason: '' };
 });
 
 const defaultTime: ReadonlySignal<DiagramTime> = computed(() => {
@@ -94,20 +94,21 @@ const defaultTime: ReadonlySignal<DiagramTime> = computed(() => {
 
 /** The index of the last change before the diagram's time. The diagram is redrawn only when it changes. */
 const latestChangeIndex: ReadonlySignal<number> = computed(() =>
-  lastIndexUpTo(changeTimesMs.value, diagramTime.value.ms),
+  findLastIndexAtOrBefore(changeTimesMs.value, diagramTime.value.ms),
 );
 
 /** All states at the diagram's time. */
 export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = computed(() => {
-  const at = changeTimesMs.value[latestChangeIndex.value] ?? data.span.fromMs;
-  const now = tracks.value.flatMap(({ overlay, fromMs, states }) => {
-    const state = states[lastIndexUpTo(fromMs, at)];
+  const timeMs = changeTimesMs.value[latestChangeIndex.value] ?? data.span.fromMs;
+  const currentStates = overlayTracks.value.flatMap(({ overlay, fromMs, states }) => {
+    const state = states[findLastIndexAtOrBefore(fromMs, timeMs)];
     return state === undefined ? [] : [{ ...state, overlay }];
   });
   const counts = new Map<string, number>();
-  const getKey = ({ say, overlay }: (typeof now)[number]): string => `${overlay.sole ?? ''} ${say}`;
-  for (const each of now) counts.set(getKey(each), (counts.get(getKey(each)) ?? 0) + 1);
-  return now.map((each) => ({
+  const getKey = ({ say, overlay }: (typeof currentStates)[number]): string =>
+    `${overlay.sole ?? ''} ${say}`;
+  for (const each of currentStates) counts.set(getKey(each), (counts.get(getKey(each)) ?? 0) + 1);
+  return currentStates.map((each) => ({
     ...each,
     isConflict:
       each.overlay.sole !== undefined &&
@@ -117,6 +118,6 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
 });
 
 /** Returns the index of the last time at or before `ms`, or -1 if there is none. */
-export function lastIndexUpTo(sorted: readonly number[], ms: number): number {
+export function findLastIndexAtOrBefore(sorted: readonly number[], ms: number): number {
   return partitionPoint(sorted, (each) => each > ms) - 1;
 }

@@ -1,17 +1,17 @@
 import { signal, type Signal } from '@preact/signals';
-import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
+import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
 import { prefersReducedMotion, cursorMs, visibleSpan } from './state.ts';
 
 /**
  * The maximum and minimum time in ms for which each state is displayed. With many changes, the minimum shrinks so that
  * playback fits into `totalMs`.
  */
-const SPEEDS = {
+const DISPLAY_TIMES_BY_SPEED = {
   slow: { maxMs: 2400, minMs: 900, totalMs: 180_000 },
   normal: { maxMs: 1200, minMs: 450, totalMs: 60_000 },
   fast: { maxMs: 500, minMs: 150, totalMs: 20_000 },
 } as const;
-export type PlaybackSpeed = keyof typeof SPEEDS | 'real time';
+export type PlaybackSpeed = keyof typeof DISPLAY_TIMES_BY_SPEED | 'real time';
 export const PLAYBACK_SPEEDS: readonly PlaybackSpeed[] = ['slow', 'normal', 'fast', 'real time'];
 
 export const playbackSpeed: Signal<PlaybackSpeed> = signal('normal');
@@ -25,8 +25,8 @@ function play(): void {
   const at = cursorMs.value;
   if (at === null || at < fromMs || at >= toMs) cursorMs.value = fromMs;
   isPlaying.value = true;
-  let last = performance.now();
-  const draw = (now: number): void => {
+  let lastFrameMs = performance.now();
+  const onAnimationFrame = (now: number): void => {
     if (!isPlaying.value) return;
     const from = cursorMs.value;
     const end = visibleSpan.value.toMs;
@@ -35,13 +35,13 @@ function play(): void {
       return;
     }
     const next = prefersReducedMotion()
-      ? nextTimeWithoutMotion(from, now - last)
-      : from + (now - last) * speedAt(from);
-    if (next !== from) last = now;
+      ? nextTimeWithoutMotion(from, now - lastFrameMs)
+      : from + (now - lastFrameMs) * getPlaybackRate(from);
+    if (next !== from) lastFrameMs = now;
     cursorMs.value = Math.min(end, next);
-    requestAnimationFrame(draw);
+    requestAnimationFrame(onAnimationFrame);
   };
-  requestAnimationFrame(draw);
+  requestAnimationFrame(onAnimationFrame);
 }
 
 function pause(): void {
@@ -58,28 +58,28 @@ export function stepToChange(direction: 1 | -1): void {
   pause();
   const changes = changeTimesMs.value;
   const { ms } = diagramTime.value;
-  const index = lastIndexUpTo(changes, ms);
+  const index = findLastIndexAtOrBefore(changes, ms);
   const next = direction === 1 ? index + 1 : changes[index] === ms ? index - 1 : index;
   const at = changes[next];
   if (at !== undefined) cursorMs.value = at;
 }
 
 /** Returns the lab time per unit of real time. Idle periods pass quickly, and changes are slow enough to see. */
-function speedAt(ms: number): number {
+function getPlaybackRate(ms: number): number {
   if (playbackSpeed.value === 'real time') return 1;
   const { toMs } = visibleSpan.value;
   const changes = changeTimesMs.value;
-  const index = lastIndexUpTo(changes, ms);
-  const gap = Math.max(
+  const index = findLastIndexAtOrBefore(changes, ms);
+  const gapMs = Math.max(
     0.001,
     (changes[index + 1] ?? toMs) - (changes[index] ?? visibleSpan.value.fromMs),
   );
-  return gap / displayDurationMs(gap);
+  return gapMs / getDisplayDurationMs(gapMs);
 }
 
-function displayDurationMs(gapMs: number): number {
+function getDisplayDurationMs(gapMs: number): number {
   if (playbackSpeed.value === 'real time') return gapMs;
-  const { maxMs, minMs, totalMs } = SPEEDS[playbackSpeed.value];
+  const { maxMs, minMs, totalMs } = DISPLAY_TIMES_BY_SPEED[playbackSpeed.value];
   return Math.min(
     maxMs,
     Math.max(gapMs, Math.min(minMs, totalMs / (changeTimesMs.value.length + 1))),
@@ -89,6 +89,7 @@ function displayDurationMs(gapMs: number): number {
 /** With reduced motion, playback jumps from one change to the next. */
 function nextTimeWithoutMotion(from: number, waitedMs: number): number {
   const next =
-    changeTimesMs.value[lastIndexUpTo(changeTimesMs.value, from) + 1] ?? visibleSpan.value.toMs;
-  return waitedMs >= displayDurationMs(next - from) ? next : from;
+    changeTimesMs.value[findLastIndexAtOrBefore(changeTimesMs.value, from) + 1] ??
+    visibleSpan.value.toMs;
+  return waitedMs >= getDisplayDurationMs(next - from) ? next : from;
 }

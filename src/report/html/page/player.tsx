@@ -6,7 +6,7 @@ import {
   togglePlay,
   type PlaybackSpeed,
 } from './playback.ts';
-import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
+import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
 
 /**
  * Plays the run in the diagram, or steps through its changes. While it has the focus, the arrow keys step and the space
@@ -14,7 +14,7 @@ import { changeTimesMs, lastIndexUpTo, diagramTime } from './network-state.ts';
  */
 export function PlaybackControls() {
   const changes = changeTimesMs.value;
-  const index = lastIndexUpTo(changes, diagramTime.value.ms);
+  const index = findLastIndexAtOrBefore(changes, diagramTime.value.ms);
   if (changes.length === 0) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
     const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];

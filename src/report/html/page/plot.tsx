@@ -4,9 +4,9 @@ import { createTimeScale, type TimeScale } from './scale.ts';
 import { visibleSpan, readoutMs } from './state.ts';
 import { formatTickLabel, YAxis } from './y-axis.tsx';
 
-const PLOT_PX = 108;
-const TOP = 8;
-const BOTTOM = PLOT_PX - 8;
+const PLOT_HEIGHT_PX = 108;
+const PLOT_TOP_PX = 8;
+const PLOT_BOTTOM_PX = PLOT_HEIGHT_PX - 8;
 
 interface SignalPlotProps {
   readonly plot: PagePlot;
@@ -19,8 +19,8 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
   const x = createTimeScale(span, width);
   const { top: axisTop, highest } = computeAxisTop(plot);
   const y = (value: number): number =>
-    BOTTOM - (Math.min(value, axisTop) / axisTop) * (BOTTOM - TOP);
-  const marks = [0, axisTop / 2, axisTop];
+    PLOT_BOTTOM_PX - (Math.min(value, axisTop) / axisTop) * (PLOT_BOTTOM_PX - PLOT_TOP_PX);
+  const tickValues = [0, axisTop / 2, axisTop];
   return (
     <div class="tl-row plot" data-row={`plot ${plot.name}`}>
       <div class="tl-label">
@@ -32,7 +32,7 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
             key={series.name}
             series={series}
             index={i}
-            isNamed={series.name !== plot.name}
+            showName={series.name !== plot.name}
           />
         ))}
         {highest !== null && (
@@ -42,19 +42,24 @@ export function SignalPlot({ plot, width }: SignalPlotProps) {
         )}
       </div>
       <YAxis
-        height={PLOT_PX}
-        ticks={marks.map((value) => ({ y: y(value), label: formatTickLabel(value) }))}
+        height={PLOT_HEIGHT_PX}
+        ticks={tickValues.map((value) => ({ y: y(value), label: formatTickLabel(value) }))}
       />
-      <svg width={width} height={PLOT_PX} role="img" aria-label={`${plot.name}, ${plot.summary}`}>
+      <svg
+        width={width}
+        height={PLOT_HEIGHT_PX}
+        role="img"
+        aria-label={`${plot.name}, ${plot.summary}`}
+      >
         <g class="grid">
-          {marks.map((value) => (
+          {tickValues.map((value) => (
             <line key={value} x1="0" x2={width} y1={y(value)} y2={y(value)} />
           ))}
         </g>
         {plot.series.map((series, i) => (
           <g key={series.name} class={`series series-${String(i % 4)}`}>
-            <path class="band" d={bandPath(series, x, y, width)} />
-            <path class="line" d={linePath(series, x, y, width)} />
+            <path class="band" d={buildBandPath(series, x, y, width)} />
+            <path class="line" d={buildLinePath(series, x, y, width)} />
           </g>
         ))}
       </svg>
@@ -66,10 +71,10 @@ interface SeriesLegendProps {
   readonly series: PageSeries;
   readonly index: number;
   /** False if the plot has the same name as its only signal. */
-  readonly isNamed: boolean;
+  readonly showName: boolean;
 }
 
-function SeriesLegend({ series, index, isNamed }: SeriesLegendProps) {
+function SeriesLegend({ series, index, showName }: SeriesLegendProps) {
   const at = readoutMs.value;
   const value = at === null ? undefined : valueAt(series, at);
   return (
@@ -77,7 +82,7 @@ function SeriesLegend({ series, index, isNamed }: SeriesLegendProps) {
       <svg width="16" height="8" aria-hidden="true">
         <path class="line" d="M0 4H16" />
       </svg>
-      {isNamed && series.name}
+      {showName && series.name}
       {value !== undefined && (
         <span class="lane-value">{value === null ? 'unknown' : formatDecimal(value, 2)}</span>
       )}
@@ -98,43 +103,43 @@ function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null
  * the plot gives the peak.
  */
 function computeAxisTop(plot: PagePlot): { readonly top: number; readonly highest: number | null } {
-  const lines = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
-  const highs = plot.series.flatMap(({ high = [] }) => high.filter((v) => v !== null));
-  const sorted = [...lines, ...highs].sort((a, b) => a - b);
+  const lineValues = plot.series.flatMap(({ value }) => value.filter((v) => v !== null));
+  const maxValues = plot.series.flatMap(({ high = [] }) => high.filter((v) => v !== null));
+  const sorted = [...lineValues, ...maxValues].sort((a, b) => a - b);
   const highest = sorted.at(-1) ?? 0;
-  const usual = sorted[Math.floor(sorted.length * 0.99)] ?? 0;
-  const hasOutliers = usual > 0 && highest > usual * 4;
+  const percentile99 = sorted[Math.floor(sorted.length * 0.99)] ?? 0;
+  const hasOutliers = percentile99 > 0 && highest > percentile99 * 4;
   // If all values are zero, use an axis from 0 to 1.
-  const minTop = highest === 0 ? 1 : hasOutliers ? usual * 1.3 : highest;
+  const minTop = highest === 0 ? 1 : hasOutliers ? percentile99 * 1.3 : highest;
   const power = 10 ** Math.floor(Math.log10(minTop));
   const top = ([1, 1.5, 2, 3, 4, 5, 6, 8, 10].find((n) => n * power >= minTop) ?? 10) * power;
   return { top, highest: hasOutliers ? highest : null };
 }
 
 /** Returns a step line with one value per second. Unknown values leave a gap. */
-function linePath(
+function buildLinePath(
   series: PageSeries,
   x: TimeScale,
   y: (value: number) => number,
   width: number,
 ): string {
   let path = '';
-  let open = false;
+  let isLineStarted = false;
   forEachVisiblePoint(series, x, width, (left, right, i) => {
     const value = series.value[i] ?? null;
     if (value === null) {
-      open = false;
+      isLineStarted = false;
       return;
     }
     const at = y(value).toFixed(1);
-    path += open ? `V${at}` : `M${left.toFixed(1)} ${at}`;
+    path += isLineStarted ? `V${at}` : `M${left.toFixed(1)} ${at}`;
     path += `H${right.toFixed(1)}`;
-    open = true;
+    isLineStarted = true;
   });
   return path;
 }
 
-function bandPath(
+function buildBandPath(
   series: PageSeries,
   x: TimeScale,
   y: (value: number) => number,

@@ -4,17 +4,17 @@ import { signal, type Signal } from '@preact/signals';
 export const isPrinting: Signal<boolean> = signal(false);
 
 /** The collapsed sections that were opened for printing. They are closed again afterwards. */
-const opened = new Set<HTMLDetailsElement>();
+const sectionsOpenedForPrint = new Set<HTMLDetailsElement>();
 
 window.addEventListener('beforeprint', () => {
   isPrinting.value = true;
   for (const details of document.querySelectorAll<HTMLDetailsElement>('.print-open:not([open])')) {
     details.open = true;
-    opened.add(details);
+    sectionsOpenedForPrint.add(details);
   }
 });
 window.addEventListener('afterprint', () => {
   isPrinting.value = false;
-  for (const details of opened) details.open = false;
-  opened.clear();
+  for (const details of sectionsOpenedForPrint) details.open = false;
+  sectionsOpenedForPrint.clear();
 });

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { formatCount } from '../../../check/format.ts';
 import { formatKernelAndClock, formatRunSpeed } from '../../format-values.ts';
-import { allLedgerSentences } from '../../format-ledger.ts';
-import { DASHBOARD_META, dashboardHref } from '../dashboard-link.ts';
+import { getLedgerSentences } from '../../format-ledger.ts';
+import { DASHBOARD_META_NAME, getDashboardHref } from '../dashboard-link.ts';
 import { formatResultLabel } from '../result-label.ts';
 import { data } from './state.ts';
 import { VERIFICATION_LABELS, withNonBreakingUnits } from './labels.ts';
@@ -41,10 +41,10 @@ export function ReportHeader() {
 
 /** Shows a breadcrumb if the run has a dashboard, and plain text otherwise. */
 function ReportBreadcrumb() {
-  const recorded = document
-    .querySelector(`meta[name="${DASHBOARD_META}"]`)
+  const recordedPath = document
+    .querySelector(`meta[name="${DASHBOARD_META_NAME}"]`)
     ?.getAttribute('content');
-  const href = dashboardHref(recorded ?? '', location);
+  const href = getDashboardHref(recordedPath ?? '', location);
   return (
     <p class="brand">
       <span class="mark" aria-hidden="true" />{' '}
@@ -87,18 +87,20 @@ function ResultTiles() {
 function ResultSummary() {
   const { verdict } = data.report;
   const { answer, judgement } = verdict;
-  const ledgerSentences = allLedgerSentences(data.report).filter(
+  const ledgerSentences = getLedgerSentences(data.report).filter(
     (text) => answer?.includes(stripPeriod(text)) !== true,
   );
-  const [first, ...more] = [
+  const [firstSentence, ...otherSentences] = [
     ...(answer === undefined ? [] : [`${stripPeriod(answer)}.`]),
     ...(ledgerSentences.length === 0 ? [] : [ledgerSentences.join(' ')]),
     toSentence(judgement),
   ];
   return (
     <>
-      <p class={more.length === 0 ? 'answer alone' : 'answer'}>{withNonBreakingUnits(first)}</p>
-      {more.map((text) => (
+      <p class={otherSentences.length === 0 ? 'answer alone' : 'answer'}>
+        {withNonBreakingUnits(firstSentence)}
+      </p>
+      {otherSentences.map((text) => (
         <p class="judgement" key={text}>
           {withNonBreakingUnits(text)}
         </p>
@@ -114,7 +116,7 @@ const HOST_LABELS = {
 } as const;
 const CLEANUP_LABELS = { clean: 'OK', 'not-clean': 'failed', unknown: 'not verified' } as const;
 
-const TONES: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
+const TONE_BY_OUTCOME: Readonly<Record<string, 'good' | 'bad' | 'unsure' | 'quiet'>> = {
   pass: 'good',
   delivered: 'good',
   valid: 'good',
@@ -134,7 +136,7 @@ interface ResultTileProps {
 
 function ResultTile({ name, outcome, children }: ResultTileProps) {
   return (
-    <div class={`axis ${TONES[outcome] ?? 'quiet'}`}>
+    <div class={`axis ${TONE_BY_OUTCOME[outcome] ?? 'quiet'}`}>
       <dt>{name}</dt>
       <dd>{children}</dd>
     </div>

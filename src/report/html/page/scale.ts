@@ -13,10 +13,10 @@ export function createTimeScale({ fromMs, toMs }: ReportSpan, width: number): Ti
 export function computeTimeTicks({ fromMs, toMs }: ReportSpan, width: number): readonly number[] {
   const targetStep = ((toMs - fromMs) / Math.max(1, width)) * 90;
   const power = 10 ** Math.floor(Math.log10(targetStep));
-  const nice = [1, 2, 5, 10].map((n) => n * power);
+  const roundSteps = [1, 2, 5, 10].map((n) => n * power);
   // Also consider round numbers of seconds and minutes.
   const step =
-    [...nice, 15e3, 30e3, 60e3, 120e3, 300e3, 600e3, 1800e3, 3600e3]
+    [...roundSteps, 15e3, 30e3, 60e3, 120e3, 300e3, 600e3, 1800e3, 3600e3]
       .filter((candidate) => candidate >= targetStep && (candidate < 1e4 || candidate % 5e3 === 0))
       .sort((a, b) => a - b)[0] ?? power * 10;
   const ticks: number[] = [];

@@ -13,8 +13,8 @@ export function SectionLinks() {
     const main = document.querySelector('main');
     if (main === null) return;
     const update = (): void => {
-      const found = findSections(main);
-      if (JSON.stringify(found) !== JSON.stringify(links.peek())) links.value = found;
+      const sections = findSections(main);
+      if (JSON.stringify(sections) !== JSON.stringify(links.peek())) links.value = sections;
     };
     update();
     // A run in progress gains sections.
@@ -53,15 +53,15 @@ function jumpTo(id: string, event: MouseEvent): void {
 
 /** Opens the section that the URL names, such as `report.html#measures`, now and whenever the fragment changes. */
 export function followSectionLinks(): void {
-  const follow = (): void => {
-    const named = [...document.querySelectorAll('section h2[id]')].find(({ id }) =>
+  const showLinkedSection = (): void => {
+    const linkedHeading = [...document.querySelectorAll('section h2[id]')].find(({ id }) =>
       [id, encodeURIComponent(id)].includes(location.hash.slice(1)),
     );
-    if (named !== undefined) showSection(named.id);
+    if (linkedHeading !== undefined) showSection(linkedHeading.id);
   };
-  window.addEventListener('hashchange', follow);
+  window.addEventListener('hashchange', showLinkedSection);
   // The timeline is drawn in a second render, which moves the sections below it.
-  requestAnimationFrame(follow);
+  requestAnimationFrame(showLinkedSection);
 }
 
 function showSection(id: string): void {

@@ -17,13 +17,13 @@ export interface KeyboardShortcut {
   readonly keys: readonly string[];
   /** The key names for the help dialog, separated by spaces. */
   readonly label: string;
-  readonly about: string;
-  readonly press: (event: KeyboardEvent) => void;
+  readonly description: string;
+  readonly onPress: (event: KeyboardEvent) => void;
 }
 
 /** The cursor's step size, as a fraction of the visible span. */
-const STEP = 1 / 200;
-const LARGE_STEP = 1 / 20;
+const CURSOR_STEP_FRACTION = 1 / 200;
+const LARGE_CURSOR_STEP_FRACTION = 1 / 20;
 
 export const isHelpOpen: Signal<boolean> = signal(false);
 
@@ -31,55 +31,61 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
   {
     keys: ['ArrowLeft', 'ArrowRight'],
     label: '← →',
-    about: 'Move the cursor. Hold Shift for larger steps.',
-    press: ({ key, shiftKey }) => {
+    description: 'Move the cursor. Hold Shift for larger steps.',
+    onPress: ({ key, shiftKey }) => {
       const { fromMs, toMs } = visibleSpan.value;
-      const byMs = (toMs - fromMs) * (shiftKey ? LARGE_STEP : STEP);
+      const stepMs =
+        (toMs - fromMs) * (shiftKey ? LARGE_CURSOR_STEP_FRACTION : CURSOR_STEP_FRACTION);
       const ms = cursorMs.value ?? fromMs;
-      moveCursor(key === 'ArrowRight' ? ms + byMs : ms - byMs);
+      moveCursor(key === 'ArrowRight' ? ms + stepMs : ms - stepMs);
     },
   },
-  { keys: [' '], label: 'Space', about: 'Play or pause', press: togglePlay },
+  { keys: [' '], label: 'Space', description: 'Play or pause', onPress: togglePlay },
   {
     keys: ['.', ','],
     label: ', .',
-    about: 'Go to the previous or next topology change',
-    press: ({ key }) => {
+    description: 'Go to the previous or next topology change',
+    onPress: ({ key }) => {
       stepToChange(key === '.' ? 1 : -1);
     },
   },
   {
     keys: ['n', 'p'],
     label: 'n p',
-    about: 'Go to the next or previous violation',
-    press: ({ key }) => {
+    description: 'Go to the next or previous violation',
+    onPress: ({ key }) => {
       showViolation(key === 'n' ? 1 : -1);
     },
   },
   {
     keys: ['+', '=', '-'],
     label: '+ −',
-    about: 'Zoom in or out around the cursor',
-    press: ({ key }) => {
+    description: 'Zoom in or out around the cursor',
+    onPress: ({ key }) => {
       zoom(key === '-' ? 2 : 0.5);
     },
   },
-  { keys: ['0'], label: '0', about: 'Show the whole run', press: showWholeRun },
+  { keys: ['0'], label: '0', description: 'Show the whole run', onPress: showWholeRun },
   {
     keys: ['e'],
     label: 'e',
-    about: 'Show the events around the cursor',
-    press: () => {
+    description: 'Show the events around the cursor',
+    onPress: () => {
       if (cursorMs.value === null) moveCursor(visibleSpan.value.fromMs);
       isEventPanelOpen.value = true;
     },
   },
-  { keys: ['c'], label: 'c', about: 'Copy a link to the current view', press: copyViewLink },
+  {
+    keys: ['c'],
+    label: 'c',
+    description: 'Copy a link to the current view',
+    onPress: copyViewLink,
+  },
   {
     keys: ['Escape'],
     label: 'Esc',
-    about: 'Close the event panel. Press again to remove the cursor.',
-    press: () => {
+    description: 'Close the event panel. Press again to remove the cursor.',
+    onPress: () => {
       if (!isEventPanelOpen.value) cursorMs.value = null;
       isEventPanelOpen.value = false;
     },
@@ -87,8 +93,8 @@ export const KEYBOARD_SHORTCUTS: readonly KeyboardShortcut[] = [
   {
     keys: ['?'],
     label: '?',
-    about: 'Show this list',
-    press: () => {
+    description: 'Show this list',
+    onPress: () => {
       isHelpOpen.value = true;
     },
   },
@@ -101,7 +107,7 @@ export function installShortcuts(): void {
     const shortcut = KEYBOARD_SHORTCUTS.find(({ keys }) => keys.includes(event.key));
     if (shortcut === undefined || isHandledByTarget(event)) return;
     event.preventDefault();
-    shortcut.press(event);
+    shortcut.onPress(event);
   });
 }
 

@@ -4,15 +4,15 @@ import type { ReportSpan } from '../../report.ts';
 import { unpackPageData, type PackedPageData } from '../packed-data.ts';
 import type { PageData } from '../page-data.ts';
 
-const element = document.getElementById('data');
-const embedded: Signal<PageData> = signal(parseEmbeddedData());
+const dataElement = document.getElementById('data');
+const embeddedData: Signal<PageData> = signal(parseEmbeddedData());
 // `chaos serve` rewrites the data of a run in progress, and then dispatches this event.
-element?.addEventListener('change', () => {
-  embedded.value = parseEmbeddedData();
+dataElement?.addEventListener('change', () => {
+  embeddedData.value = parseEmbeddedData();
 });
 
 function parseEmbeddedData(): PageData {
-  return unpackPageData(JSON.parse(element?.textContent ?? '') as PackedPageData);
+  return unpackPageData(JSON.parse(dataElement?.textContent ?? '') as PackedPageData);
 }
 
 /**
@@ -20,7 +20,7 @@ function parseEmbeddedData(): PageData {
  * updates.
  */
 export const data: PageData = new Proxy({} as PageData, {
-  get: (_, member) => embedded.value[member as keyof PageData],
+  get: (_, member) => embeddedData.value[member as keyof PageData],
 });
 
 /** The highest zoom level shows 1 ms of lab time. */
@@ -40,11 +40,12 @@ export const hoverMs: Signal<number | null> = signal(null);
 export const readoutMs: ReadonlySignal<number | null> = computed(
   () => hoverMs.value ?? cursorMs.value,
 );
-const picked: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> = signal(null);
+const lastPick: Signal<{ readonly atMs: number; readonly item: TimelineItem } | null> =
+  signal(null);
 /** The item that was picked in the timeline, as long as the cursor stays there. */
 export const pickedItem: ReadonlySignal<TimelineItem | null> = computed(() => {
-  const last = picked.value;
-  return last !== null && last.atMs === cursorMs.value ? last.item : null;
+  const pick = lastPick.value;
+  return pick !== null && pick.atMs === cursorMs.value ? pick.item : null;
 });
 /** True while the panel with the events around the cursor is pinned on screen. */
 export const isEventPanelOpen: Signal<boolean> = signal(false);
@@ -60,11 +61,11 @@ export const isZoomed: ReadonlySignal<boolean> = computed(() => zoomState.value 
 
 /** Zooms to a span, clamped to the run. */
 export function showSpan(span: ReportSpan): void {
-  const whole = data.span;
-  const wholeMs = whole.toMs - whole.fromMs;
-  const width = Math.min(wholeMs, Math.max(MIN_SPAN_MS, span.toMs - span.fromMs));
-  const fromMs = Math.max(whole.fromMs, Math.min(span.fromMs, whole.toMs - width));
-  zoomState.value = width < wholeMs ? { fromMs, toMs: fromMs + width } : null;
+  const runSpan = data.span;
+  const runDurationMs = runSpan.toMs - runSpan.fromMs;
+  const width = Math.min(runDurationMs, Math.max(MIN_SPAN_MS, span.toMs - span.fromMs));
+  const fromMs = Math.max(runSpan.fromMs, Math.min(span.fromMs, runSpan.toMs - width));
+  zoomState.value = width < runDurationMs ? { fromMs, toMs: fromMs + width } : null;
 }
 
 export function showWholeRun(): void {
@@ -91,7 +92,7 @@ export function showTimeline(): void {
 export function pickTime(atMs: number, item: TimelineItem | null = null): void {
   batch(() => {
     moveCursor(atMs);
-    picked.value = item === null ? null : { atMs: cursorMs.value ?? atMs, item };
+    lastPick.value = item === null ? null : { atMs: cursorMs.value ?? atMs, item };
     isEventPanelOpen.value = true;
     pickCount.value += 1;
   });
@@ -99,8 +100,8 @@ export function pickTime(atMs: number, item: TimelineItem | null = null): void {
 
 /** Moves the cursor, and pans the timeline to keep it visible. */
 export function moveCursor(ms: number): void {
-  const whole = data.span;
-  const atMs = Math.max(whole.fromMs, Math.min(ms, whole.toMs));
+  const runSpan = data.span;
+  const atMs = Math.max(runSpan.fromMs, Math.min(ms, runSpan.toMs));
   batch(() => {
     const { fromMs, toMs } = visibleSpan.value;
     const half = (toMs - fromMs) / 2;

@@ -9,13 +9,13 @@ interface WidthProps {
   readonly width: number;
 }
 
-const STEP_PX = 22;
+const STEP_ROW_HEIGHT_PX = 22;
 
 /** Shades the periods with active faults, behind all rows. */
 export function FaultShading({ width }: WidthProps) {
   const x = createTimeScale(visibleSpan.value, width);
   const spans = data.steps.flatMap(({ active }) => active);
-  const recovery = data.recoveryFromMs;
+  const recoveryStartMs = data.recoveryFromMs;
   return (
     <svg
       class="tl-shades"
@@ -25,8 +25,8 @@ export function FaultShading({ width }: WidthProps) {
       aria-hidden="true"
     >
       <path class="shade" d={spansToPath(spans, x, 0, 100)} />
-      {recovery !== null && (
-        <line class="recovery" x1={x(recovery)} x2={x(recovery)} y1="0" y2="100" />
+      {recoveryStartMs !== null && (
+        <line class="recovery" x1={x(recoveryStartMs)} x2={x(recoveryStartMs)} y1="0" y2="100" />
       )}
     </svg>
   );
@@ -45,8 +45,8 @@ export function spansToPath(
     const left = Math.max(-4, x(fromMs));
     const right = Math.min(1e5, Math.max(left + minWidth, x(toMs)));
     if (right < 0 || left >= right) continue;
-    const wide = (right - left).toFixed(2);
-    path += `M${left.toFixed(2)} ${String(top)}h${wide}v${String(height)}h-${wide}z`;
+    const barWidth = (right - left).toFixed(2);
+    path += `M${left.toFixed(2)} ${String(top)}h${barWidth}v${String(height)}h-${barWidth}z`;
   }
   return path;
 }
@@ -80,7 +80,7 @@ export function TimeAxis({ width }: WidthProps) {
 export function StepRows({ width }: WidthProps) {
   const rows = packIntoRows(data.steps);
   const x = createTimeScale(visibleSpan.value, width);
-  const height = Math.max(1, rows.length) * STEP_PX + 4;
+  const height = Math.max(1, rows.length) * STEP_ROW_HEIGHT_PX + 4;
   const labels = data.steps.map(
     (step) => `${step.id}: ${step.describe}, ${formatSpanMs(step.span)}`,
   );
@@ -90,7 +90,13 @@ export function StepRows({ width }: WidthProps) {
       <svg width={width} height={height} role="img" aria-label={labels.join('; ') || 'no steps'}>
         {rows.flatMap((row, i) =>
           row.map((step) => (
-            <StepBar key={step.id} step={step} x={x} top={i * STEP_PX + 2} width={width} />
+            <StepBar
+              key={step.id}
+              step={step}
+              x={x}
+              top={i * STEP_ROW_HEIGHT_PX + 2}
+              width={width}
+            />
           )),
         )}
         {rows.length === 0 && (
@@ -115,18 +121,29 @@ function StepBar({ step, x, top, width }: StepBarProps) {
   const right = Math.min(width, Math.max(left + 2, x(step.span.toMs)));
   if (right <= 0 || left >= width) return null;
   const availablePx = right - left - 12;
-  const full = `${step.id}  ${step.describe}`;
+  const fullLabel = `${step.id}  ${step.describe}`;
   const label =
-    full.length * 5.8 < availablePx ? full : step.id.length * 6.6 < availablePx ? step.id : '';
+    fullLabel.length * 5.8 < availablePx
+      ? fullLabel
+      : step.id.length * 6.6 < availablePx
+        ? step.id
+        : '';
   return (
     <g class="step-bar" data-row={`step ${step.id}`}>
       <title>{`${step.id}: ${step.describe}, on ${step.target}, ${formatSpanMs(step.span)}`}</title>
-      <rect class="step-window" x={left} y={top} width={right - left} height={STEP_PX - 4} rx="3" />
-      <path class="step-active" d={spansToPath(step.active, x, top, STEP_PX - 4)} />
+      <rect
+        class="step-window"
+        x={left}
+        y={top}
+        width={right - left}
+        height={STEP_ROW_HEIGHT_PX - 4}
+        rx="3"
+      />
+      <path class="step-active" d={spansToPath(step.active, x, top, STEP_ROW_HEIGHT_PX - 4)} />
       {label !== '' && (
         <text x={left + 6} y={top + 13}>
           <tspan class="step-id">{step.id}</tspan>
-          {label === full && <tspan dx="7">{step.describe}</tspan>}
+          {label === fullLabel && <tspan dx="7">{step.describe}</tspan>}
         </text>
       )}
     </g>
@@ -136,9 +153,9 @@ function StepBar({ step, x, top, width }: StepBarProps) {
 function packIntoRows(steps: readonly PageStep[]): readonly (readonly PageStep[])[] {
   const rows: PageStep[][] = [];
   for (const step of steps) {
-    const free = rows.find((row) => (row.at(-1)?.span.toMs ?? 0) <= step.span.fromMs);
-    if (free === undefined) rows.push([step]);
-    else free.push(step);
+    const freeRow = rows.find((row) => (row.at(-1)?.span.toMs ?? 0) <= step.span.fromMs);
+    if (freeRow === undefined) rows.push([step]);
+    else freeRow.push(step);
   }
   return rows;
 }

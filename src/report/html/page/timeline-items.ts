@@ -1,7 +1,7 @@
 import { formatDecimal } from '../../../check/format.ts';
 import { formatMs } from '../../format-values.ts';
 import type { PageLane, PagePlot, PageStep, PageTrack } from '../page-data.ts';
-import { episodeAt, episodesInSpan, formatLaneValue } from './lane-value.ts';
+import { episodeAt, getEpisodesInSpan, formatLaneValue } from './lane-value.ts';
 import { data, visibleSpan, type TimelineItem } from './state.ts';
 
 /** The distance by which a click may miss an item. */
@@ -16,9 +16,9 @@ const LONG_ITEM_FRACTION = 0.15;
 export function hitTestTimeline(
   rowKey: string | undefined,
   ms: number,
-  pxMs: number,
+  msPerPx: number,
 ): { readonly atMs: number; readonly item: TimelineItem | null } {
-  const item = findItem(rowKey, ms, pxMs * CLICK_TOLERANCE_PX);
+  const item = findItem(rowKey, ms, msPerPx * CLICK_TOLERANCE_PX);
   if (item === null) return { atMs: ms, item };
   const span = visibleSpan.peek();
   const isLong = item.toMs - item.fromMs > (span.toMs - span.fromMs) * LONG_ITEM_FRACTION;
@@ -31,12 +31,12 @@ function findItem(
   toleranceMs: number,
 ): TimelineItem | null {
   const [, kind, name] = /^(\w+) (.*)$/su.exec(rowKey ?? '') ?? [];
-  const named = (candidate: { readonly name: string }): boolean => candidate.name === name;
-  const lane = kind === 'lane' ? data.lanes.find(named) : undefined;
+  const hasName = (candidate: { readonly name: string }): boolean => candidate.name === name;
+  const lane = kind === 'lane' ? data.lanes.find(hasName) : undefined;
   if (lane !== undefined) return findLaneItem(lane, ms, toleranceMs);
-  const track = kind === 'track' ? data.tracks.find(named) : undefined;
+  const track = kind === 'track' ? data.tracks.find(hasName) : undefined;
   if (track !== undefined) return findTrackItem(track, ms, toleranceMs);
-  const plot = kind === 'plot' ? data.plots.find(named) : undefined;
+  const plot = kind === 'plot' ? data.plots.find(hasName) : undefined;
   if (plot !== undefined) return findPlotItem(plot, ms);
   const step = kind === 'step' ? data.steps.find(({ id }) => id === name) : undefined;
   return step === undefined ? null : toStepItem(step);
@@ -44,9 +44,12 @@ function findItem(
 
 /** Returns the shortest episode near the pointer, because longer ones are easy to hit elsewhere. */
 function findLaneItem(lane: PageLane, ms: number, toleranceMs: number): TimelineItem | null {
-  const near = episodesInSpan(lane, { fromMs: ms - toleranceMs, toMs: ms + toleranceMs });
-  const whole = near.flatMap(({ fromMs }) => episodeAt(lane, fromMs) ?? []);
-  const [shortest] = whole.sort((a, b) => a.toMs - a.fromMs - (b.toMs - b.fromMs));
+  const nearbyEpisodes = getEpisodesInSpan(lane, {
+    fromMs: ms - toleranceMs,
+    toMs: ms + toleranceMs,
+  });
+  const unclippedEpisodes = nearbyEpisodes.flatMap(({ fromMs }) => episodeAt(lane, fromMs) ?? []);
+  const [shortest] = unclippedEpisodes.sort((a, b) => a.toMs - a.fromMs - (b.toMs - b.fromMs));
   return shortest === undefined ? null : toEpisodeItem(lane, shortest);
 }
 
@@ -87,11 +90,11 @@ function findTrackItem(track: PageTrack, ms: number, toleranceMs: number): Timel
 }
 
 function findPlotItem({ name, unit, series }: PagePlot, ms: number): TimelineItem | null {
-  const points = series.flatMap(({ name: of, fromMs, value, toMs }) => {
+  const points = series.flatMap(({ name: seriesName, fromMs, value, toMs }) => {
     const i = fromMs.findLastIndex((at) => at <= ms);
-    const known = value[i] ?? null;
+    const pointValue = value[i] ?? null;
     if (i < 0 || ms > toMs) return [];
-    const text = `${of} ${known === null ? 'unknown' : `${formatDecimal(known, 2)} ${unit}`}`;
+    const text = `${seriesName} ${pointValue === null ? 'unknown' : `${formatDecimal(pointValue, 2)} ${unit}`}`;
     return [{ fromMs: fromMs[i] ?? ms, toMs: fromMs[i + 1] ?? toMs, text }];
   });
   if (points.length === 0) return null;

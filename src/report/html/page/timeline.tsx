@@ -6,7 +6,7 @@ import { SignalLane } from './lane.tsx';
 import { TimelineLegend } from './legend.tsx';
 import { SignalPlot } from './plot.tsx';
 import { FrameTracks } from './tracks.tsx';
-import { useDrag } from './use-drag.ts';
+import { useTimelinePointer } from './use-drag.ts';
 import { isPrinting } from './printing.ts';
 import { formatAxisTime } from './scale.ts';
 import { invalidFragment } from './url-sync.ts';
@@ -20,7 +20,7 @@ export function TimelineSection() {
   const body = useRef<HTMLDivElement>(null);
   const ruler = useRef<HTMLDivElement>(null);
   const width = useWidth(ruler);
-  const selection = useDrag(body, ruler);
+  const selection = useTimelinePointer(body, ruler);
   return (
     <section aria-labelledby="timeline" class="timeline">
       <h2 id="timeline">Timeline</h2>
@@ -127,21 +127,26 @@ interface LaneGroupProps {
 
 function LaneGroup({ name, lanes, width }: LaneGroupProps) {
   const referenced = lanes.filter((lane) => lane.isReferenced);
-  const others = lanes.filter((lane) => !lane.isReferenced);
+  const unreferenced = lanes.filter((lane) => !lane.isReferenced);
   const maxUncollapsed = referenced.length === 0 ? 1 : 2;
-  const [open, setOpen] = useState(others.length <= maxUncollapsed);
-  const shown = open ? [...referenced, ...others] : referenced;
+  const [isExpanded, setExpanded] = useState(unreferenced.length <= maxUncollapsed);
+  const shown = isExpanded ? [...referenced, ...unreferenced] : referenced;
   return (
     <>
       {shown.map((lane, i) => (
-        <SignalLane key={lane.name} lane={lane} width={width} first={i === 0} />
+        <SignalLane key={lane.name} lane={lane} width={width} isFirstOfOwner={i === 0} />
       ))}
-      {others.length > maxUncollapsed && (
+      {unreferenced.length > maxUncollapsed && (
         <div class="tl-row more">
-          <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
-            {open
+          <button
+            type="button"
+            class="link"
+            aria-expanded={isExpanded}
+            onClick={() => setExpanded(!isExpanded)}
+          >
+            {isExpanded
               ? `Show fewer ${name} signals`
-              : `Show ${formatCount(others.length, `${referenced.length === 0 ? '' : 'more '}${name} signal`)}`}
+              : `Show ${formatCount(unreferenced.length, `${referenced.length === 0 ? '' : 'more '}${name} signal`)}`}
           </button>
         </div>
       )}
@@ -150,7 +155,7 @@ function LaneGroup({ name, lanes, width }: LaneGroupProps) {
 }
 
 /** The width that styles/print.css leaves for the timeline on A4 or US Letter paper. */
-const PAPER_PX = 676;
+const PRINT_WIDTH_PX = 676;
 
 /** Returns the width of an element in px. It updates when the window is resized or the page is printed. */
 function useWidth(ref: { readonly current: HTMLElement | null }): number {
@@ -169,5 +174,5 @@ function useWidth(ref: { readonly current: HTMLElement | null }): number {
       observer.disconnect();
     };
   }, [ref]);
-  return isPrinting.value ? PAPER_PX : width;
+  return isPrinting.value ? PRINT_WIDTH_PX : width;
 }

@@ -7,11 +7,11 @@ import { data } from './state.ts';
 
 const CARD_HEIGHT = 38;
 /** The approximate width on the page. A large lab is scaled down to it, so its text is scaled up to stay readable. */
-const PAGE_PX = 760;
+const DISPLAY_WIDTH_PX = 760;
 /** The line height of a link label. */
-const LINE_PX = 13;
+const LINE_HEIGHT_PX = 13;
 /** The distance between the edge of a card and a port mark. */
-const PORT_PX = 11;
+const PORT_MARK_OFFSET_PX = 11;
 
 /** Draws the topology. The changing states are drawn over the static parts. */
 export function TopologyDiagram() {
@@ -44,7 +44,7 @@ interface NetworkIndex {
   readonly nodes: ReadonlyMap<string, PageNode>;
   readonly links: ReadonlyMap<string, PageLink>;
   /** Keyed by 'node interface'. */
-  readonly ends: ReadonlyMap<string, PageLink>;
+  readonly linksByEndpoint: ReadonlyMap<string, PageLink>;
 }
 
 let indexedNetwork: PageNetwork | undefined;
@@ -56,7 +56,7 @@ function getNetworkIndex(network: PageNetwork): NetworkIndex {
     networkIndex = {
       nodes: new Map(network.nodes.map((node) => [node.name, node])),
       links: new Map(network.links.map((link) => [link.id, link])),
-      ends: new Map(
+      linksByEndpoint: new Map(
         network.links.flatMap((link) =>
           [link.a, link.b].map((end) => [`${end.node} ${end.interface}`, link] as const),
         ),
@@ -92,47 +92,47 @@ function curvePath(a: Point, b: Point, bend: number): string {
 }
 
 function NodeCards({ network }: NetworkProps) {
-  const now = activeStates.value;
+  const currentStates = activeStates.value;
   return (
     <>
-      <NeighborLines network={network} now={now} />
-      <LinkStates network={network} now={now} />
+      <NeighborLines network={network} currentStates={currentStates} />
+      <LinkStates network={network} currentStates={currentStates} />
       {network.nodes.map((node) => (
-        <NodeCard key={node.name} node={node} now={now} />
+        <NodeCard key={node.name} node={node} now={currentStates} />
       ))}
-      <PortMarks network={network} now={now} />
-      <LinkLabels network={network} now={now} />
+      <PortMarks network={network} currentStates={currentStates} />
+      <LinkLabels network={network} currentStates={currentStates} />
     </>
   );
 }
 
 interface CurrentStateProps extends NetworkProps {
-  readonly now: readonly ActiveOverlayState[];
+  readonly currentStates: readonly ActiveOverlayState[];
 }
 
-const RANK = { bad: 0, lead: 1, wait: 2, off: 3, good: 4 } as const;
+const STYLE_PRIORITY = { bad: 0, lead: 1, wait: 2, off: 3, good: 4 } as const;
 
 function NodeCard({
   node,
-  now,
+  now: currentStates,
 }: {
   readonly node: PageNode;
   readonly now: readonly ActiveOverlayState[];
 }) {
-  const nodeStates = now
+  const nodeStates = currentStates
     .filter(({ overlay }) => overlay.at.type === 'node' && overlay.at.node === node.name)
     .map((each) => (each.isConflict ? { ...each, look: 'bad' as const } : each))
-    .sort((a, b) => RANK[a.look] - RANK[b.look]);
+    .sort((a, b) => STYLE_PRIORITY[a.look] - STYLE_PRIORITY[b.look]);
   const [first, ...others] = nodeStates;
   const maxCharacters = Math.floor((node.width - 8) / 5.6);
-  const all = nodeStates.map(({ say }) => say).join(', ');
+  const allLabels = nodeStates.map(({ say }) => say).join(', ');
   const text =
     first === undefined
       ? node.image
-      : all.length <= maxCharacters
-        ? all
+      : allLabels.length <= maxCharacters
+        ? allLabels
         : `${first.say}${others.length > 0 ? ` +${String(others.length)}` : ''}`;
-  const flows = now.filter(
+  const flows = currentStates.filter(
     ({ overlay }) => overlay.at.type === 'flow' && overlay.at.from === node.name,
   );
   return (
@@ -168,10 +168,10 @@ function ProbeBadge({
   readonly node: PageNode;
   readonly flows: readonly ActiveOverlayState[];
 }) {
-  const bad = flows.filter(({ look }) => look !== 'good');
+  const failingFlows = flows.filter(({ look }) => look !== 'good');
   const [x, y] = [node.x + node.width / 2, node.y - CARD_HEIGHT / 2];
   return (
-    <g class={`served ${bad.length === 0 ? 'good' : 'bad'}`}>
+    <g class={`served ${failingFlows.length === 0 ? 'good' : 'bad'}`}>
       <title>
         {flows
           .map(({ say, overlay }) => `${overlay.by.split(/[.[]/u, 1)[0] ?? ''}: ${say}`)
@@ -180,17 +180,17 @@ function ProbeBadge({
       <circle cx={x} cy={y} r="8" />
       <path
         transform={`translate(${String(x)} ${String(y)})`}
-        d={bad.length === 0 ? 'M-3.5 0 -1 3 4-3' : 'M-3-3 3 3M3-3-3 3'}
+        d={failingFlows.length === 0 ? 'M-3.5 0 -1 3 4-3' : 'M-3-3 3 3M3-3-3 3'}
       />
     </g>
   );
 }
 
 /** Draws one line if both directions of a link look the same, and otherwise an arrow for each affected direction. */
-function LinkStates({ network, now }: CurrentStateProps) {
+function LinkStates({ network, currentStates }: CurrentStateProps) {
   return (
     <>
-      {groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+      {groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
         const [from, to] = linkEndPoints(link, network);
         const bend = link.bend ?? 0;
         const look = (states: readonly ActiveOverlayState[]): string =>
@@ -225,21 +225,21 @@ interface LinkStateGroup {
 
 function groupStatesByLink(
   network: PageNetwork,
-  now: readonly ActiveOverlayState[],
+  currentStates: readonly ActiveOverlayState[],
 ): readonly LinkStateGroup[] {
-  const found = new Map<
+  const groups = new Map<
     string,
     { a: ActiveOverlayState[]; b: ActiveOverlayState[]; whole: ActiveOverlayState[] }
   >();
-  for (const each of now) {
+  for (const each of currentStates) {
     const { at } = each.overlay;
     if (at.type !== 'direction' && at.type !== 'link') continue;
-    const group = found.get(at.link) ?? { a: [], b: [], whole: [] };
-    found.set(at.link, group);
+    const group = groups.get(at.link) ?? { a: [], b: [], whole: [] };
+    groups.set(at.link, group);
     group[at.type === 'link' ? 'whole' : at.direction === 'a>b' ? 'a' : 'b'].push(each);
   }
   const { links } = getNetworkIndex(network);
-  return [...found].flatMap(([id, group]) => {
+  return [...groups].flatMap(([id, group]) => {
     const link = links.get(id);
     return link === undefined ? [] : [{ link, ...group }];
   });
@@ -271,18 +271,18 @@ function Arrow({ from, to, bend, look }: ArrowProps) {
 }
 
 /** Labels each affected link near its middle. A label that would overlap something appears only in the state list. */
-function LinkLabels({ network, now }: CurrentStateProps) {
+function LinkLabels({ network, currentStates }: CurrentStateProps) {
   const occupied: BoundingBox[] = network.nodes.map(({ x, y, width }) =>
     boxAround(x, y, width, CARD_HEIGHT),
   );
   return (
     <>
-      {groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+      {groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
         const lines = [...new Set([...a, ...b, ...whole].flatMap(({ say }) => say.split(', ')))];
         const [from, to] = linkEndPoints(link, network);
         const middle = pointOnLink(from, to, link.bend ?? 0, 0.5);
         const width = Math.max(...lines.map((line) => line.length)) * 6.1 + 6;
-        const height = lines.length * LINE_PX;
+        const height = lines.length * LINE_HEIGHT_PX;
         const isVertical = Math.abs(to.y - from.y) > Math.abs(to.x - from.x);
         const candidates = isVertical
           ? [
@@ -300,7 +300,7 @@ function LinkLabels({ network, now }: CurrentStateProps) {
           return (
             isInsideDiagram(box, network) &&
             !occupied.some((other) => overlaps(box, other)) &&
-            !others.some((other) => crosses(other, box, network))
+            !others.some((other) => linkCrossesBox(other, box, network))
           );
         });
         if (position === undefined) return null;
@@ -317,7 +317,11 @@ function LinkLabels({ network, now }: CurrentStateProps) {
                 .join('; ')}
             </title>
             {lines.map((line, i) => (
-              <tspan key={line} x={position.x} y={position.y - height / 2 + (i + 0.78) * LINE_PX}>
+              <tspan
+                key={line}
+                x={position.x}
+                y={position.y - height / 2 + (i + 0.78) * LINE_HEIGHT_PX}
+              >
                 {line}
               </tspan>
             ))}
@@ -343,9 +347,9 @@ function overlaps(a: BoundingBox, b: BoundingBox): boolean {
   return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 }
 
-function crosses(link: PageLink, box: BoundingBox, network: PageNetwork): boolean {
+function linkCrossesBox(link: PageLink, box: BoundingBox, network: PageNetwork): boolean {
   const [a, b] = linkEndPoints(link, network);
-  const steps = Math.ceil(Math.hypot(b.x - a.x, b.y - a.y) / (LINE_PX / 2));
+  const steps = Math.ceil(Math.hypot(b.x - a.x, b.y - a.y) / (LINE_HEIGHT_PX / 2));
   for (let step = 1; step < steps; step += 1) {
     const { x, y } = pointOnLink(a, b, link.bend ?? 0, step / steps);
     if (overlaps(box, boxAround(x, y, 0, 0))) return true;
@@ -361,13 +365,13 @@ function isInsideDiagram(
 }
 
 /** Marks the ports that are blocking or in transition, at the ends of their links. */
-function PortMarks({ network, now }: CurrentStateProps) {
-  const { ends } = getNetworkIndex(network);
+function PortMarks({ network, currentStates }: CurrentStateProps) {
+  const { linksByEndpoint } = getNetworkIndex(network);
   return (
     <>
-      {now.map(({ overlay: { at }, say, look }) => {
+      {currentStates.map(({ overlay: { at }, say, look }) => {
         if (at.type !== 'port') return null;
-        const link = ends.get(`${at.node} ${at.interface}`);
+        const link = linksByEndpoint.get(`${at.node} ${at.interface}`);
         if (link === undefined) return null;
         const { x, y } = pointNextToCard(link, at.node, network);
         const mark =
@@ -399,19 +403,19 @@ function pointNextToCard(link: PageLink, node: string, network: PageNetwork): Po
   if (card === undefined) return a;
   for (let step = 1; step < 40; step += 1) {
     const point = pointOnLink(a, b, link.bend ?? 0, isA ? step / 40 : 1 - step / 40);
-    const isOut =
-      Math.abs(point.x - card.x) > card.width / 2 + PORT_PX ||
-      Math.abs(point.y - card.y) > CARD_HEIGHT / 2 + PORT_PX;
-    if (isOut) return point;
+    const isOutsideCard =
+      Math.abs(point.x - card.x) > card.width / 2 + PORT_MARK_OFFSET_PX ||
+      Math.abs(point.y - card.y) > CARD_HEIGHT / 2 + PORT_MARK_OFFSET_PX;
+    if (isOutsideCard) return point;
   }
   return pointOnLink(a, b, link.bend ?? 0, 0.5);
 }
 
 /** Draws a line next to the link between routing neighbors. Its style shows whether their session is up. */
-function NeighborLines({ network, now }: CurrentStateProps) {
+function NeighborLines({ network, currentStates }: CurrentStateProps) {
   const { nodes } = getNetworkIndex(network);
   const pairs = new Map<string, { from: Point; to: Point; isGood: boolean }>();
-  for (const { overlay, look } of now) {
+  for (const { overlay, look } of currentStates) {
     if (overlay.at.type !== 'neighbours') continue;
     const [one = '', other = ''] = [overlay.at.from, overlay.at.to].sort();
     const [from, to] = [nodes.get(one), nodes.get(other)];
@@ -438,44 +442,44 @@ function NeighborLines({ network, now }: CurrentStateProps) {
 }
 
 /** More labels would hide the diagram. */
-const MAX_NAMES = 16;
+const MAX_DOT_LABELS = 16;
 
 /** Draws a large lab as dots. Only nodes with a state get a color, and a label if there is space. */
 function NodeDots({ network }: NetworkProps) {
   const { nodes } = getNetworkIndex(network);
-  const now = activeStates.value;
-  const unit = Math.max(1, network.width / PAGE_PX);
-  const marked = new Map<
+  const currentStates = activeStates.value;
+  const scale = Math.max(1, network.width / DISPLAY_WIDTH_PX);
+  const statesByNode = new Map<
     string,
     { readonly node: PageNode; readonly states: readonly ActiveOverlayState[] }
   >();
-  for (const each of now) {
+  for (const each of currentStates) {
     const { at } = each.overlay;
     const name =
       at.type === 'node' || at.type === 'port' ? at.node : at.type === 'flow' ? at.from : '';
     const node = nodes.get(name);
     if (node !== undefined) {
-      marked.set(name, { node, states: [...(marked.get(name)?.states ?? []), each] });
+      statesByNode.set(name, { node, states: [...(statesByNode.get(name)?.states ?? []), each] });
     }
   }
-  const dots = [...marked.values()].map(({ node, states }) => {
+  const dots = [...statesByNode.values()].map(({ node, states }) => {
     const [first] = states
       .map(({ look, isConflict }) => (isConflict ? 'bad' : look))
-      .sort((a, b) => RANK[a] - RANK[b]);
+      .sort((a, b) => STYLE_PRIORITY[a] - STYLE_PRIORITY[b]);
     return {
       node,
       look: first ?? 'good',
       text: [...new Set(states.map(({ say }) => say))].join(', '),
     };
   });
-  const links = groupStatesByLink(network, now).map(({ link, a, b, whole }) => {
+  const links = groupStatesByLink(network, currentStates).map(({ link, a, b, whole }) => {
     const all = [...a, ...b, ...whole];
     const [from, to] = linkEndPoints(link, network);
     const text = [...new Set(all.map(({ say }) => say))].join(', ');
     const look = all.some((each) => each.look === 'bad') ? 'bad' : 'wait';
     return { link, look, text, middle: pointOnLink(from, to, 0, 0.5) };
   });
-  const names = [
+  const labels = [
     ...links.map(({ link, look, text, middle }) => ({
       ...middle,
       look,
@@ -492,57 +496,57 @@ function NodeDots({ network }: NetworkProps) {
   ];
   return (
     <>
-      <NeighborLines network={network} now={now} />
-      <AllDots network={network} unit={unit} />
+      <NeighborLines network={network} currentStates={currentStates} />
+      <AllDots network={network} unit={scale} />
       {links.map(({ link, look, text }) => (
         <path
           key={link.id}
           class={`link-now look-${look}`}
-          style={{ strokeWidth: `${String(4 * unit)}px` }}
+          style={{ strokeWidth: `${String(4 * scale)}px` }}
           d={linkPath(link, network)}
         >
           <title>{`${link.id}: ${text}`}</title>
         </path>
       ))}
       {dots.map(({ node, look, text }) => (
-        <circle key={node.name} class={`dot look-${look}`} cx={node.x} cy={node.y} r={5 * unit}>
+        <circle key={node.name} class={`dot look-${look}`} cx={node.x} cy={node.y} r={5 * scale}>
           <title>{`${node.name}: ${text}`}</title>
         </circle>
       ))}
-      <DotLabels network={network} names={names} unit={unit} />
+      <DotLabels network={network} labels={labels} scale={scale} />
     </>
   );
 }
 
 interface DotLabelsProps extends NetworkProps {
-  readonly names: readonly (Point & { readonly look: string; readonly text: string })[];
-  readonly unit: number;
+  readonly labels: readonly (Point & { readonly look: string; readonly text: string })[];
+  readonly scale: number;
 }
 
-function DotLabels({ network, names, unit }: DotLabelsProps) {
+function DotLabels({ network, labels, scale }: DotLabelsProps) {
   const occupied: BoundingBox[] = [];
   return (
     <>
-      {names.slice(0, MAX_NAMES).map(({ x, y, look, text }) => {
-        const [width, height] = [(text.length * 6.4 + 8) * unit, 15 * unit];
-        const found = [1, -1, 2, -2, 3, -3]
+      {labels.slice(0, MAX_DOT_LABELS).map(({ x, y, look, text }) => {
+        const [width, height] = [(text.length * 6.4 + 8) * scale, 15 * scale];
+        const labelPosition = [1, -1, 2, -2, 3, -3]
           .map((row) => ({
             x: Math.max(width / 2, Math.min(x, network.width - width / 2)),
-            y: y - row * 15 * unit,
+            y: y - row * 15 * scale,
           }))
           .find((position) => {
             const box = boxAround(position.x, position.y, width, height);
             return isInsideDiagram(box, network) && !occupied.some((other) => overlaps(box, other));
           });
-        if (found === undefined) return null;
-        occupied.push(boxAround(found.x, found.y, width, height));
+        if (labelPosition === undefined) return null;
+        occupied.push(boxAround(labelPosition.x, labelPosition.y, width, height));
         return (
           <text
             key={text}
             class={`dot-name look-${look}`}
-            x={found.x}
-            y={found.y + 4 * unit}
-            style={{ fontSize: `${String(11 * unit)}px`, strokeWidth: `${String(4 * unit)}px` }}
+            x={labelPosition.x}
+            y={labelPosition.y + 4 * scale}
+            style={{ fontSize: `${String(11 * scale)}px`, strokeWidth: `${String(4 * scale)}px` }}
           >
             {text}
           </text>
@@ -552,11 +556,11 @@ function DotLabels({ network, names, unit }: DotLabelsProps) {
   );
 }
 
-function AllDots({ network, unit }: NetworkProps & { readonly unit: number }) {
+function AllDots({ network, unit: scale }: NetworkProps & { readonly unit: number }) {
   return (
     <>
       {network.nodes.map(({ name, x, y }) => (
-        <circle key={name} class="dot" cx={x} cy={y} r={3 * unit}>
+        <circle key={name} class="dot" cx={x} cy={y} r={3 * scale}>
           <title>{name}</title>
         </circle>
       ))}

@@ -3,7 +3,7 @@ import { data } from './state.ts';
 
 const MAX_LINES = 14;
 /** Problems come first. */
-const ORDER = { bad: 0, wait: 1, lead: 2, off: 3, good: 4 } as const;
+const SORT_ORDER_BY_STYLE = { bad: 0, wait: 1, lead: 2, off: 3, good: 4 } as const;
 
 /** Describes the diagram in text, for screen readers and for exact details. */
 export function TopologyStateList() {
@@ -11,10 +11,10 @@ export function TopologyStateList() {
   const shown = lines.slice(0, MAX_LINES);
   return (
     <ul class="net-states" aria-label="Network state">
-      {shown.map(({ look, subject, label, about }) => (
+      {shown.map(({ look, subject, label, source }) => (
         <li key={`${subject} ${label}`} class={`look-${look}`}>
           <b>{subject}:</b> {label}
-          {about !== '' && <span class="dim"> ({about})</span>}
+          {source !== '' && <span class="dim"> ({source})</span>}
         </li>
       ))}
       {lines.length > shown.length && <li class="dim">and {lines.length - shown.length} more</li>}
@@ -24,11 +24,11 @@ export function TopologyStateList() {
 }
 
 interface StateListItem {
-  readonly look: keyof typeof ORDER;
+  readonly look: keyof typeof SORT_ORDER_BY_STYLE;
   readonly subject: string;
   readonly label: string;
   /** The step that caused the state, or the probes that report it. */
-  readonly about: string;
+  readonly source: string;
 }
 
 function toListItems(states: readonly ActiveOverlayState[]): readonly StateListItem[] {
@@ -37,10 +37,12 @@ function toListItems(states: readonly ActiveOverlayState[]): readonly StateListI
     const line = toListItem(each, states);
     if (line === undefined) continue;
     const key = `${line.subject} ${line.label}`;
-    const about = [lines.get(key)?.about ?? '', line.about].filter((text) => text !== '');
-    lines.set(key, { ...line, about: [...new Set(about)].join(', ') });
+    const about = [lines.get(key)?.source ?? '', line.source].filter((text) => text !== '');
+    lines.set(key, { ...line, source: [...new Set(about)].join(', ') });
   }
-  return [...lines.values()].sort((a, b) => ORDER[a.look] - ORDER[b.look]);
+  return [...lines.values()].sort(
+    (a, b) => SORT_ORDER_BY_STYLE[a.look] - SORT_ORDER_BY_STYLE[b.look],
+  );
 }
 
 function toListItem(
@@ -48,21 +50,21 @@ function toListItem(
   states: readonly ActiveOverlayState[],
 ): StateListItem | undefined {
   const { at } = overlay;
-  const by = overlay.about === undefined ? '' : `step ${overlay.by}`;
+  const cause = overlay.about === undefined ? '' : `step ${overlay.by}`;
   switch (at.type) {
     case 'node':
       return {
         look: isConflict ? 'bad' : look,
         subject: at.node,
         label: isConflict ? `${say}, in conflict with another node` : say,
-        about: by,
+        source: cause,
       };
     case 'port':
-      return { look, subject: `${at.node} ${at.interface}`, label: say, about: by };
+      return { look, subject: `${at.node} ${at.interface}`, label: say, source: cause };
     case 'link':
-      return { look, subject: at.link, label: say, about: by };
+      return { look, subject: at.link, label: say, source: cause };
     case 'direction': {
-      const isBoth = states.some(
+      const isInBothDirections = states.some(
         (other) =>
           other.say === say &&
           other.overlay.by === overlay.by &&
@@ -73,8 +75,8 @@ function toListItem(
       return {
         look,
         subject: at.link,
-        label: `${say}${isBoth ? ', both directions' : `, ${describeLinkDirection(at)}`}`,
-        about: by,
+        label: `${say}${isInBothDirections ? ', both directions' : `, ${describeLinkDirection(at)}`}`,
+        source: cause,
       };
     }
     // There is one neighbor pair per link, so list only those with a problem.
@@ -82,14 +84,14 @@ function toListItem(
       const pair = [at.from, at.to].sort().join(' and ');
       return look === 'good'
         ? undefined
-        : { look, subject: pair, label: `neighbor state is ${say}`, about: '' };
+        : { look, subject: pair, label: `neighbor state is ${say}`, source: '' };
     }
     case 'flow':
       return {
         look,
         subject: at.to === undefined ? at.from : `${at.from} → ${at.to}`,
         label: say,
-        about: overlay.by.replace(/[.[].*$/u, ''),
+        source: overlay.by.replace(/[.[].*$/u, ''),
       };
     default:
       return at satisfies never;
@@ -104,8 +106,8 @@ export function describeLinkDirection({
   readonly link: string;
   readonly direction: 'a>b' | 'b>a';
 }): string {
-  const found = data.network.links.find(({ id }) => id === link);
-  const ends = [found?.a.node ?? 'a', found?.b.node ?? 'b'];
+  const pageLink = data.network.links.find(({ id }) => id === link);
+  const ends = [pageLink?.a.node ?? 'a', pageLink?.b.node ?? 'b'];
   const [from, to] = direction === 'a>b' ? ends : ends.reverse();
   return `from ${String(from)} to ${String(to)}`;
 }

@@ -3,7 +3,7 @@ import type { PageTrack } from '../page-data.ts';
 import { createTimeScale, type TimeScale } from './scale.ts';
 import { data, visibleSpan } from './state.ts';
 
-const TRACK_PX = 22;
+const TRACK_HEIGHT_PX = 22;
 /** The first tracks are the most relevant. The others are collapsed. */
 const INITIAL_TRACKS = 3;
 
@@ -13,8 +13,8 @@ const INITIAL_TRACKS = 3;
  */
 export function FrameTracks({ width }: { readonly width: number }) {
   const { tracks } = data;
-  const [open, setOpen] = useState(tracks.length <= INITIAL_TRACKS + 1);
-  const shown = open ? tracks : tracks.slice(0, INITIAL_TRACKS);
+  const [isExpanded, setExpanded] = useState(tracks.length <= INITIAL_TRACKS + 1);
+  const shown = isExpanded ? tracks : tracks.slice(0, INITIAL_TRACKS);
   return (
     <>
       {shown.map((track) => (
@@ -22,8 +22,13 @@ export function FrameTracks({ width }: { readonly width: number }) {
       ))}
       {tracks.length > INITIAL_TRACKS + 1 && (
         <div class="tl-row more">
-          <button type="button" class="link" aria-expanded={open} onClick={() => setOpen(!open)}>
-            {open
+          <button
+            type="button"
+            class="link"
+            aria-expanded={isExpanded}
+            onClick={() => setExpanded(!isExpanded)}
+          >
+            {isExpanded
               ? 'Show fewer control packet rows'
               : `Show ${String(tracks.length - INITIAL_TRACKS)} more control packet rows`}
           </button>
@@ -42,7 +47,7 @@ function FrameTrackRow({ track, width }: { readonly track: PageTrack; readonly w
       </div>
       <svg
         width={width}
-        height={TRACK_PX}
+        height={TRACK_HEIGHT_PX}
         role="img"
         aria-label={`${track.name}: ${track.summary}`}
       >

@@ -23,24 +23,24 @@ export const invalidFragment: Signal<string> = signal('');
 export function syncViewWithUrl(): void {
   applyUrl();
   window.addEventListener('popstate', applyUrl);
-  let pending: { readonly timer: number; readonly hash: string } | undefined;
+  let pendingUpdate: { readonly timer: number; readonly hash: string } | undefined;
   let lastPickCount = pickCount.peek();
   effect(() => {
     const hash = formatViewFragment({ atMs: cursorMs.value, span: zoomedSpan.value });
     const isPicked = pickCount.value !== lastPickCount;
     lastPickCount = pickCount.value;
-    window.clearTimeout(pending?.timer);
-    if (isPicked && pending !== undefined) writeHistory('replaceState', pending.hash);
-    pending = undefined;
+    window.clearTimeout(pendingUpdate?.timer);
+    if (isPicked && pendingUpdate !== undefined) writeHistory('replaceState', pendingUpdate.hash);
+    pendingUpdate = undefined;
     if (hash !== '') invalidFragment.value = '';
     if (hash === location.hash || (hash === '' && !isViewFragment(location.hash))) return;
     if (isPicked) writeHistory('pushState', hash);
     else {
       const timer = window.setTimeout(() => {
-        pending = undefined;
+        pendingUpdate = undefined;
         writeHistory('replaceState', hash);
       }, DEBOUNCE_MS);
-      pending = { timer, hash };
+      pendingUpdate = { timer, hash };
     }
   });
 }
@@ -53,14 +53,14 @@ export function currentViewUrl(): string {
 
 /** Restores the view that the URL describes. */
 function applyUrl(): void {
-  const requested = parseViewFragment(location.hash, data.span);
-  invalidFragment.value = requested === 'wrong' ? location.hash.slice(1, 60) : '';
-  if (requested === 'wrong') return;
+  const requestedView = parseViewFragment(location.hash, data.span);
+  invalidFragment.value = requestedView === 'wrong' ? location.hash.slice(1, 60) : '';
+  if (requestedView === 'wrong') return;
   batch(() => {
-    if (requested?.span == null) showWholeRun();
-    else showSpan(requested.span);
-    cursorMs.value = requested?.atMs ?? null;
-    isEventPanelOpen.value = requested?.atMs != null;
+    if (requestedView?.span == null) showWholeRun();
+    else showSpan(requestedView.span);
+    cursorMs.value = requestedView?.atMs ?? null;
+    isEventPanelOpen.value = requestedView?.atMs != null;
   });
 }
 

@@ -25,45 +25,49 @@ interface DragStart {
  * Handles pointer input on the timeline. Hovering shows values, a click picks an item, a drag zooms in, and a double
  * click shows the whole run. On a touch screen, a tap picks and a drag scrolls the page.
  */
-export function useDrag(body: ElementRef, ruler: ElementRef): DragSelection | null {
+export function useTimelinePointer(body: ElementRef, ruler: ElementRef): DragSelection | null {
   const [selection, setSelection] = useState<DragSelection | null>(null);
   useEffect(() => {
     const element = body.current;
-    const scale = ruler.current;
-    if (element === null || scale === null) return undefined;
+    const rulerElement = ruler.current;
+    if (element === null || rulerElement === null) return undefined;
     let start: DragStart | null = null;
-    const locate = (event: MouseEvent): PointerPosition => getPointerPosition(scale, event);
+    const locate = (event: MouseEvent): PointerPosition => getPointerPosition(rulerElement, event);
     const onPointerDown = (event: PointerEvent): void => {
-      const at = event.target instanceof Element ? event.target : element;
-      const { px, inside } = locate(event);
-      if (event.button !== 0 || at.closest('button, input') !== null || !inside) return;
-      start = { px, rowKey: at.closest('[data-row]')?.getAttribute('data-row') ?? undefined };
+      const targetElement = event.target instanceof Element ? event.target : element;
+      const { px, isInside } = locate(event);
+      if (event.button !== 0 || targetElement.closest('button, input') !== null || !isInside)
+        return;
+      start = {
+        px,
+        rowKey: targetElement.closest('[data-row]')?.getAttribute('data-row') ?? undefined,
+      };
       if (event.pointerType === 'touch') return;
       event.preventDefault();
       element.setPointerCapture(event.pointerId);
     };
     const onPointerMove = (event: PointerEvent): void => {
       if (event.pointerType === 'touch') return;
-      const { px, ms, inside } = locate(event);
+      const { px, ms, isInside } = locate(event);
       if (start !== null)
         setSelection({ from: Math.min(start.px, px), to: Math.max(start.px, px) });
-      hoverMs.value = inside ? ms : null;
+      hoverMs.value = isInside ? ms : null;
     };
     const onPointerUp = (event: PointerEvent): void => {
       const { px, ms } = locate(event);
-      const from = start;
+      const dragStart = start;
       reset();
-      if (from === null) return;
+      if (dragStart === null) return;
       const { fromMs, toMs } = visibleSpan.peek();
-      const pxMs = (toMs - fromMs) / Math.max(1, scale.getBoundingClientRect().width);
-      if (Math.abs(px - from.px) < MIN_DRAG_PX) {
-        const { atMs, item } = hitTestTimeline(from.rowKey, ms, pxMs);
+      const msPerPx = (toMs - fromMs) / Math.max(1, rulerElement.getBoundingClientRect().width);
+      if (Math.abs(px - dragStart.px) < MIN_DRAG_PX) {
+        const { atMs, item } = hitTestTimeline(dragStart.rowKey, ms, msPerPx);
         pickTime(atMs, item);
         return;
       }
       if (event.pointerType === 'touch') return;
-      const other = fromMs + from.px * pxMs;
-      showSpan({ fromMs: Math.min(other, ms), toMs: Math.max(other, ms) });
+      const dragStartMs = fromMs + dragStart.px * msPerPx;
+      showSpan({ fromMs: Math.min(dragStartMs, ms), toMs: Math.max(dragStartMs, ms) });
     };
     const reset = (): void => {
       start = null;
@@ -100,14 +104,14 @@ export function useDrag(body: ElementRef, ruler: ElementRef): DragSelection | nu
 interface PointerPosition {
   readonly px: number;
   readonly ms: number;
-  readonly inside: boolean;
+  readonly isInside: boolean;
 }
 
-function getPointerPosition(scale: HTMLElement, event: MouseEvent): PointerPosition {
-  const box = scale.getBoundingClientRect();
-  const raw = event.clientX - box.left;
-  const px = Math.max(0, Math.min(raw, box.width));
+function getPointerPosition(rulerElement: HTMLElement, event: MouseEvent): PointerPosition {
+  const box = rulerElement.getBoundingClientRect();
+  const unclampedPx = event.clientX - box.left;
+  const px = Math.max(0, Math.min(unclampedPx, box.width));
   const { fromMs, toMs } = visibleSpan.peek();
   const ms = fromMs + (px / Math.max(1, box.width)) * (toMs - fromMs);
-  return { px, ms, inside: raw >= 0 && raw <= box.width };
+  return { px, ms, isInside: unclampedPx >= 0 && unclampedPx <= box.width };
 }

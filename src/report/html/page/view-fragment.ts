@@ -7,7 +7,7 @@ export interface TimelineView {
   readonly span: ReportSpan | null;
 }
 
-const MS_PER = { ms: 1, s: 1e3, m: 60e3, min: 60e3, h: 3600e3 } as const;
+const MS_PER_UNIT = { ms: 1, s: 1e3, m: 60e3, min: 60e3, h: 3600e3 } as const;
 const TIME_PATTERN = /^(-?\d+(?:\.\d+)?)(ms|s|min|m|h)?$/u;
 
 /** Returns a fragment such as '#t=41.2s&from=30s&to=50s', or '' for the default view. */
@@ -27,14 +27,14 @@ export function formatViewFragment({ atMs, span }: TimelineView): string {
  */
 export function parseViewFragment(
   hash: string,
-  whole: ReportSpan,
+  runSpan: ReportSpan,
 ): TimelineView | 'wrong' | undefined {
   const params = new URLSearchParams(hash.replace(/^#/u, ''));
   const [at, from, to] = [params.get('t'), params.get('from'), params.get('to')];
   if (at === null && from === null && to === null) return undefined;
-  const atMs = at === null ? null : parseTimeMs(at, whole);
-  const fromMs = from === null ? whole.fromMs : parseTimeMs(from, whole);
-  const toMs = to === null ? whole.toMs : parseTimeMs(to, whole);
+  const atMs = at === null ? null : parseTimeMs(at, runSpan);
+  const fromMs = from === null ? runSpan.fromMs : parseTimeMs(from, runSpan);
+  const toMs = to === null ? runSpan.toMs : parseTimeMs(to, runSpan);
   if (atMs === undefined || fromMs === undefined || toMs === undefined) return 'wrong';
   if (fromMs >= toMs) return 'wrong';
   return { atMs, span: from === null && to === null ? null : { fromMs, toMs } };
@@ -46,7 +46,7 @@ const ROUNDING_TOLERANCE_MS = 1;
 function parseTimeMs(text: string, { fromMs, toMs }: ReportSpan): number | undefined {
   const [, digits, unit = 's'] = TIME_PATTERN.exec(text.trim()) ?? [];
   if (digits === undefined) return undefined;
-  const ms = Number(digits) * MS_PER[unit as keyof typeof MS_PER];
+  const ms = Number(digits) * MS_PER_UNIT[unit as keyof typeof MS_PER_UNIT];
   if (ms < fromMs - ROUNDING_TOLERANCE_MS || ms > toMs + ROUNDING_TOLERANCE_MS) return undefined;
   return Math.max(fromMs, Math.min(ms, toMs));
 }

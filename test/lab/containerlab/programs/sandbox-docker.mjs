@@ -21,7 +21,7 @@ const container = await docker.createContainer({
 });
 await container.start();
 let died = false;
-events.onLifecycle(container.id, { died: () => (died = true), started: () => undefined });
+events.onLifecycle(container.id, { died: () => (died = true), onStart: () => undefined });
 const { State, HostConfig } = await container.inspect();
 const user = await execInContainer(container, ['stat', '-c', '%U', '/etc/frr']);
 const failed = await execInContainer(container, ['sh', '-c', 'exit 7']);

@@ -136,7 +136,7 @@ describe('BGP faults with FRR and BIRD', function () {
   });
 
   it('is inconclusive when a withdrawal or another fault changes nothing', () => {
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     const reasons = run.ineffectiveSteps().filter((reason) => !reason.includes('reappeared'));
     assert.deepEqual(reasons, [
       'learned: frr kept announcing 10.2.2.0/24 to 10.0.1.2: it learned the prefix by BGP. Withdraw it where it originates',

@@ -9,7 +9,7 @@ describe('the end of a DNS fault', function () {
   });
 
   it('sends the answers that are still delayed', () => {
-    assert.equal(run.code, 0, run.output);
+    assert.equal(run.exitCode, 0, run.output);
   });
 
   it('ignores routed queries, and reaches a daemon that does not listen on the loopback', () => {

@@ -16,7 +16,7 @@ const LISTEN_S = 2.5;
 const SLOT_S = 4;
 
 /** Returns a step that prints tcpdump's names for the frames that reach the server. */
-function listen(id: string, atS: number): object {
+function buildCaptureStep(id: string, atS: number): object {
   const patterns = ALL_WORDS.map((word) => `-e '${word}'`).join(' ');
   const tcpdump = `timeout ${LISTEN_S} tcpdump -lni eth1 -Q in -Z root 2>/dev/null`;
   const argv = ['sh', '-c', `${tcpdump} | grep -oF ${patterns} | sort -u`];
@@ -29,10 +29,10 @@ const scenario = {
   probes: { ping: { icmp: { from: 'client', to: '10.0.0.2', rate: '2/s' } } },
   ready: { hold: '3s', that: ['ping.ok'] },
   timeline: [
-    listen('no-fault', 0),
+    buildCaptureStep('no-fault', 0),
     ...Object.keys(PROTOCOL_WORDS).flatMap((protocol, k) => [
       { id: protocol, at: `${(k + 1) * SLOT_S}s`, for: '3s', drop: { link: 'wire', protocol } },
-      listen(`without-${protocol}`, (k + 1) * SLOT_S + 0.1),
+      buildCaptureStep(`without-${protocol}`, (k + 1) * SLOT_S + 0.1),
     ]),
   ],
   recovery: '5s',
@@ -46,7 +46,7 @@ function getMissingWords(run: RunEvents, step: string): readonly string[] {
 export const protocols: MeasuredScenario = {
   name: 'protocols that the switched lab does not carry',
   scenario,
-  measures: [
+  measurements: [
     {
       kind: 'drop',
       about: 'tcpdump sees every protocol without a fault',

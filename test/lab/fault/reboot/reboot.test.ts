@@ -6,7 +6,7 @@ describe('an interface that is moved to a nested namespace', function () {
 
   it('makes the run inconclusive and is named as the cause', () => {
     const run = new RunEvents('reboot/nested.yml');
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     assert.match(run.output, /eth1 was deleted or moved to another network namespace/);
   });
 });
@@ -34,7 +34,7 @@ describe('a node that boots after node-stop', function () {
   });
 
   it("makes the run inconclusive if a link's interface cannot be restored", () => {
-    assert.equal(run.code, 2, run.output);
+    assert.equal(run.exitCode, 2, run.output);
     assert.doesNotMatch(run.output, /\ufffd/);
     assert.match(JSON.stringify(run.events), /did not boot in its initial state: eth1 was deleted/);
   });

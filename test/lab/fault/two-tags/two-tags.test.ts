@@ -7,7 +7,7 @@ describe('frames behind two VLAN tags, in the embedded kernel', function () {
 
   it('are counted exactly once by the fault for their class', () => {
     const run = new RunEvents('two-tags/two-tags.yml');
-    assert.equal(run.code, 0, run.output);
+    assert.equal(run.exitCode, 0, run.output);
     const verifications = run.events.filter(
       ({ type, direction }) => type === 'dose' && direction === 'a>b',
     );

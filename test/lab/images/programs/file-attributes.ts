@@ -5,11 +5,11 @@ import { libc } from '../../../../src/linux/syscall/libc.ts';
 import { MNT_DETACH } from '../../../../src/linux/syscall/mount.ts';
 import {
   formatLowerdirOption,
-  makeAttributeLayer,
+  createAttributeLayer,
   type AttributeLayerMode,
 } from '../../../../src/image/attribute-layer.ts';
 import { layerDigest } from '../../../../src/image/layer-digest.ts';
-import { makePlain } from '../../../../src/image/make-plain.ts';
+import { convertToPlainLayer } from '../../../../src/image/make-plain.ts';
 import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
 
 /**
@@ -36,8 +36,8 @@ for (const [layerMode, option] of Object.entries(OVERLAY_OPTIONS)) {
       for (const name of ['root', 'upper', 'work']) mkdirSync(`${directory}/${name}`);
       writeFileTree(layer!, files);
       const digest = layerDigest(layer!);
-      makePlain(layer!, true);
-      assert(makeAttributeLayer(layer!, attributes!, layerMode as AttributeLayerMode));
+      convertToPlainLayer(layer!, true);
+      assert(createAttributeLayer(layer!, attributes!, layerMode as AttributeLayerMode));
       const lower = formatLowerdirOption([attributes!, layer!]);
       const data = [lower, `upperdir=${directory}/upper`, `workdir=${directory}/work`, option].join(
         ',',

@@ -166,7 +166,7 @@ describe('an existing lab', function () {
       mkdir .ssh; for key in /root/host .ssh/id_ed25519; do ssh-keygen -q -N '' -t ed25519 -f $key; done
       echo "127.0.0.1 $(cat /root/host.pub)" >.ssh/known_hosts; cp .ssh/id_ed25519.pub /root/keys; chown -R laptop .
       /usr/sbin/sshd -f /dev/null -h /root/host -o ListenAddress=127.0.0.1 -o AuthorizedKeysFile=/root/keys -o SetEnv=PATH=/root/bin:/node:$PATH`); // prettier-ignore
-    const run = machine().begin(
+    const run = machine().startProcess(
       ...[
         'setpriv',
         '--reuid=4711',

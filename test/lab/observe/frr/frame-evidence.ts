@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 
 /** The evidence about a neighbor in the frames at a router's interface. All values are times in seconds. */
-interface Evidence {
+interface NeighborFrameEvidence {
   /** The only times at which the neighbor can come up, or go down. */
   readonly mayRise: number[];
   readonly mayFall: number[];
@@ -10,23 +10,23 @@ interface Evidence {
   readonly down: number[];
 }
 
-const OSPF = { hello: 1, description: 2, request: 3, update: 4 };
-const DESCRIPTION = { more: 2, init: 4 };
-const BGP = { open: 1, notification: 3, keepalive: 4 };
-const THREE_WAY = { up: 0, down: 2 };
+const OSPF_PACKET_TYPE = { hello: 1, description: 2, request: 3, update: 4 };
+const DB_DESCRIPTION_FLAG = { more: 2, init: 4 };
+const BGP_MESSAGE_TYPE = { open: 1, notification: 3, keepalive: 4 };
+const ISIS_THREE_WAY_STATE = { up: 0, down: 2 };
 
 /** In seconds, as configured in r1.conf and r2.conf. */
-const HOLD = { ospf: 4, isis: 3, bgp: 9 };
+const HOLD_TIME_S = { ospf: 4, isis: 3, bgp: 9 };
 
 /**
  * The time in seconds that a daemon may take to react to a frame. bgpd has taken 11 ms. The comparison with the log
  * files checks the exact resolution.
  */
-const REACTION = 0.05;
+const MAX_REACTION_S = 0.05;
 
-const times = (frames) => frames.map(({ at }) => at);
-const received = (frames) => frames.filter(({ isInbound }) => isInbound);
-const sent = (frames) => frames.filter(({ isInbound }) => !isInbound);
+const getTimes = (frames) => frames.map(({ at }) => at);
+const filterReceived = (frames) => frames.filter(({ isInbound }) => isInbound);
+const filterSent = (frames) => frames.filter(({ isInbound }) => !isInbound);
 const filterByType = (frames, ...wantedTypes) =>
   frames.filter(({ types }) => types.some((type) => wantedTypes.includes(type)));
 
@@ -35,42 +35,50 @@ const filterByType = (frames, ...wantedTypes) =>
  * at the expiry.
  */
 function getExpiries(frames, hold, slack) {
-  return times(frames)
+  return getTimes(frames)
     .map((at) => at + hold)
     .filter((at, i) => at + slack < (frames[i + 1]?.at ?? Infinity));
 }
 
 /** A neighbor is Full once both databases are described and the last request is answered (RFC 2328 10.3). */
 function getExchangeEnd(frames): number[] {
-  const last = filterByType(frames, OSPF.description).filter(
-    ({ descriptionFlags }) => !(descriptionFlags & DESCRIPTION.more),
+  const last = filterByType(frames, OSPF_PACKET_TYPE.description).filter(
+    ({ descriptionFlags }) => !(descriptionFlags & DB_DESCRIPTION_FLAG.more),
   );
-  const ends = [sent(last)[0], received(last)[0]];
-  const request = filterByType(sent(frames), OSPF.request).at(-1);
+  const ends = [filterSent(last)[0], filterReceived(last)[0]];
+  const request = filterByType(filterSent(frames), OSPF_PACKET_TYPE.request).at(-1);
   if (request !== undefined) {
-    ends.push(filterByType(received(frames), OSPF.update).find(({ at }) => at >= request.at));
+    ends.push(
+      filterByType(filterReceived(frames), OSPF_PACKET_TYPE.update).find(
+        ({ at }) => at >= request.at,
+      ),
+    );
   }
-  return ends.includes(undefined) ? [] : [Math.max(...times(ends))];
+  return ends.includes(undefined) ? [] : [Math.max(...getTimes(ends))];
 }
 
-function getOspfEvidence(frames): Evidence {
-  const hellos = filterByType(frames, OSPF.hello);
+function getOspfEvidence(frames): NeighborFrameEvidence {
+  const hellos = filterByType(frames, OSPF_PACKET_TYPE.hello);
   const oneWay = hellos.filter(({ listsNeighbor }) => !listsNeighbor);
-  const starts = times(
-    frames.filter(({ descriptionFlags }) => descriptionFlags & DESCRIPTION.init),
+  const starts = getTimes(
+    frames.filter(({ descriptionFlags }) => descriptionFlags & DB_DESCRIPTION_FLAG.init),
   );
   const up = starts.flatMap((start, i) =>
     getExchangeEnd(frames.filter(({ at }) => at >= start && at < (starts[i + 1] ?? Infinity))),
   );
   // In ospfd, packets other than hellos also restart the dead timer.
   const silences = [hellos, frames].flatMap((alive) =>
-    getExpiries(received(alive), HOLD.ospf, -REACTION),
+    getExpiries(filterReceived(alive), HOLD_TIME_S.ospf, -MAX_REACTION_S),
   );
   return {
     mayRise: up,
-    mayFall: [...silences, ...times(received(oneWay)), ...starts],
+    mayFall: [...silences, ...getTimes(filterReceived(oneWay)), ...starts],
     up,
-    down: [...getExpiries(received(frames), HOLD.ospf, REACTION), ...times(oneWay), ...starts],
+    down: [
+      ...getExpiries(filterReceived(frames), HOLD_TIME_S.ospf, MAX_REACTION_S),
+      ...getTimes(oneWay),
+      ...starts,
+    ],
   };
 }
 
@@ -78,15 +86,15 @@ function getOspfEvidence(frames): Evidence {
  * Each hello carries its sender's adjacency state (RFC 5303). Initializing proves nothing, because isisd may stay up
  * during it.
  */
-function getIsisEvidence(frames): Evidence {
-  const [outbound, inbound] = [sent(frames), received(frames)];
+function getIsisEvidence(frames): NeighborFrameEvidence {
+  const [outbound, inbound] = [filterSent(frames), filterReceived(frames)];
   return {
-    mayRise: times(inbound.filter(({ threeWay }) => threeWay !== THREE_WAY.down)),
-    mayFall: getExpiries(inbound, HOLD.isis, -REACTION),
-    up: times(outbound.filter(({ threeWay }) => threeWay === THREE_WAY.up)),
+    mayRise: getTimes(inbound.filter(({ threeWay }) => threeWay !== ISIS_THREE_WAY_STATE.down)),
+    mayFall: getExpiries(inbound, HOLD_TIME_S.isis, -MAX_REACTION_S),
+    up: getTimes(outbound.filter(({ threeWay }) => threeWay === ISIS_THREE_WAY_STATE.up)),
     down: [
-      ...getExpiries(inbound, HOLD.isis, REACTION),
-      ...times(outbound.filter(({ threeWay }) => threeWay === THREE_WAY.down)),
+      ...getExpiries(inbound, HOLD_TIME_S.isis, MAX_REACTION_S),
+      ...getTimes(outbound.filter(({ threeWay }) => threeWay === ISIS_THREE_WAY_STATE.down)),
     ],
   };
 }
@@ -95,21 +103,23 @@ function getIsisEvidence(frames): Evidence {
  * The frames do not show which of two colliding connections was briefly Established, so the session is never certainly
  * up.
  */
-function getBgpEvidence(frames): Evidence {
-  const messages = received(frames).filter(({ types }) => types.length > 0);
+function getBgpEvidence(frames): NeighborFrameEvidence {
+  const messages = filterReceived(frames).filter(({ types }) => types.length > 0);
   const connections = [...new Set(messages.map(({ stream }) => stream))].map((id) =>
     messages.filter(({ stream }) => stream === id).filter(hasNewBytes),
   );
-  const opened = connections.filter((each) => filterByType(each, BGP.open).length > 0);
+  const opened = connections.filter((each) => filterByType(each, BGP_MESSAGE_TYPE.open).length > 0);
   return {
-    mayRise: opened.flatMap((each) => times(filterByType(each, BGP.keepalive).slice(0, 1))),
+    mayRise: opened.flatMap((each) =>
+      getTimes(filterByType(each, BGP_MESSAGE_TYPE.keepalive).slice(0, 1)),
+    ),
     mayFall: [
-      ...connections.flatMap((each) => getExpiries(each, HOLD.bgp, -REACTION)),
-      ...times(filterByType(frames, BGP.notification)),
-      ...times(received(frames).filter(({ closes }) => closes)),
+      ...connections.flatMap((each) => getExpiries(each, HOLD_TIME_S.bgp, -MAX_REACTION_S)),
+      ...getTimes(filterByType(frames, BGP_MESSAGE_TYPE.notification)),
+      ...getTimes(filterReceived(frames).filter(({ closes }) => closes)),
     ],
     up: [],
-    down: getExpiries(messages, HOLD.bgp, REACTION),
+    down: getExpiries(messages, HOLD_TIME_S.bgp, MAX_REACTION_S),
   };
 }
 
@@ -117,7 +127,7 @@ function hasNewBytes(segment, i, segments) {
   return segments.findIndex(({ nextSequence }) => nextSequence === segment.nextSequence) === i;
 }
 
-const EVIDENCE = {
+const EVIDENCE_READERS = {
   ospf: getOspfEvidence,
   ospf6: getOspfEvidence,
   isis: getIsisEvidence,
@@ -129,10 +139,10 @@ const EVIDENCE = {
  * them.
  */
 export function assertMatchesFrames(transitions, frames, { protocol, end, isInRun }): void {
-  const { mayRise, mayFall, up, down } = EVIDENCE[protocol](
+  const { mayRise, mayFall, up, down } = EVIDENCE_READERS[protocol](
     frames.filter((frame) => frame.protocol === protocol && frame.end === end),
   );
-  const isNear = (a, b) => Math.abs(a - b) <= REACTION;
+  const isNear = (a, b) => Math.abs(a - b) <= MAX_REACTION_S;
   const text = (isUp, at) => `${protocol} at ${end}: ${isUp ? 'up' : 'down'} at ${at} s`;
   for (const { at, isUp } of transitions) {
     const hasCause = (isUp ? mayRise : mayFall).some((cause) => isNear(cause, at));

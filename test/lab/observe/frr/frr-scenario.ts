@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 const resolvePath = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 /** The resolution that the observers declare, in seconds. */
-export const RESOLUTION = 0.01;
+export const RESOLUTION_S = 0.01;
 
 const FIN_OR_RST = 0x05;
 

@@ -1,7 +1,7 @@
-import { getServiceNetworks, SERVICES } from './random-lab.ts';
+import { getServiceNetworks, SERVICE_ADDRESSES } from './random-lab.ts';
 
 /** Each entry returns a fault, or `{ node, on, off }` with the shell commands that make and undo a change. */
-const FAULTS = {
+const FAULT_GENERATORS = {
   'carrier-loss': (lab) => ({ 'carrier-loss': { link: pickLink(lab).name } }),
   'one-sided carrier-loss': (lab) => ({
     'carrier-loss': { end: lab.pick(pickLink(lab).endpoints) },
@@ -99,7 +99,7 @@ const FAULTS = {
   },
   'VLAN removed from a trunk': (lab) => {
     const segment = lab.segments.find(({ trunk }) => trunk !== undefined);
-    if (segment === undefined) return FAULTS['black-hole'](lab);
+    if (segment === undefined) return FAULT_GENERATORS['black-hole'](lab);
     const vlan = `dev ${segment.trunk} vid 30`;
     return {
       node: segment.switches[0],
@@ -108,8 +108,8 @@ const FAULTS = {
     };
   },
 };
-const MAY_LOOP = ['route to a random neighbor', 'expiring route'];
-const COMMON = ['carrier-loss', 'black-hole', 'partition'];
+const LOOP_CAUSING_FAULTS = ['route to a random neighbor', 'expiring route'];
+const COMMON_FAULTS = ['carrier-loss', 'black-hole', 'partition'];
 
 function pickLink(lab) {
   return lab.pick(lab.pick(lab.segments).links);
@@ -121,19 +121,20 @@ function createHostRoute(lab, route, family = lab.pick([0, 1])) {
   const { device, peer } = lab.pick(
     lab.segments.flatMap(({ ends }) => ends).filter((end) => end.node === node),
   );
-  const text = `${route(lab.pick(SERVICES)[family], `via ${peer.addresses[family]} dev ${device}`)} ${lab.tableOf(node)}`;
+  const text = `${route(lab.pick(SERVICE_ADDRESSES)[family], `via ${peer.addresses[family]} dev ${device}`)} ${lab.tableOf(node)}`;
   const ip = `ip -${family === 0 ? 4 : 6} route`;
   return { node, on: `${ip} add ${text}`, off: `${ip} del ${text}` };
 }
 
 /** Returns the timeline steps for a random fault, and its description. */
-export function randomFault(lab, id, atS, forS) {
-  const kind = lab.pick([...Object.keys(FAULTS), ...COMMON, ...COMMON]);
-  const chosen = FAULTS[kind](lab);
+export function createRandomFault(lab, id, atS, forS) {
+  const kind = lab.pick([...Object.keys(FAULT_GENERATORS), ...COMMON_FAULTS, ...COMMON_FAULTS]);
+  const chosen = FAULT_GENERATORS[kind](lab);
   // In a routing loop, a broadcast bond doubles each packet on every pass. That flood would overflow the kernel's receive
   // backlog, which all labs of the run share.
   const mayFlood =
-    MAY_LOOP.includes(kind) && lab.segments.some((each) => each.kind.startsWith('bond:broadcast'));
+    LOOP_CAUSING_FAULTS.includes(kind) &&
+    lab.segments.some((each) => each.kind.startsWith('bond:broadcast'));
   const fault = mayFlood ? { ...chosen, on: 'true' } : chosen;
   const description = { kind, atS, forS, text: JSON.stringify(fault) };
   if (fault.on === undefined)

@@ -1,13 +1,13 @@
 import { createRandomStream, uniform } from '../../../../src/fault/random.ts';
 
 /** The addresses that the two hosts of every lab answer for. Labs are not connected, so they can share them. */
-export const SERVICES = [
+export const SERVICE_ADDRESSES = [
   ['192.0.2.1', '2001:db8:a::1'],
   ['198.51.100.1', '2001:db8:b::1'],
 ];
 export const VRF = 'red';
 
-const BONDS = {
+const BOND_OPTIONS = {
   'active-backup': 'mode active-backup miimon 100',
   xor: 'mode balance-xor miimon 100 xmit_hash_policy layer3+4',
   'xor-by-mac': 'mode balance-xor miimon 100',
@@ -15,7 +15,7 @@ const BONDS = {
   lacp: 'mode 802.3ad miimon 100 lacp_rate fast xmit_hash_policy layer3+4',
   broadcast: 'mode broadcast miimon 100',
 };
-const STP = { STP: 'on', HELLO_TIME: '1', MAX_AGE: '6', FORWARD_DELAY: '2' };
+const STP_ENV = { STP: 'on', HELLO_TIME: '1', MAX_AGE: '6', FORWARD_DELAY: '2' };
 
 /**
  * Two hosts with routers between them: left - r1 - r2 - right. r1 and r2 may have a second, equal-cost path, directly or
@@ -33,45 +33,45 @@ export class RandomLab {
   vrfs = new Set();
   /** Routers whose link to the host is outside their VRF. Routes lead from one table to the other. */
   leaks = new Set();
-  #ports = {};
+  #portCounts = {};
   #random;
 
   constructor(seed) {
     this.seed = seed;
     this.#random = createRandomStream(seed, 'lab');
-    this.hosts = ['left', 'right'].map((name, side) => this.#host(name, side));
-    this.routers = ['r1', 'r2'].map((name) => this.#router(name));
+    this.hosts = ['left', 'right'].map((name, side) => this.#addHost(name, side));
+    this.routers = ['r1', 'r2'].map((name) => this.#addRouter(name));
     const [r1, r2] = this.routers;
     for (const router of this.routers)
       if (this.vrfs.has(router) && this.chance(0.4)) this.leaks.add(router);
-    const access = this.hosts.map((host, side) => this.#segment(host, this.routers[side]));
-    const core = this.#segment(r1, r2);
+    const access = this.hosts.map((host, side) => this.#addSegment(host, this.routers[side]));
+    const core = this.#addSegment(r1, r2);
     const paths = [[core.ends[1]], [core.ends[0]]];
     const second = this.pick(['none', 'parallel', 'detour']);
     if (second === 'parallel') {
-      const { ends } = this.#segment(r1, r2);
+      const { ends } = this.#addSegment(r1, r2);
       paths.forEach((path, side) => path.push(ends[1 - side]));
     } else if (second === 'detour') {
-      const r3 = this.#router('r3');
+      const r3 = this.#addRouter('r3');
       this.routers.push(r3);
       for (const side of [0, 1]) {
-        const { ends } = this.#segment(this.routers[side], r3);
+        const { ends } = this.#addSegment(this.routers[side], r3);
         paths[side].push(ends[1]);
-        this.#route(r3, side, [ends[0]]);
+        this.#addRoutes(r3, side, [ends[0]]);
       }
     }
     const isEcmp = this.chance(0.7);
     for (const side of [0, 1]) {
       const [host, router] = access[side].ends;
-      this.#route(host.node, 1 - side, [router]);
-      this.#route(router.node, side, [host]);
+      this.#addRoutes(host.node, 1 - side, [router]);
+      this.#addRoutes(router.node, side, [host]);
       if (this.leaks.has(router.node))
-        this.#ip(
+        this.#addIpCommands(
           router.node,
           ...getServiceNetworks(1 - side).map((to) => `route add ${to} dev ${VRF}`),
         );
-      if (isEcmp) this.#route(router.node, 1 - side, paths[side]);
-      else paths[side].forEach((path, i) => this.#route(router.node, 1 - side, [path], 10 + i));
+      if (isEcmp) this.#addRoutes(router.node, 1 - side, paths[side]);
+      else paths[side].forEach((path, i) => this.#addRoutes(router.node, 1 - side, [path], 10 + i));
     }
   }
 
@@ -88,38 +88,42 @@ export class RandomLab {
     return this.vrfs.has(node) ? `vrf ${VRF}` : '';
   }
 
-  #node(name, overrides) {
+  #addNode(name, overrides) {
     const node = `s${this.seed}-${name}`;
     this.nodes[node] = { kind: 'linux', image: 'chaos/linux', exec: [], ...overrides };
     this.batches[node] = [];
     return node;
   }
 
-  #ip(node, ...lines) {
+  #addIpCommands(node, ...lines) {
     this.batches[node].push(...lines);
   }
 
-  #maybeVrf(node, ratio) {
+  #maybeAddVrf(node, ratio) {
     if (!this.chance(ratio)) return;
     this.vrfs.add(node);
-    this.#ip(node, `link add ${VRF} up type vrf table 1001`);
+    this.#addIpCommands(node, `link add ${VRF} up type vrf table 1001`);
   }
 
-  #host(name, side) {
-    const node = this.#node(name);
-    const [v4, v6] = SERVICES[side];
-    this.#maybeVrf(node, 0.25);
+  #addHost(name, side) {
+    const node = this.#addNode(name);
+    const [v4, v6] = SERVICE_ADDRESSES[side];
+    this.#maybeAddVrf(node, 0.25);
     if (this.vrfs.has(node)) {
-      this.#ip(node, `address add ${v4}/32 dev ${VRF}`, `address add ${v6}/128 dev ${VRF}`);
+      this.#addIpCommands(
+        node,
+        `address add ${v4}/32 dev ${VRF}`,
+        `address add ${v6}/128 dev ${VRF}`,
+      );
     } else if (this.chance(0.5)) {
       const [network4, network6] = getServiceNetworks(side);
-      this.#ip(
+      this.#addIpCommands(
         node,
         `address add ${network4.replace('.0/', '.200/')} dev lo`,
         `route add local ${network6} dev lo`,
       );
     } else {
-      this.#ip(
+      this.#addIpCommands(
         node,
         'link add service up type dummy',
         `address add ${v4}/32 dev service`,
@@ -129,7 +133,7 @@ export class RandomLab {
     return node;
   }
 
-  #router(name) {
+  #addRouter(name) {
     // Each router hashes on ports with a different seed, so that the test flows cover all equal-cost paths.
     const hashing = ['ipv4', 'ipv6'].flatMap((family) => [
       [`net.${family}.fib_multipath_hash_fields`, String(0x37)],
@@ -147,12 +151,12 @@ export class RandomLab {
       'net.ipv4.fib_multipath_hash_seed': String(1 + Math.floor(uniform(this.#random) * 1e9)),
       ...Object.fromEntries([...hashing, ...linkDown]),
     };
-    const node = this.#node(name, { sysctls });
-    this.#maybeVrf(node, 0.35);
+    const node = this.#addNode(name, { sysctls });
+    this.#maybeAddVrf(node, 0.35);
     return node;
   }
 
-  #route(node, side, gateways, metric = 10) {
+  #addRoutes(node, side, gateways, metric = 10) {
     const localDevice = (gateway) => gateway.peer.device;
     const prefixes = getServiceNetworks(side);
     const texts = prefixes.map((prefix, family) => {
@@ -163,13 +167,13 @@ export class RandomLab {
       return `${prefix} ${this.tableOf(node)} metric ${metric} ${path}`;
     });
     this.routes.push({ node, side, texts });
-    this.#ip(node, ...texts.map((text) => `route add ${text}`));
+    this.#addIpCommands(node, ...texts.map((text) => `route add ${text}`));
   }
 
-  #segment(a, b) {
+  #addSegment(a, b) {
     const number = this.segments.length + 1;
     const segment = { number, links: [], switches: [], kind: '' };
-    let devices = this.#underlay(segment, a, b);
+    let devices = this.#addUnderlay(segment, a, b);
     const overlay =
       segment.kind === 'vlan-filtering'
         ? 'none'
@@ -181,7 +185,9 @@ export class RandomLab {
             'macvlan',
             'vxlan',
           ]);
-    devices = [a, b].map((node, side) => this.#stack(node, devices[side], overlay, number, side));
+    devices = [a, b].map((node, side) =>
+      this.#addOverlay(node, devices[side], overlay, number, side),
+    );
     segment.kind += overlay === 'none' ? '' : `+${overlay}`;
     segment.ends = [a, b].map((node, side) => {
       const [device, addresses] = [
@@ -189,8 +195,9 @@ export class RandomLab {
         [`10.0.${number}.${side + 1}`, `fd00:${number}::${side + 1}`],
       ];
       const isLeaking = this.leaks.has(node) && this.hosts.includes(a);
-      if (this.vrfs.has(node) && !isLeaking) this.#ip(node, `link set ${device} master ${VRF}`);
-      this.#ip(
+      if (this.vrfs.has(node) && !isLeaking)
+        this.#addIpCommands(node, `link set ${device} master ${VRF}`);
+      this.#addIpCommands(
         node,
         `address add ${addresses[0]}/24 dev ${device}`,
         `address add ${addresses[1]}/64 dev ${device} nodad`,
@@ -203,10 +210,10 @@ export class RandomLab {
   }
 
   /** Returns the interfaces of both nodes. */
-  #underlay(segment, a, b) {
-    const wire = (from, to) => {
+  #addUnderlay(segment, a, b) {
+    const addLink = (from, to) => {
       const devices = [from, to].map(
-        (node) => `eth${(this.#ports[node] = (this.#ports[node] ?? 0) + 1)}`,
+        (node) => `eth${(this.#portCounts[node] = (this.#portCounts[node] ?? 0) + 1)}`,
       );
       const endpoints = [`${from}:${devices[0]}`, `${to}:${devices[1]}`];
       const name = `s${this.seed}-l${this.links.length}`;
@@ -214,20 +221,20 @@ export class RandomLab {
       segment.links.push({ name, endpoints });
       return devices;
     };
-    const newSwitch = (env = {}) => {
-      const node = this.#node(`sw${segment.number}-${segment.switches.length}`, {
+    const addSwitch = (env = {}) => {
+      const node = this.#addNode(`sw${segment.number}-${segment.switches.length}`, {
         image: 'chaos/bridge',
         env,
       });
       segment.switches.push(node);
       return node;
     };
-    const bond = (node, members, mode) => {
+    const addBond = (node, members, mode) => {
       const name = `bond${segment.number}`;
-      this.#ip(node, `link add ${name} type bond ${BONDS[mode]}`);
+      this.#addIpCommands(node, `link add ${name} type bond ${BOND_OPTIONS[mode]}`);
       for (const member of members)
-        this.#ip(node, `link set ${member} down`, `link set ${member} master ${name}`);
-      this.#ip(node, `link set ${name} up`);
+        this.#addIpCommands(node, `link set ${member} down`, `link set ${member} master ${name}`);
+      this.#addIpCommands(node, `link set ${name} up`);
       return name;
     };
     segment.kind = this.pick([
@@ -242,47 +249,47 @@ export class RandomLab {
       'bond',
       'bond-to-switch',
     ]);
-    if (segment.kind === 'direct') return wire(a, b);
+    if (segment.kind === 'direct') return addLink(a, b);
     if (segment.kind === 'bond') {
-      const picked = this.pick(['active-backup', ...Object.keys(BONDS)]);
+      const picked = this.pick(['active-backup', ...Object.keys(BOND_OPTIONS)]);
       // Round-robin sends a broadcast bond's two copies over different members, which would hide a failed member.
       const conflict = { broadcast: 'round-robin', 'round-robin': 'broadcast' }[picked];
       const mode = this.segments.some(({ kind }) => kind.startsWith(`bond:${conflict}`))
         ? 'xor'
         : picked;
       segment.kind = `bond:${mode}`;
-      const wires = [wire(a, b), wire(a, b)];
+      const wires = [addLink(a, b), addLink(a, b)];
       return [a, b].map((node, side) =>
-        bond(
+        addBond(
           node,
           wires.map((each) => each[side]),
           mode,
         ),
       );
     }
-    const first = newSwitch(segment.kind === 'stp' ? STP : {});
+    const first = addSwitch(segment.kind === 'stp' ? STP_ENV : {});
     if (segment.kind === 'stp') {
-      const second = newSwitch(STP);
-      wire(first, second);
-      wire(first, second);
-      return [wire(a, first)[0], wire(b, second)[0]];
+      const second = addSwitch(STP_ENV);
+      addLink(first, second);
+      addLink(first, second);
+      return [addLink(a, first)[0], addLink(b, second)[0]];
     }
-    const [[deviceA, portA], [deviceB, portB]] = [wire(a, first), wire(b, first)];
+    const [[deviceA, portA], [deviceB, portB]] = [addLink(a, first), addLink(b, first)];
     if (segment.kind === 'switch') return [deviceA, deviceB];
     if (segment.kind === 'bond-to-switch')
-      return [bond(a, [deviceA, wire(a, first)[0]], 'active-backup'), deviceB];
+      return [addBond(a, [deviceA, addLink(a, first)[0]], 'active-backup'), deviceB];
     // A trunk port for the first node and an access port for the second.
-    this.#ip(first, 'link set br0 type bridge vlan_filtering 1');
+    this.#addIpCommands(first, 'link set br0 type bridge vlan_filtering 1');
     this.nodes[first].exec.push(
       `bridge vlan add dev ${portA} vid 29-31`,
       `bridge vlan add dev ${portB} vid 30 pvid untagged`,
     );
     segment.trunk = portA;
-    this.#ip(a, `link add v${segment.number} link ${deviceA} up type vlan id 30`);
+    this.#addIpCommands(a, `link add v${segment.number} link ${deviceA} up type vlan id 30`);
     return [`v${segment.number}`, deviceB];
   }
 
-  #stack(node, lower, kind, number, side) {
+  #addOverlay(node, lower, kind, number, side) {
     const name = `top${number}`;
     const lines = {
       none: [],
@@ -297,12 +304,12 @@ export class RandomLab {
         `link add ${name} up type vxlan id ${number} remote 10.1.${number}.${2 - side} dstport 4789`,
       ],
     }[kind];
-    this.#ip(node, ...lines);
+    this.#addIpCommands(node, ...lines);
     return kind === 'none' ? lower : name;
   }
 }
 
 export function getServiceNetworks(side) {
-  const [v4, v6] = SERVICES[side];
+  const [v4, v6] = SERVICE_ADDRESSES[side];
   return [v4.replace(/1$/u, '0/24'), v6.replace(/1$/u, '/64')];
 }

@@ -40,7 +40,7 @@ async function runRunner() {
   const { startWatchdog } = await load('runner/engine/start-watchdog');
   const { ActiveRunRegistry } = await load('undo/active-runs');
   const { dieWithParent } = await load('linux/process/die-with-parent');
-  const watchdog = await startWatchdog({ runDirectory, runs: new ActiveRunRegistry(registry) });
+  const watchdog = await startWatchdog({ runDirectory, registry: new ActiveRunRegistry(registry) });
   const rest = process.argv.slice(3);
   const [program, ...argv] = dieWithParent([
     process.execPath,
@@ -50,7 +50,7 @@ async function runRunner() {
   ]);
   const stdio = ['pipe', 'inherit', 'inherit'];
   const engine = spawn(program, argv, { detached: true, stdio });
-  watchdog.engineStarted(engine.pid);
+  watchdog.registerEngine(engine.pid);
   console.log(JSON.stringify({ runner: process.pid, engine: engine.pid, watchdog: watchdog.pid }));
   await once(engine, 'exit');
   const { failures } = await watchdog.end();

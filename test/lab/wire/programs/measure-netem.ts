@@ -42,7 +42,7 @@ class NetemPath {
   readonly #device: number;
   readonly #out: number;
   readonly #in: number;
-  readonly #receiver = new DatagramReceiver({ batch: 64, dataBytes: 256, nameBytes: 20 });
+  readonly #receiver = new DatagramReceiver({ batchSize: 64, dataBytes: 256, addressBytes: 20 });
   readonly #sentNs: number[] = [];
   readonly #arrivals: Arrival[] = [];
   readonly #clock = Buffer.alloc(16);
@@ -60,8 +60,8 @@ class NetemPath {
     this.#socket.request([addQdisc(this.#location, { kind: 'netem', options })]);
   }
 
-  get #location(): { device: number; handle: number; parent: number } {
-    return { device: this.#device, handle: classId(1, 0), parent: TC_ROOT };
+  get #location(): { ifindex: number; handle: number; parent: number } {
+    return { ifindex: this.#device, handle: classId(1, 0), parent: TC_ROOT };
   }
 
   impair(...impairments: readonly Impairment[]): void {

@@ -16,7 +16,7 @@ const DELAY = 20e6;
 const JITTERED: Impairment = { delayNs: DELAY, jitterNs: 5e6, distribution: 'normal' };
 
 const lab = await LinkLab.start({ sendAhead: true });
-await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
 lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
 lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
 lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? '', 'dev', 'eth1');

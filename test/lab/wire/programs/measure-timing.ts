@@ -19,7 +19,7 @@ const impair = (impairment: Impairment, match: FrameClass = {}, fault = 'f'): De
 const JITTERED: Impairment = { delayNs: 20e6, jitterNs: 5e6, distribution: 'normal' };
 
 const lab = await LinkLab.start({ sendAhead: true });
-await lab.linkNamespace.addWires([lab.spec('l1', 'n1', 'n2')]);
+await lab.linkNamespace.addWires([lab.buildWireSpec('l1', 'n1', 'n2')]);
 lab.ip('n1', 'addr', 'add', '10.0.0.1/24', 'dev', 'eth1');
 lab.ip('n2', 'addr', 'add', '10.0.0.2/24', 'dev', 'eth1');
 lab.ip('n1', 'neigh', 'replace', '10.0.0.2', 'lladdr', lab.link('n2')?.mac ?? '', 'dev', 'eth1');
@@ -59,7 +59,7 @@ async function stream(name: string, { effects, ...options }: StreamCase): Promis
   }); // prettier-ignore
   await sleep(seconds * 1000);
   lab.linkNamespace.stopStream(name);
-  await lab.until(`the end of ${name}`, (report) =>
+  await lab.waitForReport(`the end of ${name}`, (report) =>
     report.type === 'stream' && report.id === name && report.isLast ? true : undefined,
   );
   await lab.applyBoundary(`${name} healed`, []);

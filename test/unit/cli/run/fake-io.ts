@@ -10,7 +10,7 @@ export interface FakeIo {
 }
 
 /** @param size the terminal size, or undefined for no terminal */
-export function fakeIo(size?: { columns: number; rows: number }, env = {}): FakeIo {
+export function createFakeIo(size?: { columns: number; rows: number }, env = {}): FakeIo {
   let output = '';
   const write = (text: string | Uint8Array): boolean => {
     output += String(text);
@@ -29,7 +29,7 @@ export function fakeIo(size?: { columns: number; rows: number }, env = {}): Fake
 function renderScreen(output: string): readonly string[] {
   const lines = [''];
   let [row, column] = [0, 0];
-  for (const [, code, count, verb, text] of output.matchAll(/(\u001b\[([\d?;]*)([A-Za-z]))|([^\u001b])/gu)) {
+  for (const [, code, count, command, text] of output.matchAll(/(\u001b\[([\d?;]*)([A-Za-z]))|([^\u001b])/gu)) {
     const n = Number(count === '' ? 1 : count);
     if (code === undefined) {
       if (text === '\n') [row, column] = [row + 1, 0];
@@ -39,10 +39,10 @@ function renderScreen(output: string): readonly string[] {
         column += 1;
       }
       lines[row] ??= '';
-    } else if (verb === 'A') row = Math.max(0, row - n);
-    else if (verb === 'B') row += n;
-    else if (verb === 'G') column = n - 1;
-    else if (verb === 'K') lines[row] = count === '2' ? '' : (lines[row] ?? '').slice(0, column);
+    } else if (command === 'A') row = Math.max(0, row - n);
+    else if (command === 'B') row += n;
+    else if (command === 'G') column = n - 1;
+    else if (command === 'K') lines[row] = count === '2' ? '' : (lines[row] ?? '').slice(0, column);
   }
   return lines.map((line) => line.trimEnd());
 } // prettier-ignore

@@ -44,12 +44,12 @@ const bursts = fault(
 
 /** Formats each boundary as its time, its desired states and its changes. */
 function summarize(steps: PlacedStep[], seed = 1): string[] {
-  return computeBoundaries(steps, seed).map(({ atNs, effects, changes, nodeChanges }) =>
+  return computeBoundaries(steps, seed).map(({ atNs, effects, stepChanges, nodeChanges }) =>
     [
       `${String(atNs / 1e9)}s`,
       effects.map((desired) => `${desired.fault}=${desired.kind}`).join('+') || '-',
-      ...changes.map((change) => `${change.step}.${change.edge}`),
-      ...nodeChanges.map((change) => `${change.id}:${change.on ? 'inject' : 'heal'}`),
+      ...stepChanges.map((change) => `${change.step}.${change.edge}`),
+      ...nodeChanges.map((change) => `${change.faultName}:${change.on ? 'inject' : 'heal'}`),
     ].join(' '),
   );
 }
@@ -115,7 +115,7 @@ describe('computeBoundaries', () => {
     const boundaries = computeBoundaries([step('bursts', 0, 60, [bursts])], 1);
     const inner = boundaries.slice(1, -1);
     assert.ok(inner.length > 100);
-    assert.ok(inner.every(({ changes }) => changes.length === 0));
+    assert.ok(inner.every(({ stepChanges }) => stepChanges.length === 0));
     for (const { effects } of inner) {
       assert.deepEqual(effects.map(({ kind }) => kind).sort(), [
         'drop',

@@ -18,7 +18,7 @@ describe('warmUpDesiredStates', () => {
       (effects, k): TimelineBoundary => ({
         atNs: k,
         effects,
-        changes: [],
+        stepChanges: [],
         nodeChanges: [],
       }),
     );

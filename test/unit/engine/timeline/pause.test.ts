@@ -5,7 +5,7 @@ import { toPlannedNs, shiftByPause, toActualNs } from '../../../../src/engine/ti
 const boundary = (atNs: number): TimelineBoundary => ({
   atNs,
   effects: [],
-  changes: [],
+  stepChanges: [],
   nodeChanges: [],
 });
 const times = (...boundaries: readonly (readonly TimelineBoundary[])[]): readonly number[] =>
@@ -13,12 +13,12 @@ const times = (...boundaries: readonly (readonly TimelineBoundary[])[]): readonl
 
 describe('timeline pause', () => {
   it('blocks later items during the pause, and then delays them by its length', () => {
-    const ongoing = { fromNs: 10, byNs: null };
+    const ongoing = { fromNs: 10, durationNs: null };
     assert.deepEqual(
       times(shiftByPause(boundary(9), ongoing), shiftByPause(boundary(10), ongoing)),
       [9],
     );
-    const resumed = { fromNs: 10, byNs: 5 };
+    const resumed = { fromNs: 10, durationNs: 5 };
     assert.deepEqual(
       times(shiftByPause(boundary(9), resumed), shiftByPause(boundary(10), resumed)),
       [9, 15],
@@ -27,7 +27,7 @@ describe('timeline pause', () => {
   });
 
   it('converts actual times back to planned times', () => {
-    const resumed = { fromNs: 10, byNs: 5 };
+    const resumed = { fromNs: 10, durationNs: 5 };
     for (const atNs of [0, 9, 10, 11, 20]) {
       assert.equal(toPlannedNs(toActualNs(atNs, resumed), resumed), atNs);
     }

@@ -28,12 +28,12 @@ const when = (armed = edge('ready', 'start'), atMostS = 60): PlannedStart => ({
 
 const defaultInputs: StepPlacementInputs = {
   nowNs: 0,
-  triggerNs: () => undefined,
-  earlyEndNs: () => undefined,
+  getTriggerTimeNs: () => undefined,
+  getEarlyEndNs: () => undefined,
   faults: ({ faults }) => ({ faults }),
   stop: null,
-  started: new Map(),
-  ended: new Map(),
+  startTimesNs: new Map(),
+  endTimesNs: new Map(),
   skipped: new Map(),
 };
 
@@ -60,7 +60,7 @@ describe('placeSteps', () => {
       step('b', 0, 1, { starts: edge('a', 'end', 3) }),
     ];
     assert.deepEqual(summarize(steps), ['a waits until 60', 'b waits until 60']);
-    assert.deepEqual(summarize(steps, { triggerNs: () => 7 * S }), ['a 7..9', 'b 12..13']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 7 * S }), ['a 7..9', 'b 12..13']);
   });
 
   it('skips a step and its followers, with reasons, when the trigger times out', () => {
@@ -70,7 +70,7 @@ describe('placeSteps', () => {
       step('c', 0, 1, { starts: when(edge('b', 'start')) }),
     ];
     assert.deepEqual(summarize(steps, { nowNs: 30 * S })[0], 'a waits until 30');
-    assert.deepEqual(summarize(steps, { nowNs: 30 * S + 1, triggerNs: () => 31 * S }), [
+    assert.deepEqual(summarize(steps, { nowNs: 30 * S + 1, getTriggerTimeNs: () => 31 * S }), [
       'a: its trigger did not fire in time',
       "b: it follows 'a', which was not injected",
       "c: it follows 'b', which was not injected",
@@ -84,7 +84,7 @@ describe('placeSteps', () => {
       step('b', 0, 1, { starts: when(edge('a', 'end')) }),
     ];
     summarize(steps, {
-      triggerNs: ({ id }, armedNs) => {
+      getTriggerTimeNs: ({ id }, armedNs) => {
         armedTimes.push(armedNs / S);
         return id === 'a' ? 7 * S : undefined;
       },
@@ -97,7 +97,10 @@ describe('placeSteps', () => {
       step('a[1]', 0, 2, { starts: when() }),
       step('a[2]', 5, 7, { starts: edge('a[1]', 'start') }),
     ];
-    assert.deepEqual(summarize(steps, { triggerNs: () => 10 * S }), ['a[1] 10..12', 'a[2] 15..17']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: () => 10 * S }), [
+      'a[1] 10..12',
+      'a[2] 15..17',
+    ]);
   });
 
   it("shifts the periods of a flap, and truncates them at an early end", () => {
@@ -105,9 +108,9 @@ describe('placeSteps', () => {
     const ends = { type: 'condition', conditions: [], holdNs: 0 } as const;
     const steps = [step('a', 0, 10, { starts: when(), ends, active })];
     const fires = () => 50 * S;
-    assert.deepEqual(summarize(steps, { triggerNs: fires }), ['a 50..60 (50..52 54..56 58..60)']);
-    assert.deepEqual(summarize(steps, { triggerNs: fires, earlyEndNs: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
-    assert.deepEqual(summarize(steps, { triggerNs: fires, earlyEndNs: () => 53 * S }), ['a 50..53 (50..52)']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires }), ['a 50..60 (50..52 54..56 58..60)']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires, getEarlyEndNs: () => 55 * S }), ['a 50..55 (50..52 54..55)']);
+    assert.deepEqual(summarize(steps, { getTriggerTimeNs: fires, getEarlyEndNs: () => 53 * S }), ['a 50..53 (50..52)']);
   }); // prettier-ignore
 
   it('ends a step with another step, or when that step is skipped', () => {
@@ -116,7 +119,7 @@ describe('placeSteps', () => {
       step('a', 0, 2, { starts: when(undefined, 40) }),
     ];
     assert.equal(summarize(steps)[0], 'bg 5..90');
-    assert.equal(summarize(steps, { triggerNs: () => 7 * S })[0], 'bg 5..10');
+    assert.equal(summarize(steps, { getTriggerTimeNs: () => 7 * S })[0], 'bg 5..10');
     assert.equal(summarize(steps, { nowNs: 41 * S })[0], 'bg 5..41');
     const skipped = new Map([['a', { reason: 'x', atNs: 41 * S }]]);
     assert.equal(summarize(steps, { nowNs: 60 * S, skipped })[0], 'bg 5..41');
@@ -129,16 +132,20 @@ describe('placeSteps', () => {
     ];
     const started = new Map([['a', 3 * S]]);
     const ended = new Map([['a', 4 * S]]);
-    assert.deepEqual(summarize(steps, { triggerNs: () => 50 * S, started, ended }), [
-      'a 3..4',
-      'b 4..5',
-    ]);
+    assert.deepEqual(
+      summarize(steps, {
+        getTriggerTimeNs: () => 50 * S,
+        startTimesNs: started,
+        endTimesNs: ended,
+      }),
+      ['a 3..4', 'b 4..5'],
+    );
   });
 
   it("ends or skips all steps from a guard stop on", () => {
     const stop = { atNs: 6 * S, guard: 'g', hasTripped: true };
     const steps = [step('a', 1, 2), step('b', 5, 9), step('c', 7, 8), step('d', 0, 1, { starts: when() })];
     const started = new Map([['a', S], ['b', 5 * S]]);
-    assert.deepEqual(summarize(steps, { stop, started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
+    assert.deepEqual(summarize(steps, { stop, startTimesNs: started }), ['a 1..2', 'b 5..6', "c: guard 'g' stopped the timeline", "d: guard 'g' stopped the timeline"]);
   }); // prettier-ignore
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ReactionMonitor } from '../../../../src/engine/timeline/reaction-monitor.ts';
-import { bpdu, lab, S } from '../../observe/two-site-lab.ts';
+import { createBpduFrame, lab, S } from '../../observe/two-site-lab.ts';
 
 describe('ReactionMonitor', () => {
   const activePeriod = { fromNs: 10 * S, toNs: 16 * S };
@@ -12,7 +12,7 @@ describe('ReactionMonitor', () => {
     const fault = { kind: 'topology-change', params: {}, target: toTarget(), live };
     const monitor = new ReactionMonitor();
     await monitor.prepare({ steps: [{ id: 'step', faults: [fault] }], topology: lab });
-    monitor.onFrame(bpdu(12, { topologyChangeAck: true }));
+    monitor.onFrame(createBpduFrame(12, { topologyChangeAck: true }));
     assert.deepEqual(monitor.measure('step', at, activePeriod), { seen: 1, hit: 1 });
   });
 

@@ -47,7 +47,7 @@ function set(
   atS: number,
 ): void {
   signals.set(typeof value === 'string' ? 'x.name' : 'x.n', value, atS * S);
-  tracker.settle(atS * S);
+  tracker.updateFromSignals(atS * S);
 }
 
 function startStep(tracker: StepTracker, id: string, nowS: number): boolean {
@@ -67,8 +67,8 @@ describe('StepTracker', () => {
     assert.deepEqual(formatPlacement(live, 4), ['a 1..9', 'b 8..9']);
     set(signals, live, 2, 6);
     assert.deepEqual(formatPlacement(live, 6), ['a 1..8', 'b 8..9']);
-    assert.equal(live.trippedAt('a', 8 * S)?.text, 'x.n > 1');
-    assert.equal(live.trippedAt('a', 7 * S), undefined);
+    assert.equal(live.checkGuardTrip('a', 8 * S)?.conditionText, 'x.n > 1');
+    assert.equal(live.checkGuardTrip('a', 7 * S), undefined);
   });
 
   it('holds back steps while a guard may stop the timeline, and releases them if it does not', () => {
@@ -81,7 +81,7 @@ describe('StepTracker', () => {
     assert.deepEqual(formatPlacement(live, 4), ['a 1..9', 'b 4..7', 'c 6..7']);
     set(signals, live, 2, 5);
     startStep(live, 'b', 5);
-    assert.ok(live.trippedAt('a', 7 * S));
+    assert.ok(live.checkGuardTrip('a', 7 * S));
     live.markEnded('a', 7 * S);
     assert.deepEqual(formatPlacement(live, 7.1), ['a 1..7', 'b 4..7', 'c 6..7']);
   });
@@ -104,7 +104,7 @@ describe('StepTracker', () => {
     set(signals, live, 2, 0);
     assert.deepEqual(formatPlacement(live, 0), ['a 1..1.000001', 'b waiting']);
     startStep(live, 'a', 1);
-    assert.ok(live.trippedAt('a', 1 * S + 1000));
+    assert.ok(live.checkGuardTrip('a', 1 * S + 1000));
     live.markEnded('a', 1 * S + 1000);
     assert.deepEqual(formatPlacement(live, 2), ['a 1..1.000001', 'b skipped']);
   });
@@ -115,7 +115,7 @@ describe('StepTracker', () => {
     startStep(live, 'a', 1);
     startStep(live, 'b', 4);
     set(signals, live, 2, 5);
-    live.trippedAt('a', 7 * S);
+    live.checkGuardTrip('a', 7 * S);
     live.markEnded('a', 7 * S);
     assert.deepEqual(formatPlacement(live, 7), ['a 1..7', 'b 4..7', 'c skipped']);
   });

@@ -21,7 +21,11 @@ describe('readTraceCsv', () => {
       { atNs: 1.5e9, delayNs: 40.25e6, jitterNs: 0, lossRatio: 1, rateBitPerSec: 250e3 },
     ];
     for (const end of ['\n', '\r\n', '\r']) {
-      assert.deepEqual(readTraceCsv(`${text.join(end)}${end}`), { rows, problems: [], unused: [] });
+      assert.deepEqual(readTraceCsv(`${text.join(end)}${end}`), {
+        rows,
+        problems: [],
+        ignoredColumns: [],
+      });
     }
     assert.deepEqual(readTraceCsv(`\uFEFF${text.join('\n')}`).rows, rows);
   });
@@ -97,11 +101,11 @@ describe('readTraceCsv', () => {
   }
 
   it('ignores unknown columns and lists them', () => {
-    const { rows, unused } = readTraceCsv(
+    const { rows, ignoredColumns } = readTraceCsv(
       'time in s,loss in %,Remarks,RSRP in dBm\n0,1,"a, b",-90\n',
     );
     assert.deepEqual(rows, [{ atNs: 0, lossRatio: 0.01 }]);
-    assert.deepEqual(unused, ['Remarks', 'RSRP in dBm']);
+    assert.deepEqual(ignoredColumns, ['Remarks', 'RSRP in dBm']);
   });
 
   const invalidCases: readonly [label: string, text: string, ...patterns: RegExp[]][] = [

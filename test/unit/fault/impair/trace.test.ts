@@ -71,10 +71,10 @@ describe('impair with a trace', () => {
     const faults = [{ kind: 'impair', params, target: { directions, endpoints: [] } }];
     const boundaries = computeBoundaries([{ ...step, faults }], 1);
     assert.deepEqual(
-      boundaries.map(({ atNs, effects, changes }) => [
+      boundaries.map(({ atNs, effects, stepChanges }) => [
         atNs / 1e9,
         effects.length,
-        changes.map(({ edge, row }) => `${edge}${row === undefined ? '' : ` ${String(row)}`}`),
+        stepChanges.map(({ edge, row }) => `${edge}${row === undefined ? '' : ` ${String(row)}`}`),
       ]),
       [
         [2, 2, ['start', 'on', 'row 1']],

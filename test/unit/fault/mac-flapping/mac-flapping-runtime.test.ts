@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { linkObservation, S } from '../../observe/two-site-lab.ts';
+import { createLinkObservation, S } from '../../observe/two-site-lab.ts';
 import { createReactionFixture, createNeighborLab } from '../reaction-fixture.ts';
 
 describe('mac-flapping verification', () => {
@@ -13,7 +13,7 @@ describe('mac-flapping verification', () => {
     const updates = { 'sw-b': [] };
     let nowNs = 9 * S;
     monitor.onReady(createNeighborLab(updates), () => nowNs);
-    const port = { type: 'link', ...linkObservation(1, 'sw-b:eth2'), lower: 0 };
+    const port = { type: 'link', ...createLinkObservation(1, 'sw-b:eth2'), lower: 0 };
     monitor.onReport({ ...port, ifindex: 2 });
     for (const each of entries) {
       updates['sw-b'].push(each);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { addressObservation, frame, lab } from '../../observe/two-site-lab.ts';
+import { createAddressObservation, createFrame, lab } from '../../observe/two-site-lab.ts';
 import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('rogue-vrrp verification', () => {
@@ -10,10 +10,10 @@ describe('rogue-vrrp verification', () => {
   });
   const withMaster = async (priority = 150) => {
     const fixture = await createReactionFixture('rogue-vrrp', params);
-    fixture.monitor.onFrame(frame(1, ['fw-a~sw-a', 'a>b', 'in'], advert(priority)));
+    fixture.monitor.onFrame(createFrame(1, ['fw-a~sw-a', 'a>b', 'in'], advert(priority)));
     fixture.monitor.onReport({
       type: 'address',
-      ...addressObservation(1, 'fw-a:eth1', '10.0.0.1/24'),
+      ...createAddressObservation(1, 'fw-a:eth1', '10.0.0.1/24'),
     });
     return fixture;
   };
@@ -21,7 +21,7 @@ describe('rogue-vrrp verification', () => {
   it('requires the master to release the address, not just to fall silent', async () => {
     const { monitor, measure } = await withMaster();
     assert.deepEqual(measure(), { seen: 1, hit: 0 });
-    const released = addressObservation(10.1, 'fw-a:eth1', '10.0.0.1/24', false);
+    const released = createAddressObservation(10.1, 'fw-a:eth1', '10.0.0.1/24', false);
     monitor.onReport({ type: 'address', ...released });
     assert.deepEqual(measure(), { seen: 1, hit: 1 });
   });
@@ -30,7 +30,7 @@ describe('rogue-vrrp verification', () => {
     const noReceiver = { seen: 0, hit: 0 };
     const elsewhere = await createReactionFixture('rogue-vrrp', params);
     assert.deepEqual(elsewhere.measure(), noReceiver);
-    elsewhere.monitor.onFrame(frame(1, ['core', 'a>b', 'in'], advert(255)));
+    elsewhere.monitor.onFrame(createFrame(1, ['core', 'a>b', 'in'], advert(255)));
     assert.deepEqual(elsewhere.measure(), noReceiver);
     const attached = await createReactionFixture('rogue-vrrp', params, undefined, {
       ...lab,
@@ -39,7 +39,9 @@ describe('rogue-vrrp verification', () => {
     assert.equal(attached.measure(), null);
     // A router with equal priority on another LAN does not affect the result.
     const both = await withMaster();
-    both.monitor.onFrame(frame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }));
+    both.monitor.onFrame(
+      createFrame(2, ['core', 'a>b', 'in'], { ...advert(255), source: '10.9.9.9' }),
+    );
     assert.deepEqual(both.measure(), { seen: 1, hit: 0 });
   });
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { linkObservation } from '../../observe/two-site-lab.ts';
+import { createLinkObservation } from '../../observe/two-site-lab.ts';
 import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('storm verification', () => {
   const port = (tS, portState) => ({
     type: 'link',
-    ...linkObservation(tS, 'sw-b:eth2', { portState }),
+    ...createLinkObservation(tS, 'sw-b:eth2', { portState }),
   });
 
   it('reports no reaction if spanning tree blocked the port throughout', async () => {

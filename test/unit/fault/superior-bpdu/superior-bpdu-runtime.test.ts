@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { bpdu } from '../../observe/two-site-lab.ts';
+import { createBpduFrame } from '../../observe/two-site-lab.ts';
 import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('superior-bpdu verification', () => {
@@ -7,15 +7,15 @@ describe('superior-bpdu verification', () => {
 
   it('reports no receiver if only the rogue runs spanning tree', async () => {
     const { monitor, measure } = await createReactionFixture('superior-bpdu', params);
-    monitor.onFrame(bpdu(11, { bridgeId: '0000.02ca06000001' }));
+    monitor.onFrame(createBpduFrame(11, { bridgeId: '0000.02ca06000001' }));
     assert.deepEqual(measure(), { seen: 0, hit: 0 });
   });
 
   it('detects the new root port by its silence', async () => {
     const { monitor, measure } = await createReactionFixture('superior-bpdu', params);
-    monitor.onFrame(bpdu(9.8));
+    monitor.onFrame(createBpduFrame(9.8));
     assert.deepEqual(measure(), { seen: 1, hit: 1 });
-    monitor.onFrame(bpdu(15.8));
+    monitor.onFrame(createBpduFrame(15.8));
     assert.deepEqual(measure(), { seen: 1, hit: 0 });
   });
 });

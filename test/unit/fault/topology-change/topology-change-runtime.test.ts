@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { bpdu } from '../../observe/two-site-lab.ts';
+import { createBpduFrame } from '../../observe/two-site-lab.ts';
 import { createReactionFixture } from '../reaction-fixture.ts';
 
 describe('topology-change verification', () => {
@@ -7,10 +7,10 @@ describe('topology-change verification', () => {
 
   it('detects the acknowledgment', async () => {
     const { monitor, measure } = await createReactionFixture('topology-change', params);
-    monitor.onFrame(bpdu(11));
+    monitor.onFrame(createBpduFrame(11));
     assert.deepEqual(measure(), { seen: 1, hit: 0 });
-    monitor.onFrame(bpdu(12, { topologyChangeAck: true }));
-    monitor.onFrame(bpdu(13));
+    monitor.onFrame(createBpduFrame(12, { topologyChangeAck: true }));
+    monitor.onFrame(createBpduFrame(13));
     assert.deepEqual(measure(), { seen: 1, hit: 1 });
     assert.equal(measure(11), null);
   });

@@ -19,9 +19,9 @@ export const anyString: fc.Arbitrary<string> = fc.oneof(
   { weight: 1, arbitrary: fc.string({ unit: 'grapheme', maxLength: 12 }) },
 );
 
-const key = anyString.filter((name) => name !== '__proto__');
+const anyKey = anyString.filter((name) => name !== '__proto__');
 
-const number = fc.oneof(fc.nat(70_000), fc.integer({ min: -5, max: 5 }));
+const anyNumber = fc.oneof(fc.nat(70_000), fc.integer({ min: -5, max: 5 }));
 
 const anyValue: fc.Arbitrary<DocumentValue> = fc.letrec<{ value: DocumentValue }>((tie) => ({
   value: fc.oneof(
@@ -32,7 +32,7 @@ const anyValue: fc.Arbitrary<DocumentValue> = fc.letrec<{ value: DocumentValue }
     fc.constantFrom('0', '7', '1.0', '0x1f', '1_000', '1e3', '.5', '.inf', '18446744073709551615')
       .map((n) => new NumberLiteral(n)),
     fc.array(tie('value'), { maxLength: 3 }),
-    fc.dictionary(key, tie('value'), { maxKeys: 3, noNullPrototype: true }),
+    fc.dictionary(anyKey, tie('value'), { maxKeys: 3, noNullPrototype: true }),
   ),
 })).value; // prettier-ignore
 
@@ -42,11 +42,11 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
     case 'text':
       return anyString;
     case 'integer':
-      return number;
+      return anyNumber;
     case 'unsigned':
       return fc.nat(255);
     case 'number':
-      return fc.oneof(number, fc.constantFrom(0.5, 1.25, 1e21, -1e-7));
+      return fc.oneof(anyNumber, fc.constantFrom(0.5, 1.25, 1e21, -1e-7));
     case 'flag':
       return fc.boolean();
     case 'duration':
@@ -54,12 +54,12 @@ export function arbitraryValue(shape: ValueShape): fc.Arbitrary<DocumentValue> {
     case 'any':
       return anyValue;
     case 'link':
-      return link;
+      return anyLink;
     default:
       if ('fields' in shape) return arbitraryRecord(shape.fields, 3);
       if ('list' in shape)
         return fc.array(arbitraryValue(getElementShape(shape)), { maxLength: 3 });
-      return fc.dictionary(key, arbitraryValue(getElementShape(shape)), {
+      return fc.dictionary(anyKey, arbitraryValue(getElementShape(shape)), {
         maxKeys: 3,
         noNullPrototype: true,
       });
@@ -85,7 +85,7 @@ function arbitraryRecord(
     );
 }
 
-const link: fc.Arbitrary<DocumentValue> = fc
+const anyLink: fc.Arbitrary<DocumentValue> = fc
   .constantFrom(...(Object.keys(linkTypes) as LinkType[]))
   .chain((type) => {
     const { type: _, ...fields } = linkTypes[type];
@@ -94,7 +94,7 @@ const link: fc.Arbitrary<DocumentValue> = fc
     );
   });
 
-const nodes = fc.dictionary(
+const anyNodeMap = fc.dictionary(
   fc.stringMatching(/^[a-zA-Z0-9][\w.-]{0,6}$/),
   arbitraryValue(nodeShape),
   {
@@ -108,7 +108,7 @@ export const anyLab: fc.Arbitrary<LabDocument> = fc
   .tuple(
     arbitraryRecord({ ...labFields, topology: 'any' }, 3),
     fc.record(
-      { defaults: arbitraryValue(nodeShape), kinds: nodes, groups: nodes, nodes, links: fc.array(link, { maxLength: 4 }) },
+      { defaults: arbitraryValue(nodeShape), kinds: anyNodeMap, groups: anyNodeMap, nodes: anyNodeMap, links: fc.array(anyLink, { maxLength: 4 }) },
       { requiredKeys: ['nodes'], noNullPrototype: true },
     ),
   )

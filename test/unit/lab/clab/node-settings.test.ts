@@ -3,7 +3,7 @@ import { ChaosError } from '../../../../src/errors/chaos-error.ts';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
 import { parseByteSize } from '../../../../src/lab/clab/node-settings.ts';
 import {
-  settingsIgnoredBy,
+  getSettingsIgnoredBy,
   type NodeSettings,
   type Topology,
 } from '../../../../src/lab/topology.ts';
@@ -113,7 +113,7 @@ describe('node settings', () => {
   it('reports the ignored keys per driver', () => {
     const topology = read('    a: { memory: 1Gb, ports: ["80:80"], privileged: true }');
     const keys = (driver: string): readonly string[] =>
-      settingsIgnoredBy(topology, driver).map(({ key }) => key);
+      getSettingsIgnoredBy(topology, driver).map(({ key }) => key);
     assert.deepEqual(keys('netns'), ['memory', 'ports']);
     assert.deepEqual(keys('containerlab'), ['ports']);
   });

@@ -4,7 +4,7 @@ import { dump } from 'js-yaml';
 import { NumberLiteral } from '../../../../src/lab/clab/document.ts';
 import type { DocumentValue, LabDocument } from '../../../../src/lab/clab/document.ts';
 import { readDocument } from '../../../../src/lab/clab/read-topology.ts';
-import { writeDocument } from '../../../../src/lab/clab/write-document.ts';
+import { serializeLabDocument } from '../../../../src/lab/clab/write-document.ts';
 import { anyLab } from './lab-arbitraries.ts';
 
 const read = (text: string): LabDocument =>
@@ -14,7 +14,7 @@ describe('lab file round trip', () => {
   it('reads a written document back unchanged (2,000 topologies)', () => {
     fc.assert(
       fc.property(anyLab, (lab) => {
-        assert.deepEqual(read(writeDocument(lab)), lab);
+        assert.deepEqual(read(serializeLabDocument(lab)), lab);
       }),
       { numRuns: 2000, seed: 1 },
     );
@@ -33,7 +33,7 @@ describe('lab file round trip', () => {
         const document = tryRead(text);
         if (document !== undefined) {
           reads += 1;
-          assert.deepEqual(read(writeDocument(document)), document);
+          assert.deepEqual(read(serializeLabDocument(document)), document);
         }
       }),
       { numRuns: 500, seed: 2 },

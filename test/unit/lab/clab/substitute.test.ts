@@ -55,8 +55,8 @@ describe('substitute', () => {
   });
 
   it('reports the operators that containerlab silently drops', () => {
-    const { dropped } = substitute('a ${BAR%.*} ${BAR:-x} ${BAR:?why}', environment, 'f');
-    assert.deepEqual(dropped, [
+    const { droppedOperators } = substitute('a ${BAR%.*} ${BAR:-x} ${BAR:?why}', environment, 'f');
+    assert.deepEqual(droppedOperators, [
       { offset: 2, text: '${BAR%.*}' },
       { offset: 22, text: '${BAR:?why}' },
     ]);

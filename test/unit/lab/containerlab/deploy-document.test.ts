@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readDocument, readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import { writeDocument } from '../../../../src/lab/clab/write-document.ts';
+import { serializeLabDocument } from '../../../../src/lab/clab/write-document.ts';
 import { createDeployDocument } from '../../../../src/lab/containerlab/deploy-document.ts';
 
 const LAB = `
@@ -26,8 +26,8 @@ describe('createDeployDocument', () => {
   const topology = readTopology(LAB, 'pair.clab.yml', { environment: {}, directory: '/lab' });
   const document = createDeployDocument(topology, {
     name: 'chaos-pair',
-    run: 'a1b2',
-    bindSource: (node, index) => `/run/binds/${node}/${String(index)}`,
+    runId: 'a1b2',
+    getBindSource: (node, index) => `/run/binds/${node}/${String(index)}`,
   });
   const { nodes, links } = document['topology'] as unknown as {
     nodes: Record<string, Record<string, unknown>>;
@@ -73,7 +73,7 @@ describe('createDeployDocument', () => {
   });
 
   it('survives writing and reading', () => {
-    const text = writeDocument(document);
+    const text = serializeLabDocument(document);
     assert.match(text, /PRICE: "\$\$5"/);
     assert.deepEqual(readDocument(text, 'deploy.clab.yml', { environment: {} }), document);
   });

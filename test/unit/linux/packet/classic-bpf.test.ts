@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { BPF, assembleBpf } from '../../../../src/linux/packet/classic-bpf.ts';
 import { CONTROL_TRAFFIC_FILTER, SNAP_BYTES } from '../../../../src/linux/packet/packet-capture.ts';
-import { arp, bpdu, ether, ipv4, ipv6, ospf, tcp, udp } from '../../../lab/wire/frames.ts';
+import { arp, bpdu, ethernetFrame, ipv4, ipv6, ospf, tcp, udp } from '../../../lab/wire/frames.ts';
 
 /** Runs a program like the kernel's interpreter. A load beyond the frame returns 0. */
 function interpret(program: Buffer, frame: Buffer): number {
@@ -67,7 +67,7 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, taken: boolean])[
   ['other IPv6', ipv6(58, Buffer.alloc(24)), false],
   [
     'LLDP, whose address is close to the BPDU address',
-    ether('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)),
+    ethernetFrame('01:80:c2:00:00:0e', 0x88cc, Buffer.alloc(46)),
     false,
   ],
   ['a frame of 14 bytes', Buffer.alloc(14), false],

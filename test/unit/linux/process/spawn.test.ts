@@ -46,7 +46,7 @@ describe('collectCommandResult', () => {
     it(`kills ${name} of a command that times out`, async () => {
       const argv = ['sh', '-c', `${script}\nexec sleep 1000`];
       const stdio = ['pipe', 'pipe', 'pipe', 'pipe'];
-      const child = spawnInCurrentNamespaces({}, argv, { stdio, ownSession: true });
+      const child = spawnInCurrentNamespaces({}, argv, { stdio, newSession: true });
       // Start the timeout only after all processes are running.
       const [pid] = await once(child.stdio[3], 'data');
       const survivor = readProcess(Number(pid));
@@ -58,7 +58,7 @@ describe('collectCommandResult', () => {
 
   it('keeps the daemon of a command that has exited before its timeout', async () => {
     const argv = ['sh', '-c', 'sleep 1000 & echo $!'];
-    const child = spawnInCurrentNamespaces({}, argv, { ownSession: true });
+    const child = spawnInCurrentNamespaces({}, argv, { newSession: true });
     const { code, stdout } = await collectCommandResult(child, argv, { timeoutMs: 900 });
     assert.deepEqual([code, readProcess(Number(stdout))?.state], [0, 'S']);
     process.kill(Number(stdout), 'SIGKILL');

@@ -39,7 +39,7 @@ function attributesAsHex(body: Buffer, start: number, without: readonly number[]
   return Object.fromEntries(found.map(([type, payload]) => [type, payload.toString('hex')]));
 }
 
-const LOCATION = { device: 1001, handle: classId(1, 0), parent: TC_ROOT };
+const LOCATION = { ifindex: 1001, handle: classId(1, 0), parent: TC_ROOT };
 
 describe('rtnetlink requests, compared with iproute2', () => {
   it('creates a veth pair', () => {
@@ -87,7 +87,7 @@ describe('rtnetlink requests, compared with iproute2', () => {
   });
 
   it('adds pfifo and prio qdiscs', () => {
-    const fifo = { device: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
+    const fifo = { ifindex: 1001, handle: classId(0x20, 0), parent: classId(1, 1) };
     assert.deepEqual(
       roundTrip(addQdisc(fifo, packetFifo(1000))).body,
       decodeSingle(captured.packetFifo).body,
@@ -132,7 +132,7 @@ describe('rtnetlink messages from the kernel', () => {
     assert.deepEqual(decodeLink(decodeSingle(captured.portLink)), {
       index: 1000,
       removed: false,
-      fromBridge: false,
+      isFromBridge: false,
       name: 'eth1',
       adminUp: true,
       carrier: false,
@@ -146,16 +146,16 @@ describe('rtnetlink messages from the kernel', () => {
   it("decodes a bridge's message about its port", () => {
     const port = decodeLink(decodeSingle(captured.bridgePortAdded));
     assert.deepEqual(
-      [port.fromBridge, port.removed, port.name, port.master, port.portState],
+      [port.isFromBridge, port.removed, port.name, port.master, port.portState],
       [true, false, 'eth1', 2, 3],
     );
     const gone = decodeLink(decodeSingle(captured.bridgePortRemoved));
-    assert.deepEqual([gone.fromBridge, gone.removed, gone.index], [true, true, 1000]);
+    assert.deepEqual([gone.isFromBridge, gone.removed, gone.index], [true, true, 1000]);
   });
 
   it('decodes a link that is not a bridge port', () => {
     const link = decodeLink(decodeSingle(captured.freeLink));
-    assert.deepEqual([link.master, link.portState, link.fromBridge], [0, null, false]);
+    assert.deepEqual([link.master, link.portState, link.isFromBridge], [0, null, false]);
   });
 
   it('decodes addresses', () => {

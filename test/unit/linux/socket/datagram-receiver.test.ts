@@ -26,7 +26,7 @@ describe('DatagramReceiver', () => {
   it('receives a batch with lengths, data and timestamps', () => {
     const { send, receive } = openSocketPair();
     const clock = new TimestampConverter(0);
-    const receiver = new DatagramReceiver({ batch: 4, dataBytes: 16, nameBytes: 16 });
+    const receiver = new DatagramReceiver({ batchSize: 4, dataBytes: 16, addressBytes: 16 });
     const before = monotonicNs();
     for (let k = 0; k < 6; k++) libc.send(send, Buffer.from(`packet ${String(k)}`), 8, 0);
     assert.equal(receiver.receive(receive), 4);
@@ -38,7 +38,7 @@ describe('DatagramReceiver', () => {
         receiver.data.toString('utf8', at, at + receiver.length(k)),
         `packet ${String(k)}`,
       );
-      assert.equal(receiver.names.readUInt16LE(receiver.nameOffset(k)), AF_INET);
+      assert.equal(receiver.senderAddresses.readUInt16LE(receiver.senderAddressOffset(k)), AF_INET);
       const tNs = clock.toLabNs(receiver.control, receiver.timestampOffset(k));
       // Allow for the small error in synchronizing the two clocks.
       assert.ok(tNs > before - 1e5 && tNs < after + 1e5, `${String(before)} ${String(tNs)}`);
@@ -52,7 +52,7 @@ describe('DatagramReceiver', () => {
 
   it('truncates a long datagram', () => {
     const { send, receive } = openSocketPair();
-    const receiver = new DatagramReceiver({ batch: 2, dataBytes: 4, nameBytes: 0 });
+    const receiver = new DatagramReceiver({ batchSize: 2, dataBytes: 4, addressBytes: 0 });
     libc.send(send, Buffer.from('abcdefgh'), 8, 0);
     libc.send(send, Buffer.from('ij'), 2, 0);
     assert.equal(receiver.receive(receive), 2);

@@ -57,7 +57,7 @@ describe('Epoll', () => {
     assert.deepEqual(woken(), [once]);
     signalEventFd(other);
     assert.deepEqual(woken(), [other]);
-    epoll.change(once, EPOLL.IN + EPOLL.ONESHOT);
+    epoll.modify(once, EPOLL.IN + EPOLL.ONESHOT);
     assert.deepEqual(woken().sort(), [once, other].sort());
     for (const fd of [once, other]) libc.close(fd);
     epoll.close();

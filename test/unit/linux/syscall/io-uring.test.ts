@@ -76,7 +76,7 @@ describe('IoUring', () => {
     const waits = timespecs(times);
     const data = Buffer.from('0123456789');
     for (let k = 0; k < 5; k++) {
-      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.queueTimeout(Number(bufferAddress(waits)) + 16 * k, 100);
       ring.send(send, Number(bufferAddress(data)) + 2 * k, 2, 0, k);
     }
     ring.notify(other, 42);
@@ -86,7 +86,7 @@ describe('IoUring', () => {
     assert.deepEqual(notifications, [42]);
     assert.ok(monotonicNs() >= (times.at(-1) ?? 0), 'does not finish early');
     const ownCompletions: number[] = [];
-    ring.take(({ tag }) => ownCompletions.push(tag));
+    ring.drainCompletions(({ tag }) => ownCompletions.push(tag));
     assert.deepEqual(ownCompletions, [], 'successful requests produce no completion');
     const got: string[] = [];
     const buffer = Buffer.alloc(16);
@@ -109,7 +109,7 @@ describe('IoUring', () => {
     // This exceeds the maximum datagram size.
     const data = Buffer.alloc(70_000);
     for (const [k, length] of [1, data.length, 1].entries()) {
-      ring.waitUntil(Number(bufferAddress(waits)) + 16 * k, 100);
+      ring.queueTimeout(Number(bufferAddress(waits)) + 16 * k, 100);
       ring.send(send, Number(bufferAddress(data)), length, 0, k);
     }
     ring.notify(other, 1);
@@ -117,7 +117,7 @@ describe('IoUring', () => {
     const ends: number[] = [];
     while (ends.length === 0) other.wait(({ tag }) => ends.push(tag));
     const failed: (readonly [number, number])[] = [];
-    ring.take(({ tag, result }) => failed.push([tag, result]));
+    ring.drainCompletions(({ tag, result }) => failed.push([tag, result]));
     assert.deepEqual(failed, [[1, -EMSGSIZE]]);
     libc.close(send);
     libc.close(receive);

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { address, type AddressParams } from '../../../../src/observe/address/address.ts';
 import { AddressReducer } from '../../../../src/observe/address/address-reducer.ts';
-import { addressObservation, SignalRecorder, lab, linkObservation } from '../two-site-lab.ts';
+import {
+  createAddressObservation,
+  SignalRecorder,
+  lab,
+  createLinkObservation,
+} from '../two-site-lab.ts';
 
 const PAIR = { address: '10.0.0.100', nodes: ['fw-a', 'fw-b'] };
 
@@ -13,22 +18,22 @@ function start(params: AddressParams): { board: SignalRecorder; reducer: Address
 describe('AddressReducer', () => {
   it('leaves the totals unset until every node has reported', () => {
     const { board: recorder, reducer } = start(PAIR);
-    reducer.onAddress(addressObservation(1, 'fw-a:eth1', '10.0.0.100/24'));
+    reducer.onAddress(createAddressObservation(1, 'fw-a:eth1', '10.0.0.100/24'));
     assert.equal(recorder.get('vip.holds["fw-a"]'), true);
     assert.equal(recorder.get('vip.holders'), undefined);
-    reducer.onLink(linkObservation(2, 'fw-b:eth1'));
+    reducer.onLink(createLinkObservation(2, 'fw-b:eth1'));
     assert.equal(recorder.get('vip.holder'), 'fw-a');
   });
 
   it('reports two holders and no holder', () => {
     const { board: recorder, reducer } = start(PAIR);
-    reducer.onLink(linkObservation(1, 'fw-a:eth1'));
-    reducer.onLink(linkObservation(1, 'fw-b:eth1'));
-    reducer.onAddress(addressObservation(2, 'fw-a:eth1', '10.0.0.100/24'));
-    reducer.onAddress(addressObservation(3, 'fw-b:eth1', '10.0.0.100/32'));
-    reducer.onAddress(addressObservation(3, 'fw-b:eth1', '10.0.0.10/32'));
-    reducer.onAddress(addressObservation(4, 'fw-a:eth1', '10.0.0.100/24', false));
-    reducer.onLink(linkObservation(5, 'fw-b:eth1', { gone: true }));
+    reducer.onLink(createLinkObservation(1, 'fw-a:eth1'));
+    reducer.onLink(createLinkObservation(1, 'fw-b:eth1'));
+    reducer.onAddress(createAddressObservation(2, 'fw-a:eth1', '10.0.0.100/24'));
+    reducer.onAddress(createAddressObservation(3, 'fw-b:eth1', '10.0.0.100/32'));
+    reducer.onAddress(createAddressObservation(3, 'fw-b:eth1', '10.0.0.10/32'));
+    reducer.onAddress(createAddressObservation(4, 'fw-a:eth1', '10.0.0.100/24', false));
+    reducer.onLink(createLinkObservation(5, 'fw-b:eth1', { gone: true }));
     assert.deepEqual(recorder.history('vip.holders'), [[0, 1], [1, 2], [2, 3], [1, 4], [0, 5]]); // prettier-ignore
     assert.deepEqual(
       recorder.history('vip.holder').map(([holder]) => holder),
@@ -38,21 +43,22 @@ describe('AddressReducer', () => {
 
   it('does not count an interface without carrier', () => {
     const { board: recorder, reducer } = start({ ...PAIR, address: 'FD00:0::1' });
-    reducer.onLink(linkObservation(1, 'fw-a:eth1'));
-    reducer.onLink(linkObservation(1, 'fw-b:eth1'));
-    reducer.onAddress(addressObservation(2, 'fw-a:eth1', 'fd00::1/64'));
-    reducer.onLink(linkObservation(3, 'fw-a:eth1', { carrier: false }));
-    reducer.onLink(linkObservation(4, 'fw-a:eth1'));
+    reducer.onLink(createLinkObservation(1, 'fw-a:eth1'));
+    reducer.onLink(createLinkObservation(1, 'fw-b:eth1'));
+    reducer.onAddress(createAddressObservation(2, 'fw-a:eth1', 'fd00::1/64'));
+    reducer.onLink(createLinkObservation(3, 'fw-a:eth1', { carrier: false }));
+    reducer.onLink(createLinkObservation(4, 'fw-a:eth1'));
     assert.deepEqual(recorder.history('vip.holders'), [[0, 1], [1, 2], [0, 3], [1, 4]]); // prettier-ignore
   });
 
   describe('without a node list', () => {
     const setAddress = (reducer: AddressReducer, tS: number, end: string, present = true): void => {
-      reducer.onAddress(addressObservation(tS, end, '10.0.0.100/24', present));
+      reducer.onAddress(createAddressObservation(tS, end, '10.0.0.100/24', present));
     };
     const startWithAllNodes = (): ReturnType<typeof start> => {
       const started = start({ address: '10.0.0.100' });
-      for (const { name } of lab.nodes) started.reducer.onLink(linkObservation(0, `${name}:eth1`));
+      for (const { name } of lab.nodes)
+        started.reducer.onLink(createLinkObservation(0, `${name}:eth1`));
       return started;
     };
     const holders = (recorder: SignalRecorder) =>
@@ -97,10 +103,10 @@ describe('AddressReducer', () => {
       const port = { bridge: 'br0', portState: 3 } as const;
       const bridged = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:eth2', 'r2:eth1', 'r2:eth2'])
-        bridged.reducer.onLink(linkObservation(1, end, port));
+        bridged.reducer.onLink(createLinkObservation(1, end, port));
       const tunneled = startWithAllNodes();
       for (const end of ['r1:eth1', 'r1:vxlan0', 'r2:eth1', 'r2:vxlan0'])
-        tunneled.reducer.onLink(linkObservation(1, end, port));
+        tunneled.reducer.onLink(createLinkObservation(1, end, port));
       const onLoopback = startWithAllNodes();
       setAddress(onLoopback.reducer, 1, 'r1:lo');
       for (const { board: recorder, reducer } of [bridged, tunneled, onLoopback]) {

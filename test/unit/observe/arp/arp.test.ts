@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { arp } from '../../../../src/observe/arp/arp.ts';
 import { NeighborCacheReducer } from '../../../../src/observe/arp/neighbor-cache-reducer.ts';
 import { MacTablesReducer } from '../../../../src/observe/arp/mac-tables-reducer.ts';
-import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
+import {
+  createAddressObservation,
+  SignalRecorder,
+  lab,
+  createLinkObservation,
+  S,
+} from '../two-site-lab.ts';
 
 const address = '10.0.0.1';
 const [A, B, VIRTUAL] = ['02:00:00:00:00:0a', '02:00:00:00:00:0b', '00:00:5e:00:01:33'];
@@ -20,7 +26,7 @@ describe('NeighborCacheReducer', () => {
   const learn = (host, mac) =>
     reducer.onEntry(host, { key: 'k', address, mac, index: 2, present: mac !== '' }, S);
   const setAddress = (end, present = true) =>
-    reducer.onAddress(addressObservation(1, end, `${address}/24`, present));
+    reducer.onAddress(createAddressObservation(1, end, `${address}/24`, present));
   const readSignals = () =>
     ['owner["r1"]', 'conflict', 'misled', 'moves'].map((name) => recorder.get(`gw.${name}`));
 
@@ -28,8 +34,8 @@ describe('NeighborCacheReducer', () => {
     const nodes = ['r1', 'r2'];
     recorder = new SignalRecorder(arp.signals('gw', { address, nodes }, lab));
     reducer = new NeighborCacheReducer('gw', address, nodes, recorder.set);
-    reducer.onLink(linkObservation(0, 'fw-a:eth1', { mac: A }));
-    reducer.onLink(linkObservation(0, 'fw-b:eth1', { mac: B }));
+    reducer.onLink(createLinkObservation(0, 'fw-a:eth1', { mac: A }));
+    reducer.onLink(createLinkObservation(0, 'fw-b:eth1', { mac: B }));
     setAddress('fw-a:eth1');
     for (const node of nodes) reducer.onKnown(node, 0);
     learn('r1', A);
@@ -37,7 +43,7 @@ describe('NeighborCacheReducer', () => {
 
   it('counts a host as misled until its entry is removed, and counts the later move', () => {
     assert.deepEqual(readSignals(), ['fw-a', false, 0, 0]);
-    reducer.onLink(linkObservation(1, 'fw-a:eth1', { mac: A, gone: true }));
+    reducer.onLink(createLinkObservation(1, 'fw-a:eth1', { mac: A, gone: true }));
     assert.deepEqual(readSignals(), ['fw-a', false, 1, 0]);
     setAddress('fw-b:eth1');
     assert.deepEqual(readSignals(), ['fw-a', true, 1, 0]);
@@ -54,7 +60,7 @@ describe('NeighborCacheReducer', () => {
 
   it('attributes a virtual MAC address to the nodes that hold the IP address', () => {
     for (const end of ['fw-a:vrrp', 'fw-b:vrrp'])
-      reducer.onLink(linkObservation(1, end, { mac: VIRTUAL }));
+      reducer.onLink(createLinkObservation(1, end, { mac: VIRTUAL }));
     learn('r1', VIRTUAL);
     setAddress('fw-b:vrrp');
     assert.deepEqual(readSignals(), ['several', true, 0, 1]);
@@ -83,9 +89,9 @@ describe('MacTablesReducer', () => {
       );
     const readSignals = (node) =>
       ['port', 'macs', 'mac-moves'].map((name) => recorder.get(`l2.${name}["${node}"]`));
-    reducer.onLink(linkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
-    reducer.onLink(linkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
-    reducer.onLink(linkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
+    reducer.onLink(createLinkObservation(0, 'sw-a:eth1', { ifindex: 1, portState: 3 }));
+    reducer.onLink(createLinkObservation(0, 'sw-a:vxlan0', { ifindex: 9, portState: 3 }));
+    reducer.onLink(createLinkObservation(0, 'sw-b:eth1', { ifindex: 1, bridge: 'ovs-system' }));
     for (const node of ['sw-a', 'sw-b']) reducer.onKnown(node, 0);
     reducer.onBridge('sw-a', { index: 5, filtersVlans: true, present: true }, 0);
     learn('vlan 10', 1);
@@ -108,7 +114,7 @@ describe('MacTablesReducer', () => {
     const readSignals = () =>
       ['port', 'mac-moves'].map((name) => recorder.get(`l2.${name}["sw-a"]`));
     for (const ifindex of [1, 2])
-      reducer.onLink(linkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
+      reducer.onLink(createLinkObservation(0, `sw-a:eth${ifindex}`, { ifindex, portState: 3 }));
     reducer.onKnown('sw-a', 0);
     learn(0, 1);
     learn(1, 1);

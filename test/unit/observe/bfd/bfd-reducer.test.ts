@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { BfdReducer } from '../../../../src/observe/bfd/bfd-reducer.ts';
 import { bfd } from '../../../../src/observe/bfd/bfd.ts';
-import { addressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
+import { createAddressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const session = (neighbor, overrides = {}) => ({
   ...{ name: neighbor, neighbor, interface: '', state: 'up' },
@@ -15,8 +15,8 @@ describe('BfdReducer', () => {
     const params = { nodes: ['r1', 'r2'], poll: S };
     recorder = new SignalRecorder(bfd.signals('fast', params, lab));
     reducer = new BfdReducer('fast', params, lab, recorder.set);
-    reducer.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
-    reducer.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
+    reducer.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/30'));
+    reducer.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/30'));
     reducer.onResponse('r1', [session('10.0.12.2'), session('10.0.9.9')], S);
     reducer.onResponse('r2', [session('10.0.12.1')], S);
   });

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { BgpReducer } from '../../../../src/observe/bgp/bgp-reducer.ts';
 import { bgp } from '../../../../src/observe/bgp/bgp.ts';
 import { parseBgpSessions } from '../../../../src/observe/bgp/frr-bgp.ts';
-import { addressObservation, SignalRecorder, lab, linkObservation, S } from '../two-site-lab.ts';
+import {
+  createAddressObservation,
+  SignalRecorder,
+  lab,
+  createLinkObservation,
+  S,
+} from '../two-site-lab.ts';
 
 /** Parses a shortened response. FRR 8.4.4 and 10.3 both use these keys. */
 function createSessions(
@@ -28,8 +34,8 @@ function start(nodes?: readonly string[]) {
   const core = new BgpReducer('core', params, lab, board.set, (key, reason) =>
     reasons.set(key, reason),
   );
-  core.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/30'));
-  core.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/30'));
+  core.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/30'));
+  core.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/30'));
   return { board, core, reasons };
 }
 
@@ -98,7 +104,7 @@ describe('BgpReducer', () => {
     core.onGap('r1');
     core.onResponse(
       'r1',
-      R1.map((row) => ({ ...row, drops: 2 })),
+      R1.map((row) => ({ ...row, dropCount: 2 })),
       2 * S,
     );
     assert.equal(board.get('core.flaps["r1","r2"]'), 2);
@@ -109,7 +115,7 @@ describe('BgpReducer', () => {
     core.onResponse('r1', createSessions({ eth2: ['Idle'] }), 1 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'idle');
     for (const end of ['client-a:eth1', 'r2:eth3'])
-      core.onAddress(addressObservation(1, end, '10.0.9.2/30'));
+      core.onAddress(createAddressObservation(1, end, '10.0.9.2/30'));
     core.onResponse('r1', createSessions({ '10.0.9.2': ['Active'] }), 2 * S);
     assert.equal(board.get('core.state["r1","r2"]'), 'active');
   });
@@ -154,15 +160,15 @@ describe('BgpReducer with the same address on two nodes', () => {
   function startWithDuplicateAddress() {
     const started = start(['r1', 'r2']);
     for (const end of ['fw-a:eth2', 'r2:eth3'])
-      started.core.onAddress(addressObservation(0, end, '10.0.9.2/30'));
+      started.core.onAddress(createAddressObservation(0, end, '10.0.9.2/30'));
     started.core.onResponse('r2', [], 0);
     return started;
   }
 
   it('finds the peer by the VRF of the session', () => {
     const { board, core } = startWithDuplicateAddress();
-    core.onLink(linkObservation(0, 'r1:eth1', { bridge: 'red' }));
-    core.onLink(linkObservation(0, 'r1:eth3', { bridge: 'blue' }));
+    core.onLink(createLinkObservation(0, 'r1:eth1', { bridge: 'red' }));
+    core.onLink(createLinkObservation(0, 'r1:eth3', { bridge: 'blue' }));
     core.onResponse('r1', inVrf('red'), S);
     core.onResponse('r1', inVrf('blue'), 2 * S);
     assert.deepEqual(board.history('core.state["r1","r2"]'), [['none', 1], ['established', 2]]); // prettier-ignore

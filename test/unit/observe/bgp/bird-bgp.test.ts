@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { birdBgp } from '../../../../src/observe/bgp/bird-bgp.ts';
+import { birdBgpDialect } from '../../../../src/observe/bgp/bird-bgp.ts';
 
 const instance = (name, state, neighbor) =>
   `${name}    BGP        ---        start  22:13:20.080\n  BGP state:          ${state}\n    Neighbor ${neighbor}\n`;
@@ -12,7 +12,7 @@ describe('BIRD BGP sessions', () => {
       instance('uplink', 'Down', 'address: 10.0.0.2'),
     ].join('\n');
     assert.deepEqual(
-      birdBgp.table.parse(response).map((row) => [row.name, row.interface, row.isDynamic]),
+      birdBgpDialect.table.parse(response).map((row) => [row.name, row.interface, row.isDynamic]),
       [
         ['dynbgp1', 'eth1', true],
         ['uplink', undefined, false],
@@ -24,7 +24,7 @@ describe('BIRD BGP sessions', () => {
     const parse =
       (...fields) =>
       () =>
-        birdBgp.table.parse(instance('uplink', ...fields));
+        birdBgpDialect.table.parse(instance('uplink', ...fields));
     assert.throws(parse('Draining', 'address: 10.0.0.2'), /state 'Draining'/);
     assert.throws(parse('Idle', 'group: spines'), /no neighbor for uplink/);
   });

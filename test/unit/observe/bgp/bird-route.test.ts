@@ -80,16 +80,17 @@ describe('BirdRouteReader', () => {
   });
 
   it('reads the output of BIRD 3', async () => {
-    const { paths, stalePaths, best } = await readRoute(BIRD_3);
-    assert.deepEqual([paths, stalePaths, best.asPathLength], [1, 0, 1]);
+    const { paths, stalePathCount, best } = await readRoute(BIRD_3);
+    assert.deepEqual([paths, stalePathCount, best.asPathLength], [1, 0, 1]);
     assert.equal(best.neighbor.address, '10.0.3.1');
     const none = 'Table master4:\n\nTable master6:\nNetwork not found';
-    assert.deepEqual(await readRoute(none), { paths: 0, stalePaths: 0 });
+    assert.deepEqual(await readRoute(none), { paths: 0, stalePathCount: 0 });
   });
 
   it('counts the paths that graceful restart and LLGR retain', async () => {
     const restart = '    Neighbor graceful restart active';
-    const stale = async (routes, protocols) => (await readRoute(routes, { protocols })).stalePaths;
+    const stale = async (routes, protocols) =>
+      (await readRoute(routes, { protocols })).stalePathCount;
     assert.equal(await stale(BIRD_3, session('Active', restart)), 1);
     assert.equal(await stale(BIRD_3, session('Established', restart)), null);
     assert.equal(await stale(BIRD_3.replace('(100)', '(100s)'), session('Established')), 1);

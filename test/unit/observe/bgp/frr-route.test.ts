@@ -35,7 +35,7 @@ describe('FrrRouteReader', () => {
       { removed: true },
     ];
     const paths = variants.map((variant) => ({ ...LEARNED, ...variant }));
-    assert.deepEqual(await createReader()({ default: paths }), { paths: 0, stalePaths: 0 });
+    assert.deepEqual(await createReader()({ default: paths }), { paths: 0, stalePathCount: 0 });
   });
 
   it('counts stale paths, which stay in use', async () => {
@@ -43,7 +43,7 @@ describe('FrrRouteReader', () => {
     const found = await createReader()({
       default: variants.map((variant) => ({ ...LEARNED, ...variant })),
     });
-    assert.deepEqual([found.paths, found.stalePaths], [3, 2]);
+    assert.deepEqual([found.paths, found.stalePathCount], [3, 2]);
   });
 
   it('does not treat the stale path of an unnumbered neighbor as local', async () => {
@@ -63,7 +63,7 @@ describe('FrrRouteReader', () => {
       [fromVrf.best.neighbor.address, fromVrf.best.neighbor.vrf],
       ['10.0.9.9', 'red'],
     );
-    assert.equal(fromVrf.stalePaths, 1);
+    assert.equal(fromVrf.stalePathCount, 1);
     const fromVpn = await createReader('red')({
       default: [],
       red: [leakedFrom('default')],

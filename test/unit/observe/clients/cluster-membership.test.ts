@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describeClusterMismatch } from '../../../../src/observe/clients/cluster-membership.ts';
 import { quorum } from '../../../../src/observe/quorum/quorum.ts';
 import { replication } from '../../../../src/observe/replication/replication.ts';
-import { lab, node, S } from '../two-site-lab.ts';
+import { lab, createNode, S } from '../two-site-lab.ts';
 
-const createLab = (...nodes: readonly ReturnType<typeof node>[]) => ({ ...lab, nodes });
-const member = (name: string, image: string, env = {}) => ({ ...node(name, image), env });
+const createLab = (...nodes: readonly ReturnType<typeof createNode>[]) => ({ ...lab, nodes });
+const member = (name: string, image: string, env = {}) => ({ ...createNode(name, image), env });
 const etcd = (name: string, ...members: string[]) =>
   member(name, 'etcd', {
     ETCD_INITIAL_CLUSTER: members.map((m) => `${m}=http://${m}:2380`).join(),
@@ -25,7 +25,7 @@ describe('cluster membership', () => {
       'the nodes form several clusters: e1, e2 (etcd); db (mariadb); list the members of one cluster: nodes: [e1, e2]',
     );
     assert.equal(quorum.refuse?.({ ...params, nodes: ['e1', 'e2'] }, two), undefined);
-    const servers = createLab(node('pg', 'postgres'), node('cache', 'redis'));
+    const servers = createLab(createNode('pg', 'postgres'), createNode('cache', 'redis'));
     assert.match(
       replication.refuse?.(params, servers)?.message ?? '',
       /^the nodes form several clusters: pg /,
@@ -37,7 +37,11 @@ describe('cluster membership', () => {
     const apart = createLab(etcd('a1', 'a1', 'a2'), etcd('a2', 'a1', 'a2'), etcd('b1', 'b1'));
     assert.match(quorum.refuse?.(params, apart)?.message ?? '', /a1, a2 \(etcd\); b1 \(etcd\)/);
     // A member that joins later lists more members, and another is not configured through its environment.
-    const one = createLab(etcd('a1', 'a1', 'a2'), etcd('a3', 'a1', 'a2', 'a3'), node('a4', 'etcd'));
+    const one = createLab(
+      etcd('a1', 'a1', 'a2'),
+      etcd('a3', 'a1', 'a2', 'a3'),
+      createNode('a4', 'etcd'),
+    );
     assert.equal(quorum.refuse?.(params, one), undefined);
     // The node that lists both others comes last.
     const late = createLab(etcd('a1', 'a1'), etcd('a2', 'a2'), etcd('a3', 'a1', 'a2', 'a3'));
@@ -61,17 +65,18 @@ describe('cluster membership', () => {
   });
 
   it('detects different clusters from the memberships that daemons report', () => {
-    const one = { node: 'r1', clusterKeys: ['10.0.0.1', '10.0.0.2'], self: '1' };
+    const one = { node: 'r1', clusterKeys: ['10.0.0.1', '10.0.0.2'], memberId: '1' };
     assert.equal(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.2'], self: '2' }]),
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.2'], memberId: '2' }]),
       undefined,
     );
     assert.equal(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: [], self: '1' }]),
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: [], memberId: '1' }]),
       undefined,
     );
     assert.match(
-      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.3'], self: '2' }]) ?? '',
+      describeClusterMismatch([one, { node: 'r2', clusterKeys: ['10.0.0.3'], memberId: '2' }]) ??
+        '',
       /^r1 and r2 are different clusters; .*: nodes: \[r1\]$/,
     );
     // Two standalone etcd servers have the same IDs.

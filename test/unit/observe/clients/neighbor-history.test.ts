@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { isSupportedFrrVersion } from '../../../../src/observe/clients/frr-dialect.ts';
 import { NeighborHistory } from '../../../../src/observe/clients/neighbor-history.ts';
-import { bfdd } from '../../../../src/observe/bfd/frr-bfd.ts';
-import { bgpd } from '../../../../src/observe/bgp/frr-bgp.ts';
-import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
-import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
+import { frrBfdDialect } from '../../../../src/observe/bfd/frr-bfd.ts';
+import { frrBgpDialect } from '../../../../src/observe/bgp/frr-bgp.ts';
+import { frrIsisDialect } from '../../../../src/observe/isis/frr-isis.ts';
+import { frrOspf6Dialect, frrOspfDialect } from '../../../../src/observe/ospf/frr-ospf.ts';
 
 /** Creates a `NeighborHistory` with test helpers. Times are in milliseconds, and each response takes 1 ms. */
 function createHistory(dialect, first) {
@@ -12,9 +12,9 @@ function createHistory(dialect, first) {
   const calls = { detected: [], gaps: 0, unexplained: 0 };
   const unsupported = [];
   const table = new NeighborHistory(dialect.table, {
-    onDetected: (description) => calls.detected.push(description),
+    onNeighborUpOrDown: (description) => calls.detected.push(description),
     onUnsupported: (reason) => unsupported.push(reason),
-    onUnexplained: () => calls.unexplained++,
+    onUnloggedChange: () => calls.unexplained++,
     onTable(rows, sinceNs, isGap) {
       if (isGap) calls.gaps++;
       const value = Array.isArray(rows) ? rows.map(({ state }) => state).join() : rows;
@@ -81,10 +81,10 @@ const established = (portLocal) =>
 
 describe('NeighborHistory', () => {
   for (const [dialect, first, later] of [
-    [ospfd, full(500), full(61_400)],
-    [ospf6d, full6('00:00:00'), full6('00:01:00')],
-    [isisd, adjacency('-'), adjacency('1m')],
-    [bfdd, bfdPeer(0), bfdPeer(60)],
+    [frrOspfDialect, full(500), full(61_400)],
+    [frrOspf6Dialect, full6('00:00:00'), full6('00:01:00')],
+    [frrIsisDialect, adjacency('-'), adjacency('1m')],
+    [frrBfdDialect, bfdPeer(0), bfdPeer(60)],
   ]) {
     it(`detects an unlogged ${dialect.daemon} flap from the uptime, and tolerates rounding`, () => {
       const { table, respond, changes, calls } = createHistory(dialect, first);
@@ -97,28 +97,28 @@ describe('NeighborHistory', () => {
   }
 
   it('detects an unlogged bgpd flap from the changed connection', () => {
-    const { respond, changes } = createHistory(bgpd, established(40_000));
+    const { respond, changes } = createHistory(frrBgpDialect, established(40_000));
     for (const ms of [1000, 1001]) respond(ms, established(40_001));
     assert.equal(changes(), 'null@1 established@1002');
   });
 
   it('does not treat a jump of a skewed clock as a flap', () => {
-    const { table, respond, changes } = createHistory(isisd, adjacency('9s'));
-    table.isSkewed = true;
+    const { table, respond, changes } = createHistory(frrIsisDialect, adjacency('9s'));
+    table.isClockSkewed = true;
     for (const ms of [9000, 9001]) respond(ms, adjacency('1s'));
     assert.equal(changes(), '');
   });
 
   it('reports unknown when a session that is already up comes up', () => {
-    const { line, respond, changes } = createHistory(bfdd, bfdPeer(0));
+    const { line, respond, changes } = createHistory(frrBfdDialect, bfdPeer(0));
     line(300, 'state-change: [mhop:no peer:10.0.0.2 vrf:default] init -> up');
     respond(301, bfdPeer(0));
     assert.equal(changes(), 'null@1 up@302');
   });
 
   it('continues with the log after a frozen daemon resumes', () => {
-    const { table, line, respond, changes, calls } = createHistory(ospfd, full());
-    table.onSilence(1000e6);
+    const { table, line, respond, changes, calls } = createHistory(frrOspfDialect, full());
+    table.onUnresponsive(1000e6);
     line(9000, nsm('Full', 'Deleted'));
     respond(9001, '{}');
     assert.equal(changes(), 'null@1000 empty@9000');
@@ -126,15 +126,15 @@ describe('NeighborHistory', () => {
   });
 
   it('does not backdate a late response to the time of its query', () => {
-    const { table, changes } = createHistory(ospfd, full());
+    const { table, changes } = createHistory(frrOspfDialect, full());
     table.onQuerySent(1000e6);
-    table.onSilence(1000e6);
+    table.onUnresponsive(1000e6);
     table.onResponse(full(), 9000e6);
     assert.equal(changes(), 'null@1000 full@9000');
   });
 
   it("attributes session losses to bgpd's shutdown only for the process that shut down", () => {
-    const { table, line, respond, calls } = createHistory(bgpd, established(179));
+    const { table, line, respond, calls } = createHistory(frrBgpDialect, established(179));
     line(100, 'Terminating on signal');
     for (const ms of [101, 201]) {
       line(ms, 'eth1 went from Established to Clearing');
@@ -150,15 +150,15 @@ describe('NeighborHistory', () => {
 
   it('parses an IS-IS neighbor with a long name', () => {
     const name = 'frankfurt-core-router-02';
-    const rows = isisd.table.parse(adjacency('1s', name) + adjacency('1s'));
-    assert.deepEqual(rows.map(isisd.table.formatName), [
+    const rows = frrIsisDialect.table.parse(adjacency('1s', name) + adjacency('1s'));
+    assert.deepEqual(rows.map(frrIsisDialect.table.formatName), [
       `neighbor ${name} on eth1`,
       'neighbor r2 on eth1',
     ]);
   });
 
   it('reports a logged flap that no response shows', () => {
-    const { line, respond, changes } = createHistory(ospfd, full());
+    const { line, respond, changes } = createHistory(frrOspfDialect, full());
     line(100, nsm('Full', 'ExStart'));
     line(102, nsm('Exchange', 'Full'));
     respond(200, full());
@@ -166,7 +166,7 @@ describe('NeighborHistory', () => {
   });
 
   it('waits for a log line that arrives just after the response', () => {
-    const { table, line, respond, changes } = createHistory(ospfd, full());
+    const { table, line, respond, changes } = createHistory(frrOspfDialect, full());
     respond(100, '{}');
     assert.ok(table.needsQuery);
     line(99, nsm('Full', 'Deleted'));
@@ -175,7 +175,7 @@ describe('NeighborHistory', () => {
   });
 
   it('reports unknown since the last response when no known log line explains a change', () => {
-    const { line, respond, changes } = createHistory(ospfd, full());
+    const { line, respond, changes } = createHistory(frrOspfDialect, full());
     respond(1000, full());
     line(1500, 'neighbor 2.2.2.2 is gone, in the words of a later release');
     respond(2000, '{}');
@@ -184,8 +184,8 @@ describe('NeighborHistory', () => {
   });
 
   it('uses the poll time for a change when there is no log', () => {
-    const { table, respond, changes } = createHistory(ospfd, full());
-    table.isLogged = false;
+    const { table, respond, changes } = createHistory(frrOspfDialect, full());
+    table.hasReliableLog = false;
     respond(1000, '{}');
     assert.equal(changes(), 'empty@1000');
   });
@@ -195,15 +195,15 @@ describe('NeighborHistory', () => {
       [60_000, ''],
       [50, 'null@100 full@501'],
     ]) {
-      const { table, respond, changes } = createHistory(ospfd, full());
-      table.onLoss(100e6);
+      const { table, respond, changes } = createHistory(frrOspfDialect, full());
+      table.onLogLinesLost(100e6);
       respond(500, full(uptimeMs));
       assert.equal(changes(), expected);
     }
   });
 
   it('keeps the last log lines of a daemon that exits', () => {
-    const { table, line, changes } = createHistory(ospfd, full());
+    const { table, line, changes } = createHistory(frrOspfDialect, full());
     line(100, nsm('Full', 'Init'));
     table.onDown(150e6);
     assert.equal(changes(), 'init@100 down@150');
@@ -211,7 +211,7 @@ describe('NeighborHistory', () => {
 
   it('reports unknown for an unparsable response, and between log lines that name no neighbor', () => {
     const up = adjacency('1m5s');
-    const { line, respond, changes } = createHistory(isisd, up);
+    const { line, respond, changes } = createHistory(frrIsisDialect, up);
     line(100, 'ISIS-Adj (a): Adjacency state change 2->3: holding time expired');
     line(300, 'ISIS-Adj (a): Adjacency state change 1->2: unspecified');
     respond(400, up);
@@ -221,7 +221,7 @@ describe('NeighborHistory', () => {
 
   it('tracks the more advanced of two BGP connections, although the table shows the other', () => {
     const peer = (bgpState) => JSON.stringify({ default: { eth1: { bgpState } } });
-    const { line, respond, changes } = createHistory(bgpd, peer('Active'));
+    const { line, respond, changes } = createHistory(frrBgpDialect, peer('Active'));
     line(100, 'eth1 fd 9 went from Idle to Active');
     line(101, 'eth1 fd 9 went from Active to OpenSent');
     respond(110, peer('Active'));
@@ -247,7 +247,7 @@ describe('NeighborHistory with unsupported responses', () => {
     );
 
   it('is unknown until the next valid response, and names the state or the command', () => {
-    const { respond, changes, unsupported } = createHistory(bgpd, bgp('Idle'));
+    const { respond, changes, unsupported } = createHistory(frrBgpDialect, bgp('Idle'));
     respond(1000, bgp('Draining'));
     respond(2000, '% Unknown command');
     respond(3000, bgp('Idle'));
@@ -261,14 +261,20 @@ describe('NeighborHistory with unsupported responses', () => {
   });
 
   it('detects the loss of one of two sessions with the same address', () => {
-    const { respond, line, calls } = createHistory(bgpd, bgp('Established', 'Established'));
+    const { respond, line, calls } = createHistory(
+      frrBgpDialect,
+      bgp('Established', 'Established'),
+    );
     line(500, '10.0.0.2 went from Established to Clearing');
     respond(501, bgp('Established', 'Idle'));
     assert.deepEqual(calls.detected, ['session with 10.0.0.2 went down']);
   });
 
   it('dates the change of an OSPF neighbor in a VRF by its log line', () => {
-    const { respond, line, changes } = createHistory(ospfd, full().replace('default', 'red'));
+    const { respond, line, changes } = createHistory(
+      frrOspfDialect,
+      full().replace('default', 'red'),
+    );
     line(500, nsm('Full', 'Deleted').replace('default', 'red'));
     respond(501, '{}');
     assert.equal(changes(), 'empty@500');

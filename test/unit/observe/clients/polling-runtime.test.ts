@@ -27,14 +27,14 @@ async function simulatePolling({
       name === 'b' && now >= silentFrom && now < (lateAt ?? Infinity)
         ? new Promise<{ name: string } | null>((resolve) => (respond = resolve))
         : Promise.resolve({ name }),
-    ...(isRound && { drop: () => respond(null) }),
+    ...(isRound && { cancelQuery: () => respond(null) }),
     close: () => respond(null),
   });
   const watch = startPolling(
     {
       nodes: ['a', 'b'],
       pollNs: 1,
-      open: (node) => open(node as unknown as string),
+      openSession: (node) => open(node as unknown as string),
       reducer: {
         groupingProblem,
         onResponse(node, response, tNs, sinceNs) {

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { findProtocolSpeaker } from '../../../../src/observe/clients/frr-dialect.ts';
 import { getRouterNodes } from '../../../../src/observe/clients/router-nodes.ts';
-import { isisd } from '../../../../src/observe/isis/frr-isis.ts';
+import { frrIsisDialect } from '../../../../src/observe/isis/frr-isis.ts';
 import { createBirdOspfDialect } from '../../../../src/observe/ospf/bird-ospf.ts';
-import { ospf6d, ospfd } from '../../../../src/observe/ospf/frr-ospf.ts';
-import { lab, node } from '../two-site-lab.ts';
+import { frrOspf6Dialect, frrOspfDialect } from '../../../../src/observe/ospf/frr-ospf.ts';
+import { lab, createNode } from '../two-site-lab.ts';
 
 describe('getRouterNodes', () => {
   it('includes nodes that bind the configuration directory or add the package', () => {
-    const binding = (target) => ({ ...node(target, 'linux'), binds: [{ target }] });
-    const adding = (name) => ({ ...node(name, 'linux'), packages: [name] });
+    const binding = (target) => ({ ...createNode(target, 'linux'), binds: [{ target }] });
+    const adding = (name) => ({ ...createNode(name, 'linux'), packages: [name] });
     const nodes = [
       ...['/etc/frr', '/etc/frr/frr.conf', '/etc/frrouting'].map(binding),
       ...['frr', 'bird3', 'birdfont'].map(adding),
@@ -26,14 +26,14 @@ describe('getRouterNodes', () => {
 describe('unobserved routing daemons', () => {
   it('are found by their sockets', () => {
     assert.equal(
-      findProtocolSpeaker(['/run/frr/ospfd-1.vty'], ospfd),
+      findProtocolSpeaker(['/run/frr/ospfd-1.vty'], frrOspfDialect),
       'ospfd (/run/frr/ospfd-1.vty)',
     );
-    assert.match(findProtocolSpeaker(['/run/frr/blue/ospf6d.vty'], ospf6d), /^ospf6d/);
-    assert.match(findProtocolSpeaker(['/run/bird/bird.ctl'], ospfd), /^BIRD/);
-    assert.match(findProtocolSpeaker(['/run/frr/fabricd.vty'], isisd), /^OpenFabric/);
+    assert.match(findProtocolSpeaker(['/run/frr/blue/ospf6d.vty'], frrOspf6Dialect), /^ospf6d/);
+    assert.match(findProtocolSpeaker(['/run/bird/bird.ctl'], frrOspfDialect), /^BIRD/);
+    assert.match(findProtocolSpeaker(['/run/frr/fabricd.vty'], frrIsisDialect), /^OpenFabric/);
     assert.equal(
-      findProtocolSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], isisd),
+      findProtocolSpeaker(['/run/bird/bird.ctl', '/run/frr/ospfd.vty'], frrIsisDialect),
       undefined,
     );
   });
@@ -41,7 +41,13 @@ describe('unobserved routing daemons', () => {
   it('include a BIRD OSPFv3 instance that carries IPv4', () => {
     const table = (address) => () =>
       `core:\n0.0.0.2\t  1\tFull/PtP  \t3.512\teth1       ${address}\n`;
-    assert.match(createBirdOspfDialect(3).findUnobserved(table('fe80::2')), /RFC 5838/);
-    assert.equal(createBirdOspfDialect(3).findUnobserved(table('10.0.0.2')), undefined);
+    assert.match(
+      createBirdOspfDialect(3).describeUnobservedNeighbors(table('fe80::2')),
+      /RFC 5838/,
+    );
+    assert.equal(
+      createBirdOspfDialect(3).describeUnobservedNeighbors(table('10.0.0.2')),
+      undefined,
+    );
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { TCP_STATE } from '../../../../src/observe/conntrack/tracked-connection.ts';
 import { ConntrackReducer } from '../../../../src/observe/conntrack/conntrack-reducer.ts';
 import { conntrack } from '../../../../src/observe/conntrack/conntrack.ts';
-import { addressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
+import { createAddressObservation, SignalRecorder, lab, S } from '../two-site-lab.ts';
 
 const { SYN_SENT, ESTABLISHED, FIN_WAIT, CLOSE } = TCP_STATE;
 const params = { pair: ['fw-a', 'fw-b'], poll: S };
@@ -13,7 +13,7 @@ const SESSION = {
   flows: ['request', 'answer'],
   tcpState: ESTABLISHED,
   packets: null,
-  isByPacket: false,
+  isCausedByPacket: false,
   present: true,
 };
 
@@ -59,7 +59,7 @@ describe('ConntrackReducer', () => {
 
   it('does not treat the leftover of an earlier connection as a synchronized session', () => {
     for (const node of params.pair) reportEntry(1, node, { tcpState: FIN_WAIT });
-    reportEntry(2, 'fw-a', { tcpState: SYN_SENT, isByPacket: true });
+    reportEntry(2, 'fw-a', { tcpState: SYN_SENT, isCausedByPacket: true });
     reportEntry(2, 'fw-a');
     reportEntry(3, 'fw-b', { tcpState: FIN_WAIT });
     assert.deepEqual(readSignals('missing'), [1]);
@@ -75,7 +75,7 @@ describe('ConntrackReducer', () => {
   });
 
   it("ignores the firewalls' own connections", () => {
-    reducer.onAddress(addressObservation(0, 'fw-b:eth1', `${SESSION.server}/24`));
+    reducer.onAddress(createAddressObservation(0, 'fw-b:eth1', `${SESSION.server}/24`));
     reportEntry(1, 'fw-a');
     assert.deepEqual(readSignals('entries["fw-a"]', 'sessions["fw-a"]', 'missing'), [1, 0, 0]);
   });

@@ -4,11 +4,11 @@ import { ospf, type OspfParams } from '../../../../src/observe/ospf/ospf.ts';
 import type { OspfNeighbor } from '../../../../src/observe/ospf/ospf-neighbors.ts';
 import { OspfReducer } from '../../../../src/observe/ospf/ospf-reducer.ts';
 import {
-  addressObservation,
+  createAddressObservation,
   SignalRecorder,
-  frame,
+  createFrame,
   lab,
-  linkObservation,
+  createLinkObservation,
   S,
 } from '../two-site-lab.ts';
 
@@ -17,10 +17,10 @@ const params: OspfParams = { poll: S, version: 2 };
 function start(): { board: SignalRecorder; core: OspfReducer } {
   const board = new SignalRecorder(ospf.signals('core', params, lab));
   const core = new OspfReducer('core', params, lab, board.set);
-  core.onAddress(addressObservation(0, 'r1:eth2', '10.0.12.1/24'));
-  core.onAddress(addressObservation(0, 'r2:eth2', '10.0.12.2/24'));
-  core.onAddress(addressObservation(0, 'r1:eth3', '10.0.13.1/24'));
-  core.onAddress(addressObservation(0, 'r2:eth3', '10.0.13.2/24'));
+  core.onAddress(createAddressObservation(0, 'r1:eth2', '10.0.12.1/24'));
+  core.onAddress(createAddressObservation(0, 'r2:eth2', '10.0.12.2/24'));
+  core.onAddress(createAddressObservation(0, 'r1:eth3', '10.0.13.1/24'));
+  core.onAddress(createAddressObservation(0, 'r2:eth3', '10.0.13.2/24'));
   return { board, core };
 }
 
@@ -82,13 +82,13 @@ describe('OspfReducer', () => {
     core.onResponse('r1', [], 1 * S);
     core.onResponse('r2', [rowOnR2('init')], 1 * S);
     core.onFrame(
-      frame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')),
+      createFrame(1, ['core', 'a>b', 'in'], helloBody({ 'hello interval': '1 s' }, '0.0.0.0')),
     );
     assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): no hellos were seen from r2:eth2',
     ]);
     core.onFrame(
-      frame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')),
+      createFrame(1, ['core', 'b>a', 'in'], helloBody({ 'hello interval': '10 s' }, '0.0.0.7')),
     );
     assert.deepEqual(core.describeMissing(), [
       'r1 and r2 are not adjacent (none, init): their hello intervals are 1 s and 10 s, their areas are 0 and 7',
@@ -160,8 +160,8 @@ describe('OspfReducer', () => {
 
   it('is not full until every endpoint that exchanges hellos has a Full neighbor', () => {
     const { board, core } = start();
-    core.onFrame(frame(1, ['spare', 'a>b', 'in'], hello('1.1.1.1')));
-    core.onFrame(frame(1, ['spare', 'b>a', 'in'], hello('2.2.2.2')));
+    core.onFrame(createFrame(1, ['spare', 'a>b', 'in'], hello('1.1.1.1')));
+    core.onFrame(createFrame(1, ['spare', 'b>a', 'in'], hello('2.2.2.2')));
     core.onResponse('r1', [rowOnR1('full')], 2 * S);
     core.onResponse('r2', [rowOnR2('full')], 2 * S);
     assert.equal(board.get('core.full'), false);
@@ -172,7 +172,7 @@ describe('OspfReducer', () => {
 
   it('does not wait for an endpoint on a stub network', () => {
     const { board, core } = start();
-    core.onFrame(frame(1, ['fw-a~r1', 'b>a', 'in'], hello('1.1.1.1')));
+    core.onFrame(createFrame(1, ['fw-a~r1', 'b>a', 'in'], hello('1.1.1.1')));
     core.onResponse('r1', [rowOnR1('full')], 2 * S);
     core.onResponse('r2', [rowOnR2('full')], 2 * S);
     assert.equal(board.get('core.full'), true);
@@ -200,8 +200,10 @@ describe('OspfReducer', () => {
 
   it('measures the time between delivered hellos', () => {
     const { board, core } = start();
-    for (const t of [1, 2, 3, 4]) core.onFrame(frame(t, ['core', 'b>a', 'in'], hello('2.2.2.2')));
-    for (const t of [1, 4.5]) core.onFrame(frame(t, ['core', 'b>a', 'out'], hello('2.2.2.2')));
+    for (const t of [1, 2, 3, 4])
+      core.onFrame(createFrame(t, ['core', 'b>a', 'in'], hello('2.2.2.2')));
+    for (const t of [1, 4.5])
+      core.onFrame(createFrame(t, ['core', 'b>a', 'out'], hello('2.2.2.2')));
     assert.deepEqual(board.history('core.hello-gap["r1","r2"]'), [[3.5 * S, 4.5]]);
     assert.equal(board.get('core.hello-gap["r2","r1"]'), undefined);
   });
@@ -210,7 +212,7 @@ describe('OspfReducer', () => {
     const { board, core } = start();
     for (const t of [1, 2, 3]) {
       for (const stage of ['in', 'out'] as const) {
-        core.onFrame(frame(t, ['core', 'b>a', stage], hello('2.2.2.2')));
+        core.onFrame(createFrame(t, ['core', 'b>a', stage], hello('2.2.2.2')));
       }
     }
     for (const t of [3.5, 4.5, 5.5, 6.5, 7.5]) core.onResponse('r1', [rowOnR1('full')], t * S);
@@ -235,12 +237,12 @@ describe('OspfReducer in two networks with the same addresses and router IDs', (
       const board = new SignalRecorder(ospf.signals('core', versionParams, two));
       const core = new OspfReducer('core', versionParams, two, board.set);
       for (const [left, right] of PAIRS) {
-        core.onAddress(addressObservation(0, `${left}:eth2`, '10.0.0.1/24'));
-        core.onAddress(addressObservation(0, `${right}:eth1`, '10.0.0.2/24'));
+        core.onAddress(createAddressObservation(0, `${left}:eth2`, '10.0.0.1/24'));
+        core.onAddress(createAddressObservation(0, `${right}:eth1`, '10.0.0.2/24'));
         const helloBody = { ...hello('1.1.1.1'), version } as FrameBody;
-        core.onFrame(frame(0, [`${left}~${right}`, 'a>b', 'in'], helloBody));
+        core.onFrame(createFrame(0, [`${left}~${right}`, 'a>b', 'in'], helloBody));
         const answer = { ...hello('2.2.2.2'), version } as FrameBody;
-        core.onFrame(frame(0, [`${left}~${right}`, 'b>a', 'in'], answer));
+        core.onFrame(createFrame(0, [`${left}~${right}`, 'b>a', 'in'], answer));
       }
       const line = (routerId: string, name: string, ends: readonly string[]): OspfNeighbor => {
         const [localAddress = '', address = ''] = version === 2 ? ends : [];
@@ -268,11 +270,11 @@ describe('OspfReducer on VLANs', () => {
     const core = new OspfReducer('core', params, lab, board.set);
     for (const [side, direction] of (['a>b', 'b>a'] as const).entries()) {
       const [node, routerId] = side === 0 ? ['r1', '1.1.1.1'] : ['r2', '2.2.2.2'];
-      core.onLink(linkObservation(0, `${node}:eth2`, { ifindex: 2 }));
+      core.onLink(createLinkObservation(0, `${node}:eth2`, { ifindex: 2 }));
       for (const vlan of tags.map((pair) => pair[side]!)) {
-        core.onLink(linkObservation(0, `${node}:v${vlan}`, { lower: 2, vlan }));
-        core.onAddress(addressObservation(0, `${node}:v${vlan}`, `10.0.12.${side + 1}/24`));
-        core.onFrame(frame(0, ['core', direction, 'in'], hello(routerId), [vlan]));
+        core.onLink(createLinkObservation(0, `${node}:v${vlan}`, { lower: 2, vlan }));
+        core.onAddress(createAddressObservation(0, `${node}:v${vlan}`, `10.0.12.${side + 1}/24`));
+        core.onFrame(createFrame(0, ['core', direction, 'in'], hello(routerId), [vlan]));
       }
     }
     return (r1Vlans: readonly number[], r2Vlans: readonly number[]) => {

@@ -12,13 +12,13 @@ const member = (changed: Record<string, string> = {}): ReturnType<typeof parseGa
 describe('parseGaleraStatus', () => {
   it('returns the member and its membership', () => {
     const members = ['10.0.0.1:0', '10.0.0.2:0'];
-    const view = { name: 'ff ,10.0.0.1:0,10.0.0.2:0', members, self: '10.0.0.2:0' };
+    const view = { name: 'ff ,10.0.0.1:0,10.0.0.2:0', members, ownName: '10.0.0.2:0' };
     assert.deepEqual(member(), { id: 'aa', leader: 'ff', term: 4, view });
   });
 
   it("omits the member's own address while the list does not match the cluster size", () => {
     const list = { wsrep_incoming_addresses: ',10.0.0.1:0' };
-    assert.equal(member(list)?.view?.self, undefined);
+    assert.equal(member(list)?.view?.ownName, undefined);
   });
 
   it('has no quorum outside the primary component, or while the member is not ready', () => {

@@ -33,7 +33,7 @@ describe('DatabaseGroups with Redis', () => {
       ['b-1', 'master bb 10'],
       ['b-2', 'slave bb 10'],
     );
-    assert.deepEqual(two.all, [
+    assert.deepEqual(two.serverGroups, [
       ['a-1', 'a-2'],
       ['b-1', 'b-2'],
     ]);
@@ -42,11 +42,11 @@ describe('DatabaseGroups with Redis', () => {
   it('groups a promoted replica with its old master, in either order', () => {
     const old = ['a-1', 'master aa 900'] as const;
     const promoted = ['a-2', 'master bb 950 aa'] as const;
-    assert.deepEqual(createGroups(old, promoted).all, [['a-1', 'a-2']]);
-    assert.deepEqual(createGroups(promoted, old).all, [['a-2', 'a-1']]);
+    assert.deepEqual(createGroups(old, promoted).serverGroups, [['a-1', 'a-2']]);
+    assert.deepEqual(createGroups(promoted, old).serverGroups, [['a-2', 'a-1']]);
     // Two promotions happened before the first poll, and another server has the history between them.
     const twice = createGroups(['a-3', 'master cc 990 bb'], old, promoted);
-    assert.deepEqual(twice.all, [['a-3', 'a-1', 'a-2']]);
+    assert.deepEqual(twice.serverGroups, [['a-3', 'a-1', 'a-2']]);
   });
 
   it('keeps the database of a master that restarts with an empty history', () => {
@@ -56,7 +56,7 @@ describe('DatabaseGroups with Redis', () => {
       ['a-1', 'master cc 0'],
     );
     recordInfo(groups, 'a-2', 'master bb 950 aa');
-    assert.deepEqual(groups.all, [['a-1', 'a-2']]);
+    assert.deepEqual(groups.serverGroups, [['a-1', 'a-2']]);
   });
 
   it('waits for a replica that has copied nothing yet, and follows a replica that changes its master', () => {
@@ -65,15 +65,15 @@ describe('DatabaseGroups with Redis', () => {
       ['a-2', 'slave xx 1'],
       ['b-1', 'master bb 9'],
     );
-    assert.deepEqual(groups.all, [['a-1'], ['b-1']]);
+    assert.deepEqual(groups.serverGroups, [['a-1'], ['b-1']]);
     recordInfo(groups, 'a-2', 'slave bb 9');
-    assert.deepEqual(groups.all, [['a-1'], ['b-1', 'a-2']]);
+    assert.deepEqual(groups.serverGroups, [['a-1'], ['b-1', 'a-2']]);
   });
 
   it('does not group by history if the scenario lists the servers', () => {
     const named = new DatabaseGroups(true);
     recordInfo(named, 'a-1', 'master aa 900');
     recordInfo(named, 'b-1', 'master bb 10');
-    assert.deepEqual(named.all, []);
+    assert.deepEqual(named.serverGroups, []);
   });
 });

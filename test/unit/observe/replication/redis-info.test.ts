@@ -11,15 +11,18 @@ describe('Redis INFO parsing', () => {
       '# Replication\r\nrole:master\r\nmaster_replid:bb\r\nmaster_replid2:aa\r\n' +
       'master_repl_offset:900\r\nsecond_repl_offset:501\r\n';
     assert.deepEqual(toRedisServerStatus(parseRedisInfo(text)), {
-      ...{ role: 'primary', history: 'bb', position: 900 },
-      branches: new Map([['aa', 500]]),
+      ...{ role: 'primary', historyId: 'bb', position: 900 },
+      branchPositions: new Map([['aa', 500]]),
     });
   });
 
   it('reads a replica', () => {
     const text = 'role:slave\nmaster_replid:aa\nslave_repl_offset:70\nsecond_repl_offset:-1\n';
     const status = toRedisServerStatus(parseRedisInfo(text));
-    assert.deepEqual([status?.role, status?.position, status?.branches.size], ['replica', 70, 0]);
+    assert.deepEqual(
+      [status?.role, status?.position, status?.branchPositions.size],
+      ['replica', 70, 0],
+    );
   });
 
   it('returns null for an empty response', () => {

@@ -14,11 +14,23 @@ function primary(
   branches: [number, number][] = [],
 ): ReplicationStatus {
   const left = new Map(branches.map(([history, at]) => [String(history), at]));
-  return { role: 'primary', history: String(timeline), timeline, position, branches: left };
+  return {
+    role: 'primary',
+    historyId: String(timeline),
+    timeline,
+    position,
+    branchPositions: left,
+  };
 }
 
 function replica(timeline: number, position: number): ReplicationStatus {
-  return { role: 'replica', history: String(timeline), timeline, position, branches: new Map() };
+  return {
+    role: 'replica',
+    historyId: String(timeline),
+    timeline,
+    position,
+    branchPositions: new Map(),
+  };
 }
 
 /** Runs one round per second. */
@@ -161,7 +173,7 @@ describe('ReplicationReducer', () => {
   it('does not count heartbeats as writes on the old or the new primary', () => {
     const writes = (count: number, server: ReplicationStatus): ReplicationStatus => ({
       ...server,
-      writes: count,
+      writeVersion: count,
     });
     const promoted = (position: number) => writes(4, primary(2, position, [[1, 100]]));
     const start = [writes(4, primary(1, 100)), writes(4, replica(1, 100))] as const;
@@ -184,7 +196,7 @@ describe('ReplicationReducer', () => {
   it('distinguishes two databases that have the same timeline numbers', () => {
     const createStatus = (database: string, server: ReplicationStatus): ReplicationStatus => ({
       ...server,
-      database,
+      databaseId: database,
     });
     const recorder = new SignalRecorder(replication.signals('db', params, lab));
     const reducer = new ReplicationReducer('db', params.nodes, recorder.set);
@@ -201,7 +213,10 @@ describe('ReplicationReducer', () => {
   });
 
   it('does not treat two masters without a shared history as a split brain', () => {
-    const createStatus = (history: string): ReplicationStatus => ({ ...primary(1, 100), history });
+    const createStatus = (history: string): ReplicationStatus => ({
+      ...primary(1, 100),
+      historyId: history,
+    });
     const runRounds = (areListed: boolean): SignalRecorder => {
       const recorder = new SignalRecorder(replication.signals('db', params, lab));
       const reducer = new ReplicationReducer('db', params.nodes, recorder.set, areListed);

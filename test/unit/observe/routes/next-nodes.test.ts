@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { macKey, neighborKey } from '../../../../src/observe/tables/neighbor-entries.ts';
 import {
-  BRIDGE,
+  BRIDGE_IFINDEX,
   routeVia,
-  IP,
+  DEFAULT_IP_SETTINGS,
   getEndpointMac,
-  PORT,
+  FORWARDING_BRIDGE_PORT,
   createRoutedLab,
   DESTINATION,
 } from './routed-lab.ts';
@@ -105,11 +105,11 @@ describe('the path to a next hop', () => {
 
   it('ends at a port that spanning tree blocks, and between isolated ports', () => {
     const { device, outcome } = createRoutedLab();
-    device('sw-b:eth1', { bridgePort: { ...PORT, forwards: false } });
+    device('sw-b:eth1', { bridgePort: { ...FORWARDING_BRIDGE_PORT, forwards: false } });
     assert.equal(outcome(), 'black-hole');
-    device('sw-b:eth1', { bridgePort: { ...PORT, isIsolated: true } });
+    device('sw-b:eth1', { bridgePort: { ...FORWARDING_BRIDGE_PORT, isIsolated: true } });
     assert.equal(outcome(), 'delivered');
-    device('sw-b:eth2', { bridgePort: { ...PORT, isIsolated: true } });
+    device('sw-b:eth2', { bridgePort: { ...FORWARDING_BRIDGE_PORT, isIsolated: true } });
     assert.equal(outcome(), 'black-hole');
   });
 
@@ -155,9 +155,9 @@ describe('the path to a next hop', () => {
     const { reducer, outcome } = createRoutedLab();
     const mac = getEndpointMac('fw-b:eth1');
     reducer.onEntry('client-a', entry(neighborKey(1, '10.0.0.2'), mac, 1), 0);
-    reducer.onEntry('sw-a', entry(macKey(BRIDGE, 0, mac), mac, 2), 0);
+    reducer.onEntry('sw-a', entry(macKey(BRIDGE_IFINDEX, 0, mac), mac, 2), 0);
     assert.equal(outcome(), null);
-    reducer.onEntry('sw-a', entry(macKey(BRIDGE, 0, mac), mac, 1), 0);
+    reducer.onEntry('sw-a', entry(macKey(BRIDGE_IFINDEX, 0, mac), mac, 1), 0);
     assert.equal(outcome(), 'delivered');
   });
 
@@ -174,7 +174,10 @@ describe('the path to a next hop', () => {
 
   it('is unknown if only a proxy could answer for the gateway', () => {
     const { device, outcome } = createRoutedLab();
-    device('fw-b:eth1', { addresses: [], ip: { ...IP, proxies: { ipv4: true, ipv6: false } } });
+    device('fw-b:eth1', {
+      addresses: [],
+      ip: { ...DEFAULT_IP_SETTINGS, proxies: { ipv4: true, ipv6: false } },
+    });
     assert.equal(outcome(), null);
   });
 });

@@ -7,29 +7,29 @@ import { ROUTE_TABLE } from '../../../../src/net/route.ts';
 import { SignalRecorder, lab } from '../two-site-lab.ts';
 
 export const DESTINATION = '10.9.0.1';
-export const BRIDGE = 20;
-export const LOCAL = { action: 'local', hops: [] };
+export const BRIDGE_IFINDEX = 20;
+export const LOCAL_ROUTE = { action: 'local', hops: [] };
 export const routeVia = (...hops) => ({
   action: 'forward',
   hops: hops.map(([ifindex, gateway]) => ({ ifindex, gateway })),
 });
-export const rule = (action, overrides) => ({
+export const createRule = (action, overrides) => ({
   family: 'ipv4',
   prefix: '0.0.0.0/0',
   action,
   suppressLength: -1,
   ...overrides,
 });
-export const IP = {
+export const DEFAULT_IP_SETTINGS = {
   forwards: { ipv4: true, ipv6: true },
   proxies: { ipv4: false, ipv6: false },
   ...{ rpFilter: false, arpFilter: false, arpIgnore: 0 },
 };
-export const SETTINGS = {
-  all: { ...IP, forwards: { ipv4: false, ipv6: true } },
+export const DEFAULT_NODE_SETTINGS = {
+  all: { ...DEFAULT_IP_SETTINGS, forwards: { ipv4: false, ipv6: true } },
   ...{ avoidsDeadNeighbors: false, filters: {}, trafficControl: {} },
 };
-export const PORT = { forwards: true, isIsolated: false, hairpin: false };
+export const FORWARDING_BRIDGE_PORT = { forwards: true, isIsolated: false, hairpin: false };
 export const getEndpointMac = (end) =>
   lab.links.flatMap(({ a, b }) => [a, b]).find((each) => `${each.node}:${each.interface}` === end)
     .mac;
@@ -53,7 +53,7 @@ function createDevice(name, overrides) {
     master: 0,
     addresses: [],
     vlans: [],
-    ip: IP,
+    ip: DEFAULT_IP_SETTINGS,
     ...overrides,
   };
 }
@@ -69,11 +69,11 @@ function createNodeNetwork(node) {
         index: Number(name.at(-1)),
         mac,
         type: { kind: 'veth' },
-        ...(isSwitch && { master: BRIDGE, bridgePort: PORT }),
+        ...(isSwitch && { master: BRIDGE_IFINDEX, bridgePort: FORWARDING_BRIDGE_PORT }),
       }),
     );
   const virtualDevice = isSwitch
-    ? createDevice('br0', { index: BRIDGE, type: { kind: 'bridge', filtersVlans: false } })
+    ? createDevice('br0', { index: BRIDGE_IFINDEX, type: { kind: 'bridge', filtersVlans: false } })
     : createDevice('lo', { index: 10, type: { kind: 'loopback' } });
   const devices = [...ports, virtualDevice].map((each) => ({
     ...each,
@@ -81,13 +81,13 @@ function createNodeNetwork(node) {
   }));
   const rules = ['ipv4', 'ipv6'].flatMap((family) =>
     [ROUTE_TABLE.LOCAL, ROUTE_TABLE.MAIN, ROUTE_TABLE.DEFAULT].map((table) =>
-      rule(table, { family, prefix: family === 'ipv4' ? '0.0.0.0/0' : '::/0' }),
+      createRule(table, { family, prefix: family === 'ipv4' ? '0.0.0.0/0' : '::/0' }),
     ),
   );
-  return { devices, rules, settings: SETTINGS };
+  return { devices, rules, settings: DEFAULT_NODE_SETTINGS };
 }
 
-function localRoutes({ devices }, route) {
+function createLocalRouteChanges({ devices }, route) {
   const hosts = devices
     .flatMap(({ addresses }) => addresses.map(toHostAddress))
     .filter((host) => getIpFamily(host) === 'ipv4');
@@ -113,7 +113,10 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
     networks.set(node, network);
     report(node, {
       network,
-      changes: [...localRoutes(before, null), ...localRoutes(network, LOCAL)],
+      changes: [
+        ...createLocalRouteChanges(before, null),
+        ...createLocalRouteChanges(network, LOCAL_ROUTE),
+      ],
     });
   };
   /** Changes an interface, or adds it. */
@@ -137,7 +140,10 @@ export function createRoutedLab(params = { prefixes: [DESTINATION], nodes: ['cli
     reducer.onKnown(node, 0);
     report(node, {
       network,
-      changes: [...localRoutes(network, LOCAL), ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {})],
+      changes: [
+        ...createLocalRouteChanges(network, LOCAL_ROUTE),
+        ...inTable(ROUTE_TABLE.MAIN, ROUTES[node] ?? {}),
+      ],
     });
   }
   const notices = [];

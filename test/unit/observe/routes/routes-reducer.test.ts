@@ -2,7 +2,15 @@ import assert from 'node:assert/strict';
 import { routes } from '../../../../src/observe/routes/routes.ts';
 import { ROUTE_TABLE } from '../../../../src/net/route.ts';
 import { lab } from '../two-site-lab.ts';
-import { routeVia, IP, LOCAL, createRoutedLab, rule, SETTINGS, DESTINATION } from './routed-lab.ts';
+import {
+  routeVia,
+  DEFAULT_IP_SETTINGS,
+  LOCAL_ROUTE,
+  createRoutedLab,
+  createRule,
+  DEFAULT_NODE_SETTINGS,
+  DESTINATION,
+} from './routed-lab.ts';
 
 const RED = { index: 30, type: { kind: 'vrf', table: 1001 } };
 
@@ -46,7 +54,7 @@ describe('RoutesReducer', () => {
 
   for (const [construct, change] of Object.entries({
     'a rule with "from" (fw-b)': ({ addRule }) =>
-      addRule('fw-b', rule(7, { unsupported: 'a rule with "from"' })),
+      addRule('fw-b', createRule(7, { unsupported: 'a rule with "from"' })),
     'a node that cannot be read (fw-b)': ({ report }) => report('fw-b', { state: 'unreadable' }),
     'a label (fw-b)': ({ table }) =>
       table('fw-b', {
@@ -55,8 +63,11 @@ describe('RoutesReducer', () => {
     'a tunnel (fw-b:eth2)': ({ device }) =>
       device('fw-b:eth2', { type: { kind: 'other' }, unsupported: 'a tunnel' }),
     'a firewall (fw-b)': ({ configure }) =>
-      configure('fw-b', { settings: { ...SETTINGS, filters: { ipv4: 'a firewall' } } }),
-    'rp_filter (fw-b:eth1)': ({ device }) => device('fw-b:eth1', { ip: { ...IP, rpFilter: true } }),
+      configure('fw-b', {
+        settings: { ...DEFAULT_NODE_SETTINGS, filters: { ipv4: 'a firewall' } },
+      }),
+    'rp_filter (fw-b:eth1)': ({ device }) =>
+      device('fw-b:eth1', { ip: { ...DEFAULT_IP_SETTINGS, rpFilter: true } }),
   })) {
     it(`reports unknown and one notice for ${construct}`, () => {
       const routedLab = createRoutedLab();
@@ -72,8 +83,8 @@ describe('RoutesReducer', () => {
 
   it('ignores a filter for the other family, and a rule for other destinations', () => {
     const { configure, addRule, outcome } = createRoutedLab();
-    configure('fw-b', { settings: { ...SETTINGS, filters: { ipv6: 'a firewall' } } });
-    addRule('fw-b', rule(7, { prefix: '10.8.0.0/16', unsupported: 'a rule with "from"' }));
+    configure('fw-b', { settings: { ...DEFAULT_NODE_SETTINGS, filters: { ipv6: 'a firewall' } } });
+    addRule('fw-b', createRule(7, { prefix: '10.8.0.0/16', unsupported: 'a rule with "from"' }));
     assert.equal(outcome(), 'delivered');
   });
 
@@ -85,7 +96,7 @@ describe('RoutesReducer', () => {
 
   it('drops transit packets, but not local packets, at a node that does not forward', () => {
     const { device, viaAndOutcome, outcome } = createRoutedLab();
-    device('r2:eth1', { ip: { ...IP, forwards: { ipv4: false, ipv6: false } } });
+    device('r2:eth1', { ip: { ...DEFAULT_IP_SETTINGS, forwards: { ipv4: false, ipv6: false } } });
     assert.deepEqual([outcome(), viaAndOutcome('r2')[1]], ['black-hole', 'delivered']);
   });
 
@@ -93,7 +104,7 @@ describe('RoutesReducer', () => {
     const { device, table, outcome } = createRoutedLab();
     device('r1:lo', { addresses: [] });
     assert.equal(outcome(), 'black-hole');
-    table('r1', { '10.9.0.0/24': LOCAL }, ROUTE_TABLE.LOCAL);
+    table('r1', { '10.9.0.0/24': LOCAL_ROUTE }, ROUTE_TABLE.LOCAL);
     assert.equal(outcome(), 'delivered');
     table('r1', { '10.9.0.0/25': { action: 'discard', hops: [] } });
     assert.equal(outcome(), null);
@@ -103,7 +114,7 @@ describe('RoutesReducer', () => {
     const { device, addRule, table, outcome } = createRoutedLab();
     device('fw-b:red', RED);
     device('fw-b:eth1', { master: RED.index });
-    addRule('fw-b', rule('vrf'));
+    addRule('fw-b', createRule('vrf'));
     assert.equal(outcome(), 'delivered');
     const event = table('fw-b', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(event.routes, [{ via: 'discard', prefixes: ['0.0.0.0/0'], table: 1001 }]);
@@ -115,7 +126,7 @@ describe('RoutesReducer', () => {
   it('follows a route into a VRF interface', () => {
     const { device, addRule, table, viaAndOutcome } = createRoutedLab();
     device('r2:red', RED);
-    addRule('r2', rule('vrf'));
+    addRule('r2', createRule('vrf'));
     table('r2', { [`${DESTINATION}/32`]: routeVia([RED.index, null]) });
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(viaAndOutcome('r2'), ['none', 'black-hole']);
@@ -132,7 +143,7 @@ describe('RoutesReducer', () => {
     assert.deepEqual(viaAndOutcome('client-a'), [null, null]);
     assert.match(notices[0], /the missing VRF red/u);
     device('r2:red', RED);
-    addRule('r2', rule('vrf'));
+    addRule('r2', createRule('vrf'));
     table('r2', { '0.0.0.0/0': { action: 'discard', hops: [] } }, 1001);
     assert.deepEqual(
       [viaAndOutcome('client-a')[1], viaAndOutcome('r2')[1]],
@@ -166,7 +177,7 @@ describe('RoutesReducer', () => {
 
   it('applies a discard rule before the longest match', () => {
     const { addRule, viaAndOutcome } = createRoutedLab();
-    addRule('r2', rule('discard', { prefix: '10.0.0.0/8' }));
+    addRule('r2', createRule('discard', { prefix: '10.0.0.0/8' }));
     assert.deepEqual(viaAndOutcome('r2'), ['none', 'black-hole']);
   });
 

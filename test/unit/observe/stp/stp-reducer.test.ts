@@ -3,7 +3,7 @@ import type { ControlFrame, FrameBody } from '../../../../src/observe/decode/fra
 import type { TopologyLink } from '../../../../src/lab/topology.ts';
 import { stp } from '../../../../src/observe/stp/stp.ts';
 import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
-import { SignalRecorder, frame, lab, linkObservation, S } from '../two-site-lab.ts';
+import { SignalRecorder, createFrame, lab, createLinkObservation, S } from '../two-site-lab.ts';
 
 const A = '1000.aac1ab0000a0';
 const B = '8000.aac1ab0000b0';
@@ -37,8 +37,8 @@ function bpdu({ root, bridge, cost = 0, ageMs = 0, change = false }: BpduFields)
 /** Returns a BPDU on the inter-site link, as sent and, by default, as delivered. */
 function overDci(tS: number, fields: BpduFields, delivered = true): readonly ControlFrame[] {
   const direction = fields.bridge === A ? 'a>b' : 'b>a';
-  const sent = frame(tS, ['dci', direction, 'in'], bpdu(fields));
-  const out = frame(tS, ['dci', direction, 'out'], bpdu(fields));
+  const sent = createFrame(tS, ['dci', direction, 'in'], bpdu(fields));
+  const out = createFrame(tS, ['dci', direction, 'out'], bpdu(fields));
   return delivered ? [sent, out] : [sent];
 }
 
@@ -66,15 +66,15 @@ function start(): {
 }
 
 const toHost = (tS: number, fields: BpduFields): ControlFrame =>
-  frame(tS, [fields.bridge === A ? 'fw-a~sw-a' : 'fw-b~sw-b', 'b>a', 'in'], bpdu(fields));
+  createFrame(tS, [fields.bridge === A ? 'fw-a~sw-a' : 'fw-b~sw-b', 'b>a', 'in'], bpdu(fields));
 
 describe('StpReducer', () => {
   it("tracks and counts the port states from the kernel's state numbers", () => {
     const { board, tree } = start();
     for (const [t, portState] of [[1, 4], [2, 1], [17, 2], [32, 3]] as const) {
-      tree.onLink(linkObservation(t, 'sw-b:eth1', { portState }));
+      tree.onLink(createLinkObservation(t, 'sw-b:eth1', { portState }));
     } // prettier-ignore
-    tree.onLink(linkObservation(33, 'sw-a:eth1', { portState: 3 }));
+    tree.onLink(createLinkObservation(33, 'sw-a:eth1', { portState: 3 }));
     assert.deepEqual(board.history('tree.state["sw-b","eth1"]'), [
       ['blocking', 1], ['listening', 2], ['learning', 17], ['forwarding', 32],
     ]); // prettier-ignore
@@ -84,12 +84,12 @@ describe('StpReducer', () => {
 
   it('reports a port as disabled when it leaves its bridge or disappears, and unknown before it joins', () => {
     const { board, tree } = start();
-    tree.onLink(linkObservation(1, 'sw-a:eth2'));
+    tree.onLink(createLinkObservation(1, 'sw-a:eth2'));
     assert.equal(board.get('tree.state["sw-a","eth2"]'), undefined);
-    tree.onLink(linkObservation(2, 'sw-a:eth2', { portState: 3 }));
-    tree.onLink(linkObservation(3, 'sw-a:eth2', { portState: null }));
-    tree.onLink(linkObservation(4, 'sw-a:eth2', { portState: 3 }));
-    tree.onLink(linkObservation(5, 'sw-a:eth2', { gone: true }));
+    tree.onLink(createLinkObservation(2, 'sw-a:eth2', { portState: 3 }));
+    tree.onLink(createLinkObservation(3, 'sw-a:eth2', { portState: null }));
+    tree.onLink(createLinkObservation(4, 'sw-a:eth2', { portState: 3 }));
+    tree.onLink(createLinkObservation(5, 'sw-a:eth2', { gone: true }));
     const states = board.history('tree.state["sw-a","eth2"]').map(([state]) => state);
     assert.deepEqual(states, ['forwarding', 'disabled', 'forwarding', 'disabled']);
   });
@@ -134,17 +134,17 @@ describe('StpReducer', () => {
 
   it('also identifies a bridge by the addresses of its interfaces', () => {
     const { board, receive, tree } = start();
-    tree.onLink(linkObservation(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
+    tree.onLink(createLinkObservation(0, 'sw-a:br0', { mac: 'aa:c1:ab:00:00:a0' }));
     receive([toHost(1, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.equal(board.get('tree.root'), 'sw-a');
   });
 
   it('infers the root port as the non-blocking port that receives superior BPDUs', () => {
     const { board, receive, tree } = start();
-    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 4 }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth1', { portState: 4 }));
     receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'none');
-    tree.onLink(linkObservation(2, 'sw-b:eth1', { portState: 1 }));
+    tree.onLink(createLinkObservation(2, 'sw-b:eth1', { portState: 1 }));
     receive([toHost(2.5, { root: A, bridge: B, cost: 4, ageMs: 1000 })]);
     assert.deepEqual(board.history('tree.sw-b.root-port').slice(1), [['eth1', 2]]);
     // The port becomes designated, because the BPDU that it receives is inferior to the one that it sends.
@@ -154,7 +154,7 @@ describe('StpReducer', () => {
 
   it('loses the root port when it has received no BPDU for max age', () => {
     const { board, receive, tree } = start();
-    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 3 }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth1', { portState: 3 }));
     receive(overDci(1, { root: A, bridge: A }));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
     tree.tick(40 * S);
@@ -166,16 +166,16 @@ describe('StpReducer', () => {
     const board = new SignalRecorder(stp.signals('tree', {}, ring));
     const tree = new StpReducer('tree', {}, ring, board.set);
     const C = '9000.aac1ab0000c0';
-    tree.onLink(linkObservation(0, 'sw-b:eth1', { portState: 3 }));
-    tree.onLink(linkObservation(0, 'sw-b:eth9', { portState: 4 }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth1', { portState: 3 }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth9', { portState: 4 }));
     const overRing = (t: number): ControlFrame =>
-      frame(t, ['ring', 'b>a', 'out'], bpdu({ root: A, bridge: C, cost: 2, ageMs: 1000 }));
+      createFrame(t, ['ring', 'b>a', 'out'], bpdu({ root: A, bridge: C, cost: 2, ageMs: 1000 }));
     for (const f of overDci(1, { root: A, bridge: A })) tree.onFrame(f);
     for (let t = 1.1; t < 22; t += 2) tree.onFrame(overRing(t));
     assert.equal(board.get('tree.sw-b.root-port'), 'eth1');
     // The kernel's max_age has expired, but the reducer's has not. eth9 takes over and receives BPDUs, while eth1 does
     // not.
-    tree.onLink(linkObservation(21.3, 'sw-b:eth9', { portState: 1 }));
+    tree.onLink(createLinkObservation(21.3, 'sw-b:eth9', { portState: 1 }));
     assert.deepEqual(board.history('tree.sw-b.root-port').at(-1), ['eth9', 21.3]);
   });
 
@@ -183,7 +183,10 @@ describe('StpReducer', () => {
     const { board, receive } = start();
     const tcn: FrameBody = { ...bpdu({ root: '', bridge: '' }), bpduType: 'tcn' } as FrameBody;
     receive(overDci(1, { root: A, bridge: A }));
-    receive([frame(2, ['dci', 'b>a', 'in'], tcn), frame(2, ['dci', 'b>a', 'out'], tcn)]);
+    receive([
+      createFrame(2, ['dci', 'b>a', 'in'], tcn),
+      createFrame(2, ['dci', 'b>a', 'out'], tcn),
+    ]);
     receive(overDci(2.1, { root: A, bridge: A, change: true }));
     receive([toHost(2.2, { root: A, bridge: B, cost: 4, ageMs: 1000, change: true })]);
     receive(overDci(4, { root: A, bridge: A, change: true }));
@@ -207,8 +210,8 @@ describe('StpReducer with several trees', () => {
   it('counts the roots of each tree separately', () => {
     const board = new SignalRecorder(stp.signals('tree', {}, apart));
     const tree = new StpReducer('tree', {}, apart, board.set);
-    tree.onFrame(frame(1, fromSwitchA, claimA));
-    tree.onFrame(frame(1, fromSwitchB, claimB));
+    tree.onFrame(createFrame(1, fromSwitchA, claimA));
+    tree.onFrame(createFrame(1, fromSwitchB, claimB));
     assert.equal(board.get('tree.roots'), 1);
     assert.equal(board.get('tree.root'), null, 'the trees have different roots');
     assert.equal(board.get('tree.sw-a.root-port'), 'none');
@@ -224,10 +227,10 @@ describe('StpReducer with several trees', () => {
       // prettier-ignore
       const board = new SignalRecorder(stp.signals('tree', { vlan }, lab));
       const tree = new StpReducer('tree', { vlan }, lab, board.set);
-      tree.onFrame(frame(1, fromSwitchA, claimA, [10]));
-      tree.onFrame(frame(1, fromSwitchB, bpdu({ root: A, bridge: B, cost: 100 }), [10]));
-      tree.onFrame(frame(1, fromSwitchA, claimA, [20]));
-      tree.onFrame(frame(1, fromSwitchB, claimB, [20]));
+      tree.onFrame(createFrame(1, fromSwitchA, claimA, [10]));
+      tree.onFrame(createFrame(1, fromSwitchB, bpdu({ root: A, bridge: B, cost: 100 }), [10]));
+      tree.onFrame(createFrame(1, fromSwitchA, claimA, [20]));
+      tree.onFrame(createFrame(1, fromSwitchB, claimB, [20]));
       assert.equal(board.get('tree.roots'), roots, String(vlan));
     }
   });
@@ -241,9 +244,9 @@ describe('StpReducer with bridges and ports that the lab file does not show', ()
 
   it('counts a bond as a port, and does not treat its bridge as a root', () => {
     const { board, tree } = started();
-    tree.onLink(linkObservation(0, 'sw-b:eth1', { bridge: 'bond0' }));
-    tree.onLink(linkObservation(0, 'sw-b:eth2', { portState: 3 }));
-    tree.onLink(linkObservation(1, 'sw-b:bond0', { bridge: 'br0', portState: 2 }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth1', { bridge: 'bond0' }));
+    tree.onLink(createLinkObservation(0, 'sw-b:eth2', { portState: 3 }));
+    tree.onLink(createLinkObservation(1, 'sw-b:bond0', { bridge: 'br0', portState: 2 }));
     for (const each of overDci(2, { root: A, bridge: A })) tree.onFrame(each);
     assert.equal(board.get('tree.changing'), 1);
     assert.equal(board.get('tree.sw-b.root-port'), null);
@@ -252,10 +255,10 @@ describe('StpReducer with bridges and ports that the lab file does not show', ()
   it('does not count roots while a node that is not observed sends its own BPDUs', () => {
     const { board, tree } = started();
     const fromClient = ['client-a~sw-a', 'a>b', 'in'] as const;
-    tree.onLink(linkObservation(0, 'client-a:br0', { mac: 'aa:c1:ab:00:00:b0' }));
+    tree.onLink(createLinkObservation(0, 'client-a:br0', { mac: 'aa:c1:ab:00:00:b0' }));
     for (const each of overDci(1, { root: A, bridge: A })) tree.onFrame(each);
-    tree.onFrame(frame(2, fromClient, bpdu({ root: ROGUE, bridge: ROGUE })));
-    tree.onFrame(frame(3, fromClient, bpdu({ root: B, bridge: B })));
+    tree.onFrame(createFrame(2, fromClient, bpdu({ root: ROGUE, bridge: ROGUE })));
+    tree.onFrame(createFrame(3, fromClient, bpdu({ root: B, bridge: B })));
     assert.deepEqual(board.history('tree.roots'), [[1, 1], [null, 3]]); // prettier-ignore
   });
 });

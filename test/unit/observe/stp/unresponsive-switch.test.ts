@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { StpReducer } from '../../../../src/observe/stp/stp-reducer.ts';
 import { stp } from '../../../../src/observe/stp/stp.ts';
-import { SignalRecorder, lab, node, S } from '../two-site-lab.ts';
+import { SignalRecorder, lab, createNode, S } from '../two-site-lab.ts';
 
 describe('an Open vSwitch that stops responding', () => {
   it('makes the tree unknown from that time on, despite later updates from another switch', () => {
-    const switches = ['sw-a', 'sw-b'].map((name) => node(name, 'openvswitch'));
+    const switches = ['sw-a', 'sw-b'].map((name) => createNode(name, 'openvswitch'));
     const topology = { ...lab, nodes: [...switches, ...lab.nodes.slice(2)] };
     const params = stp.schema.parse({});
     const recorder = new SignalRecorder(stp.signals('tree', params, topology));
@@ -15,10 +15,10 @@ describe('an Open vSwitch that stops responding', () => {
       bridges: [],
       ports: new Map(names.map((name) => [name, port])),
     });
-    reducer.onOvs('sw-a', forwarding('eth1'), 0);
-    reducer.onOvs('sw-b', forwarding('eth1'), 0);
-    reducer.onOvs('sw-b', forwarding('eth1', 'eth2'), 3 * S);
-    reducer.onOvs('sw-a', null, 4 * S, S);
+    reducer.onOvsStatus('sw-a', forwarding('eth1'), 0);
+    reducer.onOvsStatus('sw-b', forwarding('eth1'), 0);
+    reducer.onOvsStatus('sw-b', forwarding('eth1', 'eth2'), 3 * S);
+    reducer.onOvsStatus('sw-a', null, 4 * S, S);
     assert.deepEqual(recorder.history('tree.forwarding').slice(-2), [[3, 3], [null, 1]]); // prettier-ignore
   });
 });

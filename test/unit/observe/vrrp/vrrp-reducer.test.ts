@@ -3,11 +3,11 @@ import type { FrameBody } from '../../../../src/observe/decode/frame.ts';
 import { vrrp, type VrrpParams } from '../../../../src/observe/vrrp/vrrp.ts';
 import { VrrpReducer } from '../../../../src/observe/vrrp/vrrp-reducer.ts';
 import {
-  addressObservation,
+  createAddressObservation,
   SignalRecorder,
-  frame,
+  createFrame,
   lab,
-  linkObservation,
+  createLinkObservation,
   S,
 } from '../two-site-lab.ts';
 
@@ -37,12 +37,12 @@ const fromB = ['fw-b~sw-b', 'a>b', 'in'] as const;
 describe('VrrpReducer', () => {
   it('counts the routers that hold a given address, at the exact event times', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressObservation(1, 'fw-a:eth1', '10.0.0.2/24'));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth1', '10.0.0.2/24'));
     assert.equal(board.get('gw.masters'), 0);
     assert.equal(board.get('gw.master'), 'none');
-    gw.onAddress(addressObservation(2, 'fw-a:eth1', VIP));
-    gw.onAddress(addressObservation(5.5, 'fw-b:eth1', VIP));
-    gw.onAddress(addressObservation(7.25, 'fw-a:eth1', VIP, false));
+    gw.onAddress(createAddressObservation(2, 'fw-a:eth1', VIP));
+    gw.onAddress(createAddressObservation(5.5, 'fw-b:eth1', VIP));
+    gw.onAddress(createAddressObservation(7.25, 'fw-a:eth1', VIP, false));
     assert.deepEqual(board.history('gw.masters'), [[0, 1], [1, 2], [2, 5.5], [1, 7.25]]); // prettier-ignore
     assert.deepEqual(board.history('gw.master'), [['none', 1], ['fw-a', 2], ['several', 5.5], ['fw-b', 7.25]]); // prettier-ignore
     assert.deepEqual(board.history('gw.holds["fw-a"]'), [[false, 1], [true, 2], [false, 7.25]]); // prettier-ignore
@@ -51,40 +51,40 @@ describe('VrrpReducer', () => {
 
   it('leaves the masters unset until it learns the address from an advertisement', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
-    gw.onFrame(frame(1.5, fromA, advert(52)));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth1', VIP));
+    gw.onFrame(createFrame(1.5, fromA, advert(52)));
     assert.equal(board.get('gw.masters'), undefined);
-    gw.onFrame(frame(2, fromA, advert()));
+    gw.onFrame(createFrame(2, fromA, advert()));
     assert.deepEqual(board.history('gw.masters'), [[1, 2]]);
     assert.equal(board.get('gw.master'), 'fw-a');
   });
 
   it('does not count an address on an interface that is down or has no carrier', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
-    gw.onLink(linkObservation(2, 'fw-a:eth1', { carrier: false }));
-    gw.onLink(linkObservation(3, 'fw-a:eth1'));
-    gw.onLink(linkObservation(4, 'fw-a:eth1', { adminUp: false, carrier: false }));
-    gw.onLink(linkObservation(5, 'fw-a:eth1'));
-    gw.onLink(linkObservation(6, 'fw-a:eth1', { gone: true }));
-    gw.onLink(linkObservation(7, 'fw-a:eth1'));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth1', VIP));
+    gw.onLink(createLinkObservation(2, 'fw-a:eth1', { carrier: false }));
+    gw.onLink(createLinkObservation(3, 'fw-a:eth1'));
+    gw.onLink(createLinkObservation(4, 'fw-a:eth1', { adminUp: false, carrier: false }));
+    gw.onLink(createLinkObservation(5, 'fw-a:eth1'));
+    gw.onLink(createLinkObservation(6, 'fw-a:eth1', { gone: true }));
+    gw.onLink(createLinkObservation(7, 'fw-a:eth1'));
     const expected = [[1, 1], [0, 2], [1, 3], [0, 4], [1, 5], [0, 6]]; // prettier-ignore
     assert.deepEqual(board.history('gw.masters'), expected);
   });
 
   it('ignores unobserved nodes', () => {
     const { board, gw } = start({ group: 51, address: '10.0.0.1' });
-    gw.onAddress(addressObservation(1, 'client-a:eth1', VIP));
-    gw.onAddress(addressObservation(1, 'fw-a:lo', '127.0.0.1/8'));
+    gw.onAddress(createAddressObservation(1, 'client-a:eth1', VIP));
+    gw.onAddress(createAddressObservation(1, 'fw-a:lo', '127.0.0.1/8'));
     assert.equal(board.get('gw.masters'), 0);
   });
 
   it('counts claims from advertisements that a router sends, not from those that bridges forward', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onFrame(frame(1, fromA, advert()));
-    gw.onFrame(frame(1, ['fw-a~sw-a', 'a>b', 'out'], advert()));
-    gw.onFrame(frame(1, ['dci', 'a>b', 'in'], advert()));
-    gw.onFrame(frame(1, ['fw-b~sw-b', 'b>a', 'in'], advert()));
+    gw.onFrame(createFrame(1, fromA, advert()));
+    gw.onFrame(createFrame(1, ['fw-a~sw-a', 'a>b', 'out'], advert()));
+    gw.onFrame(createFrame(1, ['dci', 'a>b', 'in'], advert()));
+    gw.onFrame(createFrame(1, ['fw-b~sw-b', 'b>a', 'in'], advert()));
     assert.equal(board.get('gw.advertising["fw-a"]'), true);
     assert.equal(board.get('gw.advertising["fw-b"]'), false);
     assert.equal(board.get('gw.claimants'), 1);
@@ -92,8 +92,8 @@ describe('VrrpReducer', () => {
 
   it('backdates the end of a claim to when the missing advertisement was due', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onFrame(frame(1, fromA, advert()));
-    gw.onFrame(frame(2, fromA, advert()));
+    gw.onFrame(createFrame(1, fromA, advert()));
+    gw.onFrame(createFrame(2, fromA, advert()));
     gw.tick(3.9 * S);
     assert.equal(board.get('gw.claimants'), 1);
     gw.tick(6 * S);
@@ -104,7 +104,7 @@ describe('VrrpReducer', () => {
   it('tolerates a slightly late advertisement', () => {
     const { board, gw } = start({ group: 51 });
     for (const t of [1, 2.2, 3.6, 4.6]) {
-      gw.onFrame(frame(t, fromA, advert()));
+      gw.onFrame(createFrame(t, fromA, advert()));
       gw.tick(t * S);
     }
     assert.deepEqual(board.history('gw.advertising["fw-a"]'), [[false, 1], [true, 1]]); // prettier-ignore
@@ -112,15 +112,15 @@ describe('VrrpReducer', () => {
 
   it('ends a claim before it starts the next one, in chronological order', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onFrame(frame(1, fromA, advert()));
-    gw.onFrame(frame(5, fromB, advert()));
+    gw.onFrame(createFrame(1, fromA, advert()));
+    gw.onFrame(createFrame(5, fromB, advert()));
     assert.deepEqual(board.history('gw.claimants').slice(1), [[1, 1], [0, 2], [1, 5]]); // prettier-ignore
   });
 
   it('ends a claim immediately when the router resigns (priority 0)', () => {
     const { board, gw } = start({ group: 51 });
-    gw.onFrame(frame(1, fromA, advert()));
-    gw.onFrame(frame(1.5, fromA, advert(51, 0)));
+    gw.onFrame(createFrame(1, fromA, advert()));
+    gw.onFrame(createFrame(1.5, fromA, advert(51, 0)));
     assert.deepEqual(board.history('gw.advertising["fw-a"]').at(-1), [false, 1.5]);
   });
 });
@@ -141,10 +141,10 @@ describe('VrrpReducer with several groups that share a VRID', () => {
   /** Starts with one master in each group: fw-a inside and fw-b outside. */
   function startHealthy(params: VrrpParams): { board: SignalRecorder; gw: VrrpReducer } {
     const { board, gw } = start(params);
-    gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
-    gw.onAddress(addressObservation(1, 'fw-b:eth2', '192.0.2.1/24'));
-    gw.onFrame(frame(1, fromA, inside));
-    gw.onFrame(frame(1, fromBOutside, outside));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth1', VIP));
+    gw.onAddress(createAddressObservation(1, 'fw-b:eth2', '192.0.2.1/24'));
+    gw.onFrame(createFrame(1, fromA, inside));
+    gw.onFrame(createFrame(1, fromBOutside, outside));
     return { board, gw };
   }
 
@@ -153,10 +153,10 @@ describe('VrrpReducer with several groups that share a VRID', () => {
     assert.equal(board.get('gw.masters'), 1);
     assert.equal(board.get('gw.claimants'), 1);
     assert.equal(board.get('gw.master'), null, 'the groups have different masters');
-    gw.onAddress(addressObservation(2, 'fw-b:eth1', VIP));
+    gw.onAddress(createAddressObservation(2, 'fw-b:eth1', VIP));
     assert.equal(board.get('gw.masters'), 2, 'shows the group in the worst state');
-    gw.onAddress(addressObservation(3, 'fw-b:eth1', VIP, false));
-    gw.onAddress(addressObservation(4, 'fw-a:eth1', VIP, false));
+    gw.onAddress(createAddressObservation(3, 'fw-b:eth1', VIP, false));
+    gw.onAddress(createAddressObservation(4, 'fw-a:eth1', VIP, false));
     assert.equal(board.get('gw.masters'), 0);
   });
 
@@ -179,10 +179,10 @@ describe('VrrpReducer with several groups that share a VRID', () => {
     ] as const) {
       // prettier-ignore
       const { board, gw } = start({ group: 51, family });
-      gw.onFrame(frame(1, fromA, inside));
-      gw.onFrame(frame(1, fromB, ipv6Advert));
-      gw.onAddress(addressObservation(1, 'fw-a:eth1', VIP));
-      gw.onAddress(addressObservation(1, 'fw-b:eth1', 'fe80::51/64'));
+      gw.onFrame(createFrame(1, fromA, inside));
+      gw.onFrame(createFrame(1, fromB, ipv6Advert));
+      gw.onAddress(createAddressObservation(1, 'fw-a:eth1', VIP));
+      gw.onAddress(createAddressObservation(1, 'fw-b:eth1', 'fe80::51/64'));
       assert.equal(board.get('gw.master'), master, family);
     }
   });
@@ -197,20 +197,20 @@ describe('VrrpReducer with several groups that share a VRID', () => {
       const { board, gw } = start({ group: 51, vlan });
       for (const node of ['fw-a', 'fw-b']) {
         const on = (name: string, ifindex: number, lower: number, tag: number): void => {
-          gw.onLink(linkObservation(0, `${node}:${name}`, { ifindex, lower, vlan: tag }));
+          gw.onLink(createLinkObservation(0, `${node}:${name}`, { ifindex, lower, vlan: tag }));
         };
-        gw.onLink(linkObservation(0, `${node}:eth1`, { ifindex: 2 }));
+        gw.onLink(createLinkObservation(0, `${node}:eth1`, { ifindex: 2 }));
         on('eth1.10', 3, 2, 10);
         on('twenty', 4, 2, 20);
         on('outer', 5, 2, 100);
         on('inner', 6, 5, 10);
       }
-      gw.onAddress(addressObservation(1, 'fw-a:eth1.10', VIP));
-      gw.onAddress(addressObservation(1, 'fw-b:twenty', VIP));
-      gw.onAddress(addressObservation(1, 'fw-b:inner', VIP));
-      gw.onFrame(frame(1, fromA, inside, [10]));
-      gw.onFrame(frame(1, fromB, inside, [20]));
-      gw.onFrame(frame(1, fromB, inside, [100, 10]));
+      gw.onAddress(createAddressObservation(1, 'fw-a:eth1.10', VIP));
+      gw.onAddress(createAddressObservation(1, 'fw-b:twenty', VIP));
+      gw.onAddress(createAddressObservation(1, 'fw-b:inner', VIP));
+      gw.onFrame(createFrame(1, fromA, inside, [10]));
+      gw.onFrame(createFrame(1, fromB, inside, [20]));
+      gw.onFrame(createFrame(1, fromB, inside, [100, 10]));
       assert.equal(board.get('gw.master'), master, vlan);
       assert.equal(board.get('gw.masters'), 1);
     }
@@ -218,12 +218,12 @@ describe('VrrpReducer with several groups that share a VRID', () => {
 
   it("merges groups whose routers receive each other's advertisements through changed tags or a tunnel", () => {
     const { board, gw } = start({ group: 51 });
-    gw.onAddress(addressObservation(1, 'fw-a:eth2', VIP));
-    gw.onAddress(addressObservation(1, 'fw-b:eth2', VIP));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth2', VIP));
+    gw.onAddress(createAddressObservation(1, 'fw-b:eth2', VIP));
     const other = { ...advert(), source: '10.0.0.3' } as FrameBody;
-    gw.onFrame(frame(1, fromAOutside, inside));
-    gw.onFrame(frame(1, fromBOutside, other, [7]));
-    gw.onFrame(frame(1.1, ['fw-b~r2', 'b>a', 'out'], inside, [7]));
+    gw.onFrame(createFrame(1, fromAOutside, inside));
+    gw.onFrame(createFrame(1, fromBOutside, other, [7]));
+    gw.onFrame(createFrame(1.1, ['fw-b~r2', 'b>a', 'out'], inside, [7]));
     assert.equal(board.get('gw.masters'), 2);
     assert.equal(board.get('gw.claimants'), 2);
     assert.equal(gw.tick(20 * S), undefined, 'no warning is expected');
@@ -243,10 +243,10 @@ describe('VrrpReducer with several groups that share a VRID', () => {
 
   it('accepts an address in any notation, and an address that advertisements do not list', () => {
     const { board, gw } = start({ group: 51, address: 'FE80:0::51' });
-    gw.onAddress(addressObservation(1, 'fw-a:eth1', 'fe80::51/64'));
+    gw.onAddress(createAddressObservation(1, 'fw-a:eth1', 'fe80::51/64'));
     assert.equal(board.get('gw.master'), 'fw-a');
     const excluded = start({ group: 51, address: '10.0.0.9' });
-    excluded.gw.onFrame(frame(1, fromA, inside));
+    excluded.gw.onFrame(createFrame(1, fromA, inside));
     assert.equal(excluded.board.get('gw.claimants'), 1);
   });
 });
@@ -254,13 +254,13 @@ describe('VrrpReducer with several groups that share a VRID', () => {
 describe('VrrpReducer with a router that does not run keepalived', () => {
   function mastersAfterAdvert(params: VrrpParams, source: string) {
     const { board, gw } = start(params);
-    gw.onAddress(addressObservation(0, 'client-a:eth1', '10.0.0.9/24'));
-    gw.onAddress(addressObservation(0, 'client-a:eth1', VIP));
-    gw.onAddress(addressObservation(0, 'fw-a:eth1', VIP));
-    gw.onFrame(frame(1, fromA, advert()));
-    gw.onFrame(frame(2, ['client-a~sw-a', 'a>b', 'in'], { ...advert(), source }));
-    gw.onFrame(frame(2.1, fromA, advert()));
-    gw.onLink(linkObservation(3, 'fw-a:eth1'));
+    gw.onAddress(createAddressObservation(0, 'client-a:eth1', '10.0.0.9/24'));
+    gw.onAddress(createAddressObservation(0, 'client-a:eth1', VIP));
+    gw.onAddress(createAddressObservation(0, 'fw-a:eth1', VIP));
+    gw.onFrame(createFrame(1, fromA, advert()));
+    gw.onFrame(createFrame(2, ['client-a~sw-a', 'a>b', 'in'], { ...advert(), source }));
+    gw.onFrame(createFrame(2.1, fromA, advert()));
+    gw.onLink(createLinkObservation(3, 'fw-a:eth1'));
     return board.get('gw.masters');
   }
 
@@ -275,8 +275,8 @@ describe('VrrpReducer with a router that does not run keepalived', () => {
 
   it('does not count transitions for a group that was never advertised', () => {
     const { board, gw } = start({ group: 15 });
-    gw.onAddress(addressObservation(0, 'fw-a:eth1', VIP));
-    gw.onFrame(frame(1, fromA, advert()));
+    gw.onAddress(createAddressObservation(0, 'fw-a:eth1', VIP));
+    gw.onFrame(createFrame(1, fromA, advert()));
     assert.equal(board.get('gw.transitions'), undefined);
   });
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describePlan } from '../../../../src/plan/describe/describe-plan.ts';
-import { base, replaceInBase, kinds, plan } from '../fixture.ts';
+import { baseScenario, replaceInBase, kinds, plan } from '../fixture.ts';
 
 describe('describePlan', () => {
   it('describes each step with its time and direction', () => {
-    const text = describePlan(plan(base), kinds);
+    const text = describePlan(plan(baseScenario), kinds);
     assert.equal(
       text,
       `fw-pair, seed 1
@@ -64,7 +64,7 @@ time      at most 1m of lab time until ready, then at most 9m25s
   it('has a line for each form of check', () => {
     const text = describePlan(
       plan(
-        `${base}  - { eventually: users-a.ok, of: deaf.end, within: 5s, hold: 2s }
+        `${baseScenario}  - { eventually: users-a.ok, of: deaf.end, within: 5s, hold: 2s }
   - { never: gw.masters == 0, known: upstream }
   - { that: users-a.ok, at: bursts.start - 5s }
 wall-limit: 10m

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readTopology } from '../../../../src/lab/clab/read-topology.ts';
-import type { EndLimit, Topology } from '../../../../src/lab/topology.ts';
+import type { EndpointFaultRestriction, Topology } from '../../../../src/lab/topology.ts';
 import { describePlan } from '../../../../src/plan/describe/describe-plan.ts';
 import { makePlan } from '../../../../src/plan/make-plan.ts';
 import type { Plan } from '../../../../src/plan/plan.ts';
@@ -16,7 +16,7 @@ topology:
     - endpoints: [a:eth2, sw:eth1]
 `;
 
-const LIMITS: readonly EndLimit[] = [
+const LIMITS: readonly EndpointFaultRestriction[] = [
   {
     end: 'b:eth1',
     bars: 'queue',

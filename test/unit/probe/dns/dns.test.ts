@@ -17,7 +17,7 @@ describe('dns probe', () => {
     const answer = withTtl(buildAddressAnswer(query, question, '10.0.0.1', 5), 30);
     assert.deepEqual(readAddress(answer, question), { address: '10.0.0.1', ttlS: 30 });
     assert.equal(readAddress(query, question), undefined);
-    for (let end = question.end; end < answer.length; end++) {
+    for (let end = question.endOffset; end < answer.length; end++) {
       assert.equal(readAddress(answer.subarray(0, end), question), undefined);
     }
   });
@@ -28,9 +28,12 @@ describe('dns probe', () => {
     assert.equal(served(), null);
     caches.store(0, 1e9, { address: '10.0.0.1', ttlS: 5 });
     caches.store(0, 0, undefined);
-    assert.deepEqual([served(), caches.findExpired(5e9), caches.findExpired(6e9)], [1, [], [0]]);
+    assert.deepEqual(
+      [served(), caches.findExpiredClients(5e9), caches.findExpiredClients(6e9)],
+      [1, [], [0]],
+    );
     caches.store(0, 6e9, undefined);
-    assert.deepEqual([served(), caches.findExpired(7e9)], [0, [0]]);
+    assert.deepEqual([served(), caches.findExpiredClients(7e9)], [0, [0]]);
   });
 
   it('rejects invalid names, mismatched record types and excessive lookup rates', () => {

@@ -13,11 +13,11 @@ describe('matrix probe', () => {
     const tracker = new MatrixTracker('mesh', pairs, 10, (path, value, _, since) => {
       if (path === 'mesh.cut') changes.push([since, value]);
     });
-    tracker.add({ pair: pairs[0], reaches: false, sentNs: 0 });
-    tracker.add({ pair: pairs[1], reaches: true, sentNs: 10 });
-    tracker.add({ pair: pairs[0], reaches: true, sentNs: 40 });
+    tracker.add({ pair: pairs[0], isReachable: false, sentNs: 0 });
+    tracker.add({ pair: pairs[1], isReachable: true, sentNs: 10 });
+    tracker.add({ pair: pairs[0], isReachable: true, sentNs: 40 });
     tracker.advance(20, 50);
-    tracker.add({ pair: pairs[1], reaches: false, sentNs: 30 });
+    tracker.add({ pair: pairs[1], isReachable: false, sentNs: 30 });
     tracker.advance(60, 90);
     assert.deepEqual(changes, [
       [10, 'a > c'],

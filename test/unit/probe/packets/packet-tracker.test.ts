@@ -4,7 +4,7 @@ import {
   PacketTracker,
   type PacketTrackerOptions,
   type PacketBatch,
-  type PacketSecond,
+  type PacketBucket,
 } from '../../../../src/probe/packets/packet-tracker.ts';
 
 const MS = 1_000_000;
@@ -19,22 +19,22 @@ interface SignalChange {
 class Recorder {
   readonly okSteps: SignalChange[] = [];
   readonly answeredSteps: SignalChange[] = [];
-  readonly decidedSeconds: (PacketSecond & { readonly knownMs: number })[] = [];
-  readonly closedSeconds: (PacketSecond & { readonly knownMs: number })[] = [];
+  readonly decidedSeconds: (PacketBucket & { readonly knownMs: number })[] = [];
+  readonly closedSeconds: (PacketBucket & { readonly knownMs: number })[] = [];
 
-  ok(value: boolean, sentNs: number, knownNs: number): void {
+  onOkChange(value: boolean, sentNs: number, knownNs: number): void {
     this.okSteps.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
   }
 
-  answered(value: boolean, sentNs: number, knownNs: number): void {
+  onAnsweredChange(value: boolean, sentNs: number, knownNs: number): void {
     this.answeredSteps.push({ value, sentMs: sentNs / MS, knownMs: knownNs / MS });
   }
 
-  decided(second: PacketSecond, knownNs: number): void {
+  onBucketDecided(second: PacketBucket, knownNs: number): void {
     this.decidedSeconds.push({ ...second, knownMs: knownNs / MS });
   }
 
-  closed(second: PacketSecond, knownNs: number): void {
+  onBucketClosed(second: PacketBucket, knownNs: number): void {
     this.closedSeconds.push({ ...second, knownMs: knownNs / MS });
   }
 }
@@ -82,7 +82,7 @@ describe('PacketTracker', () => {
   });
 
   it('counts a packet that is sent slightly early in the second in which it was due', () => {
-    const { tracker, recorder } = createTracker({ earlyNs: 2 * MS });
+    const { tracker, recorder } = createTracker({ earlyToleranceNs: 2 * MS });
     const sentMs = [1000.4, 1999.6, 3000.1, 3999.7];
     tracker.add(batch(0, sentMs, sentMs.map((ms, i) => [i, ms + 5]), 5100)); // prettier-ignore
     const counts = recorder.decidedSeconds.map(({ startNs, sent }) => [startNs / S, sent]);
@@ -308,7 +308,7 @@ describe('PacketTracker with random traffic', () => {
 
         const inTime = generated.filter(({ delaysMs }) => delaysMs.some((d) => d <= TIMEOUT_MS)).length;
         const late = generated.filter(({ delaysMs }) => delaysMs.length > 0 && delaysMs.every((d) => d > TIMEOUT_MS)).length;
-        const sum = (select: (s: PacketSecond) => number): number =>
+        const sum = (select: (s: PacketBucket) => number): number =>
           whole.recorder.closedSeconds.reduce((total, s) => total + select(s), 0);
         assert.equal(sum((s) => s.sent), generated.length);
         assert.equal(sum((s) => s.received), inTime);

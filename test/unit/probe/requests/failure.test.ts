@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { classifyRequestError } from '../../../../src/probe/requests/classify-error-runtime.ts';
-import { FailureLog } from '../../../../src/probe/requests/failure-log.ts';
+import { FailureLogFilter } from '../../../../src/probe/requests/failure-log.ts';
 
 describe('failed requests', () => {
   it('count as failures only for errors of the network or the peer', () => {
@@ -16,9 +16,9 @@ describe('failed requests', () => {
   });
 
   it('are logged once per cause, and once a second when only the output changes', () => {
-    const log = new FailureLog();
+    const log = new FailureLogFilter();
     const add = (atS: number, detail: string, output: string) =>
-      log.add({ problem: 'exit', detail, output }, atS * 1e9);
+      log.recordFailure({ problem: 'exit', detail, output }, atS * 1e9);
     assert.deepEqual(
       [
         add(0, 'a', 'x'),
@@ -29,7 +29,7 @@ describe('failed requests', () => {
       ],
       [true, false, true, false, true],
     );
-    log.succeeded();
+    log.recordSuccess();
     assert.equal(add(5.4, 'b', 'z'), true);
   });
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { PacketSecond } from '../../../../src/probe/packets/packet-tracker.ts';
+import type { PacketBucket } from '../../../../src/probe/packets/packet-tracker.ts';
 import { holdUntilNextRequest } from '../../../../src/probe/requests/request-tracker-runtime.ts';
 
 const S = 1e9;
@@ -8,12 +8,12 @@ const S = 1e9;
 function publishedSeconds(perSecond: number, requests: readonly number[]): readonly number[] {
   const seconds: number[] = [];
   const ignore = (): void => undefined;
-  const decided = ({ startNs }: PacketSecond): number => seconds.push(startNs / S);
-  const sink = holdUntilNextRequest({ ok: ignore, answered: ignore, closed: ignore, decided }, S / perSecond); // prettier-ignore
+  const decided = ({ startNs }: PacketBucket): number => seconds.push(startNs / S);
+  const sink = holdUntilNextRequest({ onOkChange: ignore, onAnsweredChange: ignore, onBucketClosed: ignore, onBucketDecided: decided }, S / perSecond); // prettier-ignore
   requests.forEach((sent, second) => {
     const delays = { delayMinNs: null, delayMeanNs: null, delayMaxNs: null };
     const counts = { sent, received: sent, late: 0 };
-    sink.decided({ startNs: second * S, endNs: (second + 1) * S, ...counts, ...delays }, 0);
+    sink.onBucketDecided({ startNs: second * S, endNs: (second + 1) * S, ...counts, ...delays }, 0);
   });
   return seconds;
 }

@@ -11,20 +11,26 @@ describe('LabHostInstaller', () => {
 
   it('continues with the next lab after a failed transfer', async () => {
     const environment = { XDG_CACHE_HOME: path() };
-    const host = listStoredImages(environment).map(({ manifest: tree }) => tree);
+    const host = listStoredImages(environment).map(({ manifest }) => manifest);
     const images = join(path(), 'chaos/trees/images');
-    const tree = { name: 'example/own:1', release: '', layers: [], packages: {}, config: {} };
+    const manifest = { name: 'example/own:1', release: '', layers: [], packages: {}, config: {} };
     mkdirSync(images, { recursive: true });
-    writeFileSync(join(images, 'own.json'), JSON.stringify(tree));
+    writeFileSync(join(images, 'own.json'), JSON.stringify(manifest));
 
-    const installer = new LabHostInstaller({ name: 'labhost' }, { kernels: [], trees: { host } });
+    const installer = new LabHostInstaller(
+      { name: 'labhost' },
+      { kernelDigests: [], trees: { host } },
+    );
     const install = (nodes, interrupts) =>
       installer.installImages({ nodes }, 'host', { environment, interrupts, log: () => undefined });
     const interrupted = new Interrupts();
     interrupted.interrupt('SIGINT');
-    await assert.rejects(install([{ kind: 'linux', image: tree.name, foreign: {} }], interrupted), {
-      code: 'interrupted',
-    });
+    await assert.rejects(
+      install([{ kind: 'linux', image: manifest.name, foreign: {} }], interrupted),
+      {
+        code: 'interrupted',
+      },
+    );
     await install([], new Interrupts());
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { listBuildMembers } from '../../../../src/remote/client/local-build.ts';
+import { listBuildArchiveMembers } from '../../../../src/remote/client/local-build.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 describe('listBuildMembers', () => {
@@ -24,8 +24,8 @@ describe('listBuildMembers', () => {
       mkdirSync(join(modules, name), { recursive: true });
       writeFileSync(join(modules, name, 'package.json'), JSON.stringify(manifest));
     }
-    const files = [...listBuildMembers('id', join(modules, 'chaos'))].filter(({ status }) =>
-      status.isFile(),
+    const files = [...listBuildArchiveMembers('id', join(modules, 'chaos'))].filter(({ stats }) =>
+      stats.isFile(),
     );
     assert.deepEqual(
       files.map((file) =>

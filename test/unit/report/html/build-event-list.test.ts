@@ -6,8 +6,8 @@ import { evaluateLogs } from '../../../../src/report/render-reports.ts';
 import { always, makeRun, S, type RunSpec } from '../../check/make-run.ts';
 
 function eventLines(spec: RunSpec, kind: PageLine['kind']): readonly string[] {
-  const { source, report } = evaluateLogs({ ...makeRun(spec), digest: '', host: undefined });
-  return buildPageData(source, report)
+  const { reportSource, report } = evaluateLogs({ ...makeRun(spec), digest: '', host: undefined });
+  return buildPageData(reportSource, report)
     .log.filter((line) => line.kind === kind && line.t >= 0)
     .map(({ t, text }) => `${String(t / 1000)} ${text}`);
 }

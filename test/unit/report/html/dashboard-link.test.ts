@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { dashboardHref, withDashboardPath } from '../../../../src/report/html/dashboard-link.ts';
+import { getDashboardHref, withDashboardPath } from '../../../../src/report/html/dashboard-link.ts';
 import { renderHtmlPage } from '../../../../src/report/html/html-page.ts';
 
 describe('the link from a report to the dashboard', () => {
   const href = (url: string, recorded = 'reports/batch/run'): string | undefined =>
-    dashboardHref(recorded, new URL(url));
+    getDashboardHref(recorded, new URL(url));
 
   it('points to the dashboard, even after the whole directory was moved', () => {
     assert.equal(href('file:///home/a/reports/batch/run/report.html'), '../../index.html');
@@ -26,7 +26,10 @@ describe('the link from a report to the dashboard', () => {
   });
 
   it('records one escaped path in the page', () => {
-    const html = renderHtmlPage({ title: '', data: {}, plain: '' }, { script: '', style: '' });
+    const html = renderHtmlPage(
+      { title: '', data: {}, noscriptHtml: '' },
+      { script: '', style: '' },
+    );
     const linked = withDashboardPath(withDashboardPath(html, ['old', 'run']), ['"><$&', 'run']);
     assert.deepEqual(linked.match(/<meta name="chaos-dashboard".*/gu), [
       '<meta name="chaos-dashboard" content="%22%3E%3C%24%26/run">',

@@ -7,7 +7,7 @@ import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 
 const { run, events, host } = flakyWanRun(1);
 const evaluated = evaluateLogs({ run, events: readEvents(events).records, digest: '', host });
-const data = buildPageData(evaluated.source, evaluated.report);
+const data = buildPageData(evaluated.reportSource, evaluated.report);
 
 describe('packed page data', () => {
   it('survives a round trip through JSON', () => {

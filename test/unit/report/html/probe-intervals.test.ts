@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { delayIntervals, lossIntervals } from '../../../../src/report/html/probe-intervals.ts';
+import {
+  getDelayIntervals,
+  getLossIntervals,
+} from '../../../../src/report/html/probe-intervals.ts';
 
 const S = 1e9;
 const MS = 1e6;
@@ -20,10 +23,12 @@ describe('a probe second in which a fault starts or ends', () => {
     const fault = [{ fromNs: 2 * S, toNs: 3 * S }];
     const history = answered([0, true], [2.05, false], [2.25, true], [2.95, false], [3.05, true]);
     const parts = (since: number, received: number) =>
-      lossIntervals(second(since, { received }), fault, history).map(({ fromNs, toNs, value }) => [
-        ...[fromNs / S, toNs / S],
-        value === null ? null : Math.round(value * 100),
-      ]);
+      getLossIntervals(second(since, { received }), fault, history).map(
+        ({ fromNs, toNs, value }) => [
+          ...[fromNs / S, toNs / S],
+          value === null ? null : Math.round(value * 100),
+        ],
+      );
     assert.deepEqual(parts(1.55, 8), [
       [1.55, 2, 0],
       [2, 2.55, 40],
@@ -39,7 +44,7 @@ describe('a probe second in which a fault starts or ends', () => {
     const fault = [{ fromNs: 2.5 * S, toNs: 9 * S }];
     const slow = { delayMeanNs: 50 * MS, delayMaxNs: 100 * MS };
     const seconds = [second(1), second(2, slow), second(3, { ...slow, delayMinNs: 90 * MS })];
-    const parts = delayIntervals(seconds, fault).map(({ fromNs, value }) => [
+    const parts = getDelayIntervals(seconds, fault).map(({ fromNs, value }) => [
       fromNs / S,
       value === null ? null : value.delayMaxNs,
     ]);
@@ -50,6 +55,6 @@ describe('a probe second in which a fault starts or ends', () => {
       [3, 100 * MS],
     ]);
     // A fault that does not affect this probe leaves no gap.
-    assert.equal(delayIntervals([second(1), second(2), second(3)], fault).length, 3);
+    assert.equal(getDelayIntervals([second(1), second(2), second(3)], fault).length, 3);
   });
 });

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { normalizeBoundFiles, boundFileNotices } from '../../../../src/runner/bound/bound-files.ts';
+import {
+  normalizeBoundFiles,
+  getBoundFileNotices,
+} from '../../../../src/runner/bound/bound-files.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
 const TEXT = 'vrrp_instance gateway {\n\tpriority 150 # für alle\n}\n';
@@ -17,7 +20,7 @@ describe('bound configuration files', () => {
   };
   const normalize = (bytes, target) => {
     const lab = createLab(bytes, target);
-    const notices = boundFileNotices(lab).map(({ message }) =>
+    const notices = getBoundFileNotices(lab).map(({ message }) =>
       message.replace(/^.* is saved /, ''),
     );
     normalizeBoundFiles(lab, directory.path());

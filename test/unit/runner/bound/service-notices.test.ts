@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  hostProgramNotices,
-  serviceNotices,
+  getHostProgramNotices,
+  getServiceNotices,
 } from '../../../../src/runner/bound/service-notices.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
@@ -15,7 +15,7 @@ describe('serviceNotices', () => {
     ...{ env: {}, labels: {}, sysctls: {}, position, ...more },
   });
   const notices = (more) =>
-    serviceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
+    getServiceNotices({ nodes: [createNode(more)] }).map(({ message }) => message);
   const bind = (source, target) => ({ source, target, readOnly: false });
 
   it('checks the configuration in a bound directory, and lets later binds override its files', () => {
@@ -58,9 +58,9 @@ describe('serviceNotices', () => {
         { act: { node: 'a', argv: ['/bin/sh'] } },
       ],
     });
-    assert.equal(hostProgramNotices(plan([])).length, 1);
+    assert.equal(getHostProgramNotices(plan([])).length, 1);
     mkdirSync(join(root, 'empty'));
-    assert.equal(hostProgramNotices(plan([bind(join(root, 'empty'), '/opt')])).length, 1);
-    assert.deepEqual(hostProgramNotices(plan([bind(root, root)])), []);
+    assert.equal(getHostProgramNotices(plan([bind(join(root, 'empty'), '/opt')])).length, 1);
+    assert.deepEqual(getHostProgramNotices(plan([bind(root, root)])), []);
   });
 });

@@ -7,12 +7,12 @@ const stored = [signal(-5, false), signal(10, true), signal(20, false)];
 describe('comparing a replay with its stored run', () => {
   it('ignores events at or after the stop time', () => {
     const replayed = [...stored.slice(0, 2), { t: 15, type: 'paused' }];
-    assert.deepEqual(compareEvents(stored, replayed, 15), { equal: 2 });
+    assert.deepEqual(compareEvents(stored, replayed, 15), { equalCount: 2 });
   });
 
   it('finds the first event that differs', () => {
     assert.deepEqual(compareEvents(stored, [stored[0], signal(9, true)], 15), {
-      equal: 1,
+      equalCount: 1,
       difference: { atNs: 9, stored: stored[1], replayed: signal(9, true) },
     });
   });

@@ -16,7 +16,7 @@ const events = [
   { t: 20e9, type: 'phase', phase: 'settled' },
   { t: 21e9, type: 'phase', phase: 'tear-down' },
 ];
-const run = { events, steps: ['hole', 'flap', 'reload', 'skipped'], checks: [] };
+const run = { events, stepIds: ['hole', 'flap', 'reload', 'skipped'], checks: [] };
 const check = (name, outcome, fromMs, toMs) => ({ name, outcome, violations: [{ fromMs, toMs }] });
 const chooseMs = (at, stored = run) => chooseMoment(stored, at).atNs / 1e6;
 const choices = 'use --at with a time from 0 s to 20 s, or with a step: hole, flap, reload';
@@ -47,7 +47,7 @@ describe('the moment of chaos debug', () => {
     ];
     const repeated = {
       events: [events[0], ...edges, events.at(-1)],
-      steps: ['cut[1]', 'cut[2]', 'cut[3]'],
+      stepIds: ['cut[1]', 'cut[2]', 'cut[3]'],
       checks: [],
     };
     assert.equal(chooseMs('cut', repeated), 4900);

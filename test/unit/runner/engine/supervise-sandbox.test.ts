@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { wallLimitMs } from '../../../../src/runner/engine/supervise-sandbox.ts';
+import { computeWallLimitMs } from '../../../../src/runner/engine/supervise-sandbox.ts';
 
 describe('wallLimitMs', () => {
   const ready = { withinNs: 60e9, holdNs: 0, that: [] };
@@ -7,14 +7,17 @@ describe('wallLimitMs', () => {
 
   it('returns four times the longest duration plus ten minutes and ten seconds per node, or the limit of the scenario', () => {
     assert.equal(
-      wallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: null }),
+      computeWallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: null }),
       480_000 + 630_000,
     );
-    assert.equal(wallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: 5e9 }), 5000);
+    assert.equal(computeWallLimitMs({ topology, ready, longestNs: 60e9, wallLimitNs: 5e9 }), 5000);
   });
 
   it('does not exceed the longest Node.js timer', () => {
     const week = 7 * 86_400e9;
-    assert.equal(wallLimitMs({ topology, ready, longestNs: week, wallLimitNs: null }), 2 ** 31 - 1);
+    assert.equal(
+      computeWallLimitMs({ topology, ready, longestNs: week, wallLimitNs: null }),
+      2 ** 31 - 1,
+    );
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { imageChecks } from '../../../../src/runner/images/image-checks.ts';
+import { checkBuiltInImages } from '../../../../src/runner/images/image-checks.ts';
 
 const node = (image: string, mappedImage: string) => ({
   ...{ name: 'r', kind: 'linux', image, mappedImage, position: { file: 'l', line: 1, column: 1 } },
@@ -20,7 +20,10 @@ describe('imageChecks', () => {
 
   it('checks the images of the named scenarios, and suggests a command for missing ones', () => {
     const checks = selectImageChecks(
-      imageChecks([plan(nodes)], [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }]),
+      checkBuiltInImages(
+        [plan(nodes)],
+        [frr, { ...frr, name: 'base' }, { ...frr, name: 'engine' }],
+      ),
     );
     assert.deepEqual(
       checks.map(({ name, ok, fix }) => [name, ok, fix?.join(' ')]),
@@ -36,7 +39,7 @@ describe('imageChecks', () => {
   });
 
   it('builds with the Node.js of this process if only root can build images', () => {
-    const [{ fix }] = imageChecks([plan([node('bird', 'bird')])], [], 'root');
+    const [{ fix }] = checkBuiltInImages([plan([node('bird', 'bird')])], [], 'root');
     assert.deepEqual(fix.slice(-5), ['images', 'build', 'base', 'engine', 'bird']);
     // Use an empty environment, because sudo replaces PATH.
     const argv = [...fix.slice(1, 3), '-p', 'process.execPath'];
@@ -45,17 +48,17 @@ describe('imageChecks', () => {
   });
 
   it('suggests no fix if images cannot be built here', () => {
-    assert(imageChecks([plan(nodes)], [], 'nobody').every(({ fix }) => fix === undefined));
+    assert(checkBuiltInImages([plan(nodes)], [], 'nobody').every(({ fix }) => fix === undefined));
   });
 
   it('treats missing images as optional if no scenario is named', () => {
-    const checks = selectImageChecks(imageChecks(undefined, []));
+    const checks = selectImageChecks(checkBuiltInImages(undefined, []));
     assert(checks.length > 10);
     assert(checks.every(({ ok, optional, fix }) => !ok && optional && fix === undefined));
   });
 
   it('checks no images for an existing lab', () => {
     const attached = { attached: { nodes: [] } };
-    assert.deepEqual(selectImageChecks(imageChecks([plan(nodes, attached)], [])), []);
+    assert.deepEqual(selectImageChecks(checkBuiltInImages([plan(nodes, attached)], [])), []);
   });
 });

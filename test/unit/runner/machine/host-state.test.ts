@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import {
   withoutUnrelatedChanges,
   hashHostState,
-  Footprint,
+  SandboxProcessTracker,
   readHostState,
-  namespacesInUse,
+  listNamespacesInUse,
   readStateAfterRun,
 } from '../../../../src/runner/machine/host-state.ts';
 import { descendants, listProcesses } from '../../../../src/linux/process/processes.ts';
@@ -51,26 +51,26 @@ describe('the leftovers of a run', () => {
   });
 
   it('finds a process that left its parent and its session', async () => {
-    const others = namespacesInUse();
+    const others = listNamespacesInUse();
     // The shell starts a background process in a new session and exits, like a daemon.
     const shell = spawn('sh', ['-c', 'setsid sleep 30 & read line'], {
       stdio: ['pipe', 'ignore', 'ignore'],
     });
-    const footprint = new Footprint(shell.pid ?? 0, others);
+    const footprint = new SandboxProcessTracker(shell.pid ?? 0, others);
     const sleeper = await waitForProcess(shell.pid ?? 0, 'sleep');
     footprint.scan();
     shell.stdin.end('\n');
     await once(shell, 'exit');
     try {
       assert.deepEqual(
-        footprint.remaining().map(({ pid }) => pid),
+        footprint.listRemainingProcesses().map(({ pid }) => pid),
         [sleeper],
       );
     } finally {
       process.kill(sleeper, 'SIGKILL');
     }
     await waitForExit(sleeper);
-    assert.deepEqual(footprint.remaining(), []);
+    assert.deepEqual(footprint.listRemainingProcesses(), []);
   });
 });
 

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { bundledScenarios, findScenarioFile } from '../../../../src/runner/read/named-scenarios.ts';
+import {
+  listBundledScenarios,
+  findScenarioFile,
+} from '../../../../src/runner/read/named-scenarios.ts';
 import { readScenarioFile } from '../../../../src/runner/read/read-plan.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
@@ -100,8 +103,8 @@ describe('a scenario argument', () => {
   });
 
   it('finds each bundled scenario under the name that it declares', () => {
-    assert.ok(bundledScenarios().size > 20);
-    for (const [name, file] of bundledScenarios()) {
+    assert.ok(listBundledScenarios().size > 20);
+    for (const [name, file] of listBundledScenarios()) {
       assert.equal(readScenarioFile(file).data.name, name);
     }
   });

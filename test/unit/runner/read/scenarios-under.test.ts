@@ -30,10 +30,10 @@ describe('the scenarios in a directory', () => {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     }
-    const { scenarios, others } = findScenariosUnder(directory.path());
+    const { scenarios, otherFiles } = findScenariosUnder(directory.path());
     const names = (paths) => paths.map((path) => relative(directory.path(), path));
     assert.deepEqual(names(scenarios), ['broken.yml', 'deep/misspelt.YAML', 'empty.yml', 'x.yml']);
-    assert.deepEqual(names(others), ['compose.yml', 'etcd.yml']);
+    assert.deepEqual(names(otherFiles), ['compose.yml', 'etcd.yml']);
   });
 
   it('finds a scenario by name, and returns a file path even if it does not exist', () => {

@@ -5,7 +5,10 @@ import type {
   Expression,
   SignalValue,
 } from '../../../../src/scenario/expression/ast.ts';
-import { checkExpression, foldParams } from '../../../../src/scenario/expression/type-check.ts';
+import {
+  checkExpression,
+  evaluateParamExpression,
+} from '../../../../src/scenario/expression/type-check.ts';
 import { evaluate, getSignalPaths } from '../../../../src/scenario/expression/evaluate.ts';
 import { ExpressionError } from '../../../../src/scenario/expression/expression-error.ts';
 import { parseExpression, parseWindow } from '../../../../src/scenario/expression/parse.ts';
@@ -184,11 +187,11 @@ describe('expressions', () => {
   });
 
   it('folds parameters to a quantity that keeps its text', () => {
-    const quantity = foldParams(parseExpression('4 * $advert'), params);
+    const quantity = evaluateParamExpression(parseExpression('4 * $advert'), params);
     assert.deepEqual(quantity, { dimension: 'duration', value: 4e9, text: '4 * $advert' });
-    assert.equal(foldParams(parseExpression('$loss > 10%'), params), true);
+    assert.equal(evaluateParamExpression(parseExpression('$loss > 10%'), params), true);
     assert.match(
-      catchError(() => foldParams(parseExpression('1s / 0'), params)).message,
+      catchError(() => evaluateParamExpression(parseExpression('1s / 0'), params)).message,
       /no value/,
     );
   });

@@ -8,7 +8,10 @@ describe('FloodGate', () => {
   const report = (each: LinkNamespaceReport): void => void reports.push(each);
   const frame = (tNs: number, byte: number, stage: 'in' | 'out' = 'in'): void => {
     const bytes = new Uint8Array([byte]);
-    gate.pass({ type: 'frame', tNs, link: 'dci', direction: 'a>b', stage, bytes }, report);
+    gate.reportUnlessDuplicate(
+      { type: 'frame', tNs, link: 'dci', direction: 'a>b', stage, bytes },
+      report,
+    );
   };
   beforeEach(() => {
     gate = new FloodGate();

@@ -8,7 +8,10 @@ import { MeterWindow, type TransitEpoch } from '../../../../src/wire/meter/meter
 import { expectedBlockedDelay } from '../../../../src/wire/meter/netem-delay.ts';
 import { jitterTable } from '../../../../src/wire/queue/netem-options.ts';
 import type { VerificationReport } from '../../../../src/wire/link-namespace.ts';
-import { assignClassBits, type SteeredState } from '../../../../src/desired-state/steering.ts';
+import {
+  assignClassBits,
+  type LinkDirectionState,
+} from '../../../../src/desired-state/steering.ts';
 import type {
   FrameClass,
   Impairment,
@@ -24,7 +27,7 @@ const impair = (fault: string, impairment: Impairment, match: FrameClass = {}): 
   impairment,
 });
 
-function composeState(effects: readonly DesiredEffect[]): SteeredState {
+function composeState(effects: readonly DesiredEffect[]): LinkDirectionState {
   const [state] = composeStates(effects).values();
   assert.ok(state);
   return { ...state, steered: assignClassBits([], state) };
@@ -91,7 +94,7 @@ function evaluateWindow(
   for (const part of expected?.timings ?? []) stats.register(at, part);
   const epochs: readonly TransitEpoch[] = [{ fromNs: 0, untilNs: Infinity, expected }];
   window.evaluate(epochs, stats.createSink(at));
-  return stats.verifications(() => true);
+  return stats.getVerificationReports(() => true);
 }
 
 const every = (ns: number, n: number, more: Omit<SentFrame, 'tNs'> = {}): readonly SentFrame[] =>

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/double-tag.ts';
+import {
+  NOT_DOUBLE_TAGGED_MATCH,
+  DOUBLE_TAGGED_MATCH,
+} from '../../../../src/wire/rules/double-tag.ts';
 import fc from 'fast-check';
 import { composeStates } from '../../../../src/desired-state/compose.ts';
 import {
@@ -9,21 +12,21 @@ import {
 } from '../../../../src/wire/rules/nft-commands.ts';
 import { listFaultCounters } from '../../../../src/wire/rules/fault-counters.ts';
 import type { WireDevices } from '../../../../src/wire/rules/nft-commands.ts';
-import type { SteeredState } from '../../../../src/desired-state/steering.ts';
+import type { LinkDirectionState } from '../../../../src/desired-state/steering.ts';
 import { NODE_RULES, LINK_NAMESPACE_RULES } from '../../../../src/wire/rules/rule-location.ts';
 import { assignClassBits } from '../../../../src/desired-state/steering.ts';
 import type { Direction, DesiredEffect } from '../../../../src/desired-state/desired-effect.ts';
 import { findFaultConflict } from '../../../../src/desired-state/conflicts.ts';
-import { anyEffects } from '../arbitrary-effects.ts';
+import { arbitraryEffects } from '../arbitrary-effects.ts';
 
 const lookUpDevices = (link: string, direction: Direction): WireDevices => {
   const name = link === 'dci' ? 'w1' : 'w2';
   const [enters, leaves] =
     direction === 'a>b' ? [`${name}a`, `${name}b`] : [`${name}b`, `${name}a`];
-  return { enters, leaves: `"${leaves}"`, location: LINK_NAMESPACE_RULES };
+  return { ingressDevice: enters, egressDevice: `"${leaves}"`, location: LINK_NAMESPACE_RULES };
 };
 
-function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, SteeredState> {
+function states(effects: readonly DesiredEffect[]): ReadonlyMap<string, LinkDirectionState> {
   return new Map(
     [...composeStates(effects)].map(([key, state]) => [
       key,
@@ -40,8 +43,8 @@ function rulesByHook(effects: readonly DesiredEffect[]): ReadonlyMap<string, rea
     hooks.map(({ hook, rules }) => [
       hook,
       rules
-        .filter((rule) => !rule.includes(TWO_TAGS))
-        .map((rule) => rule.replace(` ${FEWER_TAGS}`, '')),
+        .filter((rule) => !rule.includes(DOUBLE_TAGGED_MATCH))
+        .map((rule) => rule.replace(` ${NOT_DOUBLE_TAGGED_MATCH}`, '')),
     ]),
   );
 }
@@ -58,7 +61,7 @@ const ospf: DesiredEffect = {
 describe('fault rules', () => {
   it('do not depend on the order of the faults', () => {
     fc.assert(
-      fc.property(anyEffects, (effects) => {
+      fc.property(arbitraryEffects, (effects) => {
         fc.pre(findFaultConflict(effects) === undefined);
         assert.deepEqual(rulesByHook([...effects].reverse()), rulesByHook(effects));
       }),
@@ -80,11 +83,11 @@ describe('fault rules', () => {
       return [...states([hole]).values()]
         .flatMap((state) => hookRules(state, lookUpDevices))
         .flatMap(({ rules }) => rules)
-        .filter((rule) => rule.includes(FEWER_TAGS));
+        .filter((rule) => rule.includes(NOT_DOUBLE_TAGGED_MATCH));
     };
     assert.deepEqual(rulesFor(1460), [
-      `${FEWER_TAGS} meta length > 1095 counter name "n_w1a_hole"`,
-      `${FEWER_TAGS} meta length > 1460 counter name "s_w1a_hole" counter name "h_w1a_hole" drop`,
+      `${NOT_DOUBLE_TAGGED_MATCH} meta length > 1095 counter name "n_w1a_hole"`,
+      `${NOT_DOUBLE_TAGGED_MATCH} meta length > 1460 counter name "s_w1a_hole" counter name "h_w1a_hole" drop`,
     ]);
     assert.match(rulesFor(8000)[0] ?? '', /length > 1279 /);
   });
@@ -167,7 +170,7 @@ describe('the base ruleset', () => {
   it('applies faults on egress for a direct wire, without notifying the sender of losses', () => {
     const inNode = (link: string, direction: Direction): WireDevices => ({
       ...lookUpDevices(link, direction),
-      leaves: '7',
+      egressDevice: '7',
       location: NODE_RULES,
     });
     const effects: DesiredEffect[] = [

@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
-import { FEWER_TAGS, TWO_TAGS } from '../../../../src/wire/rules/double-tag.ts';
-import { selectFrames } from '../../../../src/wire/rules/selector.ts';
+import {
+  NOT_DOUBLE_TAGGED_MATCH,
+  DOUBLE_TAGGED_MATCH,
+} from '../../../../src/wire/rules/double-tag.ts';
+import { buildFrameMatches } from '../../../../src/wire/rules/selector.ts';
 
 /** Returns the matches for frames with at most one VLAN tag. */
 const singleTagMatches = (match) =>
-  selectFrames(match)
-    .filter((text) => !text.includes(TWO_TAGS))
-    .map((text) => text.replace(` ${FEWER_TAGS}`, ''));
+  buildFrameMatches(match)
+    .filter((text) => !text.includes(DOUBLE_TAGGED_MATCH))
+    .map((text) => text.replace(` ${NOT_DOUBLE_TAGGED_MATCH}`, ''));
 
 describe('selectFrames', () => {
   it('matches every frame with an empty match', () => {
@@ -54,15 +57,15 @@ describe('selectFrames', () => {
 
   it('matches double-tagged frames by raw offsets', () => {
     const doubleTagMatches = (match) =>
-      selectFrames(match).filter((text) => text.includes(TWO_TAGS));
+      buildFrameMatches(match).filter((text) => text.includes(DOUBLE_TAGGED_MATCH));
     assert.deepEqual(doubleTagMatches({}), []);
     assert.deepEqual(doubleTagMatches({ protocol: 'ipv4', flow: { source: '10.1.0.0/16' } }), [
-      `${TWO_TAGS} @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000`,
+      `${DOUBLE_TAGGED_MATCH} @ll,160,16 0x0800 @ll,272,32 & 0xffff0000 == 0xa010000`,
     ]);
     assert.deepEqual(doubleTagMatches({ flow: { destination: 'fd00::ffff:1.2.3.4' } }), [
-      `${TWO_TAGS} @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
+      `${DOUBLE_TAGGED_MATCH} @ll,160,16 0x86dd @ll,368,128 & 0x${'f'.repeat(32)} == 0xfd00000000000000${'0000ffff01020304'}`,
     ]);
-    assert.deepEqual(selectFrames({ largerThanBytes: 1400 }), [
+    assert.deepEqual(buildFrameMatches({ largerThanBytes: 1400 }), [
       '@ll,96,48 & 0xf6570000ffff != 0x800000008100 meta length > 1400',
       '@ll,96,48 & 0xf6570000ffff == 0x800000008100 meta length > 1404',
     ]);

@@ -6,10 +6,10 @@ import {
 import type { PlannedRunOutcome } from '../../../../../src/cli/run/batch/run-queue.ts';
 import { renderReports } from '../../../../../src/report/render-reports.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
-import { fakeIo } from '../fake-io.ts';
+import { createFakeIo } from '../fake-io.ts';
 
 const { report } = renderReports(flakyWanRun(1));
-const { io } = fakeIo();
+const { io } = createFakeIo();
 
 function finishedRun(seed: number, outcome = 'fail', more: Partial<PlannedRunOutcome> = {}): PlannedRunOutcome {
   const verdict = { ...report.verdict, outcome, answer: `It was ${String(seed)} s` };

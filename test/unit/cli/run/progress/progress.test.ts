@@ -4,7 +4,7 @@ import { openBatchProgress } from '../../../../../src/cli/run/progress/batch-pro
 import type { EngineMessage } from '../../../../../src/events/engine-message.ts';
 import type { RunEvent } from '../../../../../src/events/events.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
-import { fakeIo } from '../fake-io.ts';
+import { createFakeIo } from '../fake-io.ts';
 
 const { run, events } = flakyWanRun(1);
 const messages = events
@@ -17,10 +17,10 @@ const defaultOptions = { quiet: false, verbose: false };
 
 describe('the progress of a run', () => {
   it('prints one line per finished step and redraws nothing without a terminal', async () => {
-    const { io, output } = fakeIo();
+    const { io, output } = createFakeIo();
     {
       using progress = await startProgress(run, io, defaultOptions);
-      for (const message of messages) progress.message(message);
+      for (const message of messages) progress.handleMessage(message);
     }
     const lines = output().trimEnd().split('\n');
     assert.match(lines[0] ?? '', /^flaky-wan {2}What happens to a firewall pair.*\?$/);
@@ -39,9 +39,9 @@ describe('the progress of a run', () => {
   });
 
   it('shows the live state in a terminal and erases it at the end', async () => {
-    const { io, screenLines } = fakeIo({ columns: 80, rows: 24 });
+    const { io, screenLines } = createFakeIo({ columns: 80, rows: 24 });
     const progress = await startProgress(run, io, defaultOptions);
-    for (const message of messagesUntil(440)) progress.message(message);
+    for (const message of messagesUntil(440)) progress.handleMessage(message);
     await new Promise((resolve) => setTimeout(resolve, 600));
     const text = screenLines().join('\n');
     assert.match(
@@ -54,21 +54,22 @@ describe('the progress of a run', () => {
         .slice(3)
         .every((line) => line.length <= 80),
     );
-    for (const message of messages.slice(messagesUntil(440).length)) progress.message(message);
+    for (const message of messages.slice(messagesUntil(440).length))
+      progress.handleMessage(message);
     progress[Symbol.dispose]();
     assert.doesNotMatch(screenLines().join('\n'), /▸| left/);
     assert.equal(screenLines().filter((line) => line.startsWith('•')).length, 4);
   });
 
   it('shows a held lab as paused, and shows the steps again when the hold ends', async () => {
-    const { io, screenLines } = fakeIo({ columns: 80, rows: 24 });
+    const { io, screenLines } = createFakeIo({ columns: 80, rows: 24 });
     const redrawn = async () => {
       await new Promise((resolve) => setTimeout(resolve, 300));
       return screenLines().join('\n');
     };
     using progress = await startProgress(run, io, defaultOptions);
-    for (const message of messagesUntil(440)) progress.message(message);
-    progress.message({
+    for (const message of messagesUntil(440)) progress.handleMessage(message);
+    progress.handleMessage({
       type: 'lab-open',
       cause: 'pause',
       lab: 'fw',
@@ -77,24 +78,24 @@ describe('the progress of a run', () => {
     });
     assert.match(screenLines().join(''), /chaos lab shell NODE --lab fw --on lab/);
     assert.match(await redrawn(), /^▸ {2}paused; the lab is still running$/m);
-    progress.message({ type: 'lab-closed' });
+    progress.handleMessage({ type: 'lab-closed' });
     assert.match(await redrawn(), /^▸ {2}deaf/m);
   });
 
   it('prints nothing with --quiet', async () => {
-    const { io, output } = fakeIo();
+    const { io, output } = createFakeIo();
     using progress = await startProgress(run, io, { ...defaultOptions, quiet: true });
-    for (const message of messages) progress.message(message);
+    for (const message of messages) progress.handleMessage(message);
     assert.equal(output(), '');
   });
 
   it('prints the plan and every change with --verbose', async () => {
-    const { io, output } = fakeIo();
+    const { io, output } = createFakeIo();
     const steps = run.plan.steps.map((step) => ({ ...step, faults: [] }));
     {
       const planned = { ...run, plan: { ...run.plan, steps } };
       using progress = await startProgress(planned, io, { ...defaultOptions, verbose: true });
-      for (const message of messages) progress.message(message);
+      for (const message of messages) progress.handleMessage(message);
     }
     assert.match(output(), /^timeline {2}/m);
     assert.match(output(), / step flapping starts\n/);
@@ -103,21 +104,21 @@ describe('the progress of a run', () => {
 
   for (const [label, env] of [['in CI', { CI: 'true' }], ['in a dumb terminal', { TERM: 'dumb' }]] as const)
     it(`draws nothing ${label}`, async () => {
-      const { io, output } = fakeIo({ columns: 80, rows: 24 }, env);
+      const { io, output } = createFakeIo({ columns: 80, rows: 24 }, env);
       {
         using progress = await startProgress(run, io, defaultOptions);
-        for (const message of messages) progress.message(message);
+        for (const message of messages) progress.handleMessage(message);
       }
       assert.doesNotMatch(output(), /\u001b/);
     }); // prettier-ignore
 
   it('does not pass escape sequences in names to the terminal', async () => {
-    const { io, output } = fakeIo({ columns: 60, rows: 24 });
+    const { io, output } = createFakeIo({ columns: 60, rows: 24 });
     const evil = 'x\u001b[2Jy';
     const steps = run.plan.steps.map((step) => ({ ...step, id: evil }));
     const plan = { ...run.plan, about: `${evil}?`, steps };
     using progress = await startProgress({ ...run, plan }, io, defaultOptions);
-    progress.message({ type: 'progress', text: evil });
+    progress.handleMessage({ type: 'progress', text: evil });
     await new Promise((resolve) => setTimeout(resolve, 300));
     // Permanent lines go through `io.err`, which removes escape sequences. This test checks the redrawn lines.
     const drawn = output().slice(output().indexOf('\u001b[?2026h'));
@@ -128,11 +129,11 @@ describe('the progress of a run', () => {
 
 describe('the progress of a batch', () => {
   it('shows one line per finished run and one live line per active run', async () => {
-    const { io, screenLines } = fakeIo({ columns: 60, rows: 24 });
+    const { io, screenLines } = createFakeIo({ columns: 60, rows: 24 });
     const batchProgress = await openBatchProgress(3, io, false);
     batchProgress.reportFinished(`pass  flaky-wan seed 1  ${'both were master and '.repeat(9)}`);
-    const two = batchProgress.follow('flaky-wan seed 2', run);
-    for (const message of messagesUntil(440)) two.message(message);
+    const two = batchProgress.trackRun('flaky-wan seed 2', run);
+    for (const message of messagesUntil(440)) two.handleMessage(message);
     batchProgress.io.err('building an image\n');
     await new Promise((resolve) => setTimeout(resolve, 600));
     assert.match(screenLines()[0] ?? '', /^pass {2}flaky-wan seed 1 {2}both were master.*…$/);

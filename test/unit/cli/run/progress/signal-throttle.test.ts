@@ -13,7 +13,7 @@ describe('SignalThrottle', () => {
     changes.forEach(([s, signal], i) => {
       const text = `${signal} = ${String(i)}`;
       const event = { t: s * S, type: 'signal', signal, value: i } as const;
-      if (!signals.suppress(event, text)) lines.push(text);
+      if (!signals.shouldSuppress(event, text)) lines.push(text);
       lines.push(...signals.takeSummaries(s * S));
     });
     return [...lines, ...signals.takeSummaries(untilS * S)];

@@ -9,13 +9,16 @@ const graphs: fc.Arbitrary<Graph> = fc
   .chain((size) =>
     fc
       .array(fc.tuple(fc.nat(size - 1), fc.nat(size - 1)), { maxLength: 2 * size })
-      .map((pairs) => ({ size, edges: pairs.filter(([a, b]) => a !== b) })),
+      .map((pairs) => ({ nodeCount: size, edges: pairs.filter(([a, b]) => a !== b) })),
   );
 
 function assertValidLayout(graph: Graph): void {
   const { width, height, positions } = layoutLargeGraph(graph);
-  assert.equal(positions.length, graph.size);
-  assert.equal(new Set(positions.map(({ x, y }) => `${String(x)} ${String(y)}`)).size, graph.size);
+  assert.equal(positions.length, graph.nodeCount);
+  assert.equal(
+    new Set(positions.map(({ x, y }) => `${String(x)} ${String(y)}`)).size,
+    graph.nodeCount,
+  );
   for (const { x, y } of positions) assert.ok(x > 0 && x < width && y > 0 && y < height);
 }
 
@@ -26,7 +29,7 @@ describe('layoutLargeGraph', () => {
 
   it('fits a thousand hosts on one switch', () => {
     assertValidLayout({
-      size: 1001,
+      nodeCount: 1001,
       edges: Array.from({ length: 1000 }, (_, i) => [0, i + 1] as const),
     });
   });
@@ -43,7 +46,7 @@ describe('layoutLargeGraph', () => {
   it('keeps neighbors close together in a ring', () => {
     const size = 300;
     const edges = Array.from({ length: size }, (_, i) => [i, (i + 1) % size] as const);
-    const { width, positions } = layoutLargeGraph({ size, edges });
+    const { width, positions } = layoutLargeGraph({ nodeCount: size, edges });
     const lengths = edges.map(([a, b]) => {
       const [from, to] = [positions[a], positions[b]];
       return Math.hypot((from?.x ?? NaN) - (to?.x ?? NaN), (from?.y ?? NaN) - (to?.y ?? NaN));

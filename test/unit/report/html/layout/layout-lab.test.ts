@@ -5,7 +5,7 @@ import type { Topology } from '../../../../../src/lab/topology.ts';
 import { pointOnLink } from '../../../../../src/report/html/layout/bends.ts';
 import { layoutLab, type LabLayout } from '../../../../../src/report/html/layout/layout-lab.ts';
 import { readLab } from '../../../../../src/runner/read/read-lab.ts';
-import { node } from '../../../observe/two-site-lab.ts';
+import { createNode } from '../../../observe/two-site-lab.ts';
 
 const labs = globSync('labs/*/*.clab.yml').sort();
 
@@ -18,7 +18,7 @@ function makeLab(
   return {
     name: 'x',
     file: '',
-    nodes: names.map((name) => node(name, 'linux')),
+    nodes: names.map((name) => createNode(name, 'linux')),
     links: links.map(([a, b], i) => ({ id: `${a}~${b}`, a: end(a, i), b: end(b, i), position, ...common })), // prettier-ignore
     notHonoured: [],
   };
